@@ -14,14 +14,20 @@ const namesOf = (prefix: string, length: number): string[] =>
   Array.from({ length }, (_, index) => prefix + index);
 
 /** Of one core, by all processes of both hosts. */
-async function cpuPercent({ lab, hosts }: ReplicaSite): Promise<number> {
-  const used = async (): Promise<number> =>
-    (await Promise.all(hosts.map((host) => processesOf(lab, host))))
-      .flat()
-      .reduce((sum, { cpuS }) => sum + cpuS, 0);
-  const before = await used();
-  await sleep(measuredS * 1000);
-  return (100 * ((await used()) - before)) / measuredS;
+async function cpuPercent(site: ReplicaSite): Promise<number> {
+  const sum = (all: { cpuS: number }[]): number => all.reduce((total, { cpuS }) => total + cpuS, 0);
+  const ofHost = async (host: string): Promise<number> => {
+    const before = await processesOf(site.lab, host);
+    await sleep(measuredS * 1000);
+    const after = await processesOf(site.lab, host);
+    for (const { pid, cpuS } of after) {
+      const usedS = cpuS - (before.find((each) => each.pid === pid)?.cpuS ?? 0);
+      if (usedS >= 0.1)
+        console.error(host, usedS.toFixed(2), (await site.sh(host, `ps -o args= ${pid} || true`)).slice(-60));
+    }
+    return sum(after) - sum(before);
+  };
+  return (100 * (await Promise.all(site.hosts.map(ofHost))).reduce((one, other) => one + other)) / measuredS;
 }
 
 /** Until the other host has made its trial starts, which are no cost of replication. */

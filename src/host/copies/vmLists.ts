@@ -159,17 +159,11 @@ export async function listedCopies(host: Host): Promise<(Sighting & { uuid: stri
   return copies;
 }
 
-/** VMs that a host has got by a replica, or without shared storage by any order, since the last list that this one has of it. */
+/** VMs that a host has got by a restore or from a replica since the last list that this one has of it. */
 export async function unlistedVms(host: Host): Promise<(NamedVm & { host: string })[]> {
   const found = [];
   for (const { uuid, name, order, current } of (await knownCopies(host)).values()) {
-    if (
-      current === undefined ||
-      order !== undefined ||
-      vmxOfCopy(current.copy.id) !== undefined ||
-      (current.lostS ?? host.quorumDisks.publish) === undefined
-    )
-      continue;
+    if (current === undefined || order !== undefined || vmxOfCopy(current.copy.id) !== undefined) continue;
     const { stamp = 0 } = (await storedVmList(host, current.copy.host).catch(() => undefined)) ?? {};
     if (stamp < current.at + minuteMs) found.push({ uuid, name, host: current.copy.host });
   }

@@ -1,9 +1,16 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { type HostFate } from '../../contract/host-api/survey.ts';
-import { type HeldReplica, lossInWords, shortestIntervalS, wishFor } from '../../contract/vm/replicas.ts';
+import {
+  type HeldReplica,
+  lossInWords,
+  type ReplicaSettings,
+  shortestIntervalS,
+  wishFor,
+} from '../../contract/vm/replicas.ts';
 import { withTimeout } from '../../util/time.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
+import { type CopyRecord } from '../copies/entry.ts';
 import { knownCopies } from '../copies/store.ts';
 import { type Host } from '../host.ts';
 import { confirmedByHand } from '../linux/pacemaker/loss.ts';
@@ -48,10 +55,11 @@ export const readRenewals = async (host: Host, from: string): Promise<Renewals> 
 export const writeRenewals = (host: Host, from: string, renewals: Renewals): Promise<void> =>
   writeUntilReboot(replicasRunPath(host, `from-${from}.json`), JSON.stringify(renewals));
 
-export async function momentOf(host: Host, { uuid, from, pass, moment }: Held): Promise<Moment> {
-  const renewed = (await readRenewals(host, from))[uuid];
-  return renewed?.pass === pass ? renewed.moment : moment;
-}
+const latestOf = ({ uuid, pass, moment }: Held, renewals: Renewals = {}): Moment =>
+  renewals[uuid]?.pass === pass ? renewals[uuid].moment : moment;
+
+export const momentOf = async (host: Host, held: Held): Promise<Moment> =>
+  latestOf(held, await readRenewals(host, held.from));
 
 /** An isolated host writes on until it is fenced, and longer if no SBD has reset it. Times are in whole seconds, by the clock of any member. */
 function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): number | undefined {
@@ -70,21 +78,42 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
     : undefined;
 }
 
+/** What all replicas of a host are judged by. Consoles ask every few seconds, so it is read once. */
+async function groundsOf(host: Host, all: readonly Held[]): Promise<Grounds> {
+  const renewals = new Map<string, Renewals>();
+  for (const from of new Set(all.map((held) => held.from)))
+    renewals.set(from, await readRenewals(host, from));
+  return {
+    renewals,
+    copies: await knownCopies(host),
+    settings: await replicaSettings(host),
+    now: await momentNow(host),
+  };
+}
+
+interface Grounds {
+  renewals: ReadonlyMap<string, Renewals>;
+  copies: CopyRecord;
+  settings: ReplicaSettings;
+  now: Moment;
+}
+
 /** `fate`: of its source. Without it, the loss is that of a power cut now. */
-export async function judgeReplica(host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> {
+export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> =>
+  judged(await groundsOf(host, [held]), held, fate);
+
+function judged({ renewals, copies, settings, now }: Grounds, held: Held, fate?: HostFate): HeldReplica {
   const { uuid, name, vmware } = held;
   const from = vmware?.host ?? held.from;
   const of = { uuid, name, from, ofVmware: vmware && (true as const) };
   if (!held.isReady) return { ...of, obstacle: 'its replica there is not complete' };
-  if (generationIn((await knownCopies(host)).get(uuid)) !== held.generation)
+  if (generationIn(copies.get(uuid)) !== held.generation)
     return {
       ...of,
       obstacle: 'its replica there is from before a restore, a failover or a return to a snapshot',
     };
-  const moment = await momentOf(host, held);
-  const lossS = Math.ceil(
-    timeBetween(moment, await momentNow(host), fate && lastWriteOf(fate, moment.at)) / 1000,
-  );
+  const moment = latestOf(held, renewals.get(held.from));
+  const lossS = Math.ceil(timeBetween(moment, now, fate && lastWriteOf(fate, moment.at)) / 1000);
   // Maintenance loses nothing. The sender of a host that shuts down renews its replicas to the end.
   if (
     fate?.record?.shutdown?.stoppedAt !== undefined &&
@@ -95,7 +124,7 @@ export async function judgeReplica(host: Host, held: Held, fate?: HostFate): Pro
       lossS,
       obstacle: `its replica there lacks its snapshots or its last writes, and ${from} was only shut down`,
     };
-  const { mostLossS = 0 } = wishFor(await replicaSettings(host), { uuid, from: vmware?.host }) ?? {};
+  const { mostLossS = 0 } = wishFor(settings, { uuid, from: vmware?.host }) ?? {};
   const obstacle =
     lossS > mostLossS
       ? `its replica there would lose more than the limit of ${lossInWords(mostLossS)}`
@@ -109,23 +138,21 @@ export const lossUntil = (then: Moment, now: Moment, fencedAt = 0): number =>
 
 /** Asks no other host. Never rejects: a survey must not fail for a broken system disk. */
 export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
-  const fates = new Map<string, Promise<HostFate | undefined>>();
   const fateOf = async (from: string): Promise<HostFate | undefined> =>
     (await onlineMembers(host.engine)).includes(from) ? undefined : await fateSeenHere(host, from);
-  const judge = async (held: Held): Promise<HeldReplica> => {
-    if (held.vmware !== undefined) return await judgeReplica(host, held);
-    if (!fates.has(held.from))
-      fates.set(
-        held.from,
-        withTimeout(fateOf(held.from), 2000, { clock: host.clock }).catch(() => undefined),
-      );
-    return await judgeReplica(host, held, await fates.get(held.from));
-  };
-  return await heldReplicas
-    .all(host)
-    .then((all) => Promise.all(all.map(judge)))
-    .catch((error: unknown) => {
-      host.log.warn({ error }, 'cannot read the records of replicas; none is offered');
-      return [];
-    });
+  try {
+    const all = await heldReplicas.all(host);
+    if (all.length === 0) return [];
+    const sources = [...new Set(all.flatMap(({ from, vmware }) => (vmware === undefined ? from : [])))];
+    const fates = await Promise.all(
+      sources.map((from) => withTimeout(fateOf(from), 2000, { clock: host.clock }).catch(() => undefined)),
+    );
+    const grounds = await groundsOf(host, all);
+    return all.map((held) =>
+      judged(grounds, held, held.vmware === undefined ? fates[sources.indexOf(held.from)] : undefined),
+    );
+  } catch (error) {
+    host.log.warn({ error }, 'cannot read the records of replicas; none is offered');
+    return [];
+  }
 }

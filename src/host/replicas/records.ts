@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
 import { type Host } from '../host.ts';
-import { mkdir, rm } from '../util/files.ts';
+import { mkdir, rm, stat } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
 
@@ -95,6 +95,7 @@ export const replicasFolder = (host: Host): string => join(host.paths.state, 're
 class Records<T extends { uuid: string }> {
   readonly #kind: string;
   readonly #schema: z.ZodType<T>;
+  readonly #known = new WeakMap<Host['paths'], { mtimeMs: number; all: readonly T[] }>();
 
   constructor(kind: string, schema: z.ZodType<T>) {
     this.#kind = kind;
@@ -106,7 +107,18 @@ class Records<T extends { uuid: string }> {
     return readJsonIfExists(this.#path(host, uuid), this.#schema);
   }
 
-  async all(host: Host): Promise<T[]> {
+  /** Each write renames a file, so the time of the folder tells whether to read again. It may be as coarse as a second. */
+  async all(host: Host): Promise<readonly T[]> {
+    const now = host.clock.now();
+    const { mtimeMs = Number.NaN } = (await stat(replicasFolder(host)).catch(() => undefined)) ?? {};
+    const known = this.#known.get(host.paths);
+    if (known?.mtimeMs === mtimeMs) return known.all;
+    const all = await this.#readAll(host);
+    if (now - mtimeMs > 2000) this.#known.set(host.paths, { mtimeMs, all });
+    return all;
+  }
+
+  async #readAll(host: Host): Promise<T[]> {
     const names = (await namesIn(replicasFolder(host)))
       .filter((name) => name.slice(36) === `.${this.#kind}.json`)
       .sort();

@@ -39,7 +39,7 @@ export async function coverDisks(
     throw replicaInUse();
   const { disks } = source;
   const links = new PeerLinks(host.clock, (name) => replication.reach(name));
-  const of = { vm, disks, run: (await replication.writeMarks()).get(vm.name)?.run };
+  const of = { vm, disks, run: (await replication.writeMarks([vm])).get(vm.name)?.run };
   const order = {
     signal,
     peer: links.to(to),

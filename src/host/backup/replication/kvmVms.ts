@@ -57,7 +57,7 @@ export class KvmVms implements ReplicatedVms {
     );
     for (const sender of senders.values())
       sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
-    const marks = await replication.writeMarks();
+    const marks = await replication.writeMarks(own);
     const sight = async (vm: VmRecord, wish: ReplicaWish): Promise<Sighted> => {
       const { disks, obstacle } = localDisksOf(vm.spec, (path) =>
         isSharedPath(path, { mounts, sharedFolders }),

@@ -13,8 +13,8 @@ export interface WriteMark {
 /** What replicas need of a host beyond backups. Paths are those that the hypervisor knows. */
 export interface Replication {
   reach(peer: string): Promise<ReplicaPeer>;
-  /** Of the VMs that run, by name. Cheap. Misses trim. */
-  writeMarks(): Promise<ReadonlyMap<string, WriteMark>>;
+  /** Of those that run, by name. Cheap. Misses trim. */
+  writeMarks(vms: readonly VmRecord[]): Promise<ReadonlyMap<string, WriteMark>>;
   /** Unix milliseconds. */
   writtenAt(path: string): Promise<number>;
   /** Removes the bitmap of a replica that is given up. */

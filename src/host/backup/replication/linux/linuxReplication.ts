@@ -10,21 +10,16 @@ import { localDisksOf } from '../../../replicas/localDisks.ts';
 import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
 import { connectWithin } from '../../targets/remote/openWithin.ts';
 import { type ReplicaPeer, replicaCalls } from '../../targets/replica/replicaCalls.ts';
-import { type Replication, type WriteMark } from '../ports.ts';
+import { type Replication } from '../ports.ts';
 import { checkpointsOf, coverImage, coverVm, uncoverVm, wholeImageMs } from './overlays.ts';
+import { writeMarksOf } from './writeMarks.ts';
 
 export function linuxReplication(host: Host, runner: Runner, open: OpenTransport): Replication {
   const virsh = new Virsh(runner);
   const tools = { host, runner, virsh };
   return {
     reach: (peer) => reach(host, peer, open),
-    writeMarks: async () => {
-      const [list = '', stats = ''] = await virsh.runTogether([
-        'list --id --name',
-        'domstats --list-active --block --nowait',
-      ]);
-      return parseWriteMarks((await host.machine.identity()).bootId, list, stats);
-    },
+    writeMarks: writeMarksOf(host, virsh),
     writtenAt: async (path) => (await stat(path)).mtimeMs,
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);
@@ -84,19 +79,4 @@ async function reach(host: Host, peer: string, open: OpenTransport): Promise<Rep
     }
   }
   throw failure;
-}
-
-/** From `virsh list --id --name` and `domstats --block`. A VM that is busy reports no counters, and counts as changed. */
-export function parseWriteMarks(bootId: string, list: string, stats: string): Map<string, WriteMark> {
-  const blocks = new Map(
-    stats.split(/^Domain: '/m).map((text) => [text.slice(0, text.indexOf("'\n")), text]),
-  );
-  const markOf = ([, id, name = '']: RegExpMatchArray): [string, WriteMark] => {
-    const writes = (blocks.get(name)?.match(/^ +block\.\d+\.(path|capacity|wr\.reqs)=.*/gm) ?? []).join();
-    return [
-      name,
-      { run: `${bootId} ${id}`, writes: writes.includes('.wr.reqs=') ? writes : String(Math.random()) },
-    ];
-  };
-  return new Map([...list.matchAll(/^(\d+) (.+)$/gm)].map(markOf));
 }

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { type CopyEntry } from '../../../../contract/vm/copies.ts';
+import { minuteMs } from '../../../../util/units.ts';
 import { vmxOfCopy } from '../../../copies/entry.ts';
 import { readEntry } from '../../../copies/majority.ts';
 import { knownCopies } from '../../../copies/store.ts';
@@ -9,7 +10,7 @@ import { definitionDigest } from '../../../replicas/definition.ts';
 import { generationIn } from '../../../replicas/generation.ts';
 import { givingWay, replicaInUse, replicaLock } from '../../../replicas/locks.ts';
 import { momentNow, momentOf, readRenewals, timeBetween, writeRenewals } from '../../../replicas/loss.ts';
-import { type Held, type Moment, type PassBase } from '../../../replicas/records.ts';
+import { type Held, type LocalDiskFile, type Moment, type PassBase } from '../../../replicas/records.ts';
 import { getsPasses, replicaSettings } from '../../../replicas/settings.ts';
 import { encodeKnown } from '../remote/jobBytes.ts';
 import { done, type Handlers, serveCalls } from '../remote/serveCalls.ts';
@@ -27,6 +28,8 @@ export class ReplicaReceiver {
   readonly #gone = new AbortController();
 
   #looked: Moment | undefined;
+  /** The files of an idle replica are looked for once a minute. */
+  #found = { since: 0, passes: new Set<string>() };
 
   readonly handlers: Handlers<typeof replicaCalls> = {
     room: async ({ uuid, paths }) => {
@@ -150,34 +153,33 @@ export class ReplicaReceiver {
   }
 
   async #renew(vms: ReplicaParams<'unchanged'>['vms']): Promise<{ lacking: string[] }> {
-    const store = this.#store;
-    const { host } = store;
+    const { host } = this.#store;
+    if (host.clock.elapsed() - this.#found.since > minuteMs)
+      this.#found = { since: host.clock.elapsed(), passes: new Set() };
     const moment = this.#looked;
     const renewals = await readRenewals(host, this.#from);
     const lacking: string[] = [];
     for (const { uuid, pass } of vms) {
-      const held = await this.#store.read(uuid);
-      const isThere =
-        held?.pass === pass &&
-        held.isReady &&
-        held.from === this.#from &&
-        (
-          await Promise.all(
-            held.disks.map(
-              async (disk) =>
-                (await store.has(store.fileOf(held, disk))) &&
-                (await store.mustBeFree(disk.path).then(
-                  () => true,
-                  () => false,
-                )),
-            ),
-          )
-        ).every(Boolean);
+      const isThere = this.#found.passes.has(pass) || (await this.#hasPass(uuid, pass));
+      if (isThere) this.#found.passes.add(pass);
       if (isThere && moment !== undefined) renewals[uuid] = { pass, moment };
       else lacking.push(uuid);
     }
     await writeRenewals(host, this.#from, renewals);
     return { lacking };
+  }
+
+  async #hasPass(uuid: string, pass: string): Promise<boolean> {
+    const store = this.#store;
+    const held = await store.read(uuid);
+    if (held?.pass !== pass || !held.isReady || held.from !== this.#from) return false;
+    const isWell = async (disk: LocalDiskFile): Promise<boolean> =>
+      (await store.has(store.fileOf(held, disk))) &&
+      (await store.mustBeFree(disk.path).then(
+        () => true,
+        () => false,
+      ));
+    return (await Promise.all(held.disks.map(isWell))).every(Boolean);
   }
 
   #pass({ uuid }: { uuid: string }): IncomingPass {

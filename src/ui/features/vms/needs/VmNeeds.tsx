@@ -77,7 +77,8 @@ function Hosts({ onHosts }: Pick<JudgedNeed, 'onHosts'>) {
     [...onHosts].flatMap(([host, has]) => (has === state ? [host] : []));
   const [having, lacking] = [those(true), those(false)];
   if (onHosts.size === 0) return <span className="mm-dim">{words.noOthers}</span>;
-  if (having.length === onHosts.size) return <Status tone="ok">{words.onAll}</Status>;
+  if (having.length === onHosts.size)
+    return <Status tone="ok">{having.length === 1 ? words.onSome(having, []) : words.onAll}</Status>;
   if (lacking.length === onHosts.size) return <Status tone="error">{words.onNone}</Status>;
   if (having.length + lacking.length === 0) return <Status tone="waiting">{words.unknown}</Status>;
   return <Status tone={lacking.length === 0 ? 'ok' : 'warning'}>{words.onSome(having, lacking)}</Status>;

@@ -1,0 +1,62 @@
+import { stat } from 'node:fs/promises';
+import { minuteMs } from '../../../../util/units.ts';
+import { type Host } from '../../../host.ts';
+import { Virsh } from '../../../linux/libvirt/virsh.ts';
+import { type VmRecord } from '../../../ports/hypervisor.ts';
+import { localDisksOf } from '../../../replicas/localDisks.ts';
+import { type Replication, type WriteMark } from '../ports.ts';
+
+/** A write sets the time of its file when it begins, and is counted when it ends. */
+const settledMs = 30_000;
+
+/** Asking libvirt costs 6 ms for each VM. So one whose files are untouched is asked about only once a minute. */
+export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replication['writeMarks'] {
+  const known = new Map<string, { stamp: string | undefined; mark: WriteMark | undefined }>();
+  const stampOf = async ({ spec, state, definitionHash }: VmRecord): Promise<string | undefined> => {
+    const now = clock.now();
+    const times = await Promise.all(
+      localDisksOf(spec, () => false).disks.map(({ path }) =>
+        stat(path).then(
+          ({ mtimeMs }) => mtimeMs,
+          () => now,
+        ),
+      ),
+    );
+    return times.every((time) => now - time > settledMs)
+      ? [Math.floor(clock.elapsed() / minuteMs), state, definitionHash, times].join()
+      : undefined;
+  };
+  return async (vms) => {
+    const all = await Promise.all(vms.map(async (vm) => ({ vm, stamp: await stampOf(vm) })));
+    const due = all.filter(({ vm, stamp }) => stamp === undefined || known.get(vm.uuid)?.stamp !== stamp);
+    if (due.length > 0) {
+      const [list = '', stats = ''] = await virsh.runTogether([
+        'list --id --name',
+        `domstats --block --nowait ${due.map(({ vm }) => vm.uuid).join(' ')}`,
+      ]);
+      const marks = parseWriteMarks((await machine.identity()).bootId, list, stats);
+      for (const { vm, stamp } of due) known.set(vm.uuid, { stamp, mark: marks.get(vm.name) });
+    }
+    return new Map(
+      vms.flatMap(({ uuid, name }) => {
+        const { mark } = known.get(uuid) ?? {};
+        return mark === undefined ? [] : [[name, mark]];
+      }),
+    );
+  };
+}
+
+/** From `virsh list --id --name` and `domstats --block`. A VM that is busy reports no counters, and counts as changed. */
+export function parseWriteMarks(bootId: string, list: string, stats: string): Map<string, WriteMark> {
+  const blocks = new Map(
+    stats.split(/^Domain: '/m).map((text) => [text.slice(0, text.indexOf("'\n")), text]),
+  );
+  const markOf = ([, id, name = '']: RegExpMatchArray): [string, WriteMark] => {
+    const writes = (blocks.get(name)?.match(/^ +block\.\d+\.(path|capacity|wr\.reqs)=.*/gm) ?? []).join();
+    return [
+      name,
+      { run: `${bootId} ${id}`, writes: writes.includes('.wr.reqs=') ? writes : String(Math.random()) },
+    ];
+  };
+  return new Map([...list.matchAll(/^(\d+) (.+)$/gm)].map(markOf));
+}
