@@ -73,9 +73,10 @@ async function startOrphan(
   const found = [{ on: self, held: await heldReplicas.read(host, uuid) }];
   for (const { name: on } of keeper?.hosts.filter(({ silent }) => silent === undefined) ?? [])
     found.push({ on, held: (await withHost(host, on, (reached) => findOnDatastores(reached, uuid)))?.held });
-  const [{ on = '', held = undefined } = {}] = found
+  const [newest] = found
     .filter((each) => each.held?.isReady === true && each.held.generation === generationIn(copies.get(uuid)))
     .sort((one, other) => (other.held?.moment.at ?? 0) - (one.held?.moment.at ?? 0));
+  const { on = '', held } = newest ?? {};
   if (held?.vmware === undefined)
     throw new MinimeError({
       kind: 'not-found',

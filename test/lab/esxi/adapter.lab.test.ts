@@ -317,6 +317,28 @@ describe.each([
     expect((await e1.counts()).sshConnections - before.sshConnections).toBe(1);
   });
 
+  test('changes, grows and removes the disk of a replica', async () => {
+    const [host, target] = [another(), `${e1.datastorePath('vmfs [1]')}/${own}replica+1`];
+    const [file, bytes] = [`${target}/sda.vmdk`, randomBytes(5000)];
+    await host.makeFolder(target);
+    await (await host.createDisk(file, MiB)).close();
+    const small = await host.changeDisk(file);
+    await small.write(3, bytes);
+    await small.close();
+    await host.growDisk(file, 3 * MiB);
+    await host.growDisk(file, 3 * MiB);
+    const large = await host.changeDisk(file);
+    expect([large.size, await large.read(3, 5000), await large.read(2 * MiB, 9)]).toEqual([
+      3 * MiB,
+      bytes,
+      Buffer.alloc(9),
+    ]);
+    await large.close();
+    await host.removeDisk(file);
+    expect(await host.list(target)).toEqual([]);
+    await host.removeOwnFolder(target);
+  });
+
   test('a lock keeps a VM from a second host until the first is dead, and its UUID stays', async () => {
     const { vmx, uuid, disks } = await addVm({ name: 'moves' });
     const id = await two.register(vmx);

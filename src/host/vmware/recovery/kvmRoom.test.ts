@@ -22,7 +22,7 @@ async function placeWith(views: Record<string, object | null>, allowedHosts?: st
   const config = async (): Promise<object> => ({ nodeName: 'n1', dispatch: { hosts: views } });
   const linux = await surveyLinux({ config, peers: { call } } as unknown as Host);
   const policy = { ...initialPolicy, rules: { vms: { web: { allowedHosts } }, groups: [] } };
-  return placeOnKvm(linux, { policy, settings, now: 0 }, [web]).get('web');
+  return placeOnKvm(linux, { policy, settings, replicas: new Map(), now: 0 }, [web]).get('web');
 }
 
 it('prefers the chosen host, and passes over those that are silent or lack the repository', async () => {
