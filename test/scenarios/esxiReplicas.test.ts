@@ -231,3 +231,14 @@ it('a VM can be started while a pass reads it', () =>
     await site.wait(20);
     expect(site.runsOn('web')).toEqual(['e1']);
   }));
+
+it('an obstacle between two passes is shown for as long as it lasts', () =>
+  withReplica({ hasBoard: false }, async (site) => {
+    const sent = async () => (await site.order('n1', 'status', {})).sections.replicas.sent[0];
+    site.esxi.set('e1', { connected: false });
+    await site.wait(40);
+    expect((await sent()).error).toBeDefined();
+    site.esxi.set('e1', { connected: true });
+    await site.wait(40);
+    expect((await sent()).error).toBeUndefined();
+  }));

@@ -94,12 +94,15 @@ export class VmSender {
     if (this.seen?.generation !== undefined && this.seen.generation !== seen.generation)
       this.status.at = undefined;
     const isSameRun = this.seen?.run === seen.run;
+    if (this.seen?.obstacle !== undefined && seen.obstacle === undefined)
+      [this.status.error, this.#failingSince] = [undefined, undefined];
     this.seen = seen;
     this.status.name = seen.vm.name;
     if (isSameRun && clock.elapsed() < this.#restUntil && seen.obstacle === undefined) return undefined;
     const last = this.#last.get(peer);
     if (
       last?.mark !== undefined &&
+      seen.obstacle === undefined &&
       this.#next === undefined &&
       (seen.wanted ?? peer) === peer &&
       !this.isPeerUnfit &&
