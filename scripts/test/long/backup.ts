@@ -110,6 +110,13 @@ export const backupSuites: readonly LongSuite[] = [
     guards: ['src/host/disk-copies'],
   },
   {
+    name: 'two-hosts',
+    needs: ['lab'],
+    runs: [lab('twoHosts')],
+    minutes: 9,
+    guards: ['src/host/disk-copies'],
+  },
+  {
     name: 'replica-cuts',
     needs: ['lab'],
     runs: [lab('replicaCuts')],
