@@ -2,6 +2,7 @@ import type { Finding } from '../../contract/finding.ts';
 import type { CopyEntry, CopyOrder } from '../../contract/vm/copies.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
+import { announce, noteLoss } from '../copies/announce.ts';
 import { settled } from '../copies/entry.ts';
 import { interruptedFinding, unreadableFinding } from '../copies/findings.ts';
 import { catchUp } from '../copies/majority.ts';
@@ -9,7 +10,6 @@ import { changeOrder, dropStartWish, isInProgress } from '../copies/order.ts';
 import { entryPath, ownRecord } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import { clusterHosts } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
 import { activityWriter } from '../run-files/activity.ts';
 import { clearFlag, hasFlag, setFlag } from '../run-files/flags.ts';
 import { onlineMembers } from '../survey/members.ts';
@@ -37,6 +37,8 @@ export class CopiesWatch {
   /** Titles of the last poll. A copy is reported at its second, since the keeper's view is some seconds old. */
   #seen: ReadonlySet<string> = new Set();
   #notified: ReadonlySet<string> = new Set();
+  /** IDs of generations. */
+  readonly #toldLosses = new Set<string>();
 
   /** `shown`: may answer from its last known state. */
   constructor(host: Host, shown: Host, self: string) {
@@ -57,6 +59,7 @@ export class CopiesWatch {
       findings.push(unreadableFinding(this.#self, await entryPath(host, uuid), error));
     for (const entry of entries.values()) {
       const { order } = entry;
+      await this.#tellLoss(entry);
       // One host looks after each order: its own, or else the first member.
       if (order === undefined || (members.includes(order.host) ? order.host : members[0]) !== this.#self)
         continue;
@@ -69,6 +72,18 @@ export class CopiesWatch {
       [],
       [...this.#report(await otherCopies(host, this.#shown, entries, members)), ...findings],
     );
+  }
+
+  /** A switch that was cut off, or that a start has completed, has not told it. */
+  async #tellLoss({ name, current, order }: CopyEntry): Promise<void> {
+    const host = this.#host;
+    if (current?.copy.host !== this.#self || this.#toldLosses.has(current.id)) return;
+    if (order?.id === current.id && order.interruptedAt === undefined) return;
+    this.#toldLosses.add(current.id);
+    // The history may have dropped an older one.
+    if (order?.id !== current.id && host.clock.now() - current.at > interruptionShownMs) return;
+    const title = await noteLoss(host, name, current);
+    if (title !== undefined) announce(host, { id: 'order-interrupted', title });
   }
 
   async #markAfterBoot(): Promise<void> {
@@ -122,7 +137,7 @@ export class CopiesWatch {
     }
     if (after.order?.id !== order.id) return;
     if (order.interruptedAt === undefined && after.order.interruptedAt === now)
-      this.#notify(interruptedFinding(after, after.order));
+      announce(host, interruptedFinding(after, after.order));
     if (isOwn && after.order.startWishedAt !== undefined)
       await this.#fulfil(after, after.order.startWishedAt);
   }
@@ -144,7 +159,7 @@ export class CopiesWatch {
       );
       if (problem?.kind === 'busy') return;
       if (problem !== undefined)
-        this.#notify({ ...problem, id: 'order-interrupted', title: problem.message });
+        announce(host, { ...problem, id: 'order-interrupted', title: problem.message });
     }
     await dropStartWish(host, entry);
   }
@@ -152,19 +167,9 @@ export class CopiesWatch {
   /** Returns those that are confirmed. */
   #report(found: readonly Finding[]): Finding[] {
     const confirmed = found.filter(({ title }) => this.#seen.has(title));
-    for (const finding of confirmed) if (!this.#notified.has(finding.title)) this.#notify(finding);
+    for (const finding of confirmed) if (!this.#notified.has(finding.title)) announce(this.#host, finding);
     this.#seen = new Set(found.map(({ title }) => title));
     this.#notified = new Set(confirmed.map(({ title }) => title));
     return confirmed;
-  }
-
-  #notify({ id, title, cause, remedy }: Omit<Finding, 'severity'>): void {
-    this.#host.log.warn({ id }, title);
-    const lines = [cause, remedy].filter((line) => line !== undefined);
-    notifyInBackground(this.#host, {
-      kind: id === 'copy-outdated-runs' ? 'vm-runs-twice' : 'vm-copies',
-      title,
-      lines,
-    });
   }
 }

@@ -4,7 +4,9 @@ import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/c
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { mayRunVms } from '../survey/fates.ts';
 import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
+import { announce, noteLoss } from './announce.ts';
 import { kvmCopyId, type NamedVm, settled } from './entry.ts';
+import { interruptedFinding } from './findings.ts';
 import { changeEntry, readEntry } from './majority.ts';
 import { knownCopies } from './store.ts';
 import { lastSeenVms } from './vmLists.ts';
@@ -116,6 +118,7 @@ export async function withOrder<T>(
         { uuid: vm.uuid, copy: copy.to.id },
         `${vm.name}: the copy on ${copy.to.host} is the VM now, after a ${cause}`,
       );
+      await noteLoss(host, vm.name, next);
     };
     try {
       return await work({
@@ -153,7 +156,10 @@ async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
       });
     return { ...settled(entry, adopt), name: vm.name, order: own };
   };
-  await changeEntry(host, vm, enter, { everywhere: true });
+  const entered = await changeEntry(host, vm, enter, { everywhere: true });
+  // No agent will find it now.
+  if (left !== undefined && left.interruptedAt === undefined)
+    announce(host, interruptedFinding(entered, { ...left, next: undefined }));
 }
 
 /** Does nothing if the VM no longer has this order. */

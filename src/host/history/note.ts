@@ -38,6 +38,19 @@ export async function noteEvent(host: Host, event: NewEvent): Promise<Noted> {
   });
 }
 
+/** For an event that several places or hosts may come to note. `id`: the UUID that they all give it. */
+export async function noteOnce(
+  host: Host,
+  event: NewEvent,
+  { id, at }: { id: string; at: number },
+): Promise<Noted> {
+  return await noted(host, async (journal) =>
+    journal.events.some((known) => known.id === id)
+      ? journal
+      : { ...journal, events: [newEvent(event, { at, by: await nodeNameOf(host), id }), ...journal.events] },
+  );
+}
+
 /** Notes that a lasting problem has begun or continues or, with `over`, that it has ended. */
 export async function noteOutage(
   host: Host,

@@ -4,7 +4,6 @@ import { kvmCopyId, type NamedVm } from '../copies/entry.ts';
 import { readEntry } from '../copies/majority.ts';
 import { withOrder } from '../copies/order.ts';
 import { saveOutdatedHere } from '../copies/saveDefinition.ts';
-import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { withCopyMark } from '../linux/libvirt/definitions/copyMark.ts';
 import { parseDomain } from '../linux/libvirt/definitions/domainXml.ts';
@@ -56,12 +55,6 @@ export function takeReplica(host: Host, { uuid, name }: NamedVm, acceptedS = 0):
         await wantHere(host, definition);
       },
     );
-    void noteEvent(host, {
-      kind: 'vm-power',
-      severity: 'warning',
-      host: self,
-      text: `${name} continues from its replica on ${self}, and has lost up to ${lossInWords(lossS)}.`,
-    });
     return lossS;
   });
 }

@@ -9,7 +9,6 @@ import { kvmCopyId, vmwareCopyId } from '../../copies/entry.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { withOrder } from '../../copies/order.ts';
 import { saveOutdatedHere } from '../../copies/saveDefinition.ts';
-import { noteEvent } from '../../history/note.ts';
 import { nodeNameOf } from '../../host.ts';
 import { withCopyMark } from '../../linux/libvirt/definitions/copyMark.ts';
 import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
@@ -112,12 +111,6 @@ async function take(
       await switchTo({ to: { id: copy.id, host: on }, lostS, make });
     },
   );
-  await noteEvent(host, {
-    kind: 'vm-power',
-    severity: 'warning',
-    host: on,
-    text: `${vm.name} continues from its replica on ${on}, and has lost up to ${lossInWords(lostS)}.`,
-  });
   await settle();
 }
 

@@ -1,0 +1,32 @@
+import { type Finding } from '../../contract/finding.ts';
+import { type Generation } from '../../contract/vm/copies.ts';
+import { lossInWords } from '../../contract/vm/replicas.ts';
+import { noteOnce } from '../history/note.ts';
+import { type Host } from '../host.ts';
+import { notifyInBackground } from '../notify/send.ts';
+
+export function announce(host: Host, { id, title, cause, remedy }: Omit<Finding, 'severity'>): void {
+  host.log.warn({ id }, title);
+  const lines = [cause, remedy].filter((line) => line !== undefined);
+  notifyInBackground(host, {
+    kind: id === 'copy-outdated-runs' ? 'vm-runs-twice' : 'vm-copies',
+    title,
+    lines,
+  });
+}
+
+/** Enters in the history what a switch to a replica has lost. Resolves with that sentence if it is news. Never rejects. */
+export async function noteLoss(
+  host: Host,
+  name: string,
+  { id, at, copy, lostS = 0 }: Generation,
+): Promise<string | undefined> {
+  if (lostS === 0) return undefined;
+  const text = `${name} continues from its replica on ${copy.host}, and has lost up to ${lossInWords(lostS)}.`;
+  const { news } = await noteOnce(
+    host,
+    { kind: 'vm-power', severity: 'warning', host: copy.host, text },
+    { id, at },
+  );
+  return news ? text : undefined;
+}
