@@ -44,6 +44,15 @@ async function untilReplicaOn(
   }
 }
 
+async function mustHaveNoSnapshots(host: Host, uuid: string): Promise<void> {
+  if ((await host.hypervisor.content(uuid)).snapshots?.some(({ kind }) => kind === 'snapshot') === true)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: 'It has snapshots, which a move would leave behind.',
+      remedy: 'Delete them first.',
+    });
+}
+
 /** `migrate`: the ordinary migration, with these further options. */
 export async function moveWithReplica(
   host: Host,
@@ -53,16 +62,12 @@ export async function moveWithReplica(
   migrate: (more: MigrationOptions) => Promise<void>,
 ): Promise<void> {
   const { uuid, name } = vm;
-  if ((await host.hypervisor.content(uuid)).snapshots?.some(({ kind }) => kind === 'snapshot') === true)
-    throw new MinimeError({
-      kind: 'conflict',
-      message: 'It has snapshots, which a move would leave behind.',
-      remedy: 'Delete them first.',
-    });
-
+  await mustHaveNoSnapshots(host, uuid);
   try {
     await untilReplicaOn(host, vm, to, options);
     await goingFirst(host, disksLock(uuid), disksInUse(name), async () => {
+      // A first copy may have taken hours, so nothing that was read before it holds.
+      await mustHaveNoSnapshots(host, uuid);
       const { pass } = await host.backupWork.do(
         'cover-disks',
         { vm: uuid, peer: to },
@@ -70,10 +75,11 @@ export async function moveWithReplica(
       );
       const source = await replicaSources.read(host, uuid);
       if (source?.move === undefined) throw replicaInUse();
+      const now = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
       const receiving = host.peers.call(
         to,
         'replica.receive',
-        { uuid, pass, resumes: vm.state === 'running' },
+        { uuid, pass, resumes: now?.state !== 'paused' || now.pause?.reason === 'busy' },
         { timeoutMs: dayMs },
       );
       try {
