@@ -25,9 +25,13 @@ export function embeddedReplication(
     reach: async (peer) => await connect(cluster, boot, life, peer, storageOn),
     writeMarks: async () =>
       new Map(
-        [...boot.instances.values()].map(({ guest }) => [
+        [...boot.instances.values()].map(({ guest, run }) => [
           guest.name,
-          { run: `${boot.id} ${guest.runs.length}`, writes: String(guest.writes ?? 0) },
+          // libvirt gives a VM its new ID when the start begins.
+          {
+            run: `${boot.id} ${guest.runs.length + Number(run === undefined)}`,
+            writes: String(guest.writes ?? 0),
+          },
         ]),
       ),
     writtenAt: async (path) => cluster.guests.on(path, boot.host)?.runs.at(-1)?.to ?? 0,

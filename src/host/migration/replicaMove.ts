@@ -1,3 +1,4 @@
+import { disksFromPoints } from '../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import {
   type DispatchCallParams,
@@ -62,6 +63,13 @@ export async function moveWithReplica(
   migrate: (more: MigrationOptions) => Promise<void>,
 ): Promise<void> {
   const { uuid, name } = vm;
+  // It gets no replica until then, and that copy may fail for good.
+  if (disksFromPoints(vm.spec.disks).length > 0)
+    throw new MinimeError({
+      kind: 'busy',
+      message: 'It still runs from its restore point.',
+      remedy: 'Move it once its disks are copied.',
+    });
   await mustHaveNoSnapshots(host, uuid);
   try {
     await untilReplicaOn(host, vm, to, options);

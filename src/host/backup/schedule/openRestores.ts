@@ -10,6 +10,7 @@ const retryMs = 10 * 60_000;
 /** The last attempt, which failed. */
 interface Attempt {
   name: string;
+  copyMark: string | undefined;
   /** By `clock.elapsed`. */
   at: number;
   error: ErrorInfo;
@@ -50,8 +51,9 @@ export class OpenRestores {
       const folder = (vmsAt > completed ? vm.runsFrom : undefined) ?? user?.folder;
       return vm.isActive && folder !== undefined ? [{ vm, folder }] : [];
     });
-    for (const uuid of this.#attempts.keys())
-      if (!open.some(({ vm }) => vm.uuid === uuid)) this.#attempts.delete(uuid);
+    for (const [uuid, { copyMark }] of this.#attempts)
+      if (!open.some(({ vm }) => vm.uuid === uuid && (vm.copyMark ?? copyMark) === copyMark))
+        this.#attempts.delete(uuid);
     return open.filter(({ vm }) => {
       const failed = this.#attempts.get(vm.uuid);
       return failed === undefined || this.#clock.elapsed() - failed.at >= retryMs;
@@ -59,14 +61,14 @@ export class OpenRestores {
   }
 
   /** Runs `work`, which copies the disks of this VM, and remembers its outcome. */
-  async noting<T>({ uuid, name }: OwnVm, work: () => Promise<T>): Promise<T> {
+  async noting<T>({ uuid, name, copyMark }: OwnVm, work: () => Promise<T>): Promise<T> {
     try {
       const result = await work();
       this.#attempts.delete(uuid);
       this.#completed.set(uuid, this.#clock.elapsed());
       return result;
     } catch (error) {
-      this.#attempts.set(uuid, { name, at: this.#clock.elapsed(), error: toErrorInfo(error) });
+      this.#attempts.set(uuid, { name, copyMark, at: this.#clock.elapsed(), error: toErrorInfo(error) });
       throw error;
     }
   }

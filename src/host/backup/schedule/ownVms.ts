@@ -12,6 +12,8 @@ export interface OwnVm extends BackedUpVm {
   isActive: boolean;
   /** Folder of the repository that its disks still read from. */
   runsFrom?: string;
+  /** With `runsFrom`: tells one restore from the next. */
+  copyMark?: string | undefined;
   /** As in `VmSpec`. */
   damage?: string;
 }
@@ -75,7 +77,7 @@ async function vmsHere(host: Host, wanted?: string): Promise<SeenVm[]> {
     .map(({ uuid, name, state, spec, persistent }) => {
       const why = persistent ? (isActive(state) ? undefined : whyOff(uuid)) : reasons.transient;
       const [disk] = disksFromPoints(spec.disks);
-      const runsFrom = disk === undefined ? {} : { runsFrom: disk.from.repository };
+      const runsFrom = disk === undefined ? {} : { runsFrom: disk.from.repository, copyMark: spec.copyMark };
       const damage = spec.damage === undefined ? {} : { damage: spec.damage };
       return { uuid, name, isActive: isActive(state), ...runsFrom, ...damage, why };
     });
