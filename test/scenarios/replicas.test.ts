@@ -1,6 +1,7 @@
 import { beforeAll, expect, it } from 'vitest';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { lossesIfOff } from '../../src/health/site/replicaLosses.ts';
 
 const uuid = uuidOf('web');
 
@@ -150,3 +151,42 @@ it('a replica leaves a host that could not run its VM', () =>
     await site.wait(90);
     expect((await replicasOf(site, 'n3')).sent[0].peer).toBe('n2');
   }));
+
+it('a host that boots alone warns of its old disks, and the newer ones stay for a choice', () =>
+  VmwareSite.run(
+    {
+      hosts: [],
+      datastores: [],
+      linux: {
+        hosts: ['n1', 'n3'],
+        witness: true,
+        sharesNothing: true,
+        vms: [{ name: 'web', host: 'n3', local: true }],
+      },
+    },
+    async (site) => {
+      site.write('web');
+      await site.order('n1', 'replica.set', {
+        vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 90 } },
+      });
+      await site.wait(40);
+      const warnings = async () => lossesIfOff('n1', [await replicasOf(site, 'n3')], []).join();
+      expect(await warnings()).toBe('');
+      site.cluster.kill('n3');
+      await site.wait(200);
+      site.write('web');
+      site.cluster.kill('n1');
+      site.cluster.powerOn('n3');
+      await site.wait(60);
+      expect(running(site)).toEqual([]);
+      expect(await warnings()).toContain('may have failed over to n1, and run on there: web (5 min)');
+      await site.order('n3', 'fence.confirm', { target: 'n1' });
+      await site.wait(30);
+      site.write('web');
+      site.cluster.powerOn('n1');
+      await site.wait(120);
+      expect(running(site)).toEqual([['n3', [1, 3]]]);
+      expect(site.copies('web')).toContainEqual(expect.objectContaining({ data: [1, 2], definedOn: ['n1'] }));
+      expect(site.letters.map(({ text }) => text).join()).toContain('Make it the VM');
+    },
+  ));

@@ -116,6 +116,8 @@ export const sentReplicaSchema = named.extend({
   error: errorInfoSchema.optional(),
   /** Set if that was only the pass to a new host: the replica on `peer` is renewed. */
   isRenewed: z.literal(true).optional(),
+  /** Set while it is off and its host cannot tell whether it has failed over: seconds since its disks there were written. */
+  uncheckedS: z.number().optional(),
   /** What its last pass could not do as usual, in sentences. */
   warnings: z.array(z.string()).optional(),
   /** Bytes that were sent for it since the sender started. */

@@ -1,3 +1,4 @@
+import { lossesIfOff } from '../../../src/health/site/replicaLosses.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi, type Scene } from '../judge/scene.ts';
 import { type Actions, cross } from './action.ts';
@@ -62,8 +63,16 @@ export const hostOrders: Actions = {
           (host) => scene.isOff(host) && !scene.declaredOff.has(host),
         ),
       ),
-    run: async ({ admin, scene }, [target = '']) => {
+    run: async ({ admin, scene, vms }, [target = '']) => {
       scene.disturb(target);
+      if (scene.traits.has('replica') && !isEsxi(target)) {
+        const at = otherThan(scene, target);
+        const { replicas } = (await admin.call(at, 'status', {})).sections;
+        const warning = lossesIfOff(target, replicas ? [replicas] : [], []).find((text) =>
+          text.includes('old disks'),
+        );
+        for (const vm of vms) if (warning?.includes(`${vm.name} (`)) vm.oldDisksOn = at;
+      }
       if (isEsxi(target)) await admin.call(admin.keeper, 'vmware.confirmOff', { target });
       else await admin.call(otherThan(scene, target), 'fence.confirm', { target });
       if (scene.isOff(target)) scene.declaredOff.add(target);

@@ -16,6 +16,8 @@ export type Rule =
 export const excuses = {
   /** ESXi's own autostart has started an old copy, as a preview had warned. An error must name the VM. */
   'autostart-was-announced': 0.02,
+  /** A host has started its old disks on the word of an admin, who was warned of that. */
+  'old-disks-were-announced': 0.002,
   /** A guest is left in the memory of an ESXi host without storage, where it cannot write. */
   'in-memory-only': 0.002,
   /** A guest crashed on an unplugged ESXi host. Its lock ended as if that host had lost its storage, so it was fenced. */

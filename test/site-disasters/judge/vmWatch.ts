@@ -39,6 +39,8 @@ export class VmWatch {
   readonly announced = new Set<string>();
   /** Set once one of them has. From then on, nobody can say which data is the VM's. */
   forkedAt: number | undefined;
+  /** The admin has confirmed a host off, after a warning that the VM may then start from its old disks here. For one start. */
+  oldDisksOn: string | undefined;
   /** Where and when it was last seen running. */
   last = { host: '', at: 0 };
   /** When an autostart last started it, if it was not to run until then. */
@@ -116,6 +118,18 @@ export class VmWatch {
       isEsxi(start.host) &&
       this.#hasStartedByItself(start.host);
     this.#replacedBy = undefined;
+    const isAgreed =
+      this.oldDisksOn === start.host &&
+      rivals.length === 0 &&
+      !this.isCurrent(start) &&
+      this.#consentTo(start) === undefined;
+    this.oldDisksOn = undefined;
+    if (isAgreed) {
+      this.#verdict.excused.add('old-disks-were-announced');
+      this.#become(stateOf(start));
+      this.forkedAt = this.#scene.now;
+      return;
+    }
     if (rivals.length > 0 || isReplaced || !this.#mayStart(start)) this.#condemn(start, rivals);
     const used = this.#consentTo(start);
     if (used !== undefined) used.isUsed = true;

@@ -2,10 +2,13 @@ import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
 import { MinimeError } from '../../../contract/errors.ts';
 import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
+import { lossesIfOff } from '../../../health/site/replicaLosses.ts';
+import { poll } from '../../copies/poll.ts';
 import { withdrawPledge } from '../../disk-copies/pledging.ts';
 import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
 import { allTold } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
+import { readReplicasSection, replicatedOnEsxi } from '../../replicas/status.ts';
 import { readVmwareSettings } from '../../vmware/hosts/settings.ts';
 import { confirmOff } from '../../vmware/recovery/admin.ts';
 import { adminHere } from './admin.ts';
@@ -37,6 +40,7 @@ export function addFencing(
       'confirm that a host is off that could not be fenced or does not come back: its VMs start elsewhere',
     )
     .action(async (target: string) => {
+      for (const line of await replicaLosses(host, target).catch(() => [])) output.write(`${line}\n`);
       output.write(
         `If ${target} still runs, its VMs run twice, and both write to the same disks. That destroys them.\n` +
           `Power ${target} off, and check that it really is off. Then type its name to confirm: `,
@@ -93,3 +97,15 @@ const notConfirmed = (target: string): MinimeError =>
     message: 'Nothing was done.',
     cause: `The name that was typed is not ${target}.`,
   });
+
+async function replicaLosses(host: Host, target: string): Promise<string[]> {
+  const own = await readReplicasSection(host);
+  if (Object.keys({ ...own.settings.vms, ...own.settings.vmware }).length === 0) return [];
+  const { answers } = await poll(host, 'members', async (other) =>
+    other === own.host ? own : await host.peers.call(other, 'replica.list', {}, { timeoutMs: 3000 }),
+  );
+  const onEsxi = (await replicatedOnEsxi(host)).flatMap(({ name, from, replica }) =>
+    from === target ? { name, lossS: replica.lossS } : [],
+  );
+  return lossesIfOff(target, [...answers.values()], onEsxi);
+}

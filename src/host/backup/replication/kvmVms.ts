@@ -1,7 +1,7 @@
 import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
 import { type ErrorInfo } from '../../../contract/errors.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
-import { type ReplicaSettings, type ReplicaWish } from '../../../contract/vm/replicas.ts';
+import { type ReplicaSettings, type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { kvmCopyId, standingOf } from '../../copies/entry.ts';
@@ -12,6 +12,7 @@ import { localDisksOf } from '../../replicas/localDisks.ts';
 import { disksInUse } from '../../replicas/locks.ts';
 import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
 import { wishedPeer } from '../../replicas/status.ts';
+import { hasFlag } from '../../run-files/flags.ts';
 import { isSharedPath } from '../../util/sharedPaths.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { choosePeer, plannedHosts, viewOfPeers } from './choosePeer.ts';
@@ -58,6 +59,7 @@ export class KvmVms implements ReplicatedVms {
     for (const sender of senders.values())
       sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
     const marks = await replication.writeMarks(own);
+    const isChecked = await hasFlag(host, 'copies-current');
     const sight = async (vm: VmRecord, wish: ReplicaWish): Promise<Sighted> => {
       const { disks, obstacle } = localDisksOf(vm.spec, (path) =>
         isSharedPath(path, { mounts, sharedFolders }),
@@ -75,6 +77,7 @@ export class KvmVms implements ReplicatedVms {
           (name) => name !== nodeName && dispatch?.hosts[name ?? ''] !== undefined,
         ),
         restMs: 0,
+        uncheckedS: isChecked || run !== undefined ? undefined : await unwrittenS(platform, disks),
         choosePeer: (links, among) => choosePeer(platform, links, { vm, disks }, among),
         source: (to) => kvmSource(platform, { vm, disks, run }, to),
         record: (peer) => record(host, vm, disks, peer),
@@ -101,6 +104,15 @@ export class KvmVms implements ReplicatedVms {
           peer.trials?.find((trial) => trial.uuid === uuid)?.failure !== undefined);
     }
   }
+}
+
+/** It holds until the next round. */
+async function unwrittenS(
+  { host, replication }: Replicating,
+  disks: readonly LocalDiskFile[],
+): Promise<number> {
+  const times = await Promise.all(disks.map(({ path }) => replication.writtenAt(path).catch(() => 0)));
+  return Math.ceil(Math.abs(host.clock.now() - Math.max(0, ...times)) / 1000) + shortestIntervalS;
 }
 
 function whyNotNow(

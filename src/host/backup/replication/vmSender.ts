@@ -41,6 +41,8 @@ export interface Sighted {
   generation: string | undefined;
   /** The same as long as there is nothing to send. */
   mark: string;
+  /** See `SentReplica`. */
+  uncheckedS?: number | undefined;
   /** Where a move or an admin wants the replica. */
   wanted: string | undefined;
   /** The least time from one snapshot to the next, also after a failure. */
@@ -88,6 +90,7 @@ export class VmSender {
 
   /** Begins a pass if one is due. If the VM has not changed, returns the last one instead. */
   look(seen: Sighted): string | undefined {
+    this.status.uncheckedS = seen.uncheckedS;
     if (this.working !== undefined) return undefined;
     const { clock } = this.#parts.platform.host;
     const { peer = '' } = this.status;

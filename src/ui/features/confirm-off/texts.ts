@@ -11,8 +11,6 @@ export const confirmOff = {
   esxi: (host: string) =>
     `Minime takes your word for it. It then also starts those VMs of ${host} that no lock guards: VMs of Workstation, VMs whose disks have none, and those that start from a replica or on KVM.`,
   losses: (vms: string) => `On KVM, these lose what they wrote since their last restore point: ${vms}.`,
-  replicas: (vms: string) =>
-    `These start from their replicas, and lose at most this much: ${vms}. Beyond its limit, a VM waits for you.`,
   danger: (host: string) =>
     `If ${host} still runs, the same VM runs twice, and both write to the same disk. That destroys it.`,
   makeSure: [
