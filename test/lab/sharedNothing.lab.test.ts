@@ -29,6 +29,11 @@ describe('two hosts that share nothing', { concurrent: false }, () => {
   });
   afterAll(() => site?.close());
 
+  test('pass their self-test', async () => {
+    const { exitCode, stdout } = await lab.run('n1', ['vmcl', 'self-test'], { timeoutMs: 300_000 });
+    expect(exitCode, stdout).toBe(0);
+  });
+
   test('survive the loss of their witness, and name it', async () => {
     const pid = await guestPid('n2');
     await lab.kill('n3');

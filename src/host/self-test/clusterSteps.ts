@@ -2,6 +2,7 @@ import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { VmAbilities } from '../../contract/host-api/selfTest.ts';
 import { judgeHeartbeats } from '../../provision/heartbeats.ts';
 import { startOnKvm } from '../copies/gate.ts';
+import { configOf } from '../host.ts';
 import { showProgress } from '../run-files/selfTest.ts';
 import type { TestContext } from './context.ts';
 import { failed, type Step, skipped } from './steps.ts';
@@ -74,7 +75,8 @@ async function listen(context: TestContext): Promise<void> {
   const { host, self } = context;
   const others = await othersOf(context);
   const heartbeats = await host.heartbeats.heard();
-  const problem = judgeHeartbeats(self, { heartbeats }, [self, ...others]).find(
+  const sharesNothing = (await configOf(host)).sharedFolders?.length === 0 || undefined;
+  const problem = judgeHeartbeats(self, { heartbeats, sharesNothing }, [self, ...others]).find(
     ({ severity }) => severity !== 'ok',
   );
   if (problem !== undefined) throw failed(`${problem.title} ${problem.cause ?? ''}`, problem.remedy);
