@@ -6,13 +6,15 @@ import type { OwnVm } from './ownVms.ts';
 import type { UsersOfPoints } from './repositories.ts';
 
 const retryMs = 10 * 60_000;
+/** A restart of the VM ends the copy too. */
+const firstRetryMs = 60_000;
 
 /** The last attempt, which failed. */
 interface Attempt {
   name: string;
   copyMark: string | undefined;
   /** By `clock.elapsed`. */
-  at: number;
+  retryAt: number;
   error: ErrorInfo;
 }
 
@@ -56,7 +58,7 @@ export class OpenRestores {
         this.#attempts.delete(uuid);
     return open.filter(({ vm }) => {
       const failed = this.#attempts.get(vm.uuid);
-      return failed === undefined || this.#clock.elapsed() - failed.at >= retryMs;
+      return failed === undefined || this.#clock.elapsed() >= failed.retryAt;
     });
   }
 
@@ -68,7 +70,9 @@ export class OpenRestores {
       this.#completed.set(uuid, this.#clock.elapsed());
       return result;
     } catch (error) {
-      this.#attempts.set(uuid, { name, copyMark, at: this.#clock.elapsed(), error: toErrorInfo(error) });
+      const info = toErrorInfo(error);
+      const waitMs = this.#attempts.has(uuid) || info.kind === 'cancelled' ? retryMs : firstRetryMs;
+      this.#attempts.set(uuid, { name, copyMark, retryAt: this.#clock.elapsed() + waitMs, error: info });
       throw error;
     }
   }
