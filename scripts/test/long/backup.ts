@@ -113,7 +113,7 @@ export const backupSuites: readonly LongSuite[] = [
     name: 'two-hosts',
     needs: ['lab'],
     runs: [lab('twoHosts')],
-    minutes: 9,
+    minutes: 7,
     guards: ['src/host/disk-copies'],
   },
   {

@@ -15,7 +15,7 @@ import { StatusFile } from '../run-files/statusFile.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { rm } from '../util/files.ts';
-import { readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';
+import { namesIn, readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';
 import { judgeReplicas, replicasRunPath } from './loss.ts';
 import { oldDisks } from './records.ts';
 import { replicaSettings } from './settings.ts';
@@ -110,9 +110,14 @@ export const wishReplicaOn = (host: Host, uuid: string, peer: string | undefined
     ? rm(replicasRunPath(host, `${uuid}.toward`), { force: true })
     : writeUntilReboot(replicasRunPath(host, `${uuid}.toward`), `${host.clock.now()} ${peer}`);
 
-export async function wishedPeer(host: Host, uuid: string): Promise<string | undefined> {
-  const [at, peer] = (await readIfExists(replicasRunPath(host, `${uuid}.toward`)))?.split(' ') ?? [];
-  return Math.abs(host.clock.now() - Number(at)) < minuteMs ? peer : undefined;
+/** By UUID. */
+export async function wishedPeers(host: Host): Promise<Map<string, string | undefined>> {
+  const peers = new Map<string, string | undefined>();
+  for (const name of (await namesIn(replicasRunPath(host, ''))).filter((each) => each.endsWith('.toward'))) {
+    const [at, peer] = (await readIfExists(replicasRunPath(host, name)))?.split(' ') ?? [];
+    if (Math.abs(host.clock.now() - Number(at)) < minuteMs) peers.set(name.replace('.toward', ''), peer);
+  }
+  return peers;
 }
 
 /** Changes when the protection of a replicated VM does. It is in the folder that consoles follow. */

@@ -11,7 +11,7 @@ import { type VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
 import { disksInUse } from '../../replicas/locks.ts';
 import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
-import { wishedPeer } from '../../replicas/status.ts';
+import { wishedPeers } from '../../replicas/status.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { isSharedPath } from '../../util/sharedPaths.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
@@ -59,6 +59,7 @@ export class KvmVms implements ReplicatedVms {
     for (const sender of senders.values())
       sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
     const marks = await replication.writeMarks(own);
+    const wished = await wishedPeers(host);
     const isChecked = await hasFlag(host, 'copies-current');
     const sight = async (vm: VmRecord, wish: ReplicaWish): Promise<Sighted> => {
       const { disks, obstacle } = localDisksOf(vm.spec, (path) =>
@@ -73,7 +74,7 @@ export class KvmVms implements ReplicatedVms {
         generation,
         obstacle: obstacle ?? whyNotNow(vm, run),
         mark: [generation, vm.definitionHash, run, writes].join(),
-        wanted: [await wishedPeer(host, vm.uuid), wish.peer].find(
+        wanted: [wished.get(vm.uuid), wish.peer].find(
           (name) => name !== nodeName && dispatch?.hosts[name ?? ''] !== undefined,
         ),
         restMs: 0,

@@ -115,7 +115,9 @@ export class VmContents {
     // After a boot, disks on the network can be identified only once the host has connected to them.
     const devices = await this.#identify(uuid, definition);
     const stamp = [
-      await stampOf(uuid, spec.nvramPath, this.#options.nvram),
+      spec.nvramPath === undefined && !xml.includes('<tpm')
+        ? ''
+        : await stampOf(uuid, spec.nvramPath, this.#options.nvram),
       JSON.stringify(devices),
       ...snapshots.map((each) => each.xml),
     ].join('\n');

@@ -9,7 +9,7 @@ import { systemClock } from '../../../ports/clock.ts';
 import type { RefusedSnapshot, Snapshot, VmSnapshots } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { writeAtomically } from '../../../util/atomicFile.ts';
-import { mkdir, rename, rm, stat } from '../../../util/files.ts';
+import { mkdir, readdir, rename, rm, stat } from '../../../util/files.ts';
 import { namesIn, readIfExists } from '../../../util/filesIfThere.ts';
 import { toolFailed } from '../../runner/childRunner.ts';
 import { endBackupJob } from '../backupJob.ts';
@@ -71,7 +71,15 @@ export class Snapshots implements VmSnapshots {
   /** The names and uuids of VMs that may have some: most VMs have none, and `read` looks in three folders. */
   async owners(): Promise<ReadonlySet<string>> {
     const folders = [...kinds.map((kind) => join(this.#folders.libvirt, kind)), this.#folders.kept];
-    return new Set((await Promise.all(folders.map(namesIn))).flat());
+    // libvirt leaves an empty folder for each VM that was ever backed up or replicated.
+    const ownersIn = async (folder: string): Promise<string[]> => {
+      const names = await namesIn(folder);
+      const files = await Promise.all(
+        names.map((name) => readdir(join(folder, name)).catch(() => undefined)),
+      );
+      return names.filter((_, index) => files[index]?.length !== 0);
+    };
+    return new Set((await Promise.all(folders.map(ownersIn))).flat());
   }
 
   async keep(uuid: string, snapshots: readonly Snapshot[]): Promise<void> {
