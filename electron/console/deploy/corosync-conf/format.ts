@@ -36,7 +36,9 @@ export function formatCorosyncConf(
       'provider: corosync_votequorum',
       ...(nodes.length === 2
         ? [
-            spec.witness === undefined ? 'two_node: 1' : witnessSection(spec.witness.address),
+            ...(spec.witness === undefined
+              ? ['two_node: 1']
+              : ['expected_votes: 3', witnessSection(spec.witness.address)]),
             'wait_for_all: 1',
           ]
         : []),
@@ -56,7 +58,10 @@ export function formatCorosyncConf(
   ].join('\n');
 }
 
-/** It stores nothing, so without `wait_for_all` a host with old disks could get quorum alone. */
+/**
+ * It stores nothing, so without `wait_for_all` a host with old disks could get quorum alone. That waits for the expected
+ * votes, to which Corosync does not add this one.
+ */
 const witnessSection = (address: string): string =>
   section('device', [
     'model: net',
