@@ -82,6 +82,7 @@ async function startAlone(
   let outcome: StartOutcome | undefined;
   /** True if the VM starts from the definition that this host has, which must then stay whatever happens. */
   let isOnlyCopy = false;
+  let isFromReplica = false;
   let lostS: number | undefined;
   try {
     const isThere = await patiently(host, () => runsHere(host, uuid));
@@ -105,6 +106,7 @@ async function startAlone(
         await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, uuid)]);
       else if (replicated === true || (await needsReplica(host, definition))) {
         lostS = await takeReplica(host, definition);
+        isFromReplica = true;
         isOnlyCopy = true;
       } else {
         // Its definition must not replace that of the copy which is the VM.
@@ -134,7 +136,7 @@ async function startAlone(
     }
     outcome = await startDefined(host, definition, timeoutS);
     if (outcome.outcome === 'running' && lostS !== undefined) outcome = { ...outcome, lostS };
-    else if (lostS !== undefined) await host.agent.startOwnVms();
+    else if (isFromReplica && outcome.outcome !== 'running') await host.agent.startOwnVms();
     if (outcome.outcome === 'running' && definition.autostart) await keepAutostart(host, definition);
     if (outcome.outcome !== 'running' && !isOnlyCopy) await tidyUp(host, home, definition, outcome);
     return outcome;

@@ -22,14 +22,14 @@ import { wantHere } from '../sync/run-record/wantHere.ts';
  * Makes this host's replica the VM, defined and wanted here. Resolves with the seconds that this loses at most.
  * `acceptedS`: a loss beyond the limit that an admin has agreed to.
  */
-export function takeReplica(host: Host, { uuid, name }: NamedVm, acceptedS = 0): Promise<number> {
+export function takeReplica(host: Host, { uuid, name }: NamedVm, acceptedS = 0): Promise<number | undefined> {
   return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
     const self = await nodeNameOf(host);
     if ((await heldReplicas.read(host, uuid))?.taken !== undefined)
       await host.backupWork.do('settle-replica', { vm: uuid });
     const entry = await readEntry(host, { uuid, name });
-    // The answer to an earlier start was lost.
-    if (entry?.current?.copy.host === self) return entry.current.lostS ?? 0;
+    // The answer to an earlier start was lost. Or it was restored here, which is no loss of a replica.
+    if (entry?.current?.copy.host === self) return entry.current.lostS;
     const { held, lossS, obstacle } = await previewReplica(host, { uuid, name });
     if (obstacle !== undefined && lossS > acceptedS)
       throw new MinimeError({

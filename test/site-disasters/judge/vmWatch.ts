@@ -165,6 +165,9 @@ export class VmWatch {
     if (running === undefined) {
       this.#become(consent.state);
       this.#replacedBy = consent;
+    } else if (consent.isFor(running.disk) && stateOf(running) === consent.state) {
+      // A failover is starting it, with just the data that the admin has chosen.
+      this.#become(consent.state);
     } else if (!consent.isFor(running.disk) && !this.#excuseAutostart(running.runsOn[0] ?? ''))
       this.#verdict.fail(
         'outdated-start',
