@@ -110,7 +110,7 @@ function judged({ renewals, copies, settings, now }: Grounds, held: Held, fate?:
   if (generationIn(copies.get(uuid)) !== held.generation)
     return {
       ...of,
-      obstacle: 'its replica there is from before a restore, a failover or a return to a snapshot',
+      obstacle: 'its replica there is from before a restore, a move, a failover or a return to a snapshot',
     };
   const moment = latestOf(held, renewals.get(held.from));
   const lossS = Math.ceil(timeBetween(moment, now, fate && lastWriteOf(fate, moment.at)) / 1000);

@@ -38,7 +38,7 @@ export const texts = {
     vms: (vms: number) =>
       vms === 0
         ? 'No VMs run on it.'
-        : `${count(vms, 'running VM')} on it will go down as in a power failure, and start again on the other hosts.`,
+        : `${count(vms, 'running VM')} on it will go down as in a power failure, and start again on the other hosts. One that starts from a replica loses its last writes.`,
     then: 'A dry run comes first. If it fails, the drill does not start. The record in the history is marked as a drill and compared with the dry run. VMs stay where they were started until you move them home.',
   },
   /** What a dry run found. */

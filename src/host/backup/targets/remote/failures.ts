@@ -52,7 +52,8 @@ export function refusal(name: string, said: string): MinimeError {
     return new MinimeError({
       kind: 'host-key-changed',
       message: `The machine of ${name} does not have the host key that it had when the repository was added.`,
-      cause: 'It was reinstalled, or someone is intercepting the connection.',
+      cause:
+        'It was reinstalled, or someone is intercepting the connection. Or you have typed its address without the key after "#", and root does not know that machine.',
       remedy: `Find out which. If it was reinstalled: ${setUpAgain}`,
     });
   if (/not found|No such file|Cannot find module|unknown command|SyntaxError/.test(said))

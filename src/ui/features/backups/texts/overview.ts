@@ -88,7 +88,8 @@ export const recovery = {
   placing: 'Reading how much memory they need. To skip that, choose a host.',
   withoutRoom: (names: readonly string[]) =>
     `There may be too little free memory to start ${firstOf(names, 5)}.`,
-  notShared: 'Unless all hosts share the folder for their disks, these VMs cannot fail over.',
+  notShared:
+    'Unless all hosts share the folder for their disks, these VMs cannot fail over until they have replicas.',
   action: (vms: number) => `Restore ${count(vms, 'VM')}`,
   vm: (name: string, moment: string, host?: string) =>
     `${name}, as of ${moment}${host === undefined ? '' : `, on ${host}`}`,

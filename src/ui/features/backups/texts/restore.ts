@@ -39,7 +39,7 @@ export const restore = {
   imagesFolderHelp:
     'An existing folder on this host. Nothing in it is overwritten, and nothing is written if there is too little free space.',
   folder: 'Folder for its disks',
-  kvmFolderHelp: 'An existing folder of that host. On shared storage, it can fail over.',
+  kvmFolderHelp: 'An existing folder of that host. On shared storage, or with a replica, it can fail over.',
   onKvm: (label: string) => `${label} on KVM`,
   esxi: {
     bringBack: (vm: string) => `Bring ${vm} back on VMware`,

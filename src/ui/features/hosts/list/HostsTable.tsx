@@ -2,6 +2,7 @@ import { Label } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { ReactNode } from 'react';
 import type { Cluster, ClusterHost } from '../../../../health/site/clusters.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { countedVms, runningCount } from '../../../../health/site/vmCounts.ts';
 import { HostName } from '../../../components/HostName.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
@@ -67,6 +68,10 @@ interface RowProps {
 
 function HostsTableRow({ row: { host, member, name }, cluster, absentAction }: RowProps) {
   const status = hostStatus(host, member);
+  const served = useConsole(
+    (state) =>
+      selectClusters(state).find(({ view }) => host !== null && view.witness?.address === host.address)?.name,
+  );
   if (host === null) {
     return (
       <Tr>
@@ -95,6 +100,11 @@ function HostsTableRow({ row: { host, member, name }, cluster, absentAction }: R
             {words.coordinator}
           </Label>
         ) : null}
+        {served === undefined ? null : (
+          <Label isCompact className="mm-after">
+            {words.witness(served)}
+          </Label>
+        )}
         {host.embedded ? (
           <>
             {' '}

@@ -13,6 +13,7 @@ export const list = {
     booted: 'Booted',
     actions: 'Actions',
   },
+  witness: (cluster: string) => `Witness of ${cluster}`,
   coordinator: 'DC',
   notInConsole: 'A member of the cluster that is not in this console.',
   ofAll: (all: number) => `of ${all}`,

@@ -61,7 +61,7 @@ const newVm = {
   meaning: 'Minime leaves this to virt-manager. Run the command on your computer.',
   host: 'Host',
   shared:
-    'Put its disks in the folder that all hosts share, or a failover cannot start it elsewhere. The VM appears in this list within a second, and is protected within a few more.',
+    'The VM appears in this list within a second. To fail over, it needs its disks in a folder that all hosts share, or local qcow2 disks and a replica.',
 };
 
 /** Selecting VMs. */
