@@ -38,6 +38,12 @@ describe('two hosts that share nothing', { concurrent: false }, () => {
     const pid = await guestPid('n2');
     await lab.kill('n3');
     await untilSaid('n1', /no vote from the witness/);
+    await site.console.until(
+      'the console knows',
+      async () => !(await site.console.view('n1')).sections.cluster.witness.votes,
+    );
+    const order = { clusterId: site.clusterId, node: 'n1', action: 'shut-down', withVms: false };
+    await expect(site.console.call('host.power', order)).rejects.toThrow('n1 stays up');
     await lab.boot('n3');
     for (const host of site.hosts)
       await site.console.until(
@@ -71,6 +77,19 @@ describe('two hosts that share nothing', { concurrent: false }, () => {
     await site.sh('n1', 'systemctl start pacemaker');
     await site.untilHealthy();
     await site.operate('deploy.verify', {});
+  });
+
+  test('after a power cut, wait for each other but not for their witness', async () => {
+    const quorum = async () => (await lab.run('n1', ['corosync-quorumtool', '-s'])).stdout;
+    await Promise.all(site.hosts.map((host) => lab.kill(host)));
+    await lab.boot('n1');
+    await waitUntil('the witness votes for n1', async () => /Total votes: +2/.test(await quorum()));
+    expect(await quorum()).toMatch(/Quorate: +No/);
+    await site.sh('n3', 'systemctl stop corosync-qnetd');
+    await lab.boot('n2');
+    await waitUntil('web runs', async () => (await lab.guests.list('n1', 'running')).includes('web'));
+    await site.sh('n3', 'systemctl start corosync-qnetd');
+    await site.untilHealthy();
   });
 
   test('without a witness, fail over on the word of an admin', async () => {

@@ -1,4 +1,7 @@
+import { mustSpareTheOthers } from '../../../src/contract/cluster/lastVote.ts';
 import type { HostPowerAction } from '../../../src/contract/console-api/calls/clusterCalls.ts';
+import { type HostView } from '../../../src/contract/console-api/consoleApi.ts';
+import { isActive } from '../../../src/contract/vm/vm.ts';
 import { memberSession, onlineMembers } from '../clusters/ask.ts';
 import { findCluster, knownCluster } from '../clusters/clusterRef.ts';
 import { requireUnlocked } from '../deploy/index.ts';
@@ -30,6 +33,15 @@ export const createHostPowerCalls = ({
     const others = onlineMembers(sessions, cluster).flatMap(({ name }) => (name === node ? [] : [name]));
     const session = memberSession(sessions, clusterId, node);
     session.vmcl(); // Throws now if the host is not connected, before an operation is started.
+    const mustSpareVms = (): void => {
+      const runsVms = ({ sections }: HostView): boolean =>
+        sections.cluster?.id === clusterId && sections.vms?.vms.some(({ state }) => isActive(state)) === true;
+      const seen = session.view().sections.cluster;
+      const connected = sessions.views().filter(({ connection }) => connection.state === 'online');
+      if (seen !== undefined && (others.length === 0 || connected.some(runsVms)))
+        mustSpareTheOthers(node, seen);
+    };
+    mustSpareVms();
     const { entry } = session.view();
     const turn = entry.embedded === true ? switchEmbedded(embedded) : switchHost;
     const title = `${words[action]} ${node}`;
@@ -55,6 +67,7 @@ export const createHostPowerCalls = ({
               switchHost: async (...order) => {
                 // It may have taken hours to migrate its VMs.
                 await mustBeUnlocked();
+                mustSpareVms();
                 await turn(...order);
               },
               hasLeft: () => hasLeft(sessions, { clusterId, node, others }),

@@ -1,3 +1,5 @@
+import { type ClusterSection } from '../../contract/cluster/clusterState.ts';
+import { bringBackVotes, needsEveryVote } from '../../contract/cluster/lastVote.ts';
 import type { Readiness } from '../../contract/cluster/plan.ts';
 import { initialPolicy } from '../../contract/cluster/policy.ts';
 import type { Finding } from '../../contract/finding.ts';
@@ -41,6 +43,7 @@ function questionOf(state: StateToPlan, more: readonly Finding[]): Question {
     toKvm: [],
     problems: [
       ...(state.cluster?.quorate === false ? [noQuorum(state)] : []),
+      ...(state.cluster !== null && needsEveryVote(state.cluster) ? [lastVote(state.cluster)] : []),
       ...(state.policy === null ? [policyUnknown(state)] : []),
       ...problems,
       ...more,
@@ -74,6 +77,13 @@ const noQuorum = ({ name }: StateToPlan): Finding => ({
   severity: 'error',
   title: `${name} has no quorum: no VM would be restarted now.`,
   remedy: 'Bring back hosts until more than half of them are members.',
+});
+
+const lastVote = (cluster: ClusterSection): Finding => ({
+  id: 'readiness-no-quorum',
+  severity: 'error',
+  title: 'The next failure costs the quorum: no VM would restart until that is back.',
+  remedy: bringBackVotes(cluster),
 });
 
 const policyUnknown = ({ name }: StateToPlan): Finding => ({

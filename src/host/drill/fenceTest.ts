@@ -1,4 +1,5 @@
 import type { Fencing } from '../../contract/cluster/clusterState.ts';
+import { mustSpareTheOthers } from '../../contract/cluster/lastVote.ts';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { HostCallResult } from '../../contract/host-api/hostProtocol.ts';
 import { noteEvent } from '../history/note.ts';
@@ -25,6 +26,7 @@ export async function fenceTest(
 ): Promise<HostCallResult<'fence.test'>> {
   const state = await host.engine.state();
   refuse(target, state);
+  if (memberCalled(target, state.members).online) mustSpareTheOthers(target, state);
   await refuseWithoutSbd(host, target, state);
   const started = performance.now();
   const seconds = (): number => Math.round((performance.now() - started) / 100) / 10;

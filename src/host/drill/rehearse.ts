@@ -1,4 +1,5 @@
 import type { Rehearsal, RehearsedVm } from '../../contract/cluster/drill.ts';
+import { bringBackVotes, needsEveryVote } from '../../contract/cluster/lastVote.ts';
 import type { Policy } from '../../contract/cluster/policy.ts';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
@@ -127,16 +128,17 @@ function rehearsed(
   return rehearsedByPlan({ uuid, name }, plan, obstacles.get(uuid));
 }
 
-function engineFindings(target: string, { votes, fencing, members }: EngineState): Finding[] {
+function engineFindings(target: string, state: EngineState): Finding[] {
+  const { votes, fencing, members } = state;
   const findings: Finding[] = [];
   const others = members.filter(({ online, name }) => online && name !== target).length;
-  if (votes !== undefined && others < votes.needed && members.length > 2) {
+  if (votes !== undefined && needsEveryVote(state)) {
     findings.push({
       id: 'drill-no-quorum',
       severity: 'error',
       title: `Without ${target} the others have no quorum, so its VMs would not restart.`,
       cause: `${others} of ${votes.expected} votes would be left; ${votes.needed} are needed.`,
-      remedy: 'Bring back the hosts that are down first.',
+      remedy: bringBackVotes(state),
     });
   }
   if (!fencing.enabled || fencing.method === 'none') {

@@ -74,6 +74,7 @@ function judgeMembership(host: string, cluster: ClusterSection, names: readonly 
             remedy: 'Bring up the other hosts and their heartbeat links.',
           }),
         ]),
+    ...cluster.problems.filter(({ id }) => id === 'witness-lost'),
     ...(missing.length === 0
       ? [good('membership', `${host} sees all hosts as members.`, { host })]
       : missing.map((name) =>

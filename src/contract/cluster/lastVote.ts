@@ -1,0 +1,30 @@
+import { MinimeError } from '../errors.ts';
+import { type ClusterSection } from './clusterState.ts';
+
+type Votes = Pick<ClusterSection, 'quorate' | 'votes' | 'witness'> & {
+  members: readonly { online: boolean }[];
+};
+
+/** True if the other members lose quorum when any one leaves. Of two hosts without a witness, one keeps it. */
+export function needsEveryVote({ quorate, votes, witness, members }: Votes): boolean {
+  const others = members.filter(({ online }) => online).length - 1;
+  if (!quorate || others < 1) return false;
+  return witness === undefined ? members.length > 2 && others < (votes?.needed ?? 0) : !witness.votes;
+}
+
+export const bringBackVotes = ({ witness }: Pick<Votes, 'witness'>): string =>
+  `Bring back ${witness === undefined ? 'the hosts that are down' : `the witness ${witness.address}`} first.`;
+
+/** Before a host is taken down on purpose. Without a disk, SBD resets a host that loses quorum. */
+export function mustSpareTheOthers(
+  target: string,
+  cluster: Votes & { fencing: Pick<ClusterSection['fencing'], 'method'> },
+): void {
+  if (cluster.fencing.method === 'sbd-watchdog' && needsEveryVote(cluster))
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${target} stays up: without it, the other hosts would reset themselves, with their VMs.`,
+      cause: 'They have quorum only with its vote.',
+      remedy: `${bringBackVotes(cluster)} To switch the whole site off, shut down all VMs, then the hosts.`,
+    });
+}
