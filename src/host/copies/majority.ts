@@ -86,7 +86,10 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
 }
 
 /** Corosync gives one of two hosts quorum as soon as they have met, and the other may fail before it was asked. */
-const hasMissedPartner = async (host: Host, { silent, answers, members }: Poll<unknown>): Promise<boolean> =>
+export const hasMissedPartner = async (
+  host: Host,
+  { silent, answers, members }: Poll<unknown>,
+): Promise<boolean> =>
   members.length > 0 && answers.size === 1 && silent.size === 1 && (await hasFlag(host, 'copies-unchecked'));
 
 /** Fetches what this host has missed. True if it is current now. */

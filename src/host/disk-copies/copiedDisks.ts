@@ -7,6 +7,7 @@ import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import { type Ballot, ballotSchema } from '../../contract/vm/copies.ts';
 import { MiB } from '../../util/units.ts';
 import { noBallot } from '../copies/entry.ts';
+import { hasMissedPartner } from '../copies/majority.ts';
 import { isMajority, type Poll, poll } from '../copies/poll.ts';
 import { configOf, type ExclusiveWork, type Host, nodeNameOf } from '../host.ts';
 import { notMounted } from '../linux/quorum-disk/diskErrors.ts';
@@ -95,11 +96,10 @@ class CopiedDisks implements QuorumDisks {
   }
 
   async canUse(): Promise<boolean> {
-    return isMajority(
-      await poll(this.#host, 'members', (other) =>
-        this.#host.peers.call(other, 'hello', { protocol: DISPATCH_PROTOCOL }, answering),
-      ),
+    const asked = await poll(this.#host, 'members', (other) =>
+      this.#host.peers.call(other, 'hello', { protocol: DISPATCH_PROTOCOL }, answering),
     );
+    return isMajority(asked) && !(await hasMissedPartner(this.#host, asked));
   }
 
   async check(home: string): Promise<void> {
@@ -137,6 +137,7 @@ class CopiedDisks implements QuorumDisks {
     for (let tries = 1; ; tries++) {
       const ballot = { epoch: epoch + 1, writer: randomUUID() };
       const asked = await poll(host, 'members', (other) => promise(other, ballot));
+      if (isMajority(asked) && (await hasMissedPartner(host, asked))) throw mayBeOld(home, asked);
       const copies = [...asked.answers.values()];
       epoch = Math.max(ballot.epoch, ...copies.map((copy) => copy?.promised.epoch ?? 0));
       if (isMajority(asked) && copies.every((copy) => copy?.promised.writer === ballot.writer))
@@ -255,6 +256,14 @@ async function filesBelow(
   }
   return found;
 }
+
+/** What this host wrote would replace what the other one knows. */
+const mayBeOld = (home: string, { silent }: Poll<unknown>): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `The definitions of ${home} may be old here: the other host has not answered since this one booted.`,
+    cause: `Bring it back. If it is off for good, run "vmcl confirm-off ${[...silent.keys()].join()}".`,
+  });
 
 const noMajorityFor = (home: string, { silent }: Poll<unknown>): MinimeError =>
   new MinimeError({
