@@ -4,6 +4,7 @@ import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
+import { ReplicasStay } from './ReplicasStay.tsx';
 
 const words = texts.removal;
 
@@ -52,6 +53,7 @@ export function RemoveClusterDialog({ cluster, clusterId, close }: RemoveCluster
           <strong>{words.esxiSilent(silent)}</strong> {words.esxiSilentHint}
         </p>
       )}
+      <ReplicasStay clusterId={clusterId} />
     </ConfirmByTyping>
   );
 }

@@ -2,6 +2,7 @@ import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
+import { ReplicasStay } from './ReplicasStay.tsx';
 
 const words = texts.removal;
 
@@ -35,6 +36,7 @@ export function RemoveFromClusterDialog({
       <p>
         {words.host(node)} <strong>{words.unprotected}</strong>
       </p>
+      <ReplicasStay clusterId={clusterId} node={node} />
     </ConfirmByTyping>
   );
 }

@@ -5,6 +5,7 @@ import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
+import { ReplicasStay } from './ReplicasStay.tsx';
 
 const words = texts.shrink;
 
@@ -19,7 +20,7 @@ export function ShrinkDialog({
 }) {
   const call = useCall();
   const id = useId();
-  const [node, setNode] = useState(cluster.hosts[0]?.name ?? '');
+  const [node, setNode] = useState(cluster.hosts.find(({ host }) => host?.freshness === 'live')?.name ?? '');
   const shrink = async () => {
     const { operationId } = await call('deploy.shrink', { clusterId, node, confirm: cluster.name });
     navigate({ screen: 'activity', operationId });
@@ -43,6 +44,7 @@ export function ShrinkDialog({
       <p>
         {words.what(node)} <strong>{words.loss}</strong>
       </p>
+      <ReplicasStay clusterId={clusterId} />
     </ConfirmByTyping>
   );
 }

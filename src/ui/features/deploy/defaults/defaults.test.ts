@@ -151,6 +151,11 @@ describe('the wizard’s defaults', () => {
     expect(spec.witness).toEqual(witness);
   });
 
+  it('keep the name and the witness of a cluster that is repaired', () => {
+    const deployed = { clusterName: 'shop', witness: { hostId: 'pi', address: '10.0.0.9' } };
+    expect(withDefaults(draft, { ...input, deployed })).toMatchObject(deployed);
+  });
+
   it('never propose a watchdog alone for two hosts', () => {
     const two = threeFacts()
       .slice(0, 2)

@@ -12,6 +12,8 @@ export interface DefaultsInput {
   consoleAddresses: string[];
   /** Names of known clusters. */
   takenNames: string[];
+  /** Of the cluster that these hosts form already. A repair must keep it. */
+  deployed?: Pick<DeployDraft, 'clusterName' | 'witness'> | undefined;
 }
 
 /**
@@ -23,7 +25,9 @@ export function withDefaults(draft: DeployDraft, input: DefaultsInput): DeployDr
   if (facts.length === 0) return draft;
   const free = (part: DraftPart) => !draft.touched.includes(part);
   const next = { ...draft };
-  if (free('clusterName')) next.clusterName = freeName(draft.clusterName, input.takenNames);
+  if (free('clusterName'))
+    next.clusterName = input.deployed?.clusterName ?? freeName(draft.clusterName, input.takenNames);
+  if (free('fencing') && input.deployed !== undefined) next.witness = input.deployed.witness;
   next.nodeNames = defaultNodeNames(facts, free('nodeNames') ? {} : draft.nodeNames);
   if (free('links')) {
     next.links = proposedNetworks(facts, input.consoleAddresses).map(({ network, addresses }) => ({

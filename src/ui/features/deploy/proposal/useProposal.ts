@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'react';
-import { selectClusters, selectFreeHosts } from '../../../../health/site/clusters.ts';
+import { type Cluster, selectClusters, selectFreeHosts } from '../../../../health/site/clusters.ts';
 import { type Action, useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole, useConsoleClient } from '../../../store/ConsoleContext.tsx';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
@@ -13,10 +13,13 @@ import { proposedHosts } from '../draft/eligibility.ts';
 export function useProposal(): Action<[]> {
   const store = useDeployStore();
   const bareEmbedded = useConsole(({ embedded }) => embedded?.bare === true);
-  const free = useConsole(selectFreeHosts);
+  const clusters = useConsole(selectClusters);
+  const free = useConsole(selectFreeHosts).filter(
+    ({ address }) => !clusters.some(({ view }) => view.witness?.address === address),
+  );
   const hostIds = useDeploy(({ draft }) => draft.hostIds);
   // Of several single hosts, only the admin knows which one is to bring its backups into the cluster.
-  const alone = useConsole(selectClusters).flatMap(({ view, viewFrom }) => (view.alone ? viewFrom : []));
+  const alone = clusters.flatMap(({ view, viewFrom }) => (view.alone ? viewFrom : []));
   const proposed = JSON.stringify(
     proposedHosts([...(alone.length === 1 ? alone : []), ...free], bareEmbedded, hostIds),
   );
@@ -53,6 +56,11 @@ function useFacts() {
     // The admin has selected other hosts meanwhile, and those are being asked.
     if (store.getState().draft.hostIds.join() !== hostIds.join()) return;
     const known = client.store.getState();
+    const isChosen = (cluster: Cluster): boolean =>
+      cluster.hosts.some(({ host }) => host !== null && hostIds.includes(host.id));
+    const repaired = selectClusters(known).find((cluster) => !cluster.view.alone && isChosen(cluster));
+    const address = repaired?.view.witness?.address;
+    const hostId = selectFreeHosts(known).find((host) => host.address === address)?.id ?? '';
     store.setState((state) => ({
       facts: Object.fromEntries(hosts.map((facts) => [facts.hostId, facts])),
       sharedFolders,
@@ -61,8 +69,12 @@ function useFacts() {
         facts: hosts,
         sharedFolders,
         consoleAddresses: hostIds.flatMap((id) => known.entries[id]?.address ?? []),
+        deployed: repaired && {
+          clusterName: repaired.name,
+          witness: address === undefined ? undefined : { hostId, address },
+        },
         takenNames: selectClusters(known)
-          .filter((cluster) => !cluster.hosts.some(({ host }) => host !== null && hostIds.includes(host.id)))
+          .filter((cluster) => !isChosen(cluster))
           .map((cluster) => cluster.name),
       }),
     }));

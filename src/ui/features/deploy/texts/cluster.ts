@@ -84,6 +84,8 @@ export const removal = {
   esxi: (hosts: readonly string[]) =>
     `First, Minime removes its key and any account of its own from ${firstOf(hosts, 8)}. VMs on VMware keep running.`,
   esxiSilent: (hosts: readonly string[]) => `Not answering: ${firstOf(hosts, 8)}.`,
+  replicas: (vms: readonly string[]) =>
+    `The replicas of ${firstOf(vms, 8)} stay as files, in .minime-replicas beside the disks. To free that room, delete them first on the pages of their VMs.`,
   esxiSilentHint: 'Key and account then stay there, until you remove them yourself.',
   esxiProtected: 'Switch off the failover of VMware hosts first, under VMware.',
   hostTitle: (host: string, cluster: string) => `Remove ${host} from ${cluster}?`,
