@@ -38,6 +38,7 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
     const { page } = consoles;
     await openTab(page, 'Overview');
     await breakIt(page, 'Kill embedded-3');
+    await see(/3 VMs lost up to .* of writes/);
     await openRecord(page, 'embedded-3');
     await page.getByText('3 of 3', { exact: true }).waitFor();
     await see(/from its replica: lost up to/);

@@ -190,3 +190,16 @@ it('a host that boots alone warns of its old disks, and the newer ones stay for 
       expect(site.letters.map(({ text }) => text).join()).toContain('Make it the VM');
     },
   ));
+
+it('an earlier failure of a host is not reported again with the next', () =>
+  withReplica(async (site) => {
+    site.cluster.kill('n2');
+    await site.wait(40);
+    site.cluster.powerOn('n2');
+    await site.wait(60);
+    site.cluster.kill('n2');
+    await site.wait(40);
+    expect(
+      (await site.health('n1')).problems.filter(({ title }) => title.startsWith('n2 failed')),
+    ).toHaveLength(1);
+  }));

@@ -200,6 +200,8 @@ const failedOverVmSchema = failoverVmSchema
     startingOn: z.string().optional(),
     /** Set if a rule of the policy leaves it down, so that it is not reported as missing. */
     byRule: z.literal(true).optional(),
+    /** If it runs from a replica: the seconds of writes that are lost at most. */
+    lostS: z.number().optional(),
     /** Set if it cannot start because its disk or its definition is gone. */
     isLost: z.literal(true).optional(),
   });
@@ -270,6 +272,7 @@ export function detailsOf({ times, fencing, vms, plan }: FailoverRecord): Failov
           ...(runningAt === undefined ? {} : { runningAt }),
           ...(nextTry === undefined ? {} : { nextTry }),
           ...(why === undefined ? {} : { why }),
+          ...(last?.lostS === undefined ? {} : { lostS: last.lostS }),
           ...(startingOn === undefined ? {} : { startingOn }),
           ...(outcome === 'stays-down' && ruled.has(uuid) ? { byRule: true as const } : {}),
           ...(outcome === 'refused' || (outcome === 'stays-down' && hasLostDisk(attempts))

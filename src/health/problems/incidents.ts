@@ -84,7 +84,7 @@ export const selectIncidents = memoize(
         );
         const own = vmRowsOf(rows, key);
         const waiting = unfenced[key] ?? [];
-        // VMs that failed again later belong to the later incident.
+        // Hosts and VMs that failed again later belong to the later incident.
         const known = new Set<string>();
         const outages = outagesOf(failovers[key] ?? [], returns)
           .map((outage) => incidentOf(outage, cluster, own, known))
@@ -159,7 +159,7 @@ const withoutFailover = (hosts: string[]): Incident => ({
   ...{ stage: 'gone', unfenced: null, failover: null, vms: [] },
 });
 
-/** `known` holds the VMs of later incidents. The VMs of this one are added to it. */
+/** `known` holds the hosts and VMs of later incidents. Those of this one are added to it. */
 function incidentOf(
   outage: readonly Failover[],
   { view }: Cluster,
@@ -169,7 +169,8 @@ function incidentOf(
   const first = outage.at(-1) ?? null;
   const hosts = [...new Set(outage.flatMap(({ failed }) => failed))].sort();
   const members = new Map(view.members.map(({ name, online }) => [name, online]));
-  const absent = hosts.filter((host) => members.get(host) === false);
+  const absent = hosts.filter((host) => members.get(host) === false && !known.has(host));
+  for (const host of hosts) known.add(host);
   /** A VM of another home went down with a failed host, so its own home cannot report on it. */
   const isBack = (home: string): boolean | null => {
     const online = members.get(home);

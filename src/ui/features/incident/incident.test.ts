@@ -67,7 +67,9 @@ describe('the words of an incident', () => {
   });
 
   it('count the time until the last VM is up', () => {
-    const failover = { details: { times: { detected: 1000, ended: 18_000 } } } as Incident['failover'];
+    const failover = {
+      details: { vms: [], times: { detected: 1000, ended: 18_000 } },
+    } as Incident['failover'];
     const last = (vms: IncidentVm[]) => incidentFacts(incident({ failover, vms }), 60_000).at(-1)?.text;
     expect(last([{ ...vm('away'), since: 17_000 }, vm('down')])).toBe('Down for 59 s');
     expect(last([17_000, 41_000].map((since) => ({ ...vm('away'), since })))).toBe('Handled in 40 s');

@@ -1,4 +1,5 @@
 import { listed } from '../../../contract/listed.ts';
+import { lossInWords } from '../../../contract/vm/replicas.ts';
 import type { Incident } from '../../../health/problems/incidents.ts';
 import type { UnfencedHost } from '../../../health/site/failovers.ts';
 import { formatDuration, formatSpan } from '../../components/format.ts';
@@ -73,6 +74,7 @@ export function incidentFacts(incident: Incident, now: number): Fact[] {
   const ranNone = wanted === 0 && (failover?.details?.vms.length ?? 0) === 0;
   if (stage === 'over' && ranNone) facts.push({ tone: 'off', text: words.noVms });
   if (down > 0) facts.push({ tone: 'error', text: words.down(down) });
+  facts.push(...lossFacts(incident));
   if (began === undefined || times?.ended === undefined) return facts;
   // The failover ends when nothing more can be started now. For the admin, it lasts until the last VM is up.
   if (stateCount(incident, 'down', 'starting', 'waiting') > 0)
@@ -80,6 +82,13 @@ export function incidentFacts(incident: Incident, now: number): Fact[] {
   const ups = incident.vms.flatMap(({ since }) => since ?? []);
   const end = ups.length === 0 ? times.ended : Math.max(...ups);
   return [...facts, { tone: 'info', text: words.handledIn(tookText(Math.max(0, end - began))) }];
+}
+
+function lossFacts({ failover }: Incident): Fact[] {
+  const losses = failover?.details?.vms.flatMap(({ lostS }) => lostS ?? []) ?? [];
+  return losses.length === 0
+    ? []
+    : [{ tone: 'warning', text: texts.facts.lost(losses.length, lossInWords(Math.max(...losses))) }];
 }
 
 /** "39 s", "2 min 58 s". */

@@ -58,6 +58,7 @@ const title = {
 const facts = {
   fenced: (when: string) => `Fenced ${when}`,
   runningAgain: (running: number, all: number) => `${running} of ${count(all, 'VM')} running again`,
+  lost: (vms: number, time: string) => `${count(vms, 'VM')} lost up to ${time} of writes`,
   noVms: 'It ran no VMs',
   runningOn: (host: string, vms: string) => `Running on ${host}: ${vms}.`,
   more: (vms: number) => `${vms} more`,
