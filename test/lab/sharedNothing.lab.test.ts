@@ -31,7 +31,7 @@ describe('two hosts that share nothing', { concurrent: false }, () => {
 
   test('pass their self-test', async () => {
     const { exitCode, stdout } = await lab.run('n1', ['vmcl', 'self-test'], { timeoutMs: 300_000 });
-    expect(exitCode, stdout).toBe(0);
+    expect(exitCode === 0 || stdout).toBe(true);
   });
 
   test('survive the loss of their witness, and name it', async () => {
