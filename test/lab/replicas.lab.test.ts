@@ -49,24 +49,36 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
     expect((await protection()).replicaOn).toBe('n2');
   });
 
-  test('moves it without a loss, also to a third host, and the next backup is right', async () => {
+  // The guest is paused: the sample that each backup compares would notice more than one write.
+  test('the first backup after a move has a write from before it', async () => {
     const backUp = `vmcl backup run ${vm} -r /var/backups/vms`;
     await site.sh(
       'n1',
-      `mount --mkdir -t tmpfs backups /var/backups/vms; vmcl backup init /var/backups/vms; ${backUp}`,
+      `virsh suspend ${vm}; mount --mkdir -t tmpfs backups /var/backups/vms; vmcl backup init /var/backups/vms; ${backUp}
+      virsh qemu-monitor-command ${vm} --hmp 'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "aio_write -q -P 7 137M 4k"'`,
     );
     await site.move(vm, 'n1', 'n2');
-    await expectSame('n2');
-    await site.move(vm, 'n2', 'n3');
+    await site.move(vm, 'n2', 'n1');
+    const said = await site.sh('n1', `${backUp} 2>&1`);
+    const image = await site.sh(
+      'n1',
+      `ls /var/backups/vms/${uuid}/2*/vda.qcow2 /var/backups/vms/${uuid}/2*/vda.raw | tail -1`,
+    );
+    await site.sh(
+      'n1',
+      `qemu-io -r -c 'read -P 7 137M 4k' ${image}; qemu-img compare -U ${localDirectory}/${vm}-vda.qcow2 ${image}`,
+    );
+    expect(said).toMatch(/read whole.*bitmap/);
+    await expectSame('n1');
+  });
+
+  test('moves it without a loss, also to a third host', async () => {
+    await site.move(vm, 'n1', 'n3');
+    await expectSame('n3');
     await site.move(vm, 'n3', 'n1');
     await guest.expectStillWriting();
-    await site.sh('n1', `virsh suspend ${vm}; ${backUp}`);
+    await site.sh('n1', `virsh suspend ${vm}`);
     expect(await recordsIn(site.lab, 'n1', `${localDirectory}/${vm}-DISK.qcow2`)).toBeGreaterThan(1000);
-    for (const disk of recorderDisks)
-      await site.sh(
-        'n1',
-        `qemu-img compare -U ${localDirectory}/${vm}-${disk}.qcow2 $(ls /var/backups/vms/${uuid}/2*/${disk}.qcow2 /var/backups/vms/${uuid}/2*/${disk}.raw | tail -1)`,
-      );
     await expectSame('n1');
   });
 

@@ -34,6 +34,22 @@ describe('two hosts that share nothing', { concurrent: false }, () => {
     expect(exitCode === 0 || stdout).toBe(true);
   });
 
+  test('let one that boots alone go on after a warning, on the word of an admin', async () => {
+    await Promise.all(site.hosts.map((host) => lab.kill(host)));
+    await lab.boot('n2');
+    await site.console.until(
+      'n2 waits for n1',
+      async () =>
+        (await site.console.view('n2')).sections.cluster?.waitsFor === 'n1' &&
+        (await site.sent('n2', 'web'))?.uncheckedS > 0,
+    );
+    expect(await site.sh('n2', 'echo n1 | vmcl confirm-off n1')).toMatch(/run on there: web \(\d+ /);
+    await waitUntil('web runs', async () => (await lab.guests.list('n2', 'running')).includes('web'));
+    await lab.boot('n1');
+    await site.untilHealthy();
+    await site.untilReplicated('n2', 'web');
+  });
+
   test('survive the loss of their witness, and name it', async () => {
     const pid = await guestPid('n2');
     await lab.kill('n3');
