@@ -242,12 +242,12 @@ export class EmbeddedCluster {
 
   /**
    * Stops a host cleanly: the host program handles its VMs, the remaining guests shut down, and the engine leaves.
-   * Undefined if the host was off, or died meanwhile.
+   * Undefined if the host was off, died meanwhile, or is stopping already: systemd stops each unit once.
    */
   async #stop(name: string, how: string): Promise<Boot | undefined> {
     const { clock, timing } = this.options;
     const { boot } = this.host(name);
-    if (boot === undefined) return undefined;
+    if (boot === undefined || this.shuttingDown.has(boot)) return undefined;
     this.tell(name, how);
     this.shuttingDown.add(boot);
     if (this.installations.servesCluster(name)) {

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
-import { MinimeError } from '../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
 import { lossesIfOff } from '../../../health/site/replicaLosses.ts';
 import { poll } from '../../copies/poll.ts';
@@ -40,7 +40,10 @@ export function addFencing(
       'confirm that a host is off that could not be fenced or does not come back: its VMs start elsewhere',
     )
     .action(async (target: string) => {
-      for (const line of await replicaLosses(host, target).catch(() => [])) output.write(`${line}\n`);
+      const losses = await replicaLosses(host, target).catch((error: unknown) => [
+        `What replicated VMs would lose is not known: ${toErrorInfo(error).message}`,
+      ]);
+      for (const line of losses) output.write(`${line}\n`);
       output.write(
         `If ${target} still runs, its VMs run twice, and both write to the same disks. That destroys them.\n` +
           `Power ${target} off, and check that it really is off. Then type its name to confirm: `,

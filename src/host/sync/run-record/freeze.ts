@@ -26,10 +26,16 @@ export async function freezeRunRecord(host: Host): Promise<void> {
     await writeRunRecord(disk, { ...record, shutdown: { begunAt: host.clock.now() } }).catch(
       async (error: unknown) => {
         await noteOwnVms(host, { isLast: true });
-        throw error;
+        await unlessUnmounted(host, error);
       },
     );
   });
+}
+
+/** A loss of quorum takes the disk away at any moment. That is the same as if it had not been here. */
+async function unlessUnmounted(host: Host, error: unknown): Promise<void> {
+  if ((await ownDisk(host)) !== undefined) throw error;
+  host.log.warn({}, 'cannot record the shutdown: the quorum disk was unmounted meanwhile');
 }
 
 /** If libvirt does not answer, the record of the last sync counts. It is a few minutes old at most. */
@@ -55,7 +61,7 @@ export async function noteAllStopped(host: Host): Promise<void> {
     await writeRunRecord(disk, {
       ...record,
       shutdown: { ...record.shutdown, stoppedAt: host.clock.now() },
-    });
+    }).catch((error: unknown) => unlessUnmounted(host, error));
   });
 }
 
