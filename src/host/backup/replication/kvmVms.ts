@@ -53,9 +53,11 @@ export class KvmVms implements ReplicatedVms {
         standingOf(copies.get(vm.uuid), kvmCopyId(vm.spec.copyMark)) === 'current',
     );
     if (own.length === 0) return [];
-    this.#judgePeers(senders).catch((error: unknown) =>
-      host.log.info({ error }, 'cannot judge the hosts that keep replicas'),
-    );
+    // It takes a survey of all hosts, and is of no use without a third one to choose.
+    if (Object.keys(dispatch?.hosts ?? {}).length > 2)
+      this.#judgePeers(senders).catch((error: unknown) =>
+        host.log.info({ error }, 'cannot judge the hosts that keep replicas'),
+      );
     for (const sender of senders.values())
       sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
     const marks = await replication.writeMarks(own);
