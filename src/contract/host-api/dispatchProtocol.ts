@@ -31,7 +31,11 @@ const uuid = z.object({ uuid: vmUuidSchema });
 const signedEntry = z.string().max(2 ** 19);
 
 export const dispatchCalls = {
-  hello: { params: z.object({ protocol: z.number().int() }), result: z.object({ host: z.string() }) },
+  /** `withoutAgent`: a process of its own answers, which has no caches. */
+  hello: {
+    params: z.object({ protocol: z.number().int() }),
+    result: z.object({ host: z.string(), withoutAgent: z.boolean().optional() }),
+  },
   survey: { params: nothing, result: hostSurveySchema },
   /** What this host knows of another one, which may have failed. Rejects while Corosync does not run here. */
   'host.fate': { params: z.object({ host: z.string() }), result: hostFateSchema },

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { MinimeError } from '../../contract/errors.ts';
 import { type HostConfig, hostConfigSchema } from '../../contract/host-api/manifest.ts';
 import { hostPaths } from '../../contract/hostPaths.ts';
@@ -10,6 +10,20 @@ import { newerText } from '../util/storedFile.ts';
  * parsed, and with `NewerError` if it is newer.
  */
 export async function readHostConfig(path: string = hostPaths.hostConfig): Promise<HostConfig | undefined> {
+  const now = Date.now();
+  const found = await stat(path).catch(() => undefined);
+  const stamp = [path, found?.ino, found?.ctimeMs].join();
+  if (known?.stamp === stamp) return structuredClone(known.config);
+  const config = await readAnew(path);
+  // The times of files may be as coarse as a second.
+  if (found !== undefined && now - found.ctimeMs > 2000) known = { stamp, config: structuredClone(config) };
+  return config;
+}
+
+/** The agent asks several times a second. */
+let known: { stamp: string; config: HostConfig | undefined } | undefined;
+
+async function readAnew(path: string): Promise<HostConfig | undefined> {
   let text: string;
   try {
     text = await readFile(path, 'utf8');

@@ -97,7 +97,7 @@ export function vmclProgram(
         finish(await answerOriginalCommand(host, peer, command, { serveBackups }));
         return;
       }
-      await dispatch(host, peer, input, output);
+      await dispatch(host, peer, input, output, { withoutAgent: true });
       finish(exitCodes.done);
     });
 

@@ -54,12 +54,12 @@ type Handlers = {
  * host, identified by its key. If a call makes a claim about a third host, and acting on a false claim would
  * lose data, we check with that host first.
  */
-export function dispatchHandlers(host: Host, asker: string): Handlers {
+export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boolean): Handlers {
   return {
     hello: async ({ protocol }) => {
       // During an update, hosts of two successive versions work together.
       if (Math.abs(protocol - DISPATCH_PROTOCOL) > 1) throw otherProtocol(protocol);
-      return { host: await nodeNameOf(host) };
+      return { host: await nodeNameOf(host), withoutAgent };
     },
     survey: async () => {
       const [own, replicas] = await Promise.all([surveyHost(host), judgeReplicas(host)]);

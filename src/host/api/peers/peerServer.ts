@@ -25,10 +25,11 @@ export async function dispatch(
   peer: string,
   input: Readable,
   output: NodeJS.WritableStream,
+  { withoutAgent }: { withoutAgent?: boolean } = {},
 ): Promise<void> {
   const connection = boundedConnection(input, output);
   const underWay = new Set<Promise<unknown>>();
-  registerAll(connection, host, peer, underWay);
+  registerAll(connection, host, peer, underWay, dispatchHandlers(host, peer, withoutAgent));
   const closed = new Promise<void>((resolve) => connection.onClose(resolve));
   connection.onError(([error]) => {
     // A host that tries several addresses drops all connections but one, often before this program is up.
@@ -49,8 +50,8 @@ function registerAll(
   host: Host,
   peer: string,
   underWay: Set<Promise<unknown>>,
+  handlers: ReturnType<typeof dispatchHandlers>,
 ): void {
-  const handlers = dispatchHandlers(host, peer);
   for (const name of Object.keys(handlers) as DispatchCallName[]) {
     // Each handler takes the parameters that the schema of its own call produces.
     const handler = handlers[name] as (params: unknown) => Promise<unknown>;

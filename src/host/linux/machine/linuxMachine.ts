@@ -67,6 +67,8 @@ const bootedFile = '/run/minime/booted';
 export class LinuxMachine implements Machine {
   readonly #runner: Runner;
   readonly #bootedFile: string;
+  /** The agent asks for its identity every second. */
+  readonly #lasting = new CachedValue(readLastingIdentity, { maximumAgeMs: 60_000 });
   readonly #addresses: CachedValue<Address[]>;
   readonly #cards: CachedValue<{ bridges: string[]; cards: string[] }>;
 
@@ -84,26 +86,17 @@ export class LinuxMachine implements Machine {
   }
 
   async identity(): Promise<MachineIdentity> {
-    const [machineId, osRelease, cameUp] = await Promise.all([
-      readFile('/etc/machine-id', 'utf8'),
-      readFile('/etc/os-release', 'utf8'),
-      timeOf(this.#bootedFile),
-    ]);
+    const [lasting, cameUp] = await Promise.all([this.#lasting.get(), timeOf(this.#bootedFile)]);
     const kernel = readProc('stat');
     const init = readProc('1/stat');
     // In a container the kernel booted long before the host, so we add the start time of init.
     const kernelBoot = Number(/^btime (\d+)$/m.exec(kernel)?.[1] ?? 0);
     return {
       hostname: hostname(),
-      machineId: machineId.trim(),
-      distribution: parseOsRelease(osRelease),
+      ...lasting,
       kernel: release(),
       bootedAt: (kernelBoot + Math.floor(startTicks(init) / ticksPerSecond)) * 1000,
       bootId: `${readProc('sys/kernel/random/boot_id').trim()}-${startTicks(init)}-${cameUp}`,
-      dmiUuid: await readFile('/sys/class/dmi/id/product_uuid', 'utf8').then(
-        (text) => text.trim().toLowerCase(),
-        () => undefined,
-      ),
     };
   }
 
@@ -275,4 +268,17 @@ async function timeOf(path: string): Promise<number> {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0;
     throw error;
   }
+}
+
+async function readLastingIdentity(): Promise<
+  Pick<MachineIdentity, 'machineId' | 'distribution' | 'dmiUuid'>
+> {
+  return {
+    machineId: (await readFile('/etc/machine-id', 'utf8')).trim(),
+    distribution: parseOsRelease(await readFile('/etc/os-release', 'utf8')),
+    dmiUuid: await readFile('/sys/class/dmi/id/product_uuid', 'utf8').then(
+      (text) => text.trim().toLowerCase(),
+      () => undefined,
+    ),
+  };
 }

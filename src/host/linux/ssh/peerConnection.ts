@@ -20,6 +20,8 @@ import type { Transport } from './ssh.ts';
 
 /** An open connection keeps a process running on the other host, so we close it when idle. */
 const idleMs = 60_000;
+/** One that was opened before the agent there ran is replaced after a minute, at a pause of this length. */
+const pauseMs = 2000;
 
 /**
  * JSON-RPC with one `vmcl dispatch`. Validates the other host's answers against the schemas of the protocol.
@@ -31,6 +33,7 @@ export class PeerConnection {
   #brokenBy: MinimeError | undefined;
   /** Number of unanswered requests. */
   #asked = 0;
+  #idleMs = idleMs;
   #idle: NodeJS.Timeout | undefined;
   #onBreak: () => void = () => undefined;
   /** Resolves when the connection can no longer be used, which may be before its process has ended. */
@@ -62,8 +65,12 @@ export class PeerConnection {
         throw noAnswer(host, said === '' ? 'What answers there is not vmcl.' : said);
       }
       const connection = new PeerConnection(host, transport);
-      const { host: name } = await connection.request('hello', { protocol: DISPATCH_PROTOCOL });
+      const { host: name, withoutAgent } = await connection.request('hello', { protocol: DISPATCH_PROTOCOL });
       if (name !== host) throw noAnswer(host, `It is ${name} that answers at its address.`);
+      if (withoutAgent)
+        setTimeout(() => {
+          connection.#idleMs = pauseMs;
+        }, idleMs).unref();
       return connection;
     } catch (error) {
       transport.stop();
@@ -92,7 +99,7 @@ export class PeerConnection {
       throw this.#asMinimeError(error, name);
     } finally {
       signal?.removeEventListener('abort', cancel);
-      if (--this.#asked === 0) this.#idle = setTimeout(() => this.close(), idleMs).unref();
+      if (--this.#asked === 0) this.#idle = setTimeout(() => this.close(), this.#idleMs).unref();
     }
   }
 

@@ -32,11 +32,11 @@ afterEach(async () => {
 });
 
 /** A connection to `vmcl dispatch` on the other host. `banner`: output that a shell may print first. */
-function connect(banner = 'Welcome!\n'): Transport {
+function connect(banner = 'Welcome!\n', withoutAgent = false): Transport {
   const input = new PassThrough();
   const output = new PassThrough();
   output.write(banner);
-  closing.push(dispatch(other.host, 'n9', input, output));
+  closing.push(dispatch(other.host, 'n9', input, output, { withoutAgent }));
   let end: (said: string) => void = () => undefined;
   const ended = new Promise<string>((resolve) => {
     end = resolve;
@@ -124,6 +124,20 @@ describe('calling another host', () => {
       vi.advanceTimersByTime(60_000);
       expect(await asking.call('n1', 'vm.ready', { uuid }, patient)).toEqual({ agent: null });
       expect(opened).toEqual(['10.0.0.1', '10.0.0.1']);
+    } finally {
+      vi.useRealTimers();
+    }
+  });
+
+  it('replaces a busy connection that was opened before the agent ran, and keeps the next', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    try {
+      const asking = peers(() => connect('', opened.length === 1));
+      for (let call = 0; call < 20; call++) {
+        await asking.call('n1', 'vm.ready', { uuid }, patient);
+        vi.advanceTimersByTime(10_000);
+      }
+      expect(opened).toHaveLength(2);
     } finally {
       vi.useRealTimers();
     }

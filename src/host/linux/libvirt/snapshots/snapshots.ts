@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { hostPaths } from '../../../../contract/hostPaths.ts';
@@ -9,7 +10,7 @@ import { systemClock } from '../../../ports/clock.ts';
 import type { RefusedSnapshot, Snapshot, VmSnapshots } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { writeAtomically } from '../../../util/atomicFile.ts';
-import { mkdir, readdir, rename, rm, stat } from '../../../util/files.ts';
+import { mkdir, rename, rm, stat } from '../../../util/files.ts';
 import { namesIn, readIfExists } from '../../../util/filesIfThere.ts';
 import { toolFailed } from '../../runner/childRunner.ts';
 import { endBackupJob } from '../backupJob.ts';
