@@ -18,7 +18,7 @@ export async function startReplica(
   host: Host,
   { uuid, acceptedS, by }: HostCallParams<'replica.start'>,
 ): Promise<HostCallResult<'replica.start'>> {
-  const vm = { uuid, name: (await heldReplicas.read(host, uuid))?.name ?? 'The VM' };
+  const vm = { uuid, name: (await heldReplicas.read(host, uuid))?.name ?? uuid };
   const {
     lossS,
     held: { from },

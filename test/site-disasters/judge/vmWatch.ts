@@ -182,6 +182,7 @@ export class VmWatch {
     for (const point of points.filter((each) => !this.#points.has(each.name))) {
       this.#points.add(point.name);
       const state = stateOf(point);
+      this.#followTakenReplica(state);
       const isRecent = (this.#validUntil.get(state) ?? 0) >= timeOf(point.name) - snapshotMs;
       if (!isRecent && !this.isCurrent(point) && ![...this.consents].some((each) => each.state === state))
         this.#verdict.fail(
@@ -193,6 +194,16 @@ export class VmWatch {
     const newest = [...this.#points].at(-1) ?? '';
     if ((points.at(-1)?.name ?? '') < newest && !this.deletedPoints.has(newest))
       this.#verdict.fail('newest-point-removed', 'unasked', `${newest} of ${name} is gone.`);
+  }
+
+  /** A failover has made a replica the only defined copy, and its start was cut off. That loss must be on record too. */
+  #followTakenReplica(state: number): void {
+    const [only, other] = this.copies.filter(({ definedOn }) => definedOn.length > 0);
+    if (only === undefined || other !== undefined || stateOf(only) !== state) return;
+    const writes = this.#lostBy(only);
+    if (writes.length === 0) return;
+    this.replica?.lost(only.definedOn[0] ?? '', writes);
+    this.#become(state);
   }
 
   /** The copies from which it may start. */
