@@ -317,3 +317,15 @@ describe('the keeper', () => {
       });
     }));
 });
+
+it.each([
+  ['its slot, although its name has shifted', { disk: 'sdb', slot: 'scsi0:2' }, ['sda', 'sdb']],
+  ['nothing if its slot is empty now', { disk: 'sdb', slot: 'scsi1:0' }, ['sda', 'sdb', 'sdc']],
+  ['its name if it has no slot', { disk: 'sdb' }, ['sda', 'sdc']],
+])('the choice of a disk excludes %s', (_case, choice, targets) =>
+  VmwareSite.run({ vms: [{ ...web, disks: 3 }] }, async (site) => {
+    await site.work('back-up', { ...ofWeb, exclude: [choice] });
+    const { points } = await site.work('points', ofWeb);
+    expect(points[0]?.disks.map(({ target }) => target)).toEqual(targets);
+  }),
+);

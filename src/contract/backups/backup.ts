@@ -117,6 +117,8 @@ export const backupOptionsSchema = z.object({
         vm: vmUuidSchema.optional(),
         /** Name of the disk in the VM: vdb, … */
         disk: z.string().regex(/^[a-z0-9]{1,32}$/, 'Name a disk as the VM does, e.g. vdb.'),
+        /** On VMware, where names shift when a disk is added, this counts instead: scsi0:1, … */
+        slot: z.string().max(32).optional(),
       }),
     )
     .max(1000)

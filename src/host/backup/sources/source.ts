@@ -50,7 +50,7 @@ export interface SnapshotOptions {
   tracked: ReadonlyMap<string, string>;
   /** Let the guest agent freeze the file systems, if it answers. */
   freeze: boolean;
-  /** Targets of disks that an admin does not want backed up. */
+  /** Targets, or VMware's slots, of disks that an admin does not want backed up. */
   excluded: readonly string[];
   /** For replicas: track changes also while the VM is off, or has snapshots. */
   alwaysTracks?: boolean;

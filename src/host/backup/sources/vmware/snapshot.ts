@@ -88,7 +88,8 @@ function choose(
   for (const disk of vm.disks) {
     const target = targets.get(disk.slot);
     const why = target === undefined ? 'its .vmx does not name it' : whyLeftOut(vm, disk);
-    if (target !== undefined && excluded.includes(target)) leftOut.push(excludedDisk(target));
+    if (target !== undefined && (excluded.includes(target) || excluded.includes(disk.slot)))
+      leftOut.push(excludedDisk(target));
     else if (why !== undefined) leftOut.push({ target: target ?? disk.slot, kind: 'unsupported', why });
     else if (target !== undefined) wanted.set(target, disk.slot);
   }
