@@ -22,7 +22,7 @@ export function readCommandLine(words: readonly string[], version: string): Requ
     text += part;
   };
   const command = webCommand()
-    .description('Opens the console for high availability and backups of libvirt hosts.')
+    .description('Opens the console for backups and failover of KVM and VMware hosts. One host is enough.')
     .addOption(new Option('--web', 'use a browser, even if Electron is installed'))
     .addOption(new Option('--electron', 'use Electron, or fail'))
     .version(version, '-V, --version', 'print the version')

@@ -101,10 +101,14 @@ function checkQuorumDisks({ quorumDisks, fencing, hosts }: DeploymentSpec): Find
 function checkFencing({ fencing, hosts, witness }: DeploymentSpec): Finding[] {
   if (fencing.method !== 'sbd-watchdog' || hosts.length > 2 || witness !== undefined) return [];
   return [
-    bad('watchdog-needs-three', 'Fencing by watchdog alone needs at least three hosts.', {
-      cause: 'Of two hosts that lose sight of each other neither knows that it is the one to reset itself.',
-      remedy: 'Use a poison-pill disk or a fence agent, or add a host or a witness.',
-    }),
+    bad(
+      'watchdog-needs-three',
+      'Fencing by watchdog alone needs at least three hosts, or two and a witness.',
+      {
+        cause: 'Of two hosts that lose sight of each other neither knows that it is the one to reset itself.',
+        remedy: 'Use a poison-pill disk or a fence agent, or add a host or a witness.',
+      },
+    ),
   ];
 }
 

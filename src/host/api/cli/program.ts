@@ -56,7 +56,7 @@ export function vmclProgram(
 
   program
     .command('status')
-    .description('the state of this host and its cluster')
+    .description('the state of this host and its VMs, and all problems')
     .option('--json', 'all of it, for programs')
     .option('--problems', 'with --json: ask the other hosts, and add the problems of the whole cluster')
     .action(async ({ json = false, problems = false }: { json?: boolean; problems?: boolean }) => {
@@ -133,7 +133,7 @@ export function vmclProgram(
 
   program
     .command('note <text>')
-    .description('note in the history of the cluster what was deployed or changed; run by the console')
+    .description('note in the history what was deployed or changed; run by the console')
     .option('--by <admin>', 'who did it')
     .action(async (text: string, { by }: { by?: string }) => {
       const { told } = await noteEvent(host, { kind: 'deployment', severity: 'info', text, by });
@@ -143,7 +143,7 @@ export function vmclProgram(
 
   program
     .command('agent')
-    .description('care for the VMs of this host, and of failed ones, until it is stopped; run by systemd')
+    .description('look after VMs and backups until it is stopped; run by systemd')
     .action(async () => {
       const die = (): void => finish(exitCodes.failed);
       await untilStopped((signal) => {

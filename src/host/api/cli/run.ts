@@ -1,5 +1,8 @@
 import type { Command } from 'commander';
+import { Help } from 'commander';
+import { isAlone } from '../../../contract/host-api/manifest.ts';
 import type { Host } from '../../host.ts';
+import { configIfGood } from '../../host.ts';
 import type { Terminal } from './context.ts';
 import { type ProgramOptions, vmclProgram } from './program.ts';
 import { runProgram } from './runProgram.ts';
@@ -14,5 +17,13 @@ export async function runVmcl(
 ): Promise<void> {
   const program = vmclProgram(host, finish, terminal, options);
   await addMore?.(program);
+  if (argv.length <= 1 && isAlone(await configIfGood(host)))
+    program.configureHelp({
+      visibleCommands: (command) =>
+        new Help().visibleCommands(command).filter((each) => !ofClusters.includes(each.name())),
+    });
   await runProgram(program, argv, { host, terminal, finish });
 }
+
+/** The help of a single host leaves these out. They still work. */
+const ofClusters = ['dispatch', 'peers', 'sync', 'shutdown', 'autostart', 'disk', 'fence', 'confirm-off'];

@@ -11,7 +11,7 @@ import { exitCodeOf, exitCodes, reasonOf } from './exitCodes.ts';
 /** `vmcl`, still without commands. */
 export const emptyProgram = ({ version }: Host, { output, error }: Terminal): Command =>
   new Command('vmcl')
-    .description('The host program of Minime: status, sync and quorum disks of this host.')
+    .description('The host program of Minime: it backs up, restores and restarts VMs of KVM and VMware.')
     .version(version)
     .configureOutput({
       writeOut: (text) => void output.write(text),

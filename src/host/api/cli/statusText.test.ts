@@ -6,7 +6,9 @@ const linesOf = (change: Parameters<typeof statusWith>[0]) => statusText(statusW
 
 test('does not count an outdated copy as a VM', () => {
   const old = vmNamed('db', { copy: { id: 'kvm:', standing: 'outdated' } });
-  expect(linesOf(({ vms }) => vms.vms.push(old))[2]).toBe('2 VMs, 1 running, 0 unprotected');
+  expect(linesOf(({ vms }) => vms.vms.push(old))[2]).toMatch(
+    /^2 VMs, 1 running, 0 unprotected, \d backed up$/,
+  );
 });
 
 test('names a problem once, even if two sections have it', () => {

@@ -1,5 +1,6 @@
 import type { ClusterSection } from '../../../contract/cluster/clusterState.ts';
 import { titleWithHost } from '../../../health/judge.ts';
+import { count } from '../../../util/words.ts';
 import type { Judged } from '../../health/readHealth.ts';
 import { vmsOfSelf } from '../monitoring/observed.ts';
 /** A short summary for people. Programs use --json. */
@@ -9,10 +10,11 @@ export function statusText(judged: Judged): string {
   const vms = vmsOfSelf(judged);
   const running = vms.filter(({ isRunning }) => isRunning).length;
   const unprotected = vms.filter(({ isProtected }) => isProtected === false).length;
+  const backedUp = vms.filter(({ coverage }) => coverage === 'backed-up').length;
   return [
     `${system?.nodeName ?? '?'} (vmcl ${system?.vmclVersion ?? '?'})`,
     engineText(cluster),
-    `${vms.length} VMs, ${running} running, ${unprotected} unprotected`,
+    `${count(vms.length, 'VM')}, ${running} running, ${cluster?.alone ? '' : `${unprotected} unprotected, `}${backedUp} backed up`,
     ...problems.map((finding) => `${finding.severity}: ${titleWithHost(finding)}`),
     ...acknowledged.map((finding) => `acknowledged: ${titleWithHost(finding)}`),
   ].join('\n');
