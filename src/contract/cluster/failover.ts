@@ -122,6 +122,8 @@ export const failoverRecordSchema = z.object({
   owners: z.array(z.object({ host: z.string(), from: time })).min(1),
   /** When each step was reached. Absent if not reached or not known. */
   times: z.object({
+    /** The last sign of life: an answer to the keeper, or for a Linux host, as Corosync's timeouts imply. */
+    lastSeen: time.optional(),
     /** The other hosts noticed the loss. */
     detected: time.optional(),
     /** The lost host was confirmed to be off. */
@@ -162,6 +164,8 @@ export const failoverSummarySchema = z.object({
   failed: z.array(z.string()),
   /** The host that carries it out, or did so last. */
   owner: z.string(),
+  /** The last sign of life of the failed hosts. */
+  lastSeen: time.optional(),
   /** When the other hosts lost contact with the failed ones. */
   detected: time.optional(),
   /** When it began. */
@@ -223,6 +227,13 @@ export type FailoverVm = z.infer<typeof failoverVmSchema>;
 export type FailoverRecord = z.infer<typeof failoverRecordSchema>;
 export type FailoverSummary = z.infer<typeof failoverSummarySchema>;
 
+/** From when downtime counts: the earliest time that is known. */
+export const downSince = ({
+  begun,
+  detected = begun,
+  lastSeen = begun,
+}: Pick<FailoverSummary, 'begun' | 'detected' | 'lastSeen'>): number => Math.min(lastSeen, detected, begun);
+
 /** The stamp of the version that follows `before`. */
 export const nextStamp = (now: number, before: number | undefined): number =>
   Math.max(Math.floor(now), (before ?? 0) + 1);
@@ -236,6 +247,7 @@ export function summaryOf(record: FailoverRecord): FailoverSummary {
     kind: record.kind,
     failed: record.failed,
     owner: record.owners.at(-1)?.host ?? '',
+    ...(record.times.lastSeen === undefined ? {} : { lastSeen: record.times.lastSeen }),
     ...(record.times.detected === undefined ? {} : { detected: record.times.detected }),
     begun: record.times.begun,
     ...(record.drill === undefined ? {} : { drill: true }),

@@ -96,6 +96,8 @@ export const hostLossSchema = z.object({
    * alive.
    */
   state: z.enum(['member', 'fenced', 'left', 'unfenced']),
+  /** Set with `fenced`: Corosync reports a loss when its timeouts have run out, so that much earlier. */
+  lastSeenAt: z.number().optional(),
   detectedAt: z.number().optional(),
   fencedAt: z.number().optional(),
   /** How it was fenced: "fence-sbd", "confirmed by hand". */

@@ -32,6 +32,8 @@ export const vmwareVmViewSchema = vmwareVmSchema
     size: z.number(),
     /** The names of its disks in backups: sda, … */
     disks: z.array(z.string()).optional(),
+    /** Where each of these is attached: scsi0:0, … */
+    slots: z.array(z.string()).optional(),
     /** Set if another copy is the VM. */
     outdated: z.literal(true).optional(),
     /** Set if its host starts it at a boot. */
@@ -66,6 +68,8 @@ export const vmwareHostViewSchema = z.object({
       error: errorInfoSchema,
     })
     .optional(),
+  /** Present as soon as it has missed a poll: when it last answered this keeper, in Unix milliseconds. */
+  lastSeen: z.number().optional(),
   /** When all its `.vmx` files were last compared with their copies. */
   copiedAt: z.number().optional(),
   /** True until this keeper has asked it once: `state` is that of an earlier keeper. */

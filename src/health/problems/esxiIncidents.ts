@@ -55,8 +55,10 @@ function incidentsOf(
 }
 
 /** False if it has booted since this failover, or is silent on purpose. */
-const isStillGone = ({ silent, state, known }: EsxiHost, { begun }: Failover): boolean =>
-  silent !== undefined && (state?.bootedAt ?? 0) <= begun && (known.stopped?.at ?? 0) <= begun;
+const isStillGone = ({ silent, lastSeen, state, known }: EsxiHost, { begun }: Failover): boolean =>
+  (silent !== undefined || (lastSeen ?? begun) < begun) &&
+  (state?.bootedAt ?? 0) <= begun &&
+  (known.stopped?.at ?? 0) <= begun;
 
 const runsAnywhere = ({ vms, moves }: ClusterVmware, uuid: string): boolean =>
   vms.some((vm) => vm.uuid === uuid && runsNow(vm)) ||

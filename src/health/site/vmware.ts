@@ -61,6 +61,8 @@ export const siteHostOf = ({ known, state, silent }: EsxiHost): SiteHost => ({ .
 /** True if it is known to run now. */
 export const runsNow = ({ host, valid, power }: EsxiVm): boolean => host.live && valid && power === 'on';
 
+const quietSince = ({ lastSeen, silent }: VmwareHostView): number | undefined => lastSeen ?? silent?.since;
+
 const byName = new Intl.Collator('en', { numeric: true });
 const isLive = (host: HostIdentity): boolean => host.freshness === 'live';
 
@@ -87,8 +89,8 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
   );
   const hosts = settings.hosts.map((known): EsxiHost => {
     const view = views.get(known.name) ?? { name: known.name };
-    const live = keeper !== null && view.state !== undefined && view.silent === undefined;
-    return { ...view, known, live, staleSince: view.silent?.since ?? last?.host.staleSince ?? null };
+    const live = keeper !== null && view.state !== undefined && quietSince(view) === undefined;
+    return { ...view, known, live, staleSince: quietSince(view) ?? last?.host.staleSince ?? null };
   });
   const listed = hosts
     .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))
@@ -103,8 +105,8 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
 }
 
 /** How far a host's entry is to be trusted. Those of silent hosts count by their age. */
-const weightOf = ({ silent }: VmwareHostView, { valid, power }: VmwareVmView): number =>
-  valid ? (silent?.since ?? Number.MAX_SAFE_INTEGER - Number(power !== 'on')) : -1;
+const weightOf = (view: VmwareHostView, { valid, power }: VmwareVmView): number =>
+  valid ? (quietSince(view) ?? Number.MAX_SAFE_INTEGER - Number(power !== 'on')) : -1;
 
 /** After a failover, the failed host still lists its VMs: in its last state, and once it is back until it is cleaned. */
 function withoutLeftVms(views: readonly VmwareHostView[], moves: readonly KvmMove[]): VmwareHostView[] {
@@ -118,7 +120,7 @@ function withoutLeftVms(views: readonly VmwareHostView[], moves: readonly KvmMov
   return views.map((view) => {
     const hasLeft = (vm: VmwareVmView): boolean => {
       const now = best.get(vm.vmx);
-      if (view.silent !== undefined && onKvm.has(vm.uuid)) return true;
+      if (quietSince(view) !== undefined && onKvm.has(vm.uuid)) return true;
       return now !== undefined && now.weight > weightOf(view, vm) && (!vm.valid || now.uuid === vm.uuid);
     };
     return view.state?.vms.some(hasLeft)

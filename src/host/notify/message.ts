@@ -1,5 +1,6 @@
 import {
   causeText,
+  downSince,
   type FailoverRecord,
   shutDownCleanly,
   summaryOf,
@@ -60,12 +61,20 @@ export function endedMessage(record: FailoverRecord): Message {
     lines: [
       `${running} of ${vms(total)} running.`,
       ...fencingLines(record),
+      ...downtimeLines(record),
       ...outdatedLines(record),
       ...lossLines(record),
       ...leftLines(record),
     ],
     record,
   };
+}
+
+function downtimeLines({ times, vms: all }: FailoverRecord): string[] {
+  const starts = all.flatMap(({ outcome, runningAt }) => (outcome === 'running' ? (runningAt ?? []) : []));
+  if (times.lastSeen === undefined || starts.length === 0) return [];
+  const span = lossInWords(Math.ceil((Math.max(...starts) - downSince(times)) / 1000));
+  return [`The restarted VMs were down for up to ${span} since the last sign of life, plus their boot.`];
 }
 
 const lossLines = ({ vms: all }: FailoverRecord): string[] =>

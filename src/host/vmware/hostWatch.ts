@@ -20,6 +20,8 @@ export class HostWatch {
   isAsked = false;
   /** When the call began that it last answered, by `clock.elapsed`. */
   answeredAt = Number.NEGATIVE_INFINITY;
+  /** The same in Unix milliseconds. */
+  lastSeen: number | undefined;
   copiedAt: number | undefined;
   /** Why its files were not copied: most often, SSH is off. */
   choreError: ErrorInfo | undefined;
@@ -27,6 +29,9 @@ export class HostWatch {
   readonly #leftovers: Leftovers;
   readonly #end = new AbortController();
   readonly #ended: Promise<void>;
+  /** By `clock.elapsed`: when the poll that is under way counts as missed. */
+  #dueAt = Number.POSITIVE_INFINITY;
+  #tookMs = 0;
   #chores: Promise<void> | undefined;
   #choresAt = Number.NEGATIVE_INFINITY;
 
@@ -42,6 +47,11 @@ export class HostWatch {
     return this.isAsked && this.silent === undefined ? this.state : undefined;
   }
 
+  /** True long before a call to a dead host times out. Nothing is decided by it. */
+  get hasMissedPoll(): boolean {
+    return this.silent !== undefined || this.reached.host.clock.elapsed() > this.#dueAt;
+  }
+
   get unlocked(): ReadonlyMap<string, boolean> {
     return this.#files.unlocked;
   }
@@ -52,12 +62,16 @@ export class HostWatch {
 
   /** Asks now. An answer that comes late does not replace that to a later call. */
   async refresh(): Promise<VmwareState> {
-    const askedAt = this.reached.host.clock.elapsed();
+    const { clock } = this.reached.host;
+    const askedAt = clock.elapsed();
     const state = await this.reached.vmware.state();
     if (askedAt >= this.answeredAt) {
       this.state = state;
       this.silent = undefined;
       this.answeredAt = askedAt;
+      this.#tookMs = clock.elapsed() - askedAt;
+      this.lastSeen = Math.floor(clock.now() - this.#tookMs);
+      this.#dueAt = Number.POSITIVE_INFINITY;
     }
     return state;
   }
@@ -79,6 +93,8 @@ export class HostWatch {
     this.state = await this.#files.lastState().catch(() => undefined);
     while (!signal.aborted) {
       const askedAt = host.clock.now();
+      // A host with many VMs always takes long.
+      this.#dueAt = host.clock.elapsed() + pollEveryMs + 2 * this.#tookMs;
       try {
         const state = await this.refresh();
         if (!signal.aborted && this.#chores === undefined)

@@ -17,7 +17,17 @@ import { vmFindings } from './vmFindings.ts';
 
 type Watched = Pick<
   HostWatch,
-  'reached' | 'state' | 'live' | 'silent' | 'copiedAt' | 'choreError' | 'leftovers' | 'unlocked' | 'uuids'
+  | 'reached'
+  | 'state'
+  | 'live'
+  | 'silent'
+  | 'copiedAt'
+  | 'choreError'
+  | 'leftovers'
+  | 'unlocked'
+  | 'uuids'
+  | 'hasMissedPoll'
+  | 'lastSeen'
 >;
 
 export interface Situation {
@@ -80,6 +90,7 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
     const view = {
       name,
       silent,
+      lastSeen: watch.hasMissedPoll ? watch.lastSeen : undefined,
       copiedAt,
       unasked: (live === undefined && silent === undefined) || undefined,
       probing: probing === name || undefined,
@@ -150,6 +161,7 @@ function viewOf(vm: VmwareVm, findings: Finding[], needs: VmwareVmView['needs'])
     size,
     autostart: vm.autostart || undefined,
     disks: [...targetsOf(vm).values()],
+    slots: vm.disks.map(({ slot }) => slot),
     findings,
     needs,
   };

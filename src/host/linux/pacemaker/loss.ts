@@ -74,6 +74,7 @@ export function lossFrom(state: EngineState, target: string, { events, goneSince
   return {
     state: 'fenced',
     ...detected,
+    ...lastSeen(state, detectedAt),
     fencedAt,
     how: howOf(state, listed?.by),
     ...(doubtful ? { doubtful } : {}),
@@ -104,4 +105,10 @@ function howOf({ fencing }: EngineState, by: string | undefined): string {
   if (by === confirmedByHuman) return confirmedByHand;
   const method = fencing.agents[0] ?? (fencing.method === 'sbd-watchdog' ? 'its own watchdog' : 'fencing');
   return by === undefined ? method : `${method}, by ${by}`;
+}
+
+function lastSeen({ timing }: EngineState, detectedAt: number | undefined): Pick<HostLoss, 'lastSeenAt'> {
+  if (detectedAt === undefined || timing?.tokenMs === undefined) return {};
+  const { tokenMs, consensusMs = 1.2 * tokenMs } = timing;
+  return { lastSeenAt: Math.max(0, detectedAt - tokenMs - consensusMs) };
 }

@@ -54,6 +54,7 @@ export class FailureDetector {
       unlocked,
       isQuiet,
       showsLife: seen.lives,
+      lastSeen: watch.lastSeen,
       silentSince: watch.silent?.since,
     };
   }

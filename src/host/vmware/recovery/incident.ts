@@ -32,7 +32,11 @@ export function openIncident(
     kind: cause === 'failover' ? cause : 'rejoin',
     failed: [from],
     owners: [{ host: self, from: now }],
-    times: { detected: entry.lostAt, begun: now },
+    times: {
+      lastSeen: cause === 'failover' ? observation.statuses.get(from)?.lastSeen : undefined,
+      detected: entry.lostAt,
+      begun: now,
+    },
     fencing: fencing === undefined ? {} : { [from]: fencing },
     vms: [],
     drill: entry.drill !== undefined && now - entry.drill.at < 30 * minuteMs ? entry.drill : undefined,

@@ -17,6 +17,8 @@ export interface HostStatus {
   live: VmwareState | undefined;
   /** Set while its API does not answer, in Unix milliseconds. */
   silentSince?: number | undefined;
+  /** When it last answered this keeper, in Unix milliseconds. */
+  lastSeen?: number | undefined;
   /** Nothing has answered at its address for long enough, to any Linux host. */
   isQuiet: boolean;
   /** Its API is silent, but something else answers. */

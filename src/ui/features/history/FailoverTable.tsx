@@ -1,10 +1,10 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { downSince } from '../../../contract/cluster/failover.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { Failover } from '../../../health/site/failovers.ts';
 import { formatDuration } from '../../components/format.ts';
 import { useNow } from '../../components/time/clock.ts';
 import { FailoverCells } from './FailoverCells.tsx';
-import { beganAt } from './failoverWords.ts';
 import { texts } from './texts.ts';
 
 const words = texts.table;
@@ -63,7 +63,7 @@ const Count = ({ number }: { number: number }) =>
 function Took({ failover }: { failover: Failover }) {
   const now = useNow();
   const { state, ended } = failover;
-  const from = beganAt(failover);
+  const from = downSince(failover);
   if (ended !== undefined) return <>{formatDuration(ended - from)}</>;
   if (state === 'running') return <>{formatDuration(Math.floor((now - from) / 1000) * 1000)}</>;
   return <span className="mm-dim">{words.durationUnknown}</span>;

@@ -1,12 +1,13 @@
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
+import { downSince } from '../../../contract/cluster/failover.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { Failover } from '../../../health/site/failovers.ts';
 import { formatDuration } from '../../components/format.ts';
 import { Status } from '../../components/status/Status.tsx';
 import { eventStatus } from './eventWords.ts';
 import { FailoverCells } from './FailoverCells.tsx';
-import { beganAt, countsText } from './failoverWords.ts';
+import { countsText } from './failoverWords.ts';
 import type { HistoryRow } from './historyList.ts';
 import { texts } from './texts.ts';
 import { WhenCell } from './WhenCell.tsx';
@@ -47,7 +48,7 @@ function FailoverRow({ failover, clusterKey }: { failover: Failover; clusterKey:
     <Tr className={state === 'running' ? 'mm-chosen' : ''}>
       <FailoverCells failover={failover} clusterKey={clusterKey}>
         <div className="mm-dim">
-          {ended === undefined ? counts : words.took(counts, formatDuration(ended - beganAt(failover)))}
+          {ended === undefined ? counts : words.took(counts, formatDuration(ended - downSince(failover)))}
         </div>
       </FailoverCells>
     </Tr>

@@ -16,10 +16,6 @@ export function titleOf({
   return drill !== undefined && drill !== false ? words.drill(hosts) : words.failover(hosts);
 }
 
-/** From here on its duration counts, as in its record: from the loss of the host, if that is known. */
-export const beganAt = ({ detected, begun }: Pick<Failover, 'detected' | 'begun'>): number =>
-  detected ?? begun;
-
 /** State of a failover in a few words. */
 export function statusOf({ state, counts }: Pick<Failover, 'state' | 'counts'>): {
   tone: Tone;

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
+import { downSince } from '../../../contract/cluster/failover.ts';
 import type { Failover } from '../../../health/site/failovers.ts';
 import { endedRecord } from '../../testing/fixtures/failoverRecords.ts';
 import { failedOver } from '../../testing/fixtures/failovers.ts';
 import { eventStatus } from './eventWords.ts';
-import { beganAt } from './failoverWords.ts';
 import { historyRows, inView, matches } from './historyList.ts';
 import { totalMs } from './record/steps.ts';
 import type { HistoryView } from './texts.ts';
@@ -41,7 +41,7 @@ describe('the history', () => {
 
   it('measures a failover from the loss of the host, like its record', () => {
     const { failovers } = failedOver().hosts[0]?.sections.history ?? { failovers: [] };
-    const took = failovers.map((one) => (one.ended ?? 0) - beganAt(one));
+    const took = failovers.map((one) => (one.ended ?? 0) - downSince(one));
     expect(took[0]).toBe(totalMs(endedRecord()));
   });
 

@@ -1,3 +1,4 @@
+import { downSince } from '../../../contract/cluster/failover.ts';
 import { listed } from '../../../contract/listed.ts';
 import { lossInWords } from '../../../contract/vm/replicas.ts';
 import type { Incident } from '../../../health/problems/incidents.ts';
@@ -28,7 +29,7 @@ export function incidentTitle(incident: Incident, now: number): string {
   const { hosts, stage, failover } = incident;
   const words = texts.title;
   const who = listed(hosts);
-  const at = failover?.details?.times.detected ?? failover?.begun;
+  const at = failover ? downSince(failover.details?.times ?? failover) : undefined;
   const failed = words.failed(who, at === undefined ? '' : atMoment(at, now));
   const drill = (text: string) => (failover?.drill === true ? words.drill(text) : text);
   switch (stage) {
@@ -59,7 +60,7 @@ export function incidentFacts(incident: Incident, now: number): Fact[] {
   const { failover, stage, hosts } = incident;
   const { times, fencing = {} } = failover?.details ?? {};
   const how = hosts.flatMap((host) => fencing[host] ?? []);
-  const began = times?.detected ?? times?.begun;
+  const began = times && downSince(times);
   const wanted = wantedCount(incident);
   const running = stateCount(incident, 'home', 'away');
   const down = stateCount(incident, 'down');

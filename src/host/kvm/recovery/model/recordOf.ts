@@ -63,6 +63,7 @@ export function recordOf(view: RecordView): FailoverRecord {
     owners: view.owners.map(({ host, from }) => ({ host, from: Math.floor(from) })),
     times: {
       begun: Math.floor(view.begunAt),
+      lastSeen: earliest(losses.map(({ lastSeenAt }) => lastSeenAt)) ?? before?.lastSeen,
       detected,
       fenced,
       ...(view.mountedAt === undefined ? {} : { mounted: Math.floor(view.mountedAt) }),

@@ -1,4 +1,5 @@
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
+import { downSince } from '../../../../contract/cluster/failover.ts';
 import { inOwnTime } from '../../../components/time/moment.ts';
 import { type StepId, texts } from './texts.ts';
 
@@ -48,6 +49,9 @@ function knownSteps(record: FailoverRecord): Known[] {
     { id: 'mounted', name: words.steps.mounted, at: times.mounted },
   ];
   return [
+    ...(times.lastSeen === undefined
+      ? []
+      : [{ id: 'seen' as const, name: words.steps.seen, at: times.lastSeen }]),
     // An ESXi host has no quorum disk, and is fenced later, if at all.
     ...(kind === 'failover' ? ofFailover.slice(0, record.ofVmware ? 1 : undefined) : []),
     { id: 'begun', name: kind === 'failover' ? words.steps.begun : words.rejoinBegun, at: times.begun },
@@ -97,8 +101,7 @@ export function fencingText({ fencing, times }: FailoverRecord): string | null {
 }
 
 /** When a failover began: at the failure, if its time is known. */
-export const beganAt = ({ times }: FailoverRecord): number =>
-  Math.min(times.detected ?? times.begun, times.begun);
+export const beganAt = ({ times }: FailoverRecord): number => downSince(times);
 
 /** Milliseconds from the beginning to the end. Null while the failover is in progress. */
 export function totalMs(record: FailoverRecord): number | null {

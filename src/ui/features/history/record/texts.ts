@@ -1,7 +1,16 @@
 import type { FailoverVm, StartAttempt } from '../../../../contract/cluster/failover.ts';
 import { lossInWords } from '../../../../contract/vm/replicas.ts';
 
-export type StepId = 'detected' | 'fenced' | 'mounted' | 'begun' | 'planned' | 'first' | 'last' | 'ended';
+export type StepId =
+  | 'seen'
+  | 'detected'
+  | 'fenced'
+  | 'mounted'
+  | 'begun'
+  | 'planned'
+  | 'first'
+  | 'last'
+  | 'ended';
 
 const outcomes: Record<FailoverVm['outcome'], string> = {
   pending: 'waiting',
@@ -21,6 +30,7 @@ const attempts: Record<NonNullable<StartAttempt['outcome']> | 'under-way', strin
 };
 
 const steps: Record<StepId, string> = {
+  seen: 'Last sign of life',
   detected: 'Loss detected',
   fenced: 'Fenced',
   mounted: 'Disk mounted',

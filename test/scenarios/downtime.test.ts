@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest';
+import { downSince } from '../../src/contract/cluster/failover.ts';
+import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+
+it('a dead ESXi host shows after one missed poll, and downtime counts from its last answer', () =>
+  VmwareSite.run(
+    { hosts: [{ name: 'e1' }, { name: 'e2' }], vms: [{ name: 'web', host: 'e1' }] },
+    async (site) => {
+      await site.order('n1', 'vmware.protect', { hosts: ['e1', 'e2'] });
+      await site.wait(30);
+      const lastSeen = async () => (await site.section()).keeper?.hosts.map((host) => host.lastSeen);
+      expect(await lastSeen()).toEqual([undefined, undefined]);
+      const cutAt = site.clock.now();
+      site.esxi.cutPower('e1');
+      await site.wait(10);
+      const [seen, other] = await lastSeen();
+      expect([seen <= cutAt, seen > cutAt - 4000, other]).toEqual([true, true, undefined]);
+
+      await site.wait(90);
+      const { history } = (await site.order('n1', 'status', {})).sections;
+      expect(downSince(history.failovers.find(({ ofVmware }) => ofVmware))).toBe(seen);
+      const said = Number(/down for up to (\d+) s/.exec(site.letters.map(({ text }) => text).join())?.[1]);
+      expect(said).toBeGreaterThanOrEqual((site.starts.at(-1).at - cutAt) / 1000);
+    },
+  ));
