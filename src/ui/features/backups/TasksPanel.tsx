@@ -1,5 +1,5 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { TaskRow } from '../../../health/site/backups.ts';
 import { formatBytes } from '../../../util/words.ts';
@@ -7,7 +7,7 @@ import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { formatSpan } from '../../components/format.ts';
 import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { Bounded } from '../../components/lists/Bounded.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Meter } from '../../components/Meter.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age, Since } from '../../components/time/Age.tsx';
@@ -57,23 +57,15 @@ export function TasksPanel({ clusterId, tasks }: { clusterId: string; tasks: rea
         ) : null
       }
     >
-      <Bounded rows={rows.length} label={words.title}>
-        <Table aria-label={words.title} variant="compact">
-          <Thead>
-            <Tr>
-              <Th width={20}>{columns.task}</Th>
-              <Th width={15}>{columns.host}</Th>
-              <Th>{columns.state}</Th>
-              <Th screenReaderText={columns.actions} />
-            </Tr>
-          </Thead>
-          <Tbody>
-            {rows.map((task) => (
-              <TaskLine key={task.id} clusterId={clusterId} task={task} />
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable
+        label={words.title}
+        rows={rows.length}
+        columns={[[columns.task, 20], [columns.host, 15], columns.state, [columns.actions, 'actions']]}
+      >
+        {rows.map((task) => (
+          <TaskLine key={task.id} clusterId={clusterId} task={task} />
+        ))}
+      </DataTable>
     </Panel>
   );
 }

@@ -1,9 +1,9 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { isActive } from '../../../contract/vm/vm.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { ConfirmByTyping } from '../../components/dialogs/ConfirmByTyping.tsx';
+import { SelectField } from '../../components/fields/SelectField.tsx';
 import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts/index.ts';
@@ -17,7 +17,6 @@ interface FenceTestDialogProps {
 }
 
 export function FenceTestDialog({ cluster, clusterId, close }: FenceTestDialogProps) {
-  const id = useId();
   const call = useCall();
   const rows = vmRowsOf(useConsole(selectVmRows), cluster.key);
   // Stay as the dialog was opened: the field would show another host than the selected one if that went down.
@@ -44,13 +43,12 @@ export function FenceTestDialog({ cluster, clusterId, close }: FenceTestDialogPr
       <p>
         {words.what} <strong>{words.reset}</strong> {words.why}
       </p>
-      <FormGroup label={words.host} fieldId={id}>
-        <FormSelect id={id} value={target} onChange={(_event, value) => setTarget(value)}>
-          {members.map(({ name }) => (
-            <FormSelectOption key={name} value={name} label={words.option(name, running(name))} />
-          ))}
-        </FormSelect>
-      </FormGroup>
+      <SelectField
+        label={words.host}
+        value={target}
+        options={members.map(({ name }) => [name, words.option(name, running(name))])}
+        onChange={setTarget}
+      />
       {running(target) === 0 ? null : (
         <p>
           <strong>{words.cutOff(target, running(target))}</strong>

@@ -1,9 +1,10 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { RehearsedVm } from '../../../contract/cluster/drill.ts';
 import type { RehearsedFailure } from '../../../contract/console-api/calls/clusterCalls.ts';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { formatDuration, formatForecast } from '../../components/format.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { mayStayDown, verdictOf, vmStatus } from './drillWords.ts';
 import { texts } from './texts.ts';
@@ -46,21 +47,14 @@ export function RehearsalResult({ result, isEsxi }: { result: RehearsedFailure; 
       </Panel>
       {vms.length === 0 ? null : (
         <Panel title={words.vms} className="mm-scroll-x">
-          <Table aria-label={words.table(target)} variant="compact">
-            <Thead>
-              <Tr>
-                <Th>{columns.vm}</Th>
-                <Th>{columns.on}</Th>
-                <Th className="mm-figure">{columns.after}</Th>
-                <Th>{columns.checked}</Th>
-              </Tr>
-            </Thead>
-            <Tbody>
-              {vms.toSorted(troubleFirst).map((vm) => (
-                <VmRow key={vm.uuid} vm={vm} afterS={startedAtS[vm.uuid]} />
-              ))}
-            </Tbody>
-          </Table>
+          <DataTable
+            label={words.table(target)}
+            columns={[columns.vm, columns.on, [columns.after, 'figure'], columns.checked]}
+          >
+            {vms.toSorted(troubleFirst).map((vm) => (
+              <VmRow key={vm.uuid} vm={vm} afterS={startedAtS[vm.uuid]} />
+            ))}
+          </DataTable>
         </Panel>
       )}
     </>

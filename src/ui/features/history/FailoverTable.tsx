@@ -1,8 +1,9 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { downSince } from '../../../contract/cluster/failover.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { Failover } from '../../../health/site/failovers.ts';
 import { formatDuration } from '../../components/format.ts';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { useNow } from '../../components/time/clock.ts';
 import { FailoverCells } from './FailoverCells.tsx';
 import { texts } from './texts.ts';
@@ -13,25 +14,23 @@ const words = texts.table;
 export function FailoverTable({ cluster, failovers }: { cluster: Cluster; failovers: Failover[] }) {
   return (
     <div className="mm-panel mm-scroll-x">
-      <Table aria-label={words.failovers(cluster.name)} variant="compact">
-        <Thead>
-          <Tr>
-            <Th>{words.when}</Th>
-            <Th>{words.what}</Th>
-            <Th>{words.state}</Th>
-            <Th>{words.by}</Th>
-            <Th className="mm-figure">{words.running}</Th>
-            <Th className="mm-figure">{words.down}</Th>
-            <Th className="mm-figure">{words.refused}</Th>
-            <Th className="mm-figure">{words.duration}</Th>
-          </Tr>
-        </Thead>
-        <Tbody>
-          {failovers.map((failover) => (
-            <FailoverRow key={failover.id} failover={failover} clusterKey={cluster.key} />
-          ))}
-        </Tbody>
-      </Table>
+      <DataTable
+        label={words.failovers(cluster.name)}
+        columns={[
+          words.when,
+          words.what,
+          words.state,
+          words.by,
+          [words.running, 'figure'],
+          [words.down, 'figure'],
+          [words.refused, 'figure'],
+          [words.duration, 'figure'],
+        ]}
+      >
+        {failovers.map((failover) => (
+          <FailoverRow key={failover.id} failover={failover} clusterKey={cluster.key} />
+        ))}
+      </DataTable>
     </div>
   );
 }

@@ -1,9 +1,10 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
 import { downSince } from '../../../contract/cluster/failover.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { Failover } from '../../../health/site/failovers.ts';
 import { formatDuration } from '../../components/format.ts';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { eventStatus } from './eventWords.ts';
 import { FailoverCells } from './FailoverCells.tsx';
@@ -18,25 +19,15 @@ const words = texts.table;
 export function HistoryTable({ cluster, rows }: { cluster: Cluster; rows: HistoryRow[] }) {
   return (
     <div className="mm-panel mm-scroll-x">
-      <Table aria-label={words.events(cluster.name)} variant="compact">
-        <Thead>
-          <Tr>
-            <Th>{words.when}</Th>
-            <Th>{words.what}</Th>
-            <Th>{words.state}</Th>
-            <Th>{words.by}</Th>
-          </Tr>
-        </Thead>
-        <Tbody>
-          {rows.map((row) =>
-            row.kind === 'failover' ? (
-              <FailoverRow key={row.failover.id} failover={row.failover} clusterKey={cluster.key} />
-            ) : (
-              <EventRow key={row.event.id} event={row.event} />
-            ),
-          )}
-        </Tbody>
-      </Table>
+      <DataTable label={words.events(cluster.name)} columns={[words.when, words.what, words.state, words.by]}>
+        {rows.map((row) =>
+          row.kind === 'failover' ? (
+            <FailoverRow key={row.failover.id} failover={row.failover} clusterKey={cluster.key} />
+          ) : (
+            <EventRow key={row.event.id} event={row.event} />
+          ),
+        )}
+      </DataTable>
     </div>
   );
 }

@@ -1,5 +1,4 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useId } from 'react';
+import { SelectField } from '../../components/fields/SelectField.tsx';
 
 interface ChoiceProps<T extends string> {
   label: string;
@@ -10,18 +9,12 @@ interface ChoiceProps<T extends string> {
 }
 
 export function Choice<T extends string>({ label, value, options, names, onChange }: ChoiceProps<T>) {
-  const id = useId();
   return (
-    <FormGroup label={label} fieldId={id}>
-      <FormSelect
-        id={id}
-        value={value}
-        onChange={(_event, chosen) => onChange(options.find((option) => option === chosen) ?? value)}
-      >
-        {options.map((option) => (
-          <FormSelectOption key={option} value={option} label={names[option]} />
-        ))}
-      </FormSelect>
-    </FormGroup>
+    <SelectField
+      label={label}
+      value={value}
+      options={options.map((option) => [option, names[option]])}
+      onChange={(chosen) => onChange(options.find((option) => option === chosen) ?? value)}
+    />
   );
 }

@@ -1,10 +1,11 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { Delivery } from '../../../contract/cluster/notifications.ts';
 import type { TestDelivery } from '../../../contract/console-api/calls/clusterCalls.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
@@ -43,40 +44,30 @@ export function TestPanel({ clusterId, why }: { clusterId: string; why: string |
 }
 
 const Results = ({ hosts }: { hosts: TestDelivery[] }) => (
-  <Table aria-label={words.results} variant="compact">
-    <Thead>
-      <Tr>
-        <Th>{columns.host}</Th>
-        <Th>{columns.email}</Th>
-        <Th>{columns.webhook}</Th>
-        <Th>{columns.ping}</Th>
-      </Tr>
-    </Thead>
-    <Tbody>
-      {hosts.map(({ host, deliveries, error }) => (
-        <Tr key={host}>
-          <Td dataLabel={columns.host}>{host}</Td>
-          {deliveries === undefined ? (
-            <Td colSpan={3}>
-              <Status tone="error">{error?.message ?? words.noResponse}</Status>
+  <DataTable label={words.results} columns={[columns.host, columns.email, columns.webhook, columns.ping]}>
+    {hosts.map(({ host, deliveries, error }) => (
+      <Tr key={host}>
+        <Td dataLabel={columns.host}>{host}</Td>
+        {deliveries === undefined ? (
+          <Td colSpan={3}>
+            <Status tone="error">{error?.message ?? words.noResponse}</Status>
+          </Td>
+        ) : (
+          <>
+            <Td dataLabel={columns.email}>
+              <Outcome delivery={deliveries.email} sent={words.mailAccepted} />
             </Td>
-          ) : (
-            <>
-              <Td dataLabel={columns.email}>
-                <Outcome delivery={deliveries.email} sent={words.mailAccepted} />
-              </Td>
-              <Td dataLabel={columns.webhook}>
-                <Outcome delivery={deliveries.webhook} sent={words.accepted} />
-              </Td>
-              <Td dataLabel={columns.ping}>
-                <Outcome delivery={deliveries.ping ?? { state: 'off' }} sent={words.accepted} />
-              </Td>
-            </>
-          )}
-        </Tr>
-      ))}
-    </Tbody>
-  </Table>
+            <Td dataLabel={columns.webhook}>
+              <Outcome delivery={deliveries.webhook} sent={words.accepted} />
+            </Td>
+            <Td dataLabel={columns.ping}>
+              <Outcome delivery={deliveries.ping ?? { state: 'off' }} sent={words.accepted} />
+            </Td>
+          </>
+        )}
+      </Tr>
+    ))}
+  </DataTable>
 );
 
 function Outcome({ delivery, sent }: { delivery: Delivery; sent: string }) {

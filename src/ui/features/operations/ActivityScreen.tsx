@@ -1,12 +1,13 @@
 import { Button } from '@patternfly/react-core';
 import { ListIcon } from '@patternfly/react-icons';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { Operation } from '../../../contract/console-api/operation.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { formatSpan } from '../../components/format.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useAction } from '../../components/useAction.ts';
@@ -38,26 +39,14 @@ export function ActivityScreen({ operationId }: { operationId: string | null }) 
         </Nothing>
       ) : (
         <div className="mm-panel mm-scroll-x">
-          <Table aria-label={words.table} variant="compact">
-            <Thead>
-              <Tr>
-                <Th>{words.operation}</Th>
-                <Th>{words.state}</Th>
-                <Th>{words.started}</Th>
-                <Th>{words.took}</Th>
-                <Th screenReaderText={words.actions} />
-              </Tr>
-            </Thead>
-            <Tbody>
-              {operations.map((operation) => (
-                <OperationRow
-                  key={operation.id}
-                  operation={operation}
-                  isChosen={operation.id === chosen?.id}
-                />
-              ))}
-            </Tbody>
-          </Table>
+          <DataTable
+            label={words.table}
+            columns={[words.operation, words.state, words.started, words.took, [words.actions, 'actions']]}
+          >
+            {operations.map((operation) => (
+              <OperationRow key={operation.id} operation={operation} isChosen={operation.id === chosen?.id} />
+            ))}
+          </DataTable>
         </div>
       )}
       {chosen === null ? null : (

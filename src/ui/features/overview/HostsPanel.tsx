@@ -1,10 +1,10 @@
 import { Label } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { Cluster, ClusterHost } from '../../../health/site/clusters.ts';
 import { runningCount } from '../../../health/site/vmCounts.ts';
 import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { Bounded } from '../../components/lists/Bounded.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
@@ -19,24 +19,15 @@ const words = texts.hosts;
 export function HostsPanel({ cluster }: { cluster: Cluster }) {
   return (
     <Panel title={words.title} className="mm-scroll-x">
-      <Bounded rows={cluster.hosts.length} label={words.title}>
-        <Table aria-label={words.table(cluster.name)} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{words.host}</Th>
-              <Th>{words.state}</Th>
-              <Th>{words.cpu}</Th>
-              <Th>{words.memory}</Th>
-              <Th>{words.vms}</Th>
-            </Tr>
-          </Thead>
-          <Tbody>
-            {cluster.hosts.map((row) => (
-              <HostRow key={row.name} row={row} clusterKey={cluster.key} />
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable
+        label={words.table(cluster.name)}
+        rows={cluster.hosts.length}
+        columns={[words.host, words.state, words.cpu, words.memory, words.vms]}
+      >
+        {cluster.hosts.map((row) => (
+          <HostRow key={row.name} row={row} clusterKey={cluster.key} />
+        ))}
+      </DataTable>
     </Panel>
   );
 }

@@ -1,9 +1,9 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { formatPart } from '../../components/format.ts';
 import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { Bounded } from '../../components/lists/Bounded.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Meter } from '../../components/Meter.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
@@ -24,24 +24,15 @@ export function QuorumDisksPanel({ cluster }: { cluster: Cluster }) {
       {rows.length === 0 ? (
         <p className="mm-dim">{words.none}</p>
       ) : (
-        <Bounded rows={rows.length} label={words.title}>
-          <Table aria-label={words.table(cluster.name)} variant="compact">
-            <Thead>
-              <Tr>
-                <Th>{words.home}</Th>
-                <Th>{words.mounted}</Th>
-                <Th>{words.used}</Th>
-                <Th>{words.lastSync}</Th>
-                <Th>{words.definitions}</Th>
-              </Tr>
-            </Thead>
-            <Tbody>
-              {rows.map((row) => (
-                <DiskRow key={row.home} row={row} live={live} />
-              ))}
-            </Tbody>
-          </Table>
-        </Bounded>
+        <DataTable
+          label={words.table(cluster.name)}
+          rows={rows.length}
+          columns={[words.home, words.mounted, words.used, words.lastSync, words.definitions]}
+        >
+          {rows.map((row) => (
+            <DiskRow key={row.home} row={row} live={live} />
+          ))}
+        </DataTable>
       )}
     </Panel>
   );

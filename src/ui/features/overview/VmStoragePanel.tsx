@@ -1,4 +1,4 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import {
   storageErrorPercent,
   storageWarningPercent,
@@ -8,7 +8,7 @@ import type { Cluster } from '../../../health/site/clusters.ts';
 import { type VmStorageRow, vmStorageRows } from '../../../health/site/vmStorage.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { Bounded } from '../../components/lists/Bounded.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Meter } from '../../components/Meter.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -25,23 +25,15 @@ export function VmStoragePanel({ cluster }: { cluster: Cluster }) {
   if (rows.length === 0) return null;
   return (
     <Panel title={words.title}>
-      <Bounded rows={rows.length} label={words.title}>
-        <Table aria-label={words.table(cluster.name)} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{words.folder}</Th>
-              <Th>{words.hosts}</Th>
-              <Th>{words.used}</Th>
-              <Th>{words.free}</Th>
-            </Tr>
-          </Thead>
-          <Tbody>
-            {rows.map((row) => (
-              <StorageRow key={row.key} row={row} />
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable
+        label={words.table(cluster.name)}
+        rows={rows.length}
+        columns={[words.folder, words.hosts, words.used, words.free]}
+      >
+        {rows.map((row) => (
+          <StorageRow key={row.key} row={row} />
+        ))}
+      </DataTable>
     </Panel>
   );
 }

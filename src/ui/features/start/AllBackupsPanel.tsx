@@ -1,7 +1,7 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { selectBackups } from '../../../health/site/backups.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { Bounded } from '../../components/lists/Bounded.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useNow } from '../../components/time/clock.ts';
@@ -27,36 +27,25 @@ export function AllBackupsPanel() {
       title={words.title}
       summary={<span className="mm-dim">{words.shown(rows.length, all.length)}</span>}
     >
-      <Bounded rows={rows.length} label={words.title}>
-        <Table aria-label={words.title} variant="compact">
-          <Thead>
-            <Tr>
-              {Object.values(words.columns).map((column) => (
-                <Th key={column}>{column}</Th>
-              ))}
+      <DataTable label={words.title} rows={rows.length} columns={Object.values(words.columns)}>
+        {rows.map((row) => {
+          const { key, uuid, name, host, repository, job } = row;
+          const { tone, word } = backupWord(row, undefined, now);
+          return (
+            <Tr key={[key, job, uuid].join('/')}>
+              <Td dataLabel={words.columns.vm}>
+                <a href={routeHref({ screen: 'restore-points', key, repository, uuid })}>{name}</a>
+              </Td>
+              <Td dataLabel={words.columns.host}>{host.name}</Td>
+              <Td dataLabel={words.columns.last}>
+                <Status tone={tone}>{word}</Status>{' '}
+                {host.freshness === 'live' ? null : <StaleBadge since={host.staleSince} />}
+              </Td>
+              <Td dataLabel={words.columns.repository}>{repository}</Td>
             </Tr>
-          </Thead>
-          <Tbody>
-            {rows.map((row) => {
-              const { key, uuid, name, host, repository, job } = row;
-              const { tone, word } = backupWord(row, undefined, now);
-              return (
-                <Tr key={[key, job, uuid].join('/')}>
-                  <Td dataLabel={words.columns.vm}>
-                    <a href={routeHref({ screen: 'restore-points', key, repository, uuid })}>{name}</a>
-                  </Td>
-                  <Td dataLabel={words.columns.host}>{host.name}</Td>
-                  <Td dataLabel={words.columns.last}>
-                    <Status tone={tone}>{word}</Status>{' '}
-                    {host.freshness === 'live' ? null : <StaleBadge since={host.staleSince} />}
-                  </Td>
-                  <Td dataLabel={words.columns.repository}>{repository}</Td>
-                </Tr>
-              );
-            })}
-          </Tbody>
-        </Table>
-      </Bounded>
+          );
+        })}
+      </DataTable>
     </Panel>
   );
 }

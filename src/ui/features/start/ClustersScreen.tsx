@@ -1,4 +1,4 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { isRunning } from '../../../contract/vm/vm.ts';
 import { clusterHealth, selectConcerns } from '../../../health/problems/concerns.ts';
 import type { Health } from '../../../health/problems/problems.ts';
@@ -9,6 +9,7 @@ import { memoize } from '../../../health/site/memoize.ts';
 import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
@@ -27,23 +28,21 @@ export function ClustersScreen() {
   return (
     <Screen title={texts.title}>
       <Panel title={texts.order}>
-        <Table aria-label={texts.title} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{columns.cluster}</Th>
-              <Th>{columns.health}</Th>
-              <Th>{columns.hosts}</Th>
-              <Th>{columns.running}</Th>
-              <Th>{columns.down}</Th>
-              <Th>{columns.lastFailover}</Th>
-            </Tr>
-          </Thead>
-          <Tbody>
-            {rows.map((row) => (
-              <Row key={row.cluster.key} row={row} />
-            ))}
-          </Tbody>
-        </Table>
+        <DataTable
+          label={texts.title}
+          columns={[
+            columns.cluster,
+            columns.health,
+            columns.hosts,
+            columns.running,
+            columns.down,
+            columns.lastFailover,
+          ]}
+        >
+          {rows.map((row) => (
+            <Row key={row.cluster.key} row={row} />
+          ))}
+        </DataTable>
       </Panel>
       <AllBackupsPanel />
     </Screen>

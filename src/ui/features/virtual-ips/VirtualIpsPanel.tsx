@@ -1,5 +1,5 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { VirtualIp } from '../../../contract/cluster/virtualIp.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
@@ -7,6 +7,7 @@ import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { CellAction } from '../../components/lists/CellAction.tsx';
+import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { AddVirtualIpDialog } from './AddVirtualIpDialog.tsx';
@@ -44,27 +45,20 @@ export function VirtualIpsPanel({ cluster }: { cluster: Cluster }) {
       {virtualIps.length === 0 ? (
         <p className="mm-dim">{texts.none}</p>
       ) : (
-        <Table aria-label={texts.table(cluster.name)} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{columns.name}</Th>
-              <Th>{columns.address}</Th>
-              <Th>{columns.on}</Th>
-              <Th screenReaderText={columns.actions} />
-            </Tr>
-          </Thead>
-          <Tbody>
-            {virtualIps.map((virtualIp) => (
-              <Line
-                key={virtualIp.name}
-                virtualIp={virtualIp}
-                live={live}
-                changeable={changeable}
-                open={(kind) => setOpen({ kind, virtualIp })}
-              />
-            ))}
-          </Tbody>
-        </Table>
+        <DataTable
+          label={texts.table(cluster.name)}
+          columns={[columns.name, columns.address, columns.on, [columns.actions, 'actions']]}
+        >
+          {virtualIps.map((virtualIp) => (
+            <Line
+              key={virtualIp.name}
+              virtualIp={virtualIp}
+              live={live}
+              changeable={changeable}
+              open={(kind) => setOpen({ kind, virtualIp })}
+            />
+          ))}
+        </DataTable>
       )}
       {open?.kind === 'add' && id !== null ? (
         <AddVirtualIpDialog clusterId={id} hosts={hostsOf(cluster)} close={close} />

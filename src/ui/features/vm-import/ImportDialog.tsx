@@ -1,4 +1,4 @@
-import { Checkbox, FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
+import { Checkbox } from '@patternfly/react-core';
 import { Fragment, useId, useState } from 'react';
 import { MinimeError } from '../../../contract/errors.ts';
 import { type ImportedVm, type VmImport, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
@@ -6,6 +6,7 @@ import type { Cluster } from '../../../health/site/clusters.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
+import { SelectField } from '../../components/fields/SelectField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
@@ -119,17 +120,12 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
         {...{ label: words.name, help: words.nameHelp, value: name ?? '', problem: problems['name'] }}
         onChange={(value) => change({ name: value })}
       />
-      <FormGroup label={words.firmware} fieldId={`${id}-firmware`}>
-        <FormSelect
-          id={`${id}-firmware`}
-          value={firmware}
-          onChange={(_event, value) => change({ firmware: value })}
-        >
-          {Object.entries(words.firmwares).map(([value, label]) => (
-            <FormSelectOption key={value} value={value} label={label} />
-          ))}
-        </FormSelect>
-      </FormGroup>
+      <SelectField
+        label={words.firmware}
+        value={firmware}
+        options={Object.entries(words.firmwares)}
+        onChange={(value) => change({ firmware: value })}
+      />
       <Checkbox
         id={id}
         label={words.asCopy}

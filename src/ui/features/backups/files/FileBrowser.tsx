@@ -7,12 +7,13 @@ import {
   ModalFooter,
   Spinner,
 } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { FilePlace, Volume } from '../../../../contract/backups/pointFiles.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { isEnded } from '../../operations/progress.ts';
@@ -191,35 +192,28 @@ function VolumesTable({ volumes, open }: VolumesTableProps) {
     return <Nothing title={words.noVolumes}>{words.noVolumesHint}</Nothing>;
   }
   return (
-    <Table aria-label={words.volumes} variant="compact">
-      <Thead>
-        <Tr>
-          <Th>{columns.name}</Th>
-          <Th>{columns.label}</Th>
-          <Th>{columns.type}</Th>
-          <Th className="mm-figure">{columns.size}</Th>
+    <DataTable
+      label={words.volumes}
+      columns={[columns.name, columns.label, columns.type, [columns.size, 'figure']]}
+    >
+      {volumes.map(({ name, label, type, size, canOpen }) => (
+        <Tr key={name}>
+          <Td dataLabel={columns.name}>
+            {canOpen ? (
+              <Button variant="link" isInline onClick={() => open(name)}>
+                {shownName(name)}
+              </Button>
+            ) : (
+              shownName(name)
+            )}
+          </Td>
+          <Td dataLabel={columns.label}>{shownName(label)}</Td>
+          <Td dataLabel={columns.type}>{canOpen ? type : words.encrypted}</Td>
+          <Td dataLabel={columns.size} className="mm-figure">
+            {size === undefined ? '' : formatBytes(size)}
+          </Td>
         </Tr>
-      </Thead>
-      <Tbody>
-        {volumes.map(({ name, label, type, size, canOpen }) => (
-          <Tr key={name}>
-            <Td dataLabel={columns.name}>
-              {canOpen ? (
-                <Button variant="link" isInline onClick={() => open(name)}>
-                  {shownName(name)}
-                </Button>
-              ) : (
-                shownName(name)
-              )}
-            </Td>
-            <Td dataLabel={columns.label}>{shownName(label)}</Td>
-            <Td dataLabel={columns.type}>{canOpen ? type : words.encrypted}</Td>
-            <Td dataLabel={columns.size} className="mm-figure">
-              {size === undefined ? '' : formatBytes(size)}
-            </Td>
-          </Tr>
-        ))}
-      </Tbody>
-    </Table>
+      ))}
+    </DataTable>
   );
 }

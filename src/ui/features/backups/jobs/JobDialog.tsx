@@ -1,11 +1,11 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import type { BackupJob } from '../../../../contract/backups/backup.ts';
 import { isVaultJob } from '../../../../contract/backups/backup.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { texts } from '../texts/index.ts';
@@ -25,7 +25,6 @@ interface JobDialogProps {
 }
 
 export function JobDialog({ clusterId, backups: now, job, vms, close }: JobDialogProps) {
-  const repositoryId = useId();
   // The settings that the fields were filled from. Saved as a change of these, so that the host refuses if
   // another admin has changed them since.
   const [backups] = useState(now);
@@ -83,35 +82,28 @@ export function JobDialog({ clusterId, backups: now, job, vms, close }: JobDialo
         onChange={(name) => change({ name })}
       />
       {repositories.length > 1 ? (
-        <FormGroup label={words.backUp} fieldId={`${repositoryId}-from`}>
-          <FormSelect
-            id={`${repositoryId}-from`}
-            value={form.from}
-            onChange={(_event, from) => change({ from })}
-          >
-            <FormSelectOption value="" label={words.backUpVms} />
-            {repositories.map(({ name }) => (
-              <FormSelectOption key={name} value={name} label={words.copiesOf(name)} />
-            ))}
-          </FormSelect>
-        </FormGroup>
+        <SelectField
+          label={words.backUp}
+          value={form.from}
+          options={[
+            ['', words.backUpVms],
+            ...repositories.map(({ name }) => [name, words.copiesOf(name)] as const),
+          ]}
+          onChange={(from) => change({ from })}
+        />
       ) : null}
-      <FormGroup label={words.to} fieldId={repositoryId}>
-        <FormSelect
-          id={repositoryId}
-          value={form.repository}
-          onChange={(_event, repository) => change({ repository })}
-        >
-          {repositories.map(({ name, folder }) => (
-            <FormSelectOption key={name} value={name} label={words.repository(name, shownPlace(folder))} />
-          ))}
-        </FormSelect>
+      <SelectField
+        label={words.to}
+        value={form.repository}
+        options={repositories.map(({ name, folder }) => [name, words.repository(name, shownPlace(folder))])}
+        onChange={(repository) => change({ repository })}
+      >
         {problems.repository === undefined ? null : (
           <div role="status" className="mm-field-problem">
             {problems.repository}
           </div>
         )}
-      </FormGroup>
+      </SelectField>
       <JobFields form={form} problems={problems} change={change} vms={vms} isToVault={isToVault} />
     </FormDialog>
   );

@@ -3,6 +3,7 @@ import { useId } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
@@ -66,17 +67,12 @@ export function JobFields({ form, problems, change, vms, isToVault = false }: Jo
           onChange={(limit) => change({ limit })}
         />
       </FormGroup>
-      <FormGroup label={words.check} fieldId="verify">
-        <FormSelect
-          id="verify"
-          value={form.verify}
-          onChange={(_event, value) => change({ verify: value as JobForm['verify'] })}
-        >
-          {Object.entries(isToVault ? texts.vaults.checks : words.checks).map(([value, label]) => (
-            <FormSelectOption key={value} value={value} label={label} />
-          ))}
-        </FormSelect>
-      </FormGroup>
+      <SelectField
+        label={words.check}
+        value={form.verify}
+        options={Object.entries(isToVault ? texts.vaults.checks : words.checks)}
+        onChange={(value) => change({ verify: value as JobForm['verify'] })}
+      />
     </>
   );
 }

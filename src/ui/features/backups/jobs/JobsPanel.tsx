@@ -1,5 +1,5 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { BackupJob } from '../../../../contract/backups/backup.ts';
 import { isVaultJob } from '../../../../contract/backups/backup.ts';
@@ -8,6 +8,7 @@ import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { retentionWord, scheduleWord, vmsWord } from '../backupWords.ts';
@@ -65,77 +66,68 @@ export function JobsPanel({ clusterId, backups, vms }: JobsPanelProps) {
       {jobs.length === 0 ? (
         <p className="mm-dim">{words.none}</p>
       ) : (
-        <Table aria-label={words.table} variant="compact">
-          <Thead>
-            <Tr>
-              <Th width={25}>{columns.name}</Th>
-              <Th width={20}>{columns.vms}</Th>
-              <Th>{columns.schedule}</Th>
-              <Th screenReaderText={columns.actions} />
+        <DataTable
+          label={words.table}
+          columns={[[columns.name, 25], [columns.vms, 20], columns.schedule, [columns.actions, 'actions']]}
+        >
+          {jobs.map((job) => (
+            <Tr key={job.name}>
+              <Td dataLabel={columns.name}>
+                {job.name}
+                <div className="mm-dim">
+                  {job.from === undefined ? words.to(job.repository) : words.copies(job.from, job.repository)}
+                </div>
+              </Td>
+              <Td dataLabel={columns.vms}>
+                {vmsWord(job.vms, vms.nameOf)}
+                {vms.rows.some((vm) => isChosen(job.vms, vm)) ? null : (
+                  <div>
+                    <Status tone="warning">{words.noVm}</Status>
+                  </div>
+                )}
+              </Td>
+              <Td dataLabel={columns.schedule}>
+                {scheduleWord(job.schedule)}
+                <div className="mm-dim">
+                  {isVaultJob(backups.settings, job) ? texts.vaults.byDates : retentionWord(job.retention)}
+                </div>
+                {heldOf(backups, job).length === 0 ? null : (
+                  <div>
+                    <Status tone="warning">
+                      {words.held(heldOf(backups, job).flatMap(({ held }) => held ?? []).length)}
+                    </Status>
+                    <Button
+                      variant="link"
+                      isInline
+                      className="mm-after"
+                      isDisabled={!backups.live}
+                      onClick={() => setOpen({ kind: 'review', job })}
+                    >
+                      {words.review}
+                    </Button>
+                  </div>
+                )}
+              </Td>
+              <Td dataLabel={columns.actions} modifier="fitContent">
+                <div className="mm-cell-actions">
+                  <CellAction
+                    text={words.edit}
+                    label={words.editJob(job.name)}
+                    isDisabled={!backups.live}
+                    onClick={() => setOpen({ kind: 'edit', job })}
+                  />
+                  <CellAction
+                    text={words.remove}
+                    label={words.removeJob(job.name)}
+                    isDanger
+                    isDisabled={!backups.live}
+                    onClick={() => setOpen({ kind: 'remove', job })}
+                  />
+                </div>
+              </Td>
             </Tr>
-          </Thead>
-          <Tbody>
-            {jobs.map((job) => (
-              <Tr key={job.name}>
-                <Td dataLabel={columns.name}>
-                  {job.name}
-                  <div className="mm-dim">
-                    {job.from === undefined
-                      ? words.to(job.repository)
-                      : words.copies(job.from, job.repository)}
-                  </div>
-                </Td>
-                <Td dataLabel={columns.vms}>
-                  {vmsWord(job.vms, vms.nameOf)}
-                  {vms.rows.some((vm) => isChosen(job.vms, vm)) ? null : (
-                    <div>
-                      <Status tone="warning">{words.noVm}</Status>
-                    </div>
-                  )}
-                </Td>
-                <Td dataLabel={columns.schedule}>
-                  {scheduleWord(job.schedule)}
-                  <div className="mm-dim">
-                    {isVaultJob(backups.settings, job) ? texts.vaults.byDates : retentionWord(job.retention)}
-                  </div>
-                  {heldOf(backups, job).length === 0 ? null : (
-                    <div>
-                      <Status tone="warning">
-                        {words.held(heldOf(backups, job).flatMap(({ held }) => held ?? []).length)}
-                      </Status>
-                      <Button
-                        variant="link"
-                        isInline
-                        className="mm-after"
-                        isDisabled={!backups.live}
-                        onClick={() => setOpen({ kind: 'review', job })}
-                      >
-                        {words.review}
-                      </Button>
-                    </div>
-                  )}
-                </Td>
-                <Td dataLabel={columns.actions} modifier="fitContent">
-                  <div className="mm-cell-actions">
-                    <CellAction
-                      text={words.edit}
-                      label={words.editJob(job.name)}
-                      isDisabled={!backups.live}
-                      onClick={() => setOpen({ kind: 'edit', job })}
-                    />
-                    <CellAction
-                      text={words.remove}
-                      label={words.removeJob(job.name)}
-                      isDanger
-                      isDisabled={!backups.live}
-                      onClick={() => setOpen({ kind: 'remove', job })}
-                    />
-                  </div>
-                </Td>
-              </Tr>
-            ))}
-          </Tbody>
-        </Table>
+          ))}
+        </DataTable>
       )}
       {open?.kind === 'edit' ? (
         <JobDialog clusterId={clusterId} backups={backups} job={open.job} vms={vms} close={close} />

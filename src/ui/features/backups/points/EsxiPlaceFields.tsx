@@ -1,7 +1,6 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useId } from 'react';
 import { formatBytes } from '../../../../util/words.ts';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { texts } from '../texts/index.ts';
 import type { EsxiPlace } from './esxiRestore.ts';
 
@@ -12,7 +11,6 @@ export function EsxiPlaceFields({
 }: {
   place: EsxiPlace;
 }) {
-  const id = useId();
   return (
     <>
       <HostSelect
@@ -21,21 +19,12 @@ export function EsxiPlaceFields({
         hosts={hosts}
         onChange={(value) => choose({ host: value })}
       />
-      <FormGroup label={words.datastore} fieldId={id}>
-        <FormSelect
-          id={id}
-          value={datastore}
-          onChange={(_event, value) => choose({ host, datastore: value })}
-        >
-          {datastores.map((each) => (
-            <FormSelectOption
-              key={each.id}
-              value={each.id}
-              label={words.room(each.name, formatBytes(each.free))}
-            />
-          ))}
-        </FormSelect>
-      </FormGroup>
+      <SelectField
+        label={words.datastore}
+        value={datastore}
+        options={datastores.map((each) => [each.id, words.room(each.name, formatBytes(each.free))])}
+        onChange={(value) => choose({ host, datastore: value })}
+      />
     </>
   );
 }

@@ -1,8 +1,8 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { lockText } from '../../../../contract/backups/vault.ts';
 import { formatBytes } from '../../../../util/words.ts';
-import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { useNow } from '../../../components/time/clock.ts';
@@ -26,30 +26,27 @@ interface PointsTableProps {
 /** Newest first, each with a map of what changed. */
 export function PointsTable({ label, slots, actions }: PointsTableProps) {
   return (
-    <Bounded rows={slots.length} label={label}>
-      <Table aria-label={label} variant="compact">
-        <Thead>
-          <Tr>
-            <Th width={20}>{columns.taken}</Th>
-            <Th width={20}>{columns.state}</Th>
-            <Th>{columns.changes}</Th>
-            <Th className="mm-figure">{columns.stored}</Th>
-            <Th screenReaderText={columns.actions} />
-          </Tr>
-        </Thead>
-        <Tbody>
-          {slots
-            .toReversed()
-            .map((slot) =>
-              slot.point === undefined ? (
-                <UnusableLine key={slot.name} slot={slot} remove={actions.remove} />
-              ) : (
-                <PointLine key={slot.name} point={slot.point} actions={actions} />
-              ),
-            )}
-        </Tbody>
-      </Table>
-    </Bounded>
+    <DataTable
+      label={label}
+      rows={slots.length}
+      columns={[
+        [columns.taken, 20],
+        [columns.state, 20],
+        columns.changes,
+        [columns.stored, 'figure'],
+        [columns.actions, 'actions'],
+      ]}
+    >
+      {slots
+        .toReversed()
+        .map((slot) =>
+          slot.point === undefined ? (
+            <UnusableLine key={slot.name} slot={slot} remove={actions.remove} />
+          ) : (
+            <PointLine key={slot.name} point={slot.point} actions={actions} />
+          ),
+        )}
+    </DataTable>
   );
 }
 

@@ -1,4 +1,4 @@
-import { Checkbox, FormGroup, FormSelect, FormSelectOption, Radio } from '@patternfly/react-core';
+import { Checkbox, FormGroup, Radio } from '@patternfly/react-core';
 import { useEffect, useId, useState } from 'react';
 import {
   type DiskFormat,
@@ -10,6 +10,7 @@ import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
 import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { formatSpan } from '../../../components/format.ts';
 import { Status } from '../../../components/status/Status.tsx';
@@ -267,17 +268,16 @@ interface FormatSelectProps {
 
 /** The format of disk images. */
 function FormatSelect({ value, onlyRaw, onChange }: FormatSelectProps) {
-  const id = useId();
   const offered = diskFormats.filter((format) => !onlyRaw || format === 'raw');
   return (
-    <FormGroup label={words.format} fieldId={id}>
-      <FormSelect id={id} value={value} onChange={(_event, format) => onChange(format as DiskFormat)}>
-        {offered.map((format) => (
-          <FormSelectOption key={format} value={format} label={words.formats[format]} />
-        ))}
-      </FormSelect>
+    <SelectField
+      label={words.format}
+      value={value}
+      options={offered.map((format) => [format, words.formats[format]])}
+      onChange={(format) => onChange(format as DiskFormat)}
+    >
       {onlyRaw ? <p className="mm-dim">{words.onlyRaw}</p> : null}
-    </FormGroup>
+    </SelectField>
   );
 }
 

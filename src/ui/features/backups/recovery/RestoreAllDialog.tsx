@@ -1,7 +1,7 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useId, useMemo, useState } from 'react';
+import { useMemo, useState } from 'react';
 import { folderSchema } from '../../../../contract/backups/backup.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -42,7 +42,7 @@ const startChoice = (isUnsure: boolean): Choice => ({
 /** Brings back a lost site: its VMs, what they need of libvirt, and its settings. */
 export function RestoreAllDialog(props: RestoreAllDialogProps) {
   const { clusterId, backups, close } = props;
-  const [call, now, ticks, id] = [useCall(), useNow(), useTicks(), useId()];
+  const [call, now, ticks] = [useCall(), useNow(), useTicks()];
   const [found] = useState({ ...props.found, now });
   const [siteId, setSiteId] = useState<string>();
   const proposal = useMemo(() => propose({ ...found, siteId }), [found, siteId]);
@@ -133,17 +133,12 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
       close={close}
     >
       {sites.length < 2 ? null : (
-        <FormGroup label={words.whichSite} fieldId={id}>
-          <FormSelect id={id} value={site?.id} onChange={(_event, value) => setSiteId(value)}>
-            {sites.map((one) => (
-              <FormSelectOption
-                key={one.id}
-                value={one.id}
-                label={words.vm(one.name, momentWord(one.at, now))}
-              />
-            ))}
-          </FormSelect>
-        </FormGroup>
+        <SelectField
+          label={words.whichSite}
+          value={site?.id ?? ''}
+          options={sites.map((one) => [one.id, words.vm(one.name, momentWord(one.at, now))])}
+          onChange={setSiteId}
+        />
       )}
       <TickGroup label={site === undefined ? words.vms : words.vmsOf(site.name, momentWord(site.at, now))}>
         {vms.map((vm) => (

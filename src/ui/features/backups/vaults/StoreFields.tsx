@@ -1,7 +1,8 @@
-import { Button, Checkbox, FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
+import { Button, Checkbox, FormGroup } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { usbAddress, usbDisksOf } from '../../../../contract/backups/vault.ts';
 import { bucketPolicy } from '../../../../util/bucketPolicy.ts';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAnswer } from '../../../components/useAnswer.ts';
@@ -26,17 +27,12 @@ export function StoreFields({
   return (
     <>
       {isKnown ? null : (
-        <FormGroup label={words.where} fieldId={id}>
-          <FormSelect
-            id={id}
-            value={form.place}
-            onChange={(_event, place) => choose(place as VaultForm['place'])}
-          >
-            {Object.entries(words.places).map(([place, label]) => (
-              <FormSelectOption key={place} value={place} label={label} />
-            ))}
-          </FormSelect>
-        </FormGroup>
+        <SelectField
+          label={words.where}
+          value={form.place}
+          options={Object.entries(words.places)}
+          onChange={(place) => choose(place as VaultForm['place'])}
+        />
       )}
       {kind === 'usb' ? (
         <UsbDisks clusterId={clusterId} {...fields} />

@@ -1,5 +1,4 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { type BackupSettings } from '../../../../contract/backups/backup.ts';
 import { type RepositoryView } from '../../../../contract/backups/backupStatus.ts';
 import { parseMachinePlace, shownPlace } from '../../../../contract/backups/machinePlace.ts';
@@ -7,6 +6,7 @@ import { isVaultPlace, sheetKeyIn, vaultNameOf } from '../../../../contract/back
 import { type VaultPlan } from '../../../../contract/backups/vaultWork.ts';
 import { embeddedBucket } from '../../../../contract/console-api/embedded.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { WhenFields } from '../jobs/JobFields.tsx';
@@ -37,7 +37,6 @@ export function VaultDialog({
   isEmbedded,
   close,
 }: VaultDialogProps) {
-  const id = useId();
   const call = useCall();
   const [{ repositories }] = useState(now);
   const sources = repositories.filter(({ folder }) => !isVaultPlace(folder));
@@ -162,13 +161,12 @@ export function VaultDialog({
           {isKnown ? <TrustFields isKnown {...fields} /> : null}
 
           {isNew && sources.length > 1 ? (
-            <FormGroup label={words.from} fieldId={id}>
-              <FormSelect id={id} value={job.from} onChange={(_event, from) => changeJob({ from })}>
-                {sources.map(({ name }) => (
-                  <FormSelectOption key={name} value={name} label={name} />
-                ))}
-              </FormSelect>
-            </FormGroup>
+            <SelectField
+              label={words.from}
+              value={job.from}
+              options={sources.map(({ name }) => name)}
+              onChange={(from) => changeJob({ from })}
+            />
           ) : null}
           {isNew ? <WhenFields form={job} problems={jobProblems} change={changeJob} isToVault /> : null}
         </>

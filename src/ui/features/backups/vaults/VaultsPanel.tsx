@@ -1,5 +1,5 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import { isUnplugged, type RepositoryView } from '../../../../contract/backups/backupStatus.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
@@ -13,6 +13,7 @@ import { formatBytes } from '../../../../util/words.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status, type Tone } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
@@ -67,27 +68,25 @@ export function VaultsPanel(props: VaultsPanelProps) {
       {vaults.length === 0 ? (
         <p className="mm-dim">{words.why}</p>
       ) : (
-        <Table aria-label={words.title} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{columns.name}</Th>
-              <Th>{columns.state}</Th>
-              <Th>{columns.keeps}</Th>
-              <Th className="mm-figure">{columns.stored}</Th>
-              <Th screenReaderText={columns.actions} />
-            </Tr>
-          </Thead>
-          <Tbody>
-            {vaults.map((repository) => (
-              <VaultLine
-                key={repository.name}
-                {...props}
-                repository={repository}
-                watched={watches.find(({ name }) => name === vaultNameOf(repository.folder))}
-              />
-            ))}
-          </Tbody>
-        </Table>
+        <DataTable
+          label={words.title}
+          columns={[
+            columns.name,
+            columns.state,
+            columns.keeps,
+            [columns.stored, 'figure'],
+            [columns.actions, 'actions'],
+          ]}
+        >
+          {vaults.map((repository) => (
+            <VaultLine
+              key={repository.name}
+              {...props}
+              repository={repository}
+              watched={watches.find(({ name }) => name === vaultNameOf(repository.folder))}
+            />
+          ))}
+        </DataTable>
       )}
       {dropped.map((watched) => (
         <div key={watched.clusterId + watched.name}>

@@ -1,11 +1,11 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
-import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
@@ -73,39 +73,36 @@ export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostV
         </span>
       }
     >
-      <Bounded rows={lost.length} label={words.table}>
-        <Table aria-label={words.table} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{columns.name}</Th>
-              <Th>{columns.last}</Th>
-              <Th>{columns.repository}</Th>
-              <Th className="mm-figure">{columns.points}</Th>
-              <Th screenReaderText={columns.actions} />
-            </Tr>
-          </Thead>
-          <Tbody>
-            {lost.map(({ uuid, name, last, points, repository }) => (
-              <Tr key={`${repository}/${uuid}`}>
-                <Td dataLabel={columns.name}>{name}</Td>
-                <Td dataLabel={columns.last}>{last === undefined ? '' : momentWord(last.at, now)}</Td>
-                <Td dataLabel={columns.repository}>{repository}</Td>
-                <Td dataLabel={columns.points} className="mm-figure">
-                  {points}
-                </Td>
-                <Td dataLabel={columns.actions} modifier="fitContent">
-                  <a
-                    href={routeHref({ screen: 'restore-points', key: cluster.key, uuid, repository })}
-                    aria-label={texts.vms.restoreVm(name)}
-                  >
-                    {texts.vms.restore}
-                  </a>
-                </Td>
-              </Tr>
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable
+        label={words.table}
+        rows={lost.length}
+        columns={[
+          columns.name,
+          columns.last,
+          columns.repository,
+          [columns.points, 'figure'],
+          [columns.actions, 'actions'],
+        ]}
+      >
+        {lost.map(({ uuid, name, last, points, repository }) => (
+          <Tr key={`${repository}/${uuid}`}>
+            <Td dataLabel={columns.name}>{name}</Td>
+            <Td dataLabel={columns.last}>{last === undefined ? '' : momentWord(last.at, now)}</Td>
+            <Td dataLabel={columns.repository}>{repository}</Td>
+            <Td dataLabel={columns.points} className="mm-figure">
+              {points}
+            </Td>
+            <Td dataLabel={columns.actions} modifier="fitContent">
+              <a
+                href={routeHref({ screen: 'restore-points', key: cluster.key, uuid, repository })}
+                aria-label={texts.vms.restoreVm(name)}
+              >
+                {texts.vms.restore}
+              </a>
+            </Td>
+          </Tr>
+        ))}
+      </DataTable>
       {isRestoring ? (
         <RestoreAllDialog
           clusterId={clusterId}

@@ -1,10 +1,10 @@
 import { SearchInput } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { type ReactNode, useState } from 'react';
 import { type BackupRow, type ClusterBackups, isUpToDate } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
-import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import type { BackupVm, BackupVms } from '../../../store/useBackupVms.ts';
@@ -68,49 +68,44 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
         ) : null
       }
     >
-      <Bounded rows={rows.length + bare.length} label={label}>
-        <Table aria-label={label} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{columns.name}</Th>
-              <Th>{columns.backup}</Th>
-              <Th>{columns.age}</Th>
-              <Th className="mm-figure">{columns.stored}</Th>
-              <Th className="mm-figure">{columns.points}</Th>
-              <Th screenReaderText={columns.actions} />
-            </Tr>
-          </Thead>
-          <Tbody>
-            {rows.map((row) => (
-              <BackupLine
-                key={`${row.job}/${row.uuid}`}
-                cluster={cluster}
-                clusterId={clusterId}
-                row={row}
-                otherPoints={otherPoints(row.uuid)}
-                copies={backups.copies.filter(
-                  ({ uuid, from }) => uuid === row.uuid && from === row.repository,
-                )}
-                isOneOfSeveral={backups.settings.jobs.filter(({ from }) => from === undefined).length > 1}
-                task={backups.tasks.find(
-                  ({ kind, endedAt, vm, repository }) =>
-                    kind === 'back-up' &&
-                    endedAt === undefined &&
-                    vm.uuid === row.uuid &&
-                    repository === row.repository,
-                )}
-                sizes={sizesOf(
-                  stored.find(({ uuid, repository }) => uuid === row.uuid && repository === row.repository),
-                  row.last,
-                )}
-              />
-            ))}
-            {bare.map((vm) => (
-              <BareLine key={vm.uuid} vm={vm} otherPoints={otherPoints(vm.uuid)} />
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable
+        label={label}
+        rows={rows.length + bare.length}
+        columns={[
+          columns.name,
+          columns.backup,
+          columns.age,
+          [columns.stored, 'figure'],
+          [columns.points, 'figure'],
+          [columns.actions, 'actions'],
+        ]}
+      >
+        {rows.map((row) => (
+          <BackupLine
+            key={`${row.job}/${row.uuid}`}
+            cluster={cluster}
+            clusterId={clusterId}
+            row={row}
+            otherPoints={otherPoints(row.uuid)}
+            copies={backups.copies.filter(({ uuid, from }) => uuid === row.uuid && from === row.repository)}
+            isOneOfSeveral={backups.settings.jobs.filter(({ from }) => from === undefined).length > 1}
+            task={backups.tasks.find(
+              ({ kind, endedAt, vm, repository }) =>
+                kind === 'back-up' &&
+                endedAt === undefined &&
+                vm.uuid === row.uuid &&
+                repository === row.repository,
+            )}
+            sizes={sizesOf(
+              stored.find(({ uuid, repository }) => uuid === row.uuid && repository === row.repository),
+              row.last,
+            )}
+          />
+        ))}
+        {bare.map((vm) => (
+          <BareLine key={vm.uuid} vm={vm} otherPoints={otherPoints(vm.uuid)} />
+        ))}
+      </DataTable>
     </Panel>
   );
 }

@@ -1,7 +1,7 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
@@ -19,7 +19,6 @@ export function ShrinkDialog({
   close: () => void;
 }) {
   const call = useCall();
-  const id = useId();
   const [node, setNode] = useState(cluster.hosts.find(({ host }) => host?.freshness === 'live')?.name ?? '');
   const shrink = async () => {
     const { operationId } = await call('deploy.shrink', { clusterId, node, confirm: cluster.name });
@@ -34,13 +33,12 @@ export function ShrinkDialog({
       perform={shrink}
       close={close}
     >
-      <FormGroup label={words.host} fieldId={id}>
-        <FormSelect id={id} value={node} onChange={(_event, value) => setNode(value)}>
-          {cluster.hosts.map(({ name }) => (
-            <FormSelectOption key={name} value={name} label={name} />
-          ))}
-        </FormSelect>
-      </FormGroup>
+      <SelectField
+        label={words.host}
+        value={node}
+        options={cluster.hosts.map(({ name }) => name)}
+        onChange={setNode}
+      />
       <p>
         {words.what(node)} <strong>{words.loss}</strong>
       </p>

@@ -1,10 +1,11 @@
 import { Label } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { ReactNode } from 'react';
 import type { Cluster, ClusterHost } from '../../../../health/site/clusters.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import { countedVms, runningCount } from '../../../../health/site/vmCounts.ts';
 import { HostName } from '../../../components/HostName.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
@@ -32,30 +33,28 @@ interface HostsTableProps {
 export function HostsTable({ label, rows, cluster, absentAction }: HostsTableProps) {
   return (
     <div className="mm-panel mm-scroll-x">
-      <Table aria-label={label} variant="compact">
-        <Thead>
-          <Tr>
-            <Th>{columns.host}</Th>
-            <Th>{columns.state}</Th>
-            <Th>{columns.cpu}</Th>
-            <Th>{columns.memory}</Th>
-            <Th>{columns.vms}</Th>
-            <Th>{columns.system}</Th>
-            <Th>{columns.booted}</Th>
-            <Th screenReaderText={columns.actions} />
-          </Tr>
-        </Thead>
-        <Tbody>
-          {rows.map((row) => (
-            <HostsTableRow
-              key={row.host?.id ?? row.name}
-              row={row}
-              cluster={cluster}
-              absentAction={absentAction}
-            />
-          ))}
-        </Tbody>
-      </Table>
+      <DataTable
+        label={label}
+        columns={[
+          columns.host,
+          columns.state,
+          columns.cpu,
+          columns.memory,
+          columns.vms,
+          columns.system,
+          columns.booted,
+          [columns.actions, 'actions'],
+        ]}
+      >
+        {rows.map((row) => (
+          <HostsTableRow
+            key={row.host?.id ?? row.name}
+            row={row}
+            cluster={cluster}
+            absentAction={absentAction}
+          />
+        ))}
+      </DataTable>
     </div>
   );
 }

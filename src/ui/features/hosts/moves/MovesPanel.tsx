@@ -1,10 +1,10 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { FailoverSection } from '../../../../contract/host-api/hostState.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
-import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -71,22 +71,11 @@ function Moves({ moves, host, clusterId }: MovesProps) {
       }
     >
       {cancel.error === null ? null : <ErrorNotice error={cancel.error} />}
-      <Bounded rows={moves.vms.length} label={title}>
-        <Table aria-label={title} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{columns.vm}</Th>
-              <Th>{columns.to}</Th>
-              <Th>{columns.state}</Th>
-            </Tr>
-          </Thead>
-          <Tbody>
-            {moves.vms.map((vm) => (
-              <MoveRow key={vm.uuid} vm={vm} ended={moves.endedAt !== undefined} />
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable label={title} rows={moves.vms.length} columns={[columns.vm, columns.to, columns.state]}>
+        {moves.vms.map((vm) => (
+          <MoveRow key={vm.uuid} vm={vm} ended={moves.endedAt !== undefined} />
+        ))}
+      </DataTable>
     </Panel>
   );
 }

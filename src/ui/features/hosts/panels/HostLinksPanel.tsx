@@ -1,8 +1,9 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { HeartbeatLink } from '../../../../contract/cluster/clusterState.ts';
 import { formatLatency } from '../../../components/format.ts';
 import { HostName } from '../../../components/HostName.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { texts } from '../texts/index.ts';
 
@@ -25,39 +26,31 @@ function LinkState({ connected, live }: { connected: boolean; live: boolean }) {
 
 function Links({ links, live }: { links: HeartbeatLink[]; live: boolean }) {
   return (
-    <Table aria-label={words.table} variant="compact">
-      <Thead>
-        <Tr>
-          <Th>{columns.link}</Th>
-          <Th>{columns.to}</Th>
-          <Th>{columns.state}</Th>
-          <Th>{columns.average}</Th>
-          <Th>{columns.worst}</Th>
-        </Tr>
-      </Thead>
-      <Tbody>
-        {links.flatMap((link) =>
-          link.peers.map((peer) => (
-            <Tr key={`${link.link}-${peer.peer}`}>
-              <Td dataLabel={columns.link}>
-                {link.link} <span className="mm-dim">{words.from(link.localAddress)}</span>
-              </Td>
-              <Td dataLabel={columns.to}>
-                <HostName name={peer.peer} width="half" />
-              </Td>
-              <Td dataLabel={columns.state}>
-                <LinkState connected={peer.connected} live={live} />
-              </Td>
-              <Td dataLabel={columns.average}>
-                {peer.latencyUs === undefined ? '–' : formatLatency(peer.latencyUs)}
-              </Td>
-              <Td dataLabel={columns.worst}>
-                {peer.latencyMaxUs === undefined ? '–' : formatLatency(peer.latencyMaxUs)}
-              </Td>
-            </Tr>
-          )),
-        )}
-      </Tbody>
-    </Table>
+    <DataTable
+      label={words.table}
+      columns={[columns.link, columns.to, columns.state, columns.average, columns.worst]}
+    >
+      {links.flatMap((link) =>
+        link.peers.map((peer) => (
+          <Tr key={`${link.link}-${peer.peer}`}>
+            <Td dataLabel={columns.link}>
+              {link.link} <span className="mm-dim">{words.from(link.localAddress)}</span>
+            </Td>
+            <Td dataLabel={columns.to}>
+              <HostName name={peer.peer} width="half" />
+            </Td>
+            <Td dataLabel={columns.state}>
+              <LinkState connected={peer.connected} live={live} />
+            </Td>
+            <Td dataLabel={columns.average}>
+              {peer.latencyUs === undefined ? '–' : formatLatency(peer.latencyUs)}
+            </Td>
+            <Td dataLabel={columns.worst}>
+              {peer.latencyMaxUs === undefined ? '–' : formatLatency(peer.latencyMaxUs)}
+            </Td>
+          </Tr>
+        )),
+      )}
+    </DataTable>
   );
 }

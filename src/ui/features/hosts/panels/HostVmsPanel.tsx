@@ -1,10 +1,11 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { Vm } from '../../../../contract/host-api/hostState.ts';
 import { isOutdated } from '../../../../contract/vm/copies.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { selectVmRows, type VmRow, vmRowsOf } from '../../../../health/site/vms.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
@@ -40,39 +41,37 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
       ) : vms.length === 0 ? (
         <p className="mm-dim">{words.none}</p>
       ) : (
-        <Table aria-label={words.table(host.name)} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{columns.name}</Th>
-              <Th>{columns.state}</Th>
-              <Th>{columns.memory}</Th>
-              <Th>{columns.vcpus}</Th>
-              <Th>{columns.cpu}</Th>
-              <Th>{columns.protection}</Th>
+        <DataTable
+          label={words.table(host.name)}
+          columns={[
+            columns.name,
+            columns.state,
+            columns.memory,
+            columns.vcpus,
+            columns.cpu,
+            columns.protection,
+          ]}
+        >
+          {vms.slice(0, SHOWN).map((vm) => (
+            <Tr key={vm.uuid}>
+              <Td dataLabel={columns.name}>
+                <VmName clusterKey={clusterKey} vm={vm} />
+              </Td>
+              <Td dataLabel={columns.state}>
+                <State vm={vm} isLive={live} row={rows.get(vm.uuid)} />
+                <CopyAge copy={vm.copy} />
+              </Td>
+              <Td dataLabel={columns.memory}>{formatBytes(vm.memory)}</Td>
+              <Td dataLabel={columns.vcpus}>{vm.vcpus}</Td>
+              <Td dataLabel={columns.cpu}>
+                <VmCpu hostId={host.id} uuid={vm.uuid} />
+              </Td>
+              <Td dataLabel={columns.protection}>
+                <Protection row={isOutdated(vm) ? undefined : rows.get(vm.uuid)} />
+              </Td>
             </Tr>
-          </Thead>
-          <Tbody>
-            {vms.slice(0, SHOWN).map((vm) => (
-              <Tr key={vm.uuid}>
-                <Td dataLabel={columns.name}>
-                  <VmName clusterKey={clusterKey} vm={vm} />
-                </Td>
-                <Td dataLabel={columns.state}>
-                  <State vm={vm} isLive={live} row={rows.get(vm.uuid)} />
-                  <CopyAge copy={vm.copy} />
-                </Td>
-                <Td dataLabel={columns.memory}>{formatBytes(vm.memory)}</Td>
-                <Td dataLabel={columns.vcpus}>{vm.vcpus}</Td>
-                <Td dataLabel={columns.cpu}>
-                  <VmCpu hostId={host.id} uuid={vm.uuid} />
-                </Td>
-                <Td dataLabel={columns.protection}>
-                  <Protection row={isOutdated(vm) ? undefined : rows.get(vm.uuid)} />
-                </Td>
-              </Tr>
-            ))}
-          </Tbody>
-        </Table>
+          ))}
+        </DataTable>
       )}
       {vms !== undefined && vms.length > SHOWN ? (
         <p className="mm-dim">{words.more(vms.length - SHOWN)}</p>

@@ -1,7 +1,8 @@
-import { FormGroup, FormSelect, FormSelectOption, Radio } from '@patternfly/react-core';
+import { FormGroup, Radio } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Policy } from '../../../../contract/cluster/policy.ts';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { Dialog } from '../Dialog.tsx';
 import type { Change } from '../model/change.ts';
 import { placeChange } from '../model/listRows.ts';
@@ -44,14 +45,15 @@ export function MoveToDialog(props: MoveToDialogProps) {
       onSubmit={submit}
       close={close}
     >
-      <FormGroup label={words.tier} fieldId="move-tier">
-        <FormSelect id="move-tier" value={chosen} onChange={(_event, value) => setChosen(value)}>
-          {policy.tiers.map(({ name }, index) => (
-            <FormSelectOption key={name} value={String(index)} label={name} />
-          ))}
-          <FormSelectOption value={NO_TIER} label={words.noTier} />
-        </FormSelect>
-      </FormGroup>
+      <SelectField
+        label={words.tier}
+        value={chosen}
+        options={[
+          ...policy.tiers.map(({ name }, index) => [String(index), name] as const),
+          [NO_TIER, words.noTier],
+        ]}
+        onChange={setChosen}
+      />
       {tier === undefined ? null : (
         <FormGroup role="radiogroup" label={words.place} fieldId="move-place">
           <Radio

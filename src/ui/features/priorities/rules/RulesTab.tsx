@@ -1,9 +1,10 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useMemo, useState } from 'react';
 import type { GroupRule, Policy } from '../../../../contract/cluster/policy.ts';
 import { policyProblems } from '../../../../planner/rules/policyProblems.ts';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import type { PolicyVms } from '../members.ts';
 import type { Change } from '../model/change.ts';
 import { texts as common } from '../texts/common.ts';
@@ -54,35 +55,28 @@ export function RulesTab({ policy, vms, hosts, readOnly, change }: RulesTabProps
       {policy.rules.groups.length === 0 ? (
         <p className="mm-dim">{groups.none}</p>
       ) : (
-        <Table aria-label={groups.title} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{groups.rule}</Th>
-              <Th>{groups.meaning}</Th>
-              <Th>{groups.vms}</Th>
-              <Th screenReaderText={texts.actions} />
+        <DataTable
+          label={groups.title}
+          columns={[groups.rule, groups.meaning, groups.vms, [texts.actions, 'actions']]}
+        >
+          {policy.rules.groups.map((group) => (
+            <Tr key={group.name}>
+              <Td dataLabel={groups.rule}>{group.name}</Td>
+              <Td dataLabel={groups.meaning}>{common.groupKinds[group.kind]}</Td>
+              <Td dataLabel={groups.vms} title={group.vms.map(vms.nameOf).join(', ')}>
+                {common.names(group.vms.map(vms.nameOf), 4)}
+              </Td>
+              <Td isActionCell>
+                <RowActions
+                  what={groups.of(group.name)}
+                  readOnly={readOnly}
+                  edit={() => setOpen({ kind: 'group', isNew: false, group })}
+                  remove={() => change({ kind: 'remove-group', name: group.name })}
+                />
+              </Td>
             </Tr>
-          </Thead>
-          <Tbody>
-            {policy.rules.groups.map((group) => (
-              <Tr key={group.name}>
-                <Td dataLabel={groups.rule}>{group.name}</Td>
-                <Td dataLabel={groups.meaning}>{common.groupKinds[group.kind]}</Td>
-                <Td dataLabel={groups.vms} title={group.vms.map(vms.nameOf).join(', ')}>
-                  {common.names(group.vms.map(vms.nameOf), 4)}
-                </Td>
-                <Td isActionCell>
-                  <RowActions
-                    what={groups.of(group.name)}
-                    readOnly={readOnly}
-                    edit={() => setOpen({ kind: 'group', isNew: false, group })}
-                    remove={() => change({ kind: 'remove-group', name: group.name })}
-                  />
-                </Td>
-              </Tr>
-            ))}
-          </Tbody>
-        </Table>
+          ))}
+        </DataTable>
       )}
       <div className="mm-prio-subhead">
         <h2>{single.title}</h2>
@@ -90,45 +84,37 @@ export function RulesTab({ policy, vms, hosts, readOnly, change }: RulesTabProps
       {ruled.length === 0 ? (
         <p className="mm-dim">{single.none}</p>
       ) : (
-        <Table aria-label={single.title} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{single.vm}</Th>
-              <Th>{single.restart}</Th>
-              <Th>{single.allowed}</Th>
-              <Th>{single.preferred}</Th>
-              <Th screenReaderText={texts.actions} />
+        <DataTable
+          label={single.title}
+          columns={[single.vm, single.restart, single.allowed, single.preferred, [texts.actions, 'actions']]}
+        >
+          {ruled.slice(0, MOST).map(([uuid, rule]) => (
+            <Tr key={uuid}>
+              <Td dataLabel={single.vm}>{vms.nameOf(uuid)}</Td>
+              <Td dataLabel={single.restart}>{common.restart[rule.restart ?? 'restart']}</Td>
+              <Td dataLabel={single.allowed}>{rule.allowedHosts?.join(', ') ?? single.anyHost}</Td>
+              <Td dataLabel={single.preferred}>
+                {rule.preferredHosts === undefined ? (
+                  <span className="mm-dim">{single.noHost}</span>
+                ) : (
+                  common.preferred(rule.preferredHosts)
+                )}
+              </Td>
+              <Td isActionCell>
+                <RowActions
+                  what={single.of(vms.nameOf(uuid))}
+                  readOnly={readOnly}
+                  edit={() => setOpen({ kind: 'vm', uuid })}
+                  remove={() => {
+                    change({ kind: 'set-restart', vms: [uuid], restart: 'restart' });
+                    change({ kind: 'set-allowed', vms: [uuid], hosts: null });
+                    change({ kind: 'set-preferred', vms: [uuid], hosts: null });
+                  }}
+                />
+              </Td>
             </Tr>
-          </Thead>
-          <Tbody>
-            {ruled.slice(0, MOST).map(([uuid, rule]) => (
-              <Tr key={uuid}>
-                <Td dataLabel={single.vm}>{vms.nameOf(uuid)}</Td>
-                <Td dataLabel={single.restart}>{common.restart[rule.restart ?? 'restart']}</Td>
-                <Td dataLabel={single.allowed}>{rule.allowedHosts?.join(', ') ?? single.anyHost}</Td>
-                <Td dataLabel={single.preferred}>
-                  {rule.preferredHosts === undefined ? (
-                    <span className="mm-dim">{single.noHost}</span>
-                  ) : (
-                    common.preferred(rule.preferredHosts)
-                  )}
-                </Td>
-                <Td isActionCell>
-                  <RowActions
-                    what={single.of(vms.nameOf(uuid))}
-                    readOnly={readOnly}
-                    edit={() => setOpen({ kind: 'vm', uuid })}
-                    remove={() => {
-                      change({ kind: 'set-restart', vms: [uuid], restart: 'restart' });
-                      change({ kind: 'set-allowed', vms: [uuid], hosts: null });
-                      change({ kind: 'set-preferred', vms: [uuid], hosts: null });
-                    }}
-                  />
-                </Td>
-              </Tr>
-            ))}
-          </Tbody>
-        </Table>
+          ))}
+        </DataTable>
       )}
       {ruled.length > MOST ? <p className="mm-dim">{single.more(ruled.length - MOST)}</p> : null}
       {open?.kind === 'group' ? (

@@ -1,7 +1,8 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import type { VmRow } from '../../../../health/site/vms.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -49,26 +50,17 @@ function Needs({ clusterId, row }: { clusterId: string; row: VmRow }) {
   );
   if (error !== null) return <ErrorNotice error={error} />;
   return (
-    <Table aria-label={words.table(name)} variant="compact">
-      <Thead>
-        <Tr>
-          <Th width={20}>{words.kind}</Th>
-          <Th width={40}>{words.what}</Th>
-          <Th>{words.others}</Th>
+    <DataTable label={words.table(name)} columns={[[words.kind, 20], [words.what, 40], words.others]}>
+      {judgeNeeds(answer?.needs ?? [], row).map((need) => (
+        <Tr key={`${need.kind} ${need.what}`}>
+          <Td dataLabel={words.kind}>{words.kinds[need.kind]}</Td>
+          <Td dataLabel={words.what}>{need.what}</Td>
+          <Td dataLabel={words.others}>
+            <Hosts onHosts={need.onHosts} />
+          </Td>
         </Tr>
-      </Thead>
-      <Tbody>
-        {judgeNeeds(answer?.needs ?? [], row).map((need) => (
-          <Tr key={`${need.kind} ${need.what}`}>
-            <Td dataLabel={words.kind}>{words.kinds[need.kind]}</Td>
-            <Td dataLabel={words.what}>{need.what}</Td>
-            <Td dataLabel={words.others}>
-              <Hosts onHosts={need.onHosts} />
-            </Td>
-          </Tr>
-        ))}
-      </Tbody>
-    </Table>
+      ))}
+    </DataTable>
   );
 }
 

@@ -1,5 +1,5 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import { isActive } from '../../../../contract/vm/vm.ts';
 import type { VmSnapshot } from '../../../../contract/vm/vmSnapshot.ts';
@@ -8,6 +8,7 @@ import { ActionMenu } from '../../../components/ActionMenu.tsx';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -59,39 +60,32 @@ function Snapshots({ place, row, question, setQuestion }: SnapshotsProps) {
       {error === null ? null : <ErrorNotice error={error} />}
       {snapshots?.length === 0 ? <p className="mm-dim">{words.none}</p> : null}
       {snapshots === null || snapshots.length === 0 ? null : (
-        <Table aria-label={words.table(row.name)} variant="compact">
-          <Thead>
-            <Tr>
-              <Th>{words.name}</Th>
-              <Th>{words.taken}</Th>
-              <Th>{words.state}</Th>
-              <Th screenReaderText={words.actions} />
+        <DataTable
+          label={words.table(row.name)}
+          columns={[words.name, words.taken, words.state, [words.actions, 'actions']]}
+        >
+          {snapshots.map((snapshot) => (
+            <Tr key={snapshot.name}>
+              <Td dataLabel={words.name}>
+                {snapshot.name}
+                {snapshot.description === '' ? null : <div className="mm-dim">{snapshot.description}</div>}
+              </Td>
+              <Td dataLabel={words.taken}>
+                <Age at={snapshot.at} />
+              </Td>
+              <Td dataLabel={words.state}>{snapshot.hasMemory ? words.running : words.off}</Td>
+              <Td dataLabel={words.actions} modifier="fitContent">
+                <ActionMenu
+                  label={words.actionsFor(snapshot.name)}
+                  items={[
+                    { label: words.revert, onClick: () => setQuestion({ what: 'revert', snapshot }) },
+                    { label: words.delete, onClick: () => setQuestion({ what: 'delete', snapshot }) },
+                  ]}
+                />
+              </Td>
             </Tr>
-          </Thead>
-          <Tbody>
-            {snapshots.map((snapshot) => (
-              <Tr key={snapshot.name}>
-                <Td dataLabel={words.name}>
-                  {snapshot.name}
-                  {snapshot.description === '' ? null : <div className="mm-dim">{snapshot.description}</div>}
-                </Td>
-                <Td dataLabel={words.taken}>
-                  <Age at={snapshot.at} />
-                </Td>
-                <Td dataLabel={words.state}>{snapshot.hasMemory ? words.running : words.off}</Td>
-                <Td dataLabel={words.actions} modifier="fitContent">
-                  <ActionMenu
-                    label={words.actionsFor(snapshot.name)}
-                    items={[
-                      { label: words.revert, onClick: () => setQuestion({ what: 'revert', snapshot }) },
-                      { label: words.delete, onClick: () => setQuestion({ what: 'delete', snapshot }) },
-                    ]}
-                  />
-                </Td>
-              </Tr>
-            ))}
-          </Tbody>
-        </Table>
+          ))}
+        </DataTable>
       )}
       {question === null ? null : question.what === 'take' ? (
         <TakeSnapshotDialog

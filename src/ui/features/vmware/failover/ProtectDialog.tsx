@@ -1,10 +1,10 @@
 import { Alert, Button, Checkbox, FormGroup } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import { useId, useMemo, useState } from 'react';
 import { type ClusterVmware, siteHostOf } from '../../../../health/site/vmware.ts';
 import { vcenterWarnings } from '../../../../planner/vmware/vcenter.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
-import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { places, protect as words } from '../texts/failover.ts';
@@ -91,39 +91,32 @@ function Preview({ vmware: { hosts, vms }, chosen }: { vmware: ClusterVmware; ch
   return (
     <div className="mm-stack">
       <Status tone={can === rows.length ? 'ok' : 'warning'}>{words.verdict(can, rows.length)}</Status>
-      <Bounded rows={rows.length} label={words.preview}>
-        <Table aria-label={words.preview} variant="compact">
-          <Thead>
-            <Tr>
-              <Th width={25}>{columns.vm}</Th>
-              <Th width={20}>{columns.host}</Th>
-              <Th>{columns.places}</Th>
-            </Tr>
-          </Thead>
-          <Tbody>
-            {rows.slice(0, mostRows).map(({ vm, hosts: on, reasons }) => (
-              <Tr key={`${vm.host.name} ${vm.vmx}`}>
-                <Td dataLabel={columns.vm} modifier="breakWord">
-                  {vm.name}
-                </Td>
-                <Td dataLabel={columns.host} modifier="breakWord">
-                  {vm.host.name}
-                </Td>
-                <Td dataLabel={columns.places} modifier="breakWord">
-                  <Status tone={on.length === 0 ? 'warning' : 'ok'}>
-                    {on.length === 0 ? words.noHost : places.on(on)}
-                  </Status>
-                  {reasons.map((reason) => (
-                    <div key={reason} className="mm-because">
-                      {reason}
-                    </div>
-                  ))}
-                </Td>
-              </Tr>
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable
+        label={words.preview}
+        rows={rows.length}
+        columns={[[columns.vm, 25], [columns.host, 20], columns.places]}
+      >
+        {rows.slice(0, mostRows).map(({ vm, hosts: on, reasons }) => (
+          <Tr key={`${vm.host.name} ${vm.vmx}`}>
+            <Td dataLabel={columns.vm} modifier="breakWord">
+              {vm.name}
+            </Td>
+            <Td dataLabel={columns.host} modifier="breakWord">
+              {vm.host.name}
+            </Td>
+            <Td dataLabel={columns.places} modifier="breakWord">
+              <Status tone={on.length === 0 ? 'warning' : 'ok'}>
+                {on.length === 0 ? words.noHost : places.on(on)}
+              </Status>
+              {reasons.map((reason) => (
+                <div key={reason} className="mm-because">
+                  {reason}
+                </div>
+              ))}
+            </Td>
+          </Tr>
+        ))}
+      </DataTable>
       {rows.length > mostRows ? <p className="mm-dim">{words.more(rows.length - mostRows)}</p> : null}
       <p className="mm-dim">{words.room}</p>
     </div>

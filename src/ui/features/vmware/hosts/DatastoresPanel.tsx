@@ -1,4 +1,4 @@
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import {
   storageErrorPercent,
   storageWarningPercent,
@@ -8,7 +8,7 @@ import type { Datastore } from '../../../../contract/vmware/vmwareState.ts';
 import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { formatPart } from '../../../components/format.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
-import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { datastores as words } from '../texts/hosts.ts';
@@ -28,22 +28,11 @@ export function DatastoresPanel({ hosts }: { hosts: readonly EsxiHost[] }) {
   if (byId.size === 0) return null;
   return (
     <Panel title={words.title}>
-      <Bounded rows={byId.size} label={words.title}>
-        <Table aria-label={words.title} variant="compact">
-          <Thead>
-            <Tr>
-              {Object.values(columns).map((column) => (
-                <Th key={column}>{column}</Th>
-              ))}
-            </Tr>
-          </Thead>
-          <Tbody>
-            {[...byId].map(([id, seen]) => (
-              <Line key={id} seen={seen} />
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable label={words.title} rows={byId.size} columns={Object.values(columns)}>
+        {[...byId].map(([id, seen]) => (
+          <Line key={id} seen={seen} />
+        ))}
+      </DataTable>
     </Panel>
   );
 }

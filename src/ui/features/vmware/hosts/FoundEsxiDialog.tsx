@@ -1,10 +1,11 @@
-import { FormGroup, FormSelect, FormSelectOption, List, ListItem } from '@patternfly/react-core';
+import { FormGroup, List, ListItem } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { FoundEsxi } from '../../../../contract/console-api/calls/vmwareCalls.ts';
 import { type Cluster, selectClusters } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { navigate, useRoute } from '../../../routes/useRoute.ts';
@@ -99,13 +100,15 @@ function SetUp({
       close={close}
     >
       <div className="mm-esxi-fields">
-        <FormGroup label={words.cluster} fieldId={id}>
-          <FormSelect id={id} value={cluster?.key} onChange={(_event, value) => setKey(value)}>
-            {clusters.map(({ key: value, name, view }) => (
-              <FormSelectOption key={value} value={value} label={view.alone ? words.alone(name) : name} />
-            ))}
-          </FormSelect>
-        </FormGroup>
+        <SelectField
+          label={words.cluster}
+          value={cluster?.key ?? ''}
+          options={clusters.map(({ key: value, name, view }) => [
+            value,
+            view.alone ? words.alone(name) : name,
+          ])}
+          onChange={setKey}
+        />
         {known === undefined ? <TextField {...field('name')} /> : <span />}
         <TextField {...field('address')} help={words.addressHelp} />
         <div className="mm-esxi-fields">

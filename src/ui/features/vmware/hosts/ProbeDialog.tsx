@@ -1,5 +1,5 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { Td, Tr } from '@patternfly/react-table';
 import {
   type LockProof,
   lockProofText,
@@ -11,6 +11,7 @@ import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatDuration } from '../../../components/format.ts';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { download } from '../../../components/lists/download.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
@@ -96,31 +97,25 @@ function Report({ report }: { report: ProbeReport }) {
       {locks.map((proof) => (
         <Locks key={proof.datastore} proof={proof} />
       ))}
-      <Table aria-label={columns.step} variant="compact">
-        <Thead>
-          <Tr>
-            <Th width={40}>{columns.step}</Th>
-            <Th>{columns.result}</Th>
-            <Th className="mm-figure">{columns.time}</Th>
+      <DataTable
+        label={columns.step}
+        columns={[[columns.step, 40], columns.result, [columns.time, 'figure']]}
+      >
+        {steps.map(({ step, result, milliseconds, error }) => (
+          <Tr key={step}>
+            <Td dataLabel={columns.step}>{titles.get(step) ?? step}</Td>
+            <Td dataLabel={columns.result} modifier="breakWord">
+              <Status tone={tones[result]}>{words.results[result]}</Status>
+              {error && (
+                <div className="mm-because">{[error.message, error.cause, error.remedy].join(' ')}</div>
+              )}
+            </Td>
+            <Td dataLabel={columns.time} className="mm-figure" modifier="nowrap">
+              {result === 'skipped' ? '' : formatDuration(milliseconds)}
+            </Td>
           </Tr>
-        </Thead>
-        <Tbody>
-          {steps.map(({ step, result, milliseconds, error }) => (
-            <Tr key={step}>
-              <Td dataLabel={columns.step}>{titles.get(step) ?? step}</Td>
-              <Td dataLabel={columns.result} modifier="breakWord">
-                <Status tone={tones[result]}>{words.results[result]}</Status>
-                {error && (
-                  <div className="mm-because">{[error.message, error.cause, error.remedy].join(' ')}</div>
-                )}
-              </Td>
-              <Td dataLabel={columns.time} className="mm-figure" modifier="nowrap">
-                {result === 'skipped' ? '' : formatDuration(milliseconds)}
-              </Td>
-            </Tr>
-          ))}
-        </Tbody>
-      </Table>
+        ))}
+      </DataTable>
       <p className="mm-dim">
         {words.of(product, build, datastore)}, <Age at={at} />.{' '}
         {steps.some(({ result }) => result === 'skipped') ? words.skipped : ''}

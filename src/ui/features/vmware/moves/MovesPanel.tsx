@@ -1,11 +1,10 @@
 import { Button } from '@patternfly/react-core';
-import { Table, Tbody, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
-import { Bounded } from '../../../components/lists/Bounded.tsx';
+import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { moves as words } from '../texts/moves.ts';
@@ -48,33 +47,30 @@ export function MovesPanel({ cluster, clusterId, vmware: { moves, progress, from
       }
     >
       {drop.error === null ? null : <ErrorNotice error={drop.error} />}
-      <Bounded rows={moves.length} label={words.title}>
-        <Table aria-label={words.title} variant="compact">
-          <Thead>
-            <Tr>
-              <Th width={20}>{columns.vm}</Th>
-              <Th width={25}>{columns.phase}</Th>
-              <Th width={15}>{columns.boot}</Th>
-              <Th>{columns.downtime}</Th>
-              <Th screenReaderText={columns.actions} />
-            </Tr>
-          </Thead>
-          <Tbody>
-            {moves.map((move) => (
-              <MoveRow
-                key={move.uuid}
-                clusterKey={cluster.key}
-                move={move}
-                progress={progress[move.uuid]}
-                live={live}
-                decide={(kind) =>
-                  move.phase === 'failed' ? void drop.run(move.uuid) : setAsked({ kind, moves: [move] })
-                }
-              />
-            ))}
-          </Tbody>
-        </Table>
-      </Bounded>
+      <DataTable
+        label={words.title}
+        rows={moves.length}
+        columns={[
+          [columns.vm, 20],
+          [columns.phase, 25],
+          [columns.boot, 15],
+          columns.downtime,
+          [columns.actions, 'actions'],
+        ]}
+      >
+        {moves.map((move) => (
+          <MoveRow
+            key={move.uuid}
+            clusterKey={cluster.key}
+            move={move}
+            progress={progress[move.uuid]}
+            live={live}
+            decide={(kind) =>
+              move.phase === 'failed' ? void drop.run(move.uuid) : setAsked({ kind, moves: [move] })
+            }
+          />
+        ))}
+      </DataTable>
       {asked === null ? null : <DecideDialog clusterId={clusterId} {...asked} close={() => setAsked(null)} />}
     </Panel>
   );
