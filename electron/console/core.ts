@@ -29,6 +29,7 @@ import { createNotificationCalls } from './failover/notificationCalls.ts';
 import { keepReadiness } from './failover/readiness.ts';
 import { followRecords } from './failover/records.ts';
 import { createVirtualIpCalls } from './failover/virtualIpCalls.ts';
+import { createGlanceCalls } from './glance/glanceCalls.ts';
 import { createHostPowerCalls } from './host-power/hostPowerCalls.ts';
 import { rememberHosts } from './inventory/lastKnown.ts';
 import { createOperations } from './operations/operations.ts';
@@ -199,6 +200,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     ...createDrillCalls({ sessions, operations, records, editor }),
     ...createHostPowerCalls({ sessions, operations, editor, embedded }),
     ...createEmbeddedCalls(embedded, holder),
+    ...createGlanceCalls(sessions),
     ...createHostCalls({ inventory, sessions, operations, events, members, links }),
     ...createClusterCalls({
       sessions,

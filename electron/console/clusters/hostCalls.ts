@@ -1,5 +1,5 @@
 import { MinimeError } from '../../../src/contract/errors.ts';
-import type { CallHandlers } from '../dispatch.ts';
+import { type CallsOf } from '../dispatch.ts';
 import type { EventHub } from '../events.ts';
 import { readUpdates } from '../inventory/hostUpdates.ts';
 import type { Inventory } from '../inventory/inventory.ts';
@@ -19,7 +19,7 @@ export interface HostCallsOptions {
   links: Pick<SshLinks, 'forgetSecrets'>;
 }
 
-type HostCalls = Pick<CallHandlers, Extract<keyof CallHandlers, `hosts.${string}`>>;
+type HostCalls = Omit<CallsOf<'hosts'>, 'hosts.glance' | 'hosts.places'>;
 
 /** The calls about individual hosts. */
 export function createHostCalls(options: HostCallsOptions): HostCalls {

@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { hostUpdatesSchema } from '../../host-api/hostUpdates.ts';
 import { loadSampleSchema, loadSpans } from '../../host-api/load.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
+import { hostGlanceSchema, hostPlacesSchema } from '../hostGlance.ts';
 import { hostAddressSchema, memberIdentitySchema, promptAnswerSchema } from '../inventory.ts';
-import { hostId, nothing, operationStarted } from './shapes.ts';
+import { hostId, nothing, ofNode, operationStarted } from './shapes.ts';
 
 /** Calls that concern single hosts, and the prompts for the admin. */
 export const hostCalls = {
@@ -25,6 +26,10 @@ export const hostCalls = {
   },
   /** Updates of the host's own packages. Null if Minime cannot find out on its distribution. */
   'hosts.updates': { input: hostId, output: z.object({ updates: hostUpdatesSchema.nullable() }) },
+  /** Null for a host that is embedded, or does not run Linux. */
+  'hosts.glance': { input: hostId, output: z.object({ glance: hostGlanceSchema.nullable() }) },
+  /** What dialogs offer instead of asking for it. */
+  'hosts.places': { input: z.union([hostId, ofNode]), output: hostPlacesSchema },
   'hosts.sync': { input: hostId, output: operationStarted },
   /** The host reports progress and result in its section `system`. */
   'hosts.selfTest': { input: hostId.extend({ action: z.enum(['start', 'cancel']) }), output: nothing },

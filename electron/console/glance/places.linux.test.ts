@@ -1,0 +1,67 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { MinimeError } from '../../../src/contract/errors.ts';
+import { candidatesOf, measured } from './places.ts';
+
+it('offers what keeps files, and says what shares a device with VMs or the system', () => {
+  const mounts = [
+    '/ btrfs /dev/sda2[/root]',
+    '/home btrfs /dev/sda2[/home]',
+    '/boot/efi vfat /dev/sda1',
+    '/run tmpfs tmpfs',
+    '/scratch tmpfs tmpfs',
+    '/run/media/usb exfat /dev/sdc1',
+    '/vms xfs /dev/sdb',
+    '/mnt/bound xfs /dev/sdb[/b]',
+    '/mnt/nas autofs systemd-1',
+    '/mnt/nas nfs4 [fd00::1]:/b',
+    '/var/lib/docker/overlay2/a overlay overlay',
+    '/development fuse.unknown x',
+  ]
+    .map((line) => line.split(' '))
+    .map(([folder, fsType, source]) => ({ folder, fsType, source }));
+  const found = candidatesOf({
+    mounts,
+    disks: [{ vm: 'db', folder: '/vms/a' }],
+    pools: [{ name: 'a', folder: '/vms/a' }],
+  });
+  expect(found.map(({ path, beside = '' }) => `${path} ${beside}`.trim())).toEqual([
+    '/vms/a vms',
+    '/ system',
+    '/home system',
+    '/run/media/usb',
+    '/vms vms',
+    '/mnt/bound vms',
+    '/mnt/nas',
+    '/development',
+  ]);
+});
+
+const mount = (path) => ({ path, kind: 'mount', free: null });
+
+it('measures folders of any name, finds repositories, and leaves out what is no folder', async () => {
+  const top = mkdtempSync(`${tmpdir()}/it's $(a) "b" %s `);
+  onTestFinished(() => rmSync(top, { recursive: true }));
+  mkdirSync(`${top}/old backups`);
+  writeFileSync(`${top}/old backups/repository.json`, '{"format":1,"id":"0123abcd"}');
+  writeFileSync(`${top}/repository.json`, '{"name":"of another program"}');
+  const exec = async ([program, ...args], { onLine }) =>
+    String(spawnSync(program, args).stdout).split('\n').map(onLine);
+  expect(await measured({ exec }, [top, `${top}/absent`, `${top}/repository.json`].map(mount))).toEqual([
+    { path: top, kind: 'mount', free: expect.any(Number) },
+    { path: `${top}/old backups`, kind: 'repository', free: expect.any(Number) },
+  ]);
+});
+
+it('keeps the answers of the others if one storage hangs', async () => {
+  const exec = async (_argv, { onLine }) => {
+    onLine('1 free 10 4096');
+    throw new MinimeError({ kind: 'timeout', message: 'No answer.' });
+  };
+  expect((await measured({ exec }, ['/dead', '/well'].map(mount))).map(({ free }) => free)).toEqual([
+    null,
+    40_960,
+  ]);
+});

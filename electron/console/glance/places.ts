@@ -1,0 +1,146 @@
+import { dirname } from 'node:path/posix';
+import { type HostPlaces } from '../../../src/contract/console-api/hostGlance.ts';
+import { toErrorInfo } from '../../../src/contract/errors.ts';
+import { folderSchema } from '../../../src/contract/folder.ts';
+import { type VmsSection } from '../../../src/contract/host-api/hostState.ts';
+import { storageAt } from '../../../src/contract/host-api/storage.ts';
+import { kvmNetworkSchema } from '../../../src/contract/vmware/vmwareSettings.ts';
+import { MiB } from '../../../src/util/units.ts';
+import { type HostStorage, hostStorage } from '../deploy/facts/hostStorage.ts';
+import { type RemoteHost } from '../ssh/remoteHost.ts';
+import { askLibvirt } from './glance.ts';
+
+type Folder = HostPlaces['folders'][number];
+
+const mostFolders = 50;
+const ofSystem =
+  /^\/(boot|efi|dev|proc|sys|snap|usr|etc|tmp|run(?!\/media\/)|var\/(log|tmp)|var\/lib\/(docker|containers|kubelet|lxcfs|minime|nfs))(\/|$)/;
+const keepsNothing = [
+  'tmpfs',
+  'ramfs',
+  'hugetlbfs',
+  'squashfs',
+  'iso9660',
+  'udf',
+  'proc',
+  'sysfs',
+  'devtmpfs',
+  'nsfs',
+];
+
+/** The folders that may take files, still without their room. Pure. */
+export function candidatesOf({
+  mounts,
+  disks,
+  pools,
+}: Pick<HostStorage, 'mounts' | 'disks' | 'pools'>): Folder[] {
+  // Of several mounts at one folder, the last counts. Bind mounts and subvolumes name their part in brackets.
+  const visible = [...new Map(mounts.map((mount) => [mount.folder, mount])).values()];
+  const deviceOf = (folder: string): string | undefined =>
+    storageAt(`${folder}/`, visible)?.source.replace(/\[\/.*]$/, '');
+  const withVms = new Set(disks.map(({ folder }) => deviceOf(folder)));
+  const of = (kind: Folder['kind'], all: readonly { folder: string }[]): Folder[] =>
+    [...new Set(all.map(({ folder }) => folder))].slice(0, mostFolders).map((path) => {
+      const device = deviceOf(path);
+      return {
+        path,
+        kind,
+        free: null,
+        beside: withVms.has(device) ? 'vms' : device === deviceOf('') ? 'system' : undefined,
+      };
+    });
+  return [
+    ...of('disks', [...disks, ...pools]),
+    ...of(
+      'mount',
+      visible.filter(({ folder, fsType }) => !ofSystem.test(folder) && !keepsNothing.includes(fsType)),
+    ),
+  ];
+}
+
+/** Each folder in a process of its own, since storage may hang. A read-only one may still hold a repository. */
+const script = `i=0
+for folder; do
+  timeout -s KILL 5 sh -c '
+    [ -d "$1" ] && [ -w "$1" ] || echo "$0 unfit"
+    stat -f -c "$0 free %a %S" "$1"
+    find "$1/" -xdev -maxdepth 3 -name repository.json -type f -size -2 -exec grep -q "format.:" {} \\; -exec echo "$0 marker" {} \\;
+  ' $i "$folder" 2>/dev/null &
+  i=$((i + 1))
+done
+wait`;
+
+export async function measured(
+  remote: Pick<RemoteHost, 'exec'>,
+  candidates: readonly Folder[],
+): Promise<Folder[]> {
+  const lines: string[] = [];
+  const options = {
+    asRoot: true,
+    timeoutMs: 10_000,
+    maxOutput: MiB,
+    onLine: (line: string) => void lines.push(line),
+  };
+  await remote
+    .exec(['sh', '-c', script, 'sh', ...candidates.map(({ path }) => path)], options)
+    .catch((error: unknown) => {
+      // Not even SIGKILL ends a call to some dead storage.
+      if (toErrorInfo(error).kind !== 'timeout') throw error;
+    });
+  const folders = candidates.flatMap((folder, index): Folder[] => {
+    const said = (what: string): string[] =>
+      lines.flatMap((line) =>
+        line.startsWith(`${index} ${what}`) ? line.slice(`${index} ${what} `.length) : [],
+      );
+    const [, blocks, size] = /^(\d{1,20}) (\d{1,9})$/.exec(said('free')[0] ?? '') ?? [];
+    const own = { ...folder, free: blocks === undefined ? null : Number(blocks) * Number(size) };
+    const repositories = said('marker')
+      .slice(0, mostFolders)
+      .flatMap((file) => folderSchema.safeParse(dirname(file)).data ?? []);
+    return [
+      ...(said('unfit').length > 0 ? [] : [own]),
+      ...repositories.map((path) => ({ ...own, path, kind: 'repository' as const })),
+    ];
+  });
+  return [...new Map(folders.map((folder) => [`${folder.kind} ${folder.path}`, folder])).values()];
+}
+
+/** Changes nothing on the host. */
+export async function readPlaces(remote: RemoteHost): Promise<HostPlaces> {
+  const [folders, stats, networks, bridges] = await Promise.all([
+    hostStorage('', remote).then((storage) => measured(remote, candidatesOf(storage))),
+    askLibvirt(remote, 'domstats --block --nowait'),
+    askLibvirt(remote, 'net-list --name'),
+    remote.exec(['sh', '-c', 'cd /sys/class/net && ls -d */bridge'], { maxOutput: MiB }),
+  ]);
+  return {
+    folders,
+    vmBytes: stats?.reduce(
+      (sum, line) => sum + Number(/^ +block\.\d+\.allocation=(\d{1,18})$/.exec(line)?.[1] ?? 0),
+      0,
+    ),
+    networks: [
+      // libvirt names the bridges of its own networks virbr0, …
+      ...[...bridges.stdout.matchAll(/^(?!virbr)(.+)\/bridge$/gm)].map(([, name]) => ({
+        kind: 'bridge',
+        name,
+      })),
+      ...(networks ?? []).map((name) => ({ kind: 'network', name: name.trim() })),
+    ].flatMap((network) => kvmNetworkSchema.safeParse(network).data ?? []),
+  };
+}
+
+/** For a host on which the console runs no commands. */
+export function reportedPlaces(section: VmsSection | undefined): HostPlaces {
+  const { vms = [], storage = [] } = section ?? {};
+  const paths = vms.flatMap(({ disks }) =>
+    disks.flatMap(({ source = '' }) => (/^\/(?!dev\/)/.test(source) ? dirname(source) : [])),
+  );
+  return {
+    folders: [...new Set(paths)].slice(0, mostFolders).flatMap((path) => {
+      const found = storageAt(`${path}/`, storage);
+      return found === undefined ? [] : { path, kind: 'disks' as const, free: found.space?.free ?? null };
+    }),
+    networks: [],
+  };
+}

@@ -1,0 +1,33 @@
+import { z } from 'zod';
+import { kvmNetworkSchema } from '../vmware/vmwareSettings.ts';
+
+/* What the console reads over SSH, so also from a host without the host program. Sizes are bytes. */
+
+export const hostGlanceSchema = z.object({
+  system: z.string(),
+  bootedAt: z.number(),
+  cpuPercent: z.number(),
+  memoryTotal: z.number(),
+  memoryFree: z.number(),
+  /** Null if libvirt does not answer. */
+  vms: z.array(z.object({ name: z.string(), isRunning: z.boolean() })).nullable(),
+});
+export type HostGlance = z.infer<typeof hostGlanceSchema>;
+
+export const hostPlacesSchema = z.object({
+  folders: z.array(
+    z.object({
+      path: z.string(),
+      /** `disks`: a pool of libvirt, or where VMs have their disks. */
+      kind: z.enum(['disks', 'mount', 'repository']),
+      /** Null if its storage does not answer. */
+      free: z.number().nullable(),
+      /** What else its file system holds. */
+      beside: z.enum(['vms', 'system']).optional(),
+    }),
+  ),
+  /** What the disks of its VMs take. */
+  vmBytes: z.number().optional(),
+  networks: z.array(kvmNetworkSchema),
+});
+export type HostPlaces = z.infer<typeof hostPlacesSchema>;
