@@ -50,6 +50,7 @@ export async function runHostPower(order: HostPowerOrder, operation: OperationCo
       throw error;
     }
   };
+  if (session.view().sections.cluster?.alone) return await runAlone(order, operation, during);
   const wasInMaintenance = session.view().sections.policy?.maintenance[node] !== undefined;
   const bootedAt = session.view().sections.system?.bootedAt ?? 0;
 
@@ -91,22 +92,75 @@ export async function runHostPower(order: HostPowerOrder, operation: OperationCo
   }
 }
 
+/** A single host shuts its VMs down first: not every distribution has libvirt-guests enabled, which would. */
+async function runAlone(
+  order: HostPowerOrder,
+  operation: OperationContext,
+  during: (id: string, title: string, work: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const { session, node, action, by, switchHost, withVms } = order;
+  const { signal } = operation;
+  const bootedAt = session.view().sections.system?.bootedAt ?? 0;
+  const active = running(session.view());
+  const wanted = active.filter(({ state, copy }) => state === 'running' && copy === undefined);
+  try {
+    await during('empty', `Shut down the VMs of ${node}`, async () => {
+      if (active.length === 0) return;
+      const request = { uuids: active.map(({ uuid }) => uuid), action: 'shut-down', by } as const;
+      // A guest cannot be told to stop shutting down. So a cancellation waits for it, and it is started again.
+      const { results } = await ask(session, 'vm.power', request, { timeoutMs: START_MS });
+      signal.throwIfAborted();
+      const cause = results.flatMap(({ problem }) => problem?.message ?? []).join(' ');
+      if (cause === '' || withVms) return;
+      const remedy =
+        'Shut those down yourself, or let them go down with the host. The others are started again.';
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `${node} stays up: not all its VMs have shut down.`,
+        cause,
+        remedy,
+      });
+    });
+    await during('switch', action === 'reboot' ? `Reboot ${node}` : `Shut ${node} down`, () =>
+      switchHost(session, action, { node, signal }),
+    );
+  } catch (error) {
+    await start(order, { ...operation, signal: new AbortController().signal }, wanted);
+    throw error;
+  }
+  if (action === 'shut-down') return;
+  await during('return', `Wait until ${node} is back, and start its VMs`, async () => {
+    const back = () =>
+      isBack(session.view(), bootedAt) && session.view().sections.system?.hypervisor.reachable === true;
+    await until(back, { withinMs: RETURN_MS, signal }, `${node} has not come back.`);
+    await start(order, operation, wanted);
+  });
+}
+
 /**
  * Starts VMs that went down with the host and are still off because a rule keeps them down after a failure.
  * This was no failure.
  */
 async function startAgain(
-  { session, node, by }: HostPowerOrder,
-  { finding, signal }: OperationContext,
+  order: HostPowerOrder,
+  operation: OperationContext,
   takenDown: readonly VmOnHost[],
 ): Promise<void> {
-  const { vms, failover } = session.view().sections;
+  const { vms, failover } = order.session.view().sections;
   const isOf = (all: readonly { uuid: string }[] = [], uuid: string): boolean =>
     all.some((vm) => vm.uuid === uuid);
   const off = (vms?.vms ?? []).filter(
     ({ uuid, state, copy }) =>
       isOff(state) && copy === undefined && isOf(takenDown, uuid) && !isOf(failover?.movedAway, uuid),
   );
+  await start(order, operation, off);
+}
+
+async function start(
+  { session, node, by }: HostPowerOrder,
+  { finding, signal }: OperationContext,
+  off: readonly VmOnHost[],
+): Promise<void> {
   if (off.length === 0) return;
   const order = { uuids: off.map(({ uuid }) => uuid), action: 'start', by } as const;
   const { results } = await ask(session, 'vm.power', order, { signal, timeoutMs: START_MS });

@@ -38,7 +38,7 @@ export const createHostPowerCalls = ({
         sections.cluster?.id === clusterId && sections.vms?.vms.some(({ state }) => isActive(state)) === true;
       const seen = session.view().sections.cluster;
       const connected = sessions.views().filter(({ connection }) => connection.state === 'online');
-      if (seen !== undefined && (others.length === 0 || connected.some(runsVms)))
+      if (seen !== undefined && !seen.alone && (others.length === 0 || connected.some(runsVms)))
         mustSpareTheOthers(node, seen);
     };
     mustSpareVms();
