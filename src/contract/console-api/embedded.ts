@@ -139,6 +139,8 @@ export const embeddedOptionsSchema = z.object({
   sharesNothing: z.boolean().optional(),
   /** Adds two ESXi hosts, unless `bare`. Default: only to three hosts with their usual VMs. */
   esxi: z.boolean().optional(),
+  /** Instead, gives each cluster ESXi hosts, with about this many further VMs in all. */
+  esxiVms: z.number().int().min(1).max(5000).optional(),
 });
 export type EmbeddedOptions = z.infer<typeof embeddedOptionsSchema>;
 

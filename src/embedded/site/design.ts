@@ -89,7 +89,15 @@ export const siteDesignSchema = z.object({
 });
 export type SiteDesign = z.infer<typeof siteDesignSchema>;
 
-export function designSite({ hosts, vms, speed, bare, esxi, sharesNothing }: EmbeddedOptions): SiteDesign {
+export function designSite({
+  hosts,
+  vms,
+  speed,
+  bare,
+  esxi,
+  esxiVms,
+  sharesNothing,
+}: EmbeddedOptions): SiteDesign {
   const local = (sharesNothing === true && !bare && hosts > 2) || undefined;
   const hasEsxi = !bare && (esxi ?? (hosts === 3 && vms === undefined));
   const clusters = Math.ceil(hosts / hostsPerCluster);
@@ -116,8 +124,25 @@ export function designSite({ hosts, vms, speed, bare, esxi, sharesNothing }: Emb
         ...(hasEsxi && index === 0
           ? { esxi: esxiDescriptionSchema.parse(local ? withoutSan : esxiHosts) }
           : {}),
+        ...(esxiVms !== undefined &&
+          !bare && {
+            esxi: esxiDescriptionSchema.parse(manyOnEsxi(index + 1, Math.ceil(esxiVms / clusters))),
+          }),
       };
     }),
+  };
+}
+
+function manyOnEsxi(cluster: number, vms: number): EsxiDescription {
+  const hosts = Math.max(2, Math.ceil(vms / 50));
+  const hostOf = (index: number): string => `esxi-${cluster}-${(index % hosts) + 1}`;
+  return {
+    hosts: Array.from({ length: hosts }, (_, index) => ({ name: hostOf(index), memory: 128 })),
+    datastores: [{ name: 'san', capacity: 10 * vms }],
+    vms: Array.from({ length: vms }, (_, index) => ({
+      name: `app-${cluster}-${index + 1}`,
+      host: hostOf(index),
+    })),
   };
 }
 

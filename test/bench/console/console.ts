@@ -101,6 +101,8 @@ async function openVms(browser: Browser, address: string, probe: Probe): Promise
   await page.evaluate((id) => {
     location.hash = `#/clusters/${encodeURIComponent(id)}/vms`;
   }, probe.clusterId);
+  await page.getByLabel('Filter by name, host or uuid').fill('esxi');
+  await page.getByRole('row', { name: 'ESXi' }).first().waitFor();
   await page.getByLabel('Filter by name, host or uuid').fill(probe.uuid);
   await page.getByRole('row', { name: probe.name }).waitFor();
   return page;

@@ -87,7 +87,7 @@ answerAll({
       rendererFolder: join(projectFolder, 'out/renderer'),
     });
     await call('settings.set', { tourSeen: true });
-    await call('embedded.start', { hosts, vms });
+    await call('embedded.start', { hosts, vms: Math.ceil(vms / 2), esxiVms: Math.floor(vms / 2) });
     await until(
       (now) =>
         now.embedded?.state === 'running' &&
