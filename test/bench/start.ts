@@ -19,7 +19,7 @@ export async function startBench(): Promise<object> {
       try {
         ready.push(performance.now() - started);
         await page.goto(web.address);
-        await page.getByText('No hosts yet').waitFor();
+        await page.getByText('Add your first host').waitFor();
         firstScreen.push(performance.now() - started);
       } finally {
         await page.close();

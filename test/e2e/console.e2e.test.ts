@@ -75,7 +75,7 @@ afterEach(async ({ task }) => {
 
 describe('the console in a browser', { concurrent: false }, () => {
   test('an empty console explains how to begin', async () => {
-    await page.getByText('No hosts yet').waitFor();
+    await page.getByText('Add your first host').waitFor();
     expect(await examine(page, 'start')).toEqual([]);
   });
 

@@ -32,7 +32,7 @@ describe(`the embedded cluster in the Electron shell (${testedOn})`, () => {
     await openTab(page, 'Overview');
     await page.getByRole('button', { name: 'Remove the embedded cluster' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Remove the embedded cluster' }).click();
-    await page.getByText('No hosts yet').waitFor();
+    await page.getByText('Add your first host').waitFor();
     expect(errors).toEqual([]);
     expect(shell.output()).not.toContain('BoringSSL lacks');
   });

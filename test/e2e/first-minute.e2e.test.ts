@@ -9,7 +9,7 @@ describe('the first minute', { concurrent: false }, () => {
 
   test('a cluster with a dozen VMs starts from the first screen', async () => {
     const { page } = consoles;
-    await page.getByText('No hosts yet').waitFor();
+    await page.getByText('Add your first host').waitFor();
     await startEmbedded(page, { speed: 'Five times as fast' });
     await page.getByText(/embedded-3: 3 VMs would restart/).waitFor();
     expect(await axeFindings(page)).toEqual([]);
@@ -38,13 +38,13 @@ describe('the first minute', { concurrent: false }, () => {
     await openTab(page, 'Overview');
     await page.getByText('3 of 3 online').waitFor();
     await page.getByText('3 of 3 at home').waitFor();
-    await page.getByText('12 running', { exact: true }).waitFor();
+    await page.getByText('17 running', { exact: true }).waitFor();
   });
 
   test('the cluster is removed, and the first screen returns', async () => {
     const { page } = consoles;
     await page.getByRole('button', { name: 'Remove the embedded cluster' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Remove the embedded cluster' }).click();
-    await page.getByText('No hosts yet').waitFor();
+    await page.getByText('Add your first host').waitFor();
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { axeFindings } from '../support/pageFindings.ts';
 import { freshConsoles } from './embedded/consoles.ts';
-import { breakIt, openRecord, openTab, startEmbedded } from './embedded/steps.ts';
+import { breakIt, findVm, openRecord, openTab, startEmbedded } from './embedded/steps.ts';
 
 describe('an embedded cluster without shared storage', { concurrent: false }, () => {
   const consoles = freshConsoles();
@@ -46,15 +46,16 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
 
   test('replicates VMs of ESXi, to the other host and to KVM', async () => {
     const { page } = consoles;
-    await openTab(page, 'VMware');
+    await openTab(page, 'Hosts');
     await click('Protect…');
     await click('Protect 2 hosts');
-    await page.getByText('Failover is on for 2 of 2 hosts').waitFor();
+    await page.getByText('Failover is on for 2 of 2 VMware hosts').waitFor();
     for (const [vm, peer] of [
       ['crm', ''],
       ['intranet', 'embedded-2'],
       ['accounting', 'esxi-2'],
     ]) {
+      await findVm(page, vm);
       await click(`Actions for ${vm}`);
       await page.getByRole('menuitem', { name: 'Replica…' }).click();
       await page.getByLabel('Host for the replica').selectOption(peer);
@@ -63,10 +64,10 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
     }
     await click('Actions for accounting');
     await page.getByRole('menuitem', { name: 'Shut down' }).click();
-    await page.getByRole('dialog').getByRole('button', { name: /^Shut/ }).click();
-    await page.getByRole('row', { name: /^accounting Off/ }).waitFor();
+    await page.getByRole('row', { name: /accounting shut off/ }).waitFor();
+    await findVm(page, 'esxi-1');
     await page
-      .getByText(/Its replica would lose/)
+      .getByText(/^would lose/)
       .nth(2)
       .waitFor();
     await see('embedded-2 (KVM)');
@@ -81,10 +82,13 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
     await page.getByRole('dialog').getByRole('textbox').fill('esxi-1');
     await click('esxi-1 is off: start its VMs elsewhere');
     await see('2 of 2 VMs running again');
-    await openTab(page, 'VMware');
+    await findVm(page, 'accounting');
+    await page.getByRole('link', { name: 'accounting', exact: true }).click();
     await click('Start accounting from its replica…');
     await see(/It loses up to/);
     await click('Accept the loss and start');
-    await see(/^accounting\s*Running\s*esxi-2/);
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await findVm(page, 'accounting');
+    await see(/^accounting\s*running.*ESXi\s*esxi-2/);
   });
 });

@@ -107,10 +107,10 @@ test('after a crash the cluster continues, although another process has the ID i
   await start();
   await openTab(page, 'Overview');
   await seen('3 of 3 online');
-  await seen('14 running');
+  await seen('19 running');
   await press('Remove the embedded cluster');
   await confirm('Remove the embedded cluster');
-  await seen('No hosts yet');
+  await seen('Add your first host');
 });
 
 test('a real host is set up and backed up', async () => {

@@ -1,6 +1,9 @@
-import { toErrorInfo } from '../../../src/contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../src/contract/errors.ts';
+import { type VmwareAction, vmwareActions } from '../../../src/contract/host-api/vmwareCalls.ts';
 import type { PowerAction } from '../../../src/contract/vm/vmPower.ts';
+import { type VmResult } from '../../../src/contract/vm/vmPower.ts';
 import { askMember } from '../clusters/ask.ts';
+import { keeperMember } from '../clusters/keeper.ts';
 import type { OperationContext } from '../operations/operations.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { type NamedVm, VmSteps } from './vmSteps.ts';
@@ -14,7 +17,7 @@ const answerMs = 15 * 60_000;
 interface PowerOrder {
   sessions: Sessions;
   clusterId: string;
-  action: PowerAction;
+  action: PowerAction | VmwareAction;
   vms: readonly NamedVm[];
   by: string;
 }
@@ -26,17 +29,34 @@ export async function runPower(
 ): Promise<void> {
   const steps = new VmSteps(vms, operation);
   const options = { signal: operation.signal, timeoutMs: answerMs };
-  const ask = async (node: string): Promise<void> => {
-    const uuids = vms.filter((vm) => vm.node === node).map(({ uuid }) => uuid);
+  const order = ({ node, onVmware }: NamedVm, uuids: string[]): Promise<{ results: VmResult[] }> => {
+    const ofVmware = vmwareActions.find((each) => each === action);
+    if (onVmware && ofVmware !== undefined)
+      return askMember(
+        sessions,
+        clusterId,
+        keeperMember(sessions, clusterId).name,
+        'vmware.act',
+        { host: node, uuids, action: ofVmware, by },
+        options,
+      );
+    if (!onVmware && action !== 'track-changes')
+      return askMember(sessions, clusterId, node, 'vm.power', { uuids, action, by }, options);
+    throw new MinimeError({ kind: 'unsupported', message: `The VMs of ${node} have no action "${action}".` });
+  };
+  // A machine may have both libvirt and Workstation.
+  const placeOf = ({ node, onVmware }: NamedVm): string => `${onVmware} ${node}`;
+  const ask = async (first: NamedVm): Promise<void> => {
+    const { node } = first;
+    const uuids = vms.filter((vm) => placeOf(vm) === placeOf(first)).map(({ uuid }) => uuid);
     try {
-      const request = { uuids, action, by };
-      const { results } = await askMember(sessions, clusterId, node, 'vm.power', request, options);
+      const { results } = await order(first, uuids);
       for (const { uuid, problem } of results)
         steps.ended(uuid, problem === undefined ? undefined : { host: node, ...problem });
     } catch (error) {
       for (const uuid of uuids) steps.ended(uuid, toErrorInfo(error, { host: node }));
     }
   };
-  await Promise.all([...new Set(vms.map(({ node }) => node))].map(ask));
+  await Promise.all([...new Map(vms.map((vm) => [placeOf(vm), vm])).values()].map(ask));
   steps.finish();
 }

@@ -41,7 +41,7 @@ export function createVmCalls(options: VmCallsOptions): VmCalls {
     request: Pick<OperationRequest, 'kind' | 'action' | 'run'> & { title: (vms: string) => string },
   ): { operationId: string } => {
     const cluster = findCluster(sessions.views(), clusterId);
-    for (const { node } of vms) requireMember(cluster, node);
+    for (const { node, onVmware } of vms) if (!onVmware) requireMember(cluster, node);
     const [first] = vms;
     const title = request.title(vms.length === 1 && first !== undefined ? first.name : `${vms.length} VMs`);
     // `changes` is empty, so that operations on the same VM do not exclude each other: an admin must be able
@@ -57,8 +57,8 @@ export function createVmCalls(options: VmCallsOptions): VmCalls {
       const vms = named(given);
       return start(clusterId, vms, {
         kind: 'vm-power',
-        action,
-        title: (what) => `${actionWords[action]} ${what}`,
+        ...(action !== 'track-changes' && { action }),
+        title: (what) => `${action === 'track-changes' ? 'Track changes of' : actionWords[action]} ${what}`,
         run: (operation) => runPower({ sessions, clusterId, action, vms, by }, operation),
       });
     },

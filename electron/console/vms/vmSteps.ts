@@ -4,6 +4,7 @@ import type { OperationContext } from '../operations/operations.ts';
 export interface NamedVm {
   /** The host that the VM is on. */
   node: string;
+  onVmware?: true | undefined;
   uuid: string;
   name: string;
 }

@@ -62,7 +62,13 @@ export function findEsxiHosts({ inventory, sessions, links, events, logger }: Fo
     if (system !== 'VMkernel') return;
     const machine = await links.describe(entry, remote);
     await links.forgetSecrets(entry);
-    await inventory.remove(id);
+    // Until a Linux host can look after it, the next start of the console finds it again.
+    if (
+      sessions
+        .views()
+        .some(({ entry: { embedded }, sections }) => !embedded && sections.cluster?.id !== undefined)
+    )
+      await inventory.remove(id);
     sessions.detach(id);
     found.set(id, { session, view: viewOf(id, name, machine) });
     events.emit('host.removed', { hostId: id });
@@ -122,6 +128,10 @@ export function findEsxiHosts({ inventory, sessions, links, events, logger }: Fo
       });
     },
     dismiss(id) {
+      if (found.has(id) && inventory.find(id) !== undefined)
+        inventory
+          .remove(id)
+          .catch((error: unknown) => logger.warn({ err: error }, 'cannot forget a VMware host'));
       found.get(id)?.session.disconnect();
       if (found.delete(id)) events.emit('vmware.found', { hosts: list() });
     },

@@ -40,6 +40,13 @@ export const deploymentSuites: readonly LongSuite[] = [
     guards: ['src/host/linux/alone', 'electron/console/deploy/alone'],
   },
   {
+    name: 'journeys',
+    needs: ['lab', 'chromium'],
+    runs: [e2e('journeys')],
+    minutes: 12,
+    guards: ['src/ui/features/start', 'electron/console/glance', 'electron/console/host-power'],
+  },
+  {
     name: 'fips',
     needs: ['lab'],
     runs: [lab('fips')],

@@ -160,6 +160,8 @@ export const settingsSchema = z.object({
   desktopNotifications: z.boolean().optional(),
   /** Set once the tour was taken or declined. Until then it is offered. */
   tourSeen: z.boolean().optional(),
+  /** What the admin chose on the first screen. Its steps are shown until this is emptied. */
+  goal: z.string().max(40).optional(),
   /** Columns that are hidden in the list of VMs. */
   hiddenVmColumns: z.array(z.string()).optional(),
 });

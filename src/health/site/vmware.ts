@@ -128,3 +128,6 @@ function withoutLeftVms(views: readonly VmwareHostView[], moves: readonly KvmMov
       : view;
   });
 }
+
+export const platformOf = ({ known }: EsxiHost): string =>
+  known.workstation === undefined ? 'ESXi' : 'Workstation';

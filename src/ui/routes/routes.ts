@@ -1,14 +1,7 @@
-export type ClusterTab =
-  | 'overview'
-  | 'hosts'
-  | 'vms'
-  | 'priorities'
-  | 'backups'
-  | 'vmware'
-  | 'history'
-  | 'notifications'
-  | 'drill';
+import { texts } from './texts.ts';
 
+export type ClusterTab = keyof typeof texts.tabs;
+export const clusterTabs = Object.keys(texts.tabs) as ClusterTab[];
 export type VmView = 'screen' | 'console';
 
 export type Route =
@@ -29,18 +22,6 @@ export type Route =
   | { screen: 'embedded' }
   | { screen: 'settings' };
 
-const tabs: readonly ClusterTab[] = [
-  'overview',
-  'hosts',
-  'vms',
-  'priorities',
-  'backups',
-  'vmware',
-  'history',
-  'notifications',
-  'drill',
-];
-
 /** Parses an address into a screen. An unknown address leads to the start screen. */
 export function parseRoute(hash: string): Route {
   const parts = decodeParts(hash.replace(/^#?\/?/, ''));
@@ -55,7 +36,11 @@ export function parseRoute(hash: string): Route {
         return uuid === 'screen' || uuid === 'console'
           ? { screen: 'vm-view', key: argument, uuid: id, view: uuid }
           : { screen: 'vm', key: argument, uuid: id };
-      return { screen: 'cluster', key: argument, tab: tabs.find((known) => known === tab) ?? 'overview' };
+      return {
+        screen: 'cluster',
+        key: argument,
+        tab: clusterTabs.find((known) => known === tab) ?? 'overview',
+      };
     }
     case 'hosts':
       if (argument === undefined) return { screen: 'hosts' };

@@ -19,4 +19,4 @@ const unknown = {
   toStart: 'Go to the start page',
 };
 
-export const texts = { tabs, unknown };
+export const texts = { tabs, unknown, cluster: 'Cluster', singleHost: 'Single host' };

@@ -6,6 +6,7 @@ import { ChartRuler } from '../features/load/ChartRuler.tsx';
 import { DesktopNotifier } from '../features/notifications/DesktopNotifier.tsx';
 import { PrioritiesProvider } from '../features/priorities/PrioritiesContext.tsx';
 import { PromptDialog } from '../features/prompts/PromptDialog.tsx';
+import { GoalSteps } from '../features/start/GoalSteps.tsx';
 import { TasksBar } from '../features/tasks/TasksBar.tsx';
 import { TourCard } from '../features/tour/TourCard.tsx';
 import { TourProvider } from '../features/tour/TourContext.tsx';
@@ -66,6 +67,8 @@ function Shell() {
         <LinkBanner />
         <StartNotices />
         <DesktopNotifier />
+        <GoalSteps />
+        <FoundEsxiDialog />
         <ScreenHead />
         <ErrorBoundary
           place={route}
@@ -75,7 +78,6 @@ function Shell() {
         </ErrorBoundary>
       </main>
       <TasksBar />
-      <FoundEsxiDialog />
       <PromptDialog />
       <TourCard />
       <Announcer />

@@ -21,7 +21,7 @@ import { VmViewScreen } from '../features/vm-view/VmViewScreen.tsx';
 import { VmPage } from '../features/vms/page/VmPage.tsx';
 import { VmsScreen } from '../features/vms/VmsScreen.tsx';
 import { VmwareScreen } from '../features/vmware/VmwareScreen.tsx';
-import type { ClusterTab } from '../routes/routes.ts';
+import { type Route, routeHref } from '../routes/routes.ts';
 import { UnknownPlace } from '../routes/UnknownPlace.tsx';
 import { useRoute } from '../routes/useRoute.ts';
 import { useConsole } from '../store/ConsoleContext.tsx';
@@ -37,20 +37,10 @@ export function ScreenSwitch() {
     case 'start':
       return <StartScreen />;
     case 'cluster':
-      return <ClusterScreen key={`${route.key}/${route.tab}`} clusterKey={route.key} tab={route.tab} />;
     case 'vm':
-      return <VmPageScreen key={route.uuid} clusterKey={route.key} uuid={route.uuid} />;
     case 'failover':
-      return <FailoverScreen key={route.id} clusterKey={route.key} id={route.id} />;
     case 'restore-points':
-      return (
-        <RestorePointsScreen
-          key={`${route.repository}/${route.uuid}`}
-          clusterKey={route.key}
-          repository={route.repository}
-          uuid={route.uuid}
-        />
-      );
+      return <ClusterScreen key={routeHref(route)} route={route} />;
     case 'vm-view':
       return <VmViewScreen key={route.uuid} clusterKey={route.key} uuid={route.uuid} view={route.view} />;
     case 'hosts':
@@ -74,10 +64,18 @@ export function ScreenSwitch() {
   }
 }
 
-function ClusterScreen({ clusterKey, tab }: { clusterKey: string; tab: ClusterTab }) {
-  const cluster = useConsole(selectClusters).find(({ key }) => key === clusterKey);
+function ClusterScreen({
+  route,
+}: {
+  route: Exclude<Extract<Route, { key: string }>, { screen: 'vm-view' }>;
+}) {
+  const cluster = useConsole(selectClusters).find(({ key }) => key === route.key);
   if (cluster === undefined) return <UnknownPlace what="cluster" />;
-  switch (tab) {
+  if (route.screen === 'vm') return <VmPage cluster={cluster} uuid={route.uuid} />;
+  if (route.screen === 'failover') return <RecordScreen cluster={cluster} id={route.id} />;
+  if (route.screen === 'restore-points')
+    return <PointsScreen cluster={cluster} uuid={route.uuid} repository={route.repository} />;
+  switch (route.tab) {
     case 'overview':
       return <OverviewScreen cluster={cluster} />;
     case 'hosts':
@@ -97,23 +95,4 @@ function ClusterScreen({ clusterKey, tab }: { clusterKey: string; tab: ClusterTa
     case 'history':
       return <HistoryScreen cluster={cluster} />;
   }
-}
-
-function VmPageScreen({ clusterKey, uuid }: { clusterKey: string; uuid: string }) {
-  const cluster = useConsole(selectClusters).find(({ key }) => key === clusterKey);
-  return cluster === undefined ? <UnknownPlace what="cluster" /> : <VmPage cluster={cluster} uuid={uuid} />;
-}
-
-function FailoverScreen({ clusterKey, id }: { clusterKey: string; id: string }) {
-  const cluster = useConsole(selectClusters).find(({ key }) => key === clusterKey);
-  return cluster === undefined ? <UnknownPlace what="cluster" /> : <RecordScreen cluster={cluster} id={id} />;
-}
-
-function RestorePointsScreen(of: { clusterKey: string; repository: string; uuid: string }) {
-  const cluster = useConsole(selectClusters).find(({ key }) => key === of.clusterKey);
-  return cluster === undefined ? (
-    <UnknownPlace what="cluster" />
-  ) : (
-    <PointsScreen cluster={cluster} uuid={of.uuid} repository={of.repository} />
-  );
 }

@@ -1,14 +1,15 @@
 import { Button } from '@patternfly/react-core';
-import { ServerIcon } from '@patternfly/react-icons';
 import { useEffect, useState } from 'react';
 import { selectClusters } from '../../health/site/clusters.ts';
-import { Nothing } from '../components/layout/Nothing.tsx';
+import { ErrorNotice } from '../components/findings/ErrorNotice.tsx';
 import { Screen } from '../components/layout/Screen.tsx';
+import { useAction } from '../components/useAction.ts';
 import { TryEmbeddedButton } from '../features/embedded/TryEmbeddedButton.tsx';
 import { AddHostDialog } from '../features/host-connection/AddHostDialog.tsx';
 import { ClustersScreen } from '../features/start/ClustersScreen.tsx';
+import { goals } from '../features/start/texts.ts';
 import { navigate } from '../routes/useRoute.ts';
-import { useConsole } from '../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
 
 const words = texts.start;
@@ -21,6 +22,8 @@ export function StartScreen() {
   const hosts = useConsole((state) => state.hostIds.length);
   const embedded = useConsole((state) => state.embedded !== null);
   const [adding, setAdding] = useState(false);
+  const call = useCall();
+  const choose = useAction((goal: string) => call('settings.set', { goal }));
   useEffect(() => {
     // The dialog would close, with what was entered.
     if (several || adding) return;
@@ -31,23 +34,25 @@ export function StartScreen() {
   if (several && !adding) return <ClustersScreen />;
   return (
     <Screen title={words.title}>
-      <Nothing
-        title={words.noHosts}
-        icon={ServerIcon}
-        actions={
-          <>
-            <Button variant="primary" onClick={() => setAdding(true)}>
-              {words.addHost}
-            </Button>
-            <TryEmbeddedButton />
-          </>
-        }
-      >
-        <div className="mm-stack">
-          <p>{words.hint}</p>
+      <ul className="mm-goals">
+        {Object.entries(goals).map(([goal, [title, what]]) => (
+          <li key={goal} className="mm-panel">
+            <Button onClick={() => void choose.run(goal).then(setAdding)}>{title}</Button>
+            <p>{what}</p>
+          </li>
+        ))}
+        <li className="mm-panel">
+          <TryEmbeddedButton />
           <p>{words.embeddedHint}</p>
-        </div>
-      </Nothing>
+        </li>
+      </ul>
+      <p>
+        {words.hint}{' '}
+        <Button variant="link" isInline onClick={() => setAdding(true)}>
+          {words.addHost}
+        </Button>
+      </p>
+      <ErrorNotice error={choose.error} />
       {adding ? <AddHostDialog close={() => setAdding(false)} /> : null}
     </Screen>
   );

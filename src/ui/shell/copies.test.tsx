@@ -1,12 +1,13 @@
 // @vitest-environment happy-dom
+
 import { act, cleanup, fireEvent, render, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../contract/console-api/consoleApi.ts';
 import { MinimeError } from '../../contract/errors.ts';
-import { selectListedVmRows, selectVmRows } from '../../health/site/vms.ts';
+import { selectVmRows } from '../../health/site/vms.ts';
 import { selectVmware } from '../../health/site/vmware.ts';
 import { offeredActions } from '../features/vms/actions/targets.ts';
-import { rowStatus } from '../features/vms/vmWords.ts';
+import { selectInventory } from '../features/vms/rows/inventory.ts';
 import { createConsoleClient } from '../store/consoleClient.ts';
 import { applySnapshot } from '../store/reduce.ts';
 import { initialState } from '../store/state.ts';
@@ -17,6 +18,7 @@ import { failedOver } from '../testing/fixtures/failovers.ts';
 import { connection, vm } from '../testing/fixtures/hosts.ts';
 import { vmware } from '../testing/fixtures/vmware.ts';
 import { type Handlers, ScriptedBridge } from '../testing/scriptedBridge.ts';
+import { giveHeights, openMenu, rowOf } from '../testing/steps.ts';
 import { App } from './App.tsx';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -37,9 +39,9 @@ const press = (text: string, inside: HTMLElement | null = document.body) =>
   act(async () => fireEvent.click(within(inside as HTMLElement).getByText(text)));
 
 function shown(snapshot: Snapshot, name: string) {
-  const rows = selectListedVmRows(applySnapshot(initialState(), snapshot)).filter((row) => row.name === name);
+  const rows = selectInventory(applySnapshot(initialState(), snapshot)).filter((row) => row.name === name);
   const nodes = offeredActions(rows, new Map()).flatMap(({ targets }) => targets.map(({ node }) => node));
-  return { words: rows.map((row) => rowStatus(row).word), actsOn: [...new Set(nodes)] };
+  return { words: rows.map((row) => row.status.word), actsOn: [...new Set(nodes)] };
 }
 
 it('counts and acts on the copy that is the VM, never on an outdated one', () => {
@@ -92,7 +94,7 @@ it('makes a copy the VM only after a preview, with its generation', async () => 
   ]);
 });
 
-it.each(['overview', 'hosts', 'vmware'])('counts no outdated copy as a VM of its host: %s', async (place) => {
+it.each(['overview', 'hosts'])('counts no outdated copy as a VM of its host: %s', async (place) => {
   const counts = async (snapshot: Snapshot) => {
     await open(place, {}, snapshot);
     const cells = [...document.querySelectorAll('td[data-label*="VMs"]')].map((cell) => cell.textContent);
@@ -113,14 +115,10 @@ it('shuts an outdated copy down while the VM runs', async () => {
 });
 
 it('offers no start for an outdated copy on VMware, and removes it through the keeper', async () => {
-  const asked = await open('vmware');
-  const menu = screen.getByLabelText('Actions for mail');
-  expect(menu.closest('tr')?.textContent).toMatch(/outdated copy.*replaced/);
-  await act(async () => fireEvent.click(menu));
-  expect(screen.getAllByRole('menuitem').map((item) => item.textContent)).toEqual([
-    'Make it the VM…',
-    'Remove this copy…',
-  ]);
+  giveHeights();
+  const asked = await open('vms');
+  expect(rowOf('mail')).toMatch(/outdated copy.*esxi-2.*replaced/);
+  expect(await openMenu('mail')).not.toContain('Start');
   await press('Remove this copy…');
   await press('Remove this copy');
   expect(asked('copies.decide')).toMatchObject([{ node: 'kvm1', what: 'discard', copy: { host: 'esxi-2' } }]);

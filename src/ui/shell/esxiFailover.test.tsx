@@ -32,7 +32,10 @@ it('the card of a failed ESXi host offers only what works for it', async () => {
   await show(esxiFailed(), { screen: 'cluster', key, tab: 'overview' });
   const card = within(screen.getByRole('region', { name: /^esxi-1 failed/ }));
   card.getByText('Running on esxi-2: crm.');
-  expect(card.getAllByRole('link').map(({ textContent }) => textContent)).toEqual(['Full record']);
+  expect(card.getAllByRole('link').map(({ textContent }) => textContent)).toEqual([
+    'Full record',
+    'accounting',
+  ]);
   card.getByText('Confirm that esxi-1 is off…');
   card.getByText('2 related problems');
   expect(card.queryByText(/Start on…|home/)).toBeNull();
@@ -48,7 +51,7 @@ it('a VM that the keeper has given up is shown as down, without buttons that it 
 
 it('the card goes away once the host is back, although its VMs stay where they are', async () => {
   await show(esxiFailed(true), { screen: 'cluster', key, tab: 'overview' });
-  screen.getByText('Failover is on for 2 of 2 hosts');
+  screen.getByRole('link', { name: 'esxi-1' });
   expect(screen.queryByText(/esxi-1 failed/)).toBeNull();
 });
 
@@ -91,10 +94,10 @@ it('a job leaves out a disk of an ESXi VM, but none that it does not have', asyn
     await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Save' })));
     return JSON.stringify(bridge.calls.filter(({ name }) => name === 'backups.set'));
   };
-  screen.getByText(/On VMware they are sda, sdb/);
+  screen.getByText('crm: sdb scsi0:1');
   expect(await save('crm:sdc')).toBe('[]');
   screen.getByText(/crm:sdc/);
-  expect(await save('crm:sdb')).toContain(`"exclude":[{"vm":"${uuid}","disk":"sdb"}]`);
+  expect(await save('crm:sdb')).toContain(`"exclude":[{"vm":"${uuid}","disk":"sdb","slot":"scsi0:1"}]`);
 });
 
 it('the removal of the cluster says what becomes of its ESXi hosts', async () => {

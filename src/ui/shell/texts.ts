@@ -6,9 +6,9 @@ const navigation = {
   label: 'Main',
   button: 'Navigation',
   allClusters: 'All clusters',
-  cluster: (name: string) => `Cluster ${name}`,
+  cluster: (name: string) => `Screens of ${name}`,
   hostsOnly: 'Hosts',
-  freeHosts: 'Hosts without a cluster',
+  freeHosts: 'New hosts',
   embedded: 'Embedded cluster',
   deploy: 'Deploy',
   activity: 'Activity',
@@ -19,11 +19,9 @@ const navigation = {
 
 const start = {
   title: 'Welcome to Minime',
-  noHosts: 'No hosts yet',
   addHost: 'Add your first host',
-  hint: 'Minime connects to your hypervisor hosts over SSH. Add two or more, then Deploy turns them into a cluster with heartbeat, fencing, and quorum disks (which hold VM definitions and have no vote). Nothing is changed on a host until you confirm it.',
-  embeddedHint:
-    'No hosts at hand? Try the embedded cluster: three hosts and a dozen VMs inside Minime that you can break and watch recover.',
+  hint: 'Minime reaches hosts over SSH, and changes nothing there until you confirm it.',
+  embeddedHint: 'No hosts at hand? Break simulated ones inside Minime, and watch their VMs recover.',
 };
 
 /** Shown if an address leads to something that does not exist. */

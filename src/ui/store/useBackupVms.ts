@@ -5,7 +5,7 @@ import { useConsole } from './ConsoleContext.tsx';
 import { type ClusterVms, type ListedVm, useClusterVms } from './useClusterVms.ts';
 
 export interface BackupVm extends ListedVm {
-  disks: readonly { target: string }[];
+  disks: readonly { target: string; slot?: string | undefined; source?: string | undefined }[];
   isEsxi?: true;
 }
 
@@ -19,14 +19,14 @@ export function useBackupVms(cluster: Pick<Cluster, 'key'>): BackupVms {
     const byUuid = new Map<string, BackupVm>(
       own.rows.map((row) => [row.uuid, { ...row, disks: row.shown.vm.disks }]),
     );
-    for (const { uuid, name, valid, host, disks = [] } of ofEsxi ?? [])
+    for (const { uuid, name, valid, host, disks = [], slots } of ofEsxi ?? [])
       if (valid && !byUuid.has(uuid))
         byUuid.set(uuid, {
           uuid,
           name,
           home: host.name,
           runningOn: [],
-          disks: disks.map((target) => ({ target })),
+          disks: disks.map((target, index) => ({ target, slot: slots?.[index] })),
           isEsxi: true,
         });
     return {

@@ -6,6 +6,7 @@ import { useConsole } from './ConsoleContext.tsx';
 
 /** What it takes to find a VM in a list. */
 export interface ListedVm extends Pick<VmRow, 'uuid' | 'name' | 'home'> {
+  platform?: string;
   runningOn: readonly { name: string }[];
 }
 
@@ -30,14 +31,14 @@ export function useClusterVms(cluster: Pick<Cluster, 'key'>): ClusterVms {
   }, [all, listed, cluster.key]);
 }
 
-/** True if every word of the filter occurs in the VM's name, hosts or uuid. */
+/** True if every word of the filter occurs in the VM's name, hosts, uuid or platform. */
 export function matches(row: ListedVm, filter: string): boolean {
   const words = filter
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
   if (words.length === 0) return true;
-  const text = [row.name, row.home, ...row.runningOn.map((host) => host.name), row.uuid]
+  const text = [row.name, row.home, ...row.runningOn.map((host) => host.name), row.uuid, row.platform]
     .join('\n')
     .toLowerCase();
   return words.every((word) => text.includes(word));

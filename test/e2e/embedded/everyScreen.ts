@@ -16,7 +16,7 @@ export function everyScreen(): void {
 
     test('two clicks start a cluster with a dozen VMs', async () => {
       const { page } = consoles;
-      await page.getByText('No hosts yet').waitFor();
+      await page.getByText('Add your first host').waitFor();
       await startEmbedded(page);
       await page.getByText(/embedded-3: 3 VMs would restart/).waitFor();
       expect(await examine(page, 'embedded-overview')).toEqual([]);
@@ -50,7 +50,7 @@ export function everyScreen(): void {
       await openTab(page, 'Fire drill');
       await page.getByLabel('Host', { exact: true }).selectOption('embedded-3');
       await page.getByRole('button', { name: 'Dry run' }).click();
-      await page.getByRole('heading', { name: 'If embedded-3 failed now' }).waitFor();
+      await page.getByText(/^Restarts on embedded-\d after about \d+ s/).waitFor();
       await look('drill');
       await page.getByRole('button', { name: 'Real drill…' }).click();
       await look('drill-confirm');
@@ -111,7 +111,7 @@ export function everyScreen(): void {
       await openTab(page, 'Overview');
       await page.getByRole('button', { name: 'Remove the embedded cluster' }).click();
       await page.getByRole('dialog').getByRole('button', { name: 'Remove the embedded cluster' }).click();
-      await page.getByText('No hosts yet').waitFor();
+      await page.getByText('Add your first host').waitFor();
     });
   });
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { axeFindings } from '../../support/pageFindings.ts';
 import { carry, order, pointOf, vmRow } from '../priorities/drag.ts';
 import { freshConsoles } from './consoles.ts';
-import { breakIt, openTab, startEmbedded } from './steps.ts';
+import { breakIt, findVm, openTab, startEmbedded } from './steps.ts';
 
 /** A VM of an embedded ESXi host is backed up, moved to KVM, and taken back. Then hosts fail over. Each step builds on the one before. */
 export function leavingVmware(): void {
@@ -10,6 +10,10 @@ export function leavingVmware(): void {
     const consoles = freshConsoles();
     const rowOf = (table: string, name: string) =>
       consoles.page.getByRole('grid', { name: table }).getByRole('row').filter({ hasText: name });
+    const listed = async (vm: string, text: RegExp) => {
+      await findVm(consoles.page, vm);
+      await rowOf('Virtual machines', vm).filter({ hasText: text }).waitFor();
+    };
     const press = (name: string) => consoles.page.getByRole('button', { name, exact: true }).click();
     const confirm = (name: string) =>
       consoles.page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
@@ -17,7 +21,7 @@ export function leavingVmware(): void {
     test('their VMs are backed up by the job for all VMs', async () => {
       const { page } = consoles;
       await startEmbedded(page, { speed: 'Five times as fast' });
-      await rowOf('VMware hosts', 'esxi-2').getByText('Online').waitFor();
+      await rowOf('Hosts of embedded', 'esxi-2').getByText('Online').waitFor();
       await openTab(page, 'Backups');
       await press('Set up backups');
       await confirm('Set up backups');
@@ -31,22 +35,23 @@ export function leavingVmware(): void {
       await page.getByRole('button', { name: /^Restore/ }).click();
       await page.getByText(/Its network cards are disconnected/).waitFor();
       await confirm('Create the VM');
-      await openTab(page, 'VMware');
-      await rowOf('VMs on VMware', 'crm-restored').getByText('Off', { exact: true }).waitFor();
+      await listed('crm-restored', /shut off/);
     });
 
     test('one moves to KVM', async () => {
       const { page } = consoles;
+      await findVm(page, 'intranet');
       await press('Actions for intranet');
       await page.getByRole('menuitem', { name: 'Move to KVM…' }).click();
       await confirm('Start copying');
       await press('Switch: intranet');
       await confirm('Switch');
       await rowOf('Moves to KVM', 'intranet').getByText('On KVM', { exact: true }).waitFor();
-      await rowOf('VMs on VMware', 'intranet').waitFor({ state: 'detached' });
       expect(await axeFindings(page)).toEqual([]);
+      await listed('intranet', /running.*KVM/);
+      await expect.poll(() => rowOf('Virtual machines', 'intranet').count()).toBe(1);
       await openTab(page, 'Overview');
-      await page.getByText('13 running', { exact: true }).waitFor();
+      await page.getByText('17 running', { exact: true }).waitFor();
     });
 
     test('it goes back, and runs only on ESXi', async () => {
@@ -54,27 +59,27 @@ export function leavingVmware(): void {
       await openTab(page, 'VMware');
       await press('Go back: intranet');
       await confirm('Go back');
-      await rowOf('VMs on VMware', 'intranet').getByText('Running').waitFor();
+      await listed('intranet', /running.*ESXi/);
       await openTab(page, 'Overview');
-      await page.getByText('12 running', { exact: true }).waitFor();
+      await page.getByText('17 running', { exact: true }).waitFor();
     });
 
     test('a host without power is shown as silent until it is back', async () => {
       const { page } = consoles;
       await breakIt(page, 'Kill esxi-2');
-      await rowOf('VMware hosts', 'esxi-2').getByText('Not answering').waitFor();
+      await rowOf('Hosts of embedded', 'esxi-2').getByText('Not answering').waitFor();
       await breakIt(page, 'Boot esxi-2');
-      await rowOf('VMware hosts', 'esxi-2').getByText('Online').waitFor();
+      await rowOf('Hosts of embedded', 'esxi-2').getByText('Online').waitFor();
     });
 
     test('one click protects both hosts, and the what-if and the dry run know them', async () => {
       const { page } = consoles;
-      await openTab(page, 'VMware');
+      await openTab(page, 'Hosts');
       await press('Protect…');
       await page.getByText('6 of 6 VMs can start on another VMware host').waitFor();
       expect(await axeFindings(page)).toEqual([]);
       await confirm('Protect 2 hosts');
-      await page.getByText('Failover is on for 2 of 2 hosts').waitFor();
+      await page.getByText('Failover is on for 2 of 2 VMware hosts').waitFor();
       await openTab(page, 'Priorities');
       await page.getByRole('button', { name: /^esxi-1/ }).click();
       await page.getByText(/^3 VMs would start/).waitFor();
@@ -118,17 +123,15 @@ export function leavingVmware(): void {
       await card.getByText('3 of 3 VMs running again').waitFor();
       await card.getByText('Running on esxi-2: intranet, accounting and crm.').waitFor();
       expect(await axeFindings(page)).toEqual([]);
-      await openTab(page, 'VMware');
-      await rowOf('VMs on VMware', 'accounting')
-        .filter({ hasText: /Running\s*esxi-2/ })
-        .waitFor();
-      expect(await rowOf('VMs on VMware', 'accounting').count()).toBe(1);
+      await listed('accounting', /running.*ESXi\s*esxi-2/);
+      expect(await rowOf('Virtual machines', 'accounting').count()).toBe(1);
     });
 
     test('a real drill cuts the power through the board', async () => {
       const { page } = consoles;
+      await openTab(page, 'Hosts');
       await breakIt(page, 'Boot esxi-1');
-      await rowOf('VMware hosts', 'esxi-1').getByText('Online').waitFor();
+      await rowOf('Hosts of embedded', 'esxi-1').getByText('Online').waitFor();
       await press('Actions for esxi-2');
       await page.getByRole('menuitem', { name: 'Management board…' }).click();
       await page.getByLabel('Address').fill('esxi-2-board.invalid');
@@ -148,15 +151,15 @@ export function leavingVmware(): void {
 
     test("with no ESXi host left, a chosen VM starts on KVM at the admin's word", async () => {
       const { page } = consoles;
-      await openTab(page, 'VMware');
-      await rowOf('VMs on VMware', 'crm')
-        .filter({ hasText: /Running\s*esxi-1/ })
-        .waitFor();
+      await listed('crm', /running.*ESXi\s*esxi-1/);
       await press('Actions for crm');
       await page.getByRole('menuitem', { name: 'Failover to KVM…' }).click();
       await page.getByText(/it would lose what it wrote in the last/).waitFor();
       await confirm('Save');
-      await page.getByText('Restore point:').first().waitFor();
+      await page
+        .getByText(/^Else on embedded/)
+        .first()
+        .waitFor();
       await openTab(page, 'Overview');
       await breakIt(page, 'Kill esxi-1');
       const card = page.getByRole('region', { name: /^esxi-1 failed/ });

@@ -36,7 +36,7 @@ export async function startEmbedded(
     return;
   }
   await page.getByText('3 of 3 online').waitFor();
-  await page.getByText('12 running', { exact: true }).waitFor();
+  await page.getByText('17 running', { exact: true }).waitFor();
   await page.getByText('3 of 3 at home').waitFor();
 }
 
@@ -46,6 +46,12 @@ export async function openTab(page: Page, name: string): Promise<void> {
     .getByRole('link', { name, exact: true })
     .first()
     .click();
+}
+
+/** Only rows in view are in the page. */
+export async function findVm(page: Page, words: string): Promise<void> {
+  await openTab(page, 'Virtual machines');
+  await page.getByLabel('Filter by name, host or uuid').fill(words);
 }
 
 export async function breakIt(page: Page, button: string): Promise<void> {

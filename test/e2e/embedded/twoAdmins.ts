@@ -96,10 +96,7 @@ export function twoAdminsEditPriorities(consoles: Consoles): void {
 
   test('a host that does not answer is reported as unreachable, with a remedy', async () => {
     const { other } = consoles;
-    await other
-      .getByRole('navigation', { name: 'Main' })
-      .getByRole('link', { name: 'Hosts without a cluster' })
-      .click();
+    await other.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: 'New hosts' }).click();
     await other.getByRole('button', { name: 'Add host' }).first().click();
     const dialog = other.getByRole('dialog', { name: 'Add host' });
     await dialog.getByLabel('Address').fill('127.0.0.1');

@@ -12,7 +12,7 @@ export const copiesShots: readonly Shot[] = [
     ...shot('list', 'vms'),
     act: async (page) => {
       await page.getByRole('main').getByRole('textbox').fill('w');
-      await page.getByText('3 of 12 shown').waitFor();
+      await page.getByText(/^3 of \d+ shown/).waitFor();
       await press(page, 'Actions for web-2');
     },
   },
@@ -28,7 +28,7 @@ export const copiesShots: readonly Shot[] = [
   { ...shot('choose', 'vms/uuid-web-1'), act: (page) => press(page, 'Make it the VM…') },
   { ...shot('stop', 'vms/uuid-web-2'), act: (page) => press(page, 'Shut down this copy…') },
   {
-    ...shot('vmware', 'vmware'),
+    ...shot('vmware', 'vms/uuid-mail'),
     act: (page) => page.getByText('replaced 3 days ago').scrollIntoViewIfNeeded(),
   },
 ];

@@ -2,12 +2,15 @@ import type { Page } from 'playwright-core';
 import { CLUSTER, press, type Shot } from './shot.ts';
 
 const hash = `#/clusters/${CLUSTER}/vmware`;
+const hosts = `#/clusters/${CLUSTER}/hosts`;
+const vms = `#/clusters/${CLUSTER}/vms`;
 const points = `#/clusters/${CLUSTER}/backups/Backups/uuid-phones`;
 
 /** Also with long names. */
 const pressFor = (page: Page, name: string): Promise<void> => page.getByRole('button', { name }).click();
 
 async function choose(page: Page, name: string, item: string): Promise<void> {
+  await page.getByRole('main').getByRole('textbox').fill(name);
   await pressFor(page, `Actions for ${name}`);
   await page.getByRole('menuitem', { name: item }).click();
 }
@@ -16,33 +19,35 @@ const restore = (page: Page): Promise<void> => page.getByRole('button', { name: 
 
 export const vmwareShots: readonly Shot[] = [
   { name: 'vmware-hosts', scenario: 'vmware', hash, picture: 'vmware.png', height: 975 },
+  { name: 'vmware-vms', scenario: 'esxiFailed', hash: vms },
+  { name: 'vmware-vm', scenario: 'vmwareProtected', hash: `${vms}/uuid-crm` },
   { name: 'vmware-troubled', scenario: 'vmwareTroubled', hash },
-  { name: 'vmware-thousands', scenario: 'vmwareThousands', hash },
+  { name: 'vmware-thousands', scenario: 'vmwareThousands', hash: vms },
   { name: 'vmware-overview', scenario: 'vmwareTroubled', hash: `#/clusters/${CLUSTER}/overview` },
-  { name: 'vmware-protected', scenario: 'vmwareProtected', hash },
+  { name: 'vmware-protected', scenario: 'vmwareProtected', hash: hosts },
   { name: 'vmware-readiness', scenario: 'vmwareProtected', hash: `#/clusters/${CLUSTER}/overview` },
   {
     name: 'vmware-protect',
     scenario: 'vmwareProtected',
-    hash,
+    hash: hosts,
     act: (page) => pressFor(page, 'Change protection'),
   },
   {
     name: 'vmware-board',
     scenario: 'vmwareProtected',
-    hash,
+    hash: hosts,
     act: (page) => choose(page, 'esxi-2', 'Management board'),
   },
   {
     name: 'vmware-to-kvm',
     scenario: 'vmwareProtected',
-    hash,
+    hash: vms,
     act: (page) => choose(page, 'accounting', 'Failover to KVM'),
   },
   {
     name: 'vmware-replica',
     scenario: 'vmwareProtected',
-    hash,
+    hash: vms,
     act: async (page) => {
       await choose(page, 'accounting', 'Replica');
       await page.getByLabel('Host for the replica').selectOption({ index: 2 });
@@ -53,8 +58,11 @@ export const vmwareShots: readonly Shot[] = [
   {
     name: 'vmware-workstation-login',
     scenario: 'vmware',
-    hash,
-    act: (page) => press(page, 'Add Workstation host'),
+    hash: hosts,
+    act: async (page) => {
+      await press(page, 'Add host');
+      await page.getByRole('menuitem', { name: 'Add Workstation host' }).click();
+    },
   },
   { name: 'vmware-workstation-found', scenario: 'workstationFound', hash },
   {
@@ -66,10 +74,15 @@ export const vmwareShots: readonly Shot[] = [
   {
     name: 'vmware-remove',
     scenario: 'vmwareTroubled',
-    hash,
+    hash: hosts,
     act: (page) => choose(page, 'esxi-2', 'Remove'),
   },
-  { name: 'vmware-move', scenario: 'vmware', hash, act: (page) => choose(page, 'phones', 'Move to KVM') },
+  {
+    name: 'vmware-move',
+    scenario: 'vmware',
+    hash: vms,
+    act: (page) => choose(page, 'phones', 'Move to KVM'),
+  },
   { name: 'vmware-switch', scenario: 'vmwareTroubled', hash, act: (page) => pressFor(page, 'Switch: crm') },
   { name: 'vmware-go-back', scenario: 'vmware', hash, act: (page) => pressFor(page, 'Go back: mail') },
   {

@@ -22,8 +22,9 @@ export const vmCalls = {
    */
   'vm.power': {
     input: clusterId.extend({
-      action: z.enum(powerActions),
-      vms: vmsOnNodes,
+      action: z.enum([...powerActions, 'track-changes']),
+      /** With `onVmware`, `node` is a VMware host. */
+      vms: z.array(vmOnNode.extend({ onVmware: z.literal(true).optional() })).min(1),
     }),
     output: operationStarted,
   },

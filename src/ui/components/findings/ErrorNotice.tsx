@@ -7,13 +7,15 @@ import { errorText } from './findings.ts';
 const words = texts.error;
 
 interface ErrorNoticeProps {
-  error: ErrorInfo;
+  /** Without one, nothing is shown. */
+  error: ErrorInfo | null;
   /** Offered as the next thing to try. */
   retry?: { label: string; run: () => void };
 }
 
 /** An error for the admin: what happened, where, why and what to do, with a button that copies all of it. */
 export function ErrorNotice({ error, retry }: ErrorNoticeProps) {
+  if (error === null) return null;
   return (
     <Alert
       variant="danger"

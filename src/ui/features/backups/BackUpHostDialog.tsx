@@ -113,14 +113,12 @@ export function BackUpHostDialog({
   };
   return (
     <RepositoryDialog
-      clusterId={key}
+      cluster={undefined}
       backups={known ?? { settings: noBackups, revision: 0 }}
-      hosts={[]}
-      isEmbedded={false}
-      isAlone
       isRecovery={isRecovery}
       vms={vms}
       install={{
+        hostId: host.id,
         title: isRecovery ? words.restore : words.backUp,
         what: words.installs(host.name),
         step: step?.title,

@@ -7,6 +7,7 @@ import { Screen } from '../../components/layout/Screen.tsx';
 import { download } from '../../components/lists/download.ts';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Age } from '../../components/time/Age.tsx';
+import { kindOf } from '../../routes/site.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { useBackupVms } from '../../store/useBackupVms.ts';
 import { JobsPanel } from './jobs/JobsPanel.tsx';
@@ -31,7 +32,7 @@ export function BackupsScreen({ cluster }: { cluster: Cluster }) {
   return (
     <Screen
       title={words.title(cluster.name)}
-      context={cluster.view.alone ? words.alone : words.context}
+      context={kindOf(cluster)}
       actions={
         backups === undefined || backups.settings.jobs.length === 0 ? null : (
           <SheetButton name={cluster.name} backups={backups} />
@@ -119,12 +120,9 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
       {/* Stays open if another admin creates the first repository meanwhile. */}
       {dialog !== null ? (
         <RepositoryDialog
-          clusterId={id}
+          cluster={cluster}
           backups={backups}
-          hosts={cluster.hosts.filter(({ member }) => member !== null).map(({ name }) => name)}
-          isEmbedded={cluster.viewFrom.embedded}
           vms={vms}
-          isAlone={cluster.view.alone === true}
           isRecovery={dialog === 'recovery'}
           close={() => setDialog(null)}
         />

@@ -5,6 +5,7 @@ import { sameDiskWarnings } from '../../../contract/backups/sameDisk.ts';
 import type { SeenPlace } from '../../../contract/console-api/calls/backupCalls.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { ClusterBackups } from '../../../health/site/backups.ts';
+import { type Cluster } from '../../../health/site/clusters.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
@@ -13,6 +14,7 @@ import { formatSpan } from '../../components/format.ts';
 import { useAction } from '../../components/useAction.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import type { BackupVms } from '../../store/useBackupVms.ts';
+import { retentionWord } from './backupWords.ts';
 import { ForeignPoints } from './ForeignPoints.tsx';
 import { JobFields, WhenFields } from './jobs/JobFields.tsx';
 import { type JobForm, type JobProblems, newJob, readJob } from './jobs/jobForm.ts';
@@ -30,16 +32,14 @@ import { texts } from './texts/index.ts';
 const words = texts.newRepository;
 
 interface RepositoryDialogProps {
-  clusterId: string;
+  /** Undefined while its only host does not have Minime. */
+  cluster: Cluster | undefined;
   backups: Pick<ClusterBackups, 'settings' | 'revision'>;
-  /** All hosts of the cluster. */
-  hosts: readonly string[];
-  isEmbedded: boolean;
-  isAlone: boolean;
   /** Makes no job: those in the repository come back with its VMs. */
   isRecovery?: boolean;
   /** For a host that does not have Minime yet. `run` resolves with its `clusterId`; `step`: what it is doing. */
   install?: {
+    hostId: string;
     title: string;
     what: string;
     step: string | undefined;
@@ -59,13 +59,16 @@ interface RepositoryDialogProps {
  * backups.
  */
 export function RepositoryDialog(props: RepositoryDialogProps) {
-  const { backups, isEmbedded, isAlone, isRecovery = false, install, vms, close } = props;
+  const { cluster, backups, isRecovery = false, install, vms, close } = props;
+  const isEmbedded = cluster?.viewFrom.embedded === true;
+  const members = cluster?.view.members.map((member) => member.name) ?? [];
+  const isAlone = members.length < 2;
   const { repositories } = backups.settings;
   // Stays as it was opened: another admin may create the first repository meanwhile.
   const [isFirst] = useState(repositories.length === 0);
   const call = useCall();
   const hasJob = isFirst && !isRecovery;
-  const hostsOf = (found: readonly SeenPlace[]) => (isAlone ? found.map(({ host }) => host) : props.hosts);
+  const hostsOf = (found: readonly SeenPlace[]) => (isAlone ? found.map(({ host }) => host) : members);
   const [name, setName] = useState(isFirst ? words.nameOfFirst : '');
   const [form, setForm] = useState<PlaceForm>({
     kind: 'folder',
@@ -117,7 +120,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     if (read !== null && 'problems' in read) setJobProblems(read.problems);
     if ('problems' in place || 'name' in wrong || (read !== null && 'problems' in read)) return false;
     if ((await install?.confirm()) === false) return false;
-    const clusterId = (await install?.run()) ?? props.clusterId;
+    const clusterId = (await install?.run()) ?? cluster?.id ?? '';
     const folder = made ?? (await prepare(clusterId, place.value));
     if (seen === null) {
       const look = { clusterId, folder, make: place.value.kind === 'folder' && !isRecovery };
@@ -194,7 +197,9 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       close={close}
     >
       <PlaceFields
-        clusterId={props.clusterId}
+        clusterId={cluster?.id ?? ''}
+        hostId={install?.hostId ?? cluster?.viewFrom.id ?? ''}
+        isRecovery={isRecovery}
         isAlone={isAlone}
         takenDisks={repositories.flatMap(({ folder }) => parseDiskPlace(folder) ?? [])}
         form={form}
@@ -237,7 +242,10 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
       {!hasJob ? null : install === undefined ? (
         <JobFields {...jobFields} vms={vms} />
       ) : (
-        <WhenFields {...jobFields} />
+        <>
+          <p>{words.keeps(retentionWord(job.retention))}</p>
+          <WhenFields {...jobFields} />
+        </>
       )}
       {isFirst && repositories.length === 0 ? null : (
         <TextField

@@ -43,9 +43,9 @@ describe('backup texts', () => {
     expect(scheduleWord({ days: [1, 2, 3, 4, 5, 6, 7], times: ['02:00'] })).toBe('every day at 02:00');
     expect(scheduleWord({ days: [6, 7], times: ['02:00', '14:00'] })).toBe('Sat, Sun at 02:00 and 14:00');
     expect(retentionWord({ last: 3, days: 7, weeks: 1, months: 0, years: 0 })).toBe(
-      'the last 3, 7 days, 1 week',
+      'the last 3 restore points, plus 7 daily and 1 weekly',
     );
-    expect(retentionWord({ last: 0, days: 0, weeks: 0, months: 0, years: 0 })).toBe('the last one');
+    expect(retentionWord({ last: 0, days: 0, weeks: 0, months: 0, years: 0 })).toBe('the last restore point');
   });
 });
 

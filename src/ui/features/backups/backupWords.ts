@@ -2,7 +2,7 @@ import type { BackupJob, Retention } from '../../../contract/backups/backup.ts';
 import type { BackupTask, VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { lockText } from '../../../contract/backups/vault.ts';
-import { count } from '../../../util/words.ts';
+import { listed } from '../../../contract/listed.ts';
 import { formatPercent } from '../../components/format.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import { momentWord } from '../../components/time/moment.ts';
@@ -136,10 +136,14 @@ export function vmsWord(vms: BackupJob['vms'], nameOf: (uuid: string) => string)
   }
 }
 
-/** "the last 3, 7 days, 4 weeks". */
-export function retentionWord({ last, ...periods }: Retention): string {
-  const of = Object.entries(periods).flatMap(([unit, number]) =>
-    number === 0 ? [] : [count(number, unit.slice(0, -1))],
-  );
-  return [...(last === 0 ? [] : [`the last ${last}`]), ...of].join(', ') || 'the last one';
+const periodWords = { days: 'daily', weeks: 'weekly', months: 'monthly', years: 'yearly' } as const;
+
+/** "the last 3 restore points, plus 7 daily and 4 weekly". */
+export function retentionWord(retention: Retention): string {
+  const periods = Object.entries(periodWords).flatMap(([unit, word]) => {
+    const number = retention[unit as keyof Retention];
+    return number > 0 ? `${number} ${word}` : [];
+  });
+  const newest = retention.last > 1 ? `the last ${retention.last} restore points` : 'the last restore point';
+  return periods.length === 0 ? newest : `${newest}, plus ${listed(periods)}`;
 }

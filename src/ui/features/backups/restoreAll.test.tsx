@@ -3,9 +3,7 @@ import { act, cleanup, fireEvent, screen, waitFor } from '@testing-library/react
 import { afterEach, expect, it } from 'vitest';
 import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { selectClusters } from '../../../health/site/clusters.ts';
 import { GiB } from '../../../util/units.ts';
-import { useConsole } from '../../store/ConsoleContext.tsx';
 import { afterLoss, backedUp, restorePoints, storedIn } from '../../testing/fixtures/backups.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import { BackupsScreen } from './BackupsScreen.tsx';
@@ -13,10 +11,7 @@ import { RestoreDialog } from './points/RestoreDialog.tsx';
 
 afterEach(cleanup);
 
-function Shown() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <BackupsScreen cluster={cluster} />;
-}
+const content = (cluster) => <BackupsScreen cluster={cluster} />;
 
 it('leaves a retired VM unticked, and offers basic hardware for one that the host refuses', async () => {
   const asked: BackupRequest[] = [];
@@ -25,7 +20,7 @@ it('leaves a retired VM unticked, and offers basic hardware for one that the hos
     last: { name: '2026-01-01T00-00-00Z', at: day * 86_400_000, consistency: 'clean' as const, stored: 1 },
   });
   await act(() =>
-    renderConsole(<Shown />, backedUp(), {
+    renderConsole(content, backedUp(), {
       'backups.stored': ({ folder }) => ({
         ...storedIn(folder),
         vms: [vm('dc-2012', 1), vm('dc-2022', 401)],
@@ -66,7 +61,7 @@ async function ontoCluster(
   }));
   const asked: string[] = [];
   await act(() =>
-    renderConsole(<Shown />, snapshot, {
+    renderConsole(content, snapshot, {
       'backups.stored': ({ folder }) => ({ ...storedIn(folder), vms }),
       'backups.points': () => ({ points: [last], damaged: [] }),
       'backups.previewRestore': () => ({ notes: [] }),
@@ -120,7 +115,7 @@ it('proposes shared storage in a cluster, and takes the host and folder that the
 
 it('restores last what was off, and says beside its button that settings come along', async () => {
   await act(() =>
-    renderConsole(<Shown />, afterLoss(), { 'backups.stored': ({ folder }) => storedIn(folder) }),
+    renderConsole(content, afterLoss(), { 'backups.stored': ({ folder }) => storedIn(folder) }),
   );
   fireEvent.click(await screen.findByText('Restore all…'));
   const names = screen.getAllByText(/, as of /).map(({ textContent }) => textContent?.split(',')[0]);
@@ -174,7 +169,7 @@ it('offers the jobs of the lost site although its VMs are back already', async (
     Object.assign(sections.backups, { settings: { ...backups, jobs: [] }, vms: [] });
   const saved: unknown[] = [];
   await act(() =>
-    renderConsole(<Shown />, snapshot, {
+    renderConsole(content, snapshot, {
       'backups.stored': ({ folder }) => {
         const found = storedIn(folder);
         const vms = found.vms.slice(0, 1).map((vm) => ({ ...vm, origin: { site: 'old', host: 'h' } }));

@@ -1,8 +1,6 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
-import { selectClusters } from '../../../health/site/clusters.ts';
-import { useConsole } from '../../store/ConsoleContext.tsx';
 import { clusterSection } from '../../testing/fixtures/cluster.ts';
 import { rehearsed } from '../../testing/fixtures/drill.ts';
 import { healthy, NAMES } from '../../testing/fixtures/scenarios.ts';
@@ -12,13 +10,12 @@ import { DrillScreen } from './DrillScreen.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function Shown() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <DrillScreen cluster={cluster} />;
-}
-
 const open = () =>
-  act(() => renderConsole(<Shown />, healthy(), { 'drill.rehearse': ({ target }) => rehearsed(target) }));
+  act(() =>
+    renderConsole((cluster) => <DrillScreen cluster={cluster} />, healthy(), {
+      'drill.rehearse': ({ target }) => rehearsed(target),
+    }),
+  );
 const click = (name: string) => act(async () => fireEvent.click(screen.getByRole('button', { name })));
 
 it('keeps the result of a dry run while the link to the hosts drops', async () => {

@@ -10,6 +10,7 @@ import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { useAction } from '../../components/useAction.ts';
+import { kindOf } from '../../routes/site.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { DrillDialog } from './DrillDialog.tsx';
 import { RehearsalResult } from './RehearsalResult.tsx';
@@ -18,7 +19,7 @@ import { texts } from './texts.ts';
 /** What would happen if a host failed: a dry run on the real cluster, or a drill that makes the host fail. */
 export function DrillScreen({ cluster }: { cluster: Cluster }) {
   return (
-    <Screen title={texts.title(cluster.name)} context={texts.context}>
+    <Screen title={texts.title(cluster.name)} context={kindOf(cluster)}>
       {cluster.id === null ? (
         <Nothing title={texts.notManaged}>{texts.notManagedHint}</Nothing>
       ) : (

@@ -3,6 +3,7 @@ import type { RehearsedVm } from '../../../contract/cluster/drill.ts';
 import type { RehearsedFailure } from '../../../contract/console-api/calls/clusterCalls.ts';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { formatDuration, formatForecast } from '../../components/format.ts';
+import { Pair } from '../../components/layout/Pair.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Status } from '../../components/status/Status.tsx';
@@ -21,12 +22,11 @@ export function RehearsalResult({ result, isEsxi }: { result: RehearsedFailure; 
     <>
       <Panel title={words.title(target)} summary={<Status tone={verdict.tone}>{verdict.text}</Status>}>
         <dl className="mm-pairs">
-          <dt>{words.firstStart}</dt>
-          <dd>{words.afterFailure(formatForecast(startsAfterS))}</dd>
-          <dt>{words.lastRuns}</dt>
-          <dd>{vms.length === 0 ? words.none : words.after(formatForecast(last))}</dd>
-          <dt>{words.checked}</dt>
-          <dd>
+          <Pair name={words.firstStart}>{words.afterFailure(formatForecast(startsAfterS))}</Pair>
+          <Pair name={words.lastRuns}>
+            {vms.length === 0 ? words.none : words.after(formatForecast(last))}
+          </Pair>
+          <Pair name={words.checked}>
             {isEsxi
               ? texts.esxi.took(by)
               : words.took(
@@ -35,13 +35,8 @@ export function RehearsalResult({ result, isEsxi }: { result: RehearsedFailure; 
                   formatDuration(took.disk),
                   formatDuration(took.checks),
                 )}
-          </dd>
-          {notWanted === 0 ? null : (
-            <>
-              <dt>{words.leftAlone}</dt>
-              <dd>{words.notRunning(notWanted)}</dd>
-            </>
-          )}
+          </Pair>
+          {notWanted === 0 ? null : <Pair name={words.leftAlone}>{words.notRunning(notWanted)}</Pair>}
         </dl>
         {findings.length === 0 ? null : <FindingList findings={findings} />}
       </Panel>

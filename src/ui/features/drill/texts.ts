@@ -2,7 +2,6 @@ import { count } from '../../../util/words.ts';
 
 export const texts = {
   title: (cluster: string) => `Fire drill of ${cluster}`,
-  context: 'Cluster',
   notManaged: 'This cluster was not deployed by Minime',
   notManagedHint: 'Minime runs fire drills only in clusters that it deployed.',
   noQuorum: 'No host with quorum is connected',

@@ -8,6 +8,7 @@ import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
 import { routeHref } from '../../routes/routes.ts';
+import { kindOf } from '../../routes/site.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { FailoverTable } from './FailoverTable.tsx';
@@ -42,7 +43,7 @@ function HistoryFrame({ cluster, actions, children }: HistoryFrameProps) {
   return (
     <Screen
       title={texts.title(cluster.name)}
-      context={texts.context}
+      context={kindOf(cluster)}
       status={<ClusterHealth cluster={cluster} />}
       actions={actions}
     >

@@ -3,8 +3,6 @@ import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type FailoverRecord, summaryOf } from '../../../contract/cluster/failover.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { selectClusters } from '../../../health/site/clusters.ts';
-import { useConsole } from '../../store/ConsoleContext.tsx';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { endedRecord, RECORD_ID, runningRecord } from '../../testing/fixtures/failoverRecords.ts';
 import { failoverSection, recovered, takingOver } from '../../testing/fixtures/failovers.ts';
@@ -14,17 +12,14 @@ import { RecordScreen } from './RecordScreen.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function Shown() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <RecordScreen cluster={cluster} id={RECORD_ID} />;
-}
-
 const open = async (
   snapshot: ReturnType<typeof recovered>,
   answer: () => FailoverRecord | Promise<FailoverRecord>,
 ) =>
   await act(async () =>
-    renderConsole(<Shown />, snapshot, { 'history.get': async () => ({ record: await answer() }) }),
+    renderConsole((cluster) => <RecordScreen cluster={cluster} id={RECORD_ID} />, snapshot, {
+      'history.get': async () => ({ record: await answer() }),
+    }),
   );
 
 describe('the record of a failover', () => {

@@ -63,7 +63,6 @@ const failovers = {
 /** The texts of a single record are in `record/texts.ts`. */
 export const texts = {
   title: (cluster: string) => `History of ${cluster}`,
-  context: 'Cluster',
   file: (cluster: string) => `history-of-${cluster}`,
   filter: 'Filter by host, admin or what happened',
   placeholder: 'Host, admin, what happened',

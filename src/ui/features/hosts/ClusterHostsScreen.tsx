@@ -1,15 +1,23 @@
-import { Button } from '@patternfly/react-core';
+import { SearchInput } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Cluster } from '../../../health/site/clusters.ts';
+import { ActionMenu } from '../../components/ActionMenu.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
+import { kindOf } from '../../routes/site.ts';
+import { navigate } from '../../routes/useRoute.ts';
 import { useConsoleClient } from '../../store/ConsoleContext.tsx';
+import { matches } from '../../store/useClusterVms.ts';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { AddHostDialog } from '../host-connection/AddHostDialog.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
-import { EsxiHostsPanel } from '../vmware/hosts/EsxiHostsPanel.tsx';
+import { ProtectButton } from '../vmware/failover/ProtectDialog.tsx';
+import { LogInDialog } from '../vmware/hosts/LogInDialog.tsx';
+import { WorkstationLogInDialog } from '../vmware/hosts/WorkstationLogInDialog.tsx';
+import { screen as ofVmware } from '../vmware/texts/hosts.ts';
 import { HostsTable } from './list/HostsTable.tsx';
 import { hostLines } from './list/hostLines.ts';
+import { useHosts } from './list/inventoryHost.ts';
 import { ClusterCharts } from './panels/ClusterCharts.tsx';
 import { texts } from './texts/index.ts';
 
@@ -17,37 +25,52 @@ const words = texts.list;
 
 export function ClusterHostsScreen({ cluster }: { cluster: Cluster }) {
   const { store } = useConsoleClient();
-  const [connecting, setConnecting] = useState<string | null>(null);
+  const [filter, setFilter] = useState('');
+  const [adding, setAdding] = useState<'linux' | 'esxi' | 'workstation' | null>(null);
+  const rows = useHosts(cluster).filter((row) =>
+    matches({ ...row, uuid: row.address, home: row.status.word, runningOn: [] }, filter),
+  );
+  const close = () => setAdding(null);
+  const kinds = [
+    { label: words.addLinux, onClick: () => setAdding('linux') },
+    { label: ofVmware.add, onClick: () => setAdding('esxi') },
+    { label: ofVmware.addWorkstation, onClick: () => setAdding('workstation') },
+  ];
   return (
     <Screen
       title={words.title(cluster.name)}
-      context={words.context}
+      context={kindOf(cluster)}
       status={<ClusterHealth cluster={cluster} />}
       actions={
         <>
+          {cluster.viewFrom.embedded ? null : <ActionMenu text={words.add} items={kinds} />}
           <ExportCsv
             name={words.file(cluster.name)}
-            lines={() => hostLines(cluster.hosts, store.getState().sections)}
+            lines={() => hostLines(rows, store.getState().sections)}
           />
           <ClusterActions cluster={cluster} />
         </>
       }
     >
-      <HostsTable
-        label={words.title(cluster.name)}
-        rows={cluster.hosts}
-        cluster={cluster}
-        absentAction={(name) => (
-          <Button variant="link" isInline onClick={() => setConnecting(name)}>
-            {words.connectTo(name)}
-          </Button>
-        )}
-      />
-      <EsxiHostsPanel cluster={cluster} isBrief />
+      <div className="mm-bar">
+        <SearchInput
+          aria-label={words.filter}
+          placeholder={words.filter}
+          value={filter}
+          onChange={(_event, value) => setFilter(value)}
+          className="mm-filter"
+        />
+        <ProtectButton cluster={cluster} />
+      </div>
+      <div className="mm-panel mm-scroll-x">
+        <HostsTable label={words.title(cluster.name)} rows={rows} cluster={cluster} />
+      </div>
       <ClusterCharts cluster={cluster} />
-      {connecting === null ? null : (
-        <AddHostDialog suggestedAddress={connecting} close={() => setConnecting(null)} />
-      )}
+      {adding === 'linux' ? (
+        <AddHostDialog added={() => navigate({ screen: 'hosts' })} close={close} />
+      ) : null}
+      {adding === 'esxi' ? <LogInDialog close={close} /> : null}
+      {adding === 'workstation' ? <WorkstationLogInDialog close={close} /> : null}
     </Screen>
   );
 }

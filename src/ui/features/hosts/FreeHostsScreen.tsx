@@ -17,6 +17,7 @@ import { TryEmbeddedButton } from '../embedded/TryEmbeddedButton.tsx';
 import { AddHostDialog } from '../host-connection/AddHostDialog.tsx';
 import { texts as connectionTexts } from '../host-connection/texts.ts';
 import { HostsTable } from './list/HostsTable.tsx';
+import { linuxRow } from './list/inventoryHost.ts';
 import { texts } from './texts/index.ts';
 
 const words = texts.free;
@@ -83,11 +84,13 @@ export function FreeHostsScreen() {
           {anyCluster ? words.allTakenHint : words.noneHint}
         </Nothing>
       ) : (
-        <HostsTable
-          cluster={null}
-          label={words.title}
-          rows={hosts.map((host) => ({ name: host.name, host, member: null, view: null }))}
-        />
+        <div className="mm-panel mm-scroll-x">
+          <HostsTable
+            cluster={null}
+            label={words.title}
+            rows={hosts.map((host) => linuxRow({ name: host.name, host, member: null }, clusters))}
+          />
+        </div>
       )}
       {able.map((host) => (
         <Panel

@@ -44,7 +44,7 @@ function HostState({ host, cluster, row }: HostWithCluster) {
           <ConnectionPanel host={host} />
           {links === undefined ? null : <HostLinksPanel links={links} live={host.freshness === 'live'} />}
           {cluster === null || isAlone ? null : <HostQuorumDisks host={host} />}
-          <SystemPanel hostId={host.id} />
+          <SystemPanel host={host} />
           <UpdatesPanel host={host} cluster={cluster} />
         </div>
       </div>

@@ -2,7 +2,6 @@ import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Incident, IncidentVm } from '../../../health/problems/incidents.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
-import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
 import { useNow } from '../../components/time/clock.ts';
@@ -11,6 +10,7 @@ import { selectVmActions } from '../../store/selectors/vmActions.ts';
 import { DownVms } from '../problems/DownVms.tsx';
 import { StartOnDialog } from '../vms/actions/StartOnDialog.tsx';
 import { VmProblems } from '../vms/actions/VmProblems.tsx';
+import { useInventory } from '../vms/rows/inventory.ts';
 import { VmName } from '../vms/VmName.tsx';
 import { texts } from './texts.ts';
 
@@ -43,8 +43,8 @@ interface LeftVmsProps extends IncidentVmsProps {
   start: (vm: IncidentVm) => void;
 }
 
-function LeftVms({ cluster, incident: { vms, stage, failover }, start }: LeftVmsProps) {
-  const all = vmRowsOf(useConsole(selectVmRows), cluster.key);
+function LeftVms({ cluster, incident: { vms, stage }, start }: LeftVmsProps) {
+  const all = useInventory(cluster.key);
   const doing = useConsole(selectVmActions);
   // VMs that only wait for their turn are counted in the headline.
   const left = vms
@@ -71,7 +71,7 @@ function LeftVms({ cluster, incident: { vms, stage, failover }, start }: LeftVms
             {left.map((vm) => (
               <li key={vm.uuid}>
                 <strong>
-                  <VmName clusterKey={failover?.ofVmware ? null : cluster.key} vm={vm} />
+                  <VmName clusterKey={cluster.key} vm={vm} />
                 </strong>
                 <Standing vm={vm} aheadMs={cluster.viewFrom.connection.clockAheadMs ?? 0} />
                 {vm.holder === null || vm.state === 'starting' || vm.state === 'waiting' ? null : (

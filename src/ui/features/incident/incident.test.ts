@@ -68,7 +68,7 @@ describe('the words of an incident', () => {
 
   it('count the time until the last VM is up', () => {
     const failover = {
-      details: { vms: [], times: { detected: 1000, ended: 18_000 } },
+      details: { vms: [], times: { lastSeen: 1000, detected: 8000, begun: 9000, ended: 18_000 } },
     } as Incident['failover'];
     const last = (vms: IncidentVm[]) => incidentFacts(incident({ failover, vms }), 60_000).at(-1)?.text;
     expect(last([{ ...vm('away'), since: 17_000 }, vm('down')])).toBe('Down for 59 s');

@@ -9,11 +9,13 @@ import {
 } from '@patternfly/react-core';
 import { Fragment, useId } from 'react';
 import { Bounded } from '../../components/lists/Bounded.tsx';
+import { type OnHost, usePlaces } from './FolderField.tsx';
 import { texts } from './texts.ts';
 import type { NetworksForm } from './useNetworks.ts';
 
 /** A bridge, or a network of libvirt, for each port group of VMware. `isShared`: they are saved for the whole cluster. */
-export function NetworkFields({ form, isShared }: { form: NetworksForm; isShared: boolean }) {
+export function NetworkFields({ form, on, isShared }: { form: NetworksForm; on: OnHost; isShared: boolean }) {
+  const known = new Map(usePlaces(on).places?.networks.map((each) => [texts.known(each), each]));
   const id = useId();
   const { rows, isRequired, change } = form;
   if (rows.length === 0) return null;
@@ -31,9 +33,14 @@ export function NetworkFields({ form, isShared }: { form: NetworksForm; isShared
               <span>{group}</span>
               <FormSelect
                 aria-label={texts.kindOf(group)}
-                value={kind}
-                onChange={(_event, value) => change(group, { kind: value as typeof kind, name })}
+                value={known.has(texts.known({ kind, name })) ? texts.known({ kind, name }) : kind}
+                onChange={(_event, value) =>
+                  change(group, known.get(value) ?? { kind: value as typeof kind, name: '' })
+                }
               >
+                {[...known.keys()].map((text) => (
+                  <FormSelectOption key={text} value={text} label={text} />
+                ))}
                 {Object.entries(texts.kinds).map(([value, label]) => (
                   <FormSelectOption key={value} value={value} label={label} />
                 ))}

@@ -2,8 +2,6 @@
 import { act, cleanup, fireEvent, screen } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { NotificationView } from '../../../contract/cluster/notifications.ts';
-import { selectClusters } from '../../../health/site/clusters.ts';
-import { useConsole } from '../../store/ConsoleContext.tsx';
 import { notificationView, policySection, withPolicy } from '../../testing/fixtures/policy.ts';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
@@ -14,16 +12,15 @@ afterEach(cleanup);
 
 const from = 'minime@example.net';
 
-function Shown() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <NotificationsScreen cluster={cluster} />;
-}
-
 const open = async () => {
   const { bridge, client } = await act(() =>
-    renderConsole(<Shown />, withPolicy(healthy(), policySection(null)), {
-      'notifications.set': ({ revision }) => ({ revision: revision + 1 }),
-    }),
+    renderConsole(
+      (cluster) => <NotificationsScreen cluster={cluster} />,
+      withPolicy(healthy(), policySection(null)),
+      {
+        'notifications.set': ({ revision }) => ({ revision: revision + 1 }),
+      },
+    ),
   );
   const to = () => screen.getByRole<HTMLInputElement>('textbox', { name: /^To/ });
   const type = (value: string) => fireEvent.change(to(), { target: { value } });

@@ -4,6 +4,7 @@ import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Age } from '../../components/time/Age.tsx';
+import { kindOf } from '../../routes/site.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
 import { NotificationsForm } from './NotificationsForm.tsx';
@@ -15,7 +16,7 @@ export function NotificationsScreen({ cluster }: { cluster: Cluster }) {
   return (
     <Screen
       title={texts.title(cluster.name)}
-      context={texts.context}
+      context={kindOf(cluster)}
       status={inForce === undefined ? null : <Edited inForce={inForce} />}
     >
       <Body cluster={cluster} inForce={inForce} />

@@ -4,7 +4,6 @@ import type { UnfencedHost } from '../../../health/site/failovers.ts';
 
 export const texts = {
   title: (cluster: string) => `Notifications of ${cluster}`,
-  context: 'Cluster',
   notManaged: 'This cluster was not deployed by Minime',
   notManagedHint: 'Minime sends notifications only from clusters that it deployed.',
   reading: 'Reading the settings',

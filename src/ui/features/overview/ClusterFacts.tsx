@@ -1,17 +1,18 @@
-import { isActive, isRunning, isStuck } from '../../../contract/vm/vm.ts';
+import { isOutdated } from '../../../contract/vm/copies.ts';
+import { isActive } from '../../../contract/vm/vm.ts';
 import { isUpToDate, selectBackups } from '../../../health/site/backups.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { type LinkSummary, linkSummaries } from '../../../health/site/heartbeat.ts';
-import { isMissed, isWaiting } from '../../../health/site/leftVms.ts';
-import { isUntried, selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
+import { formatPart, formatSpan } from '../../components/format.ts';
 import { Fact, FactDetail } from '../../components/layout/Fact.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
+import { useNow } from '../../components/time/clock.ts';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { quorumDiskRows } from '../../store/selectors/quorumDisks.ts';
 import { useBackupVms } from '../../store/useBackupVms.ts';
-import { useOutdatedCopies } from '../../store/useOtherCopies.ts';
+import { useInventory } from '../vms/rows/inventory.ts';
 import { texts } from './texts.ts';
 
 const words = texts.facts;
@@ -50,6 +51,7 @@ export function ClusterFacts({ cluster }: { cluster: Cluster }) {
       <Fact name={words.backups}>
         <BackupCount cluster={cluster} />
       </Fact>
+      {view.alone ? <BackupOutlook cluster={cluster} /> : null}
     </section>
   );
 }
@@ -117,21 +119,19 @@ function DiskCount({ cluster }: { cluster: Cluster }) {
 }
 
 function VmCount({ cluster }: { cluster: Cluster }) {
-  const rows = vmRowsOf(useConsole(selectVmRows), cluster.key);
+  const listed = useInventory(cluster.key);
+  const rows = listed.filter((row) => !isOutdated(row));
   const active = rows.filter((row) => row.live && isActive(row.state));
-  const running = active.filter((row) => isRunning(row.state));
+  const running = active.filter(({ views }) => views.running);
   // The hypervisor pauses a VM for a moment while it starts or migrates.
-  const paused = active.filter(({ state, shown }) => state === 'paused' && shown.vm.pause?.reason !== 'busy');
-  const stuck = paused.some(({ shown }) => shown.vm.pause !== undefined && isStuck(shown.vm.pause));
-  const unprotected = active.filter((row) => !row.protected).length;
-  const untried = active.filter(isUntried).length;
-  const unseen = rows.filter((row) => !row.live).length;
-  const down = rows.filter((row) => isMissed(row.left)).length;
-  const waiting = rows.filter((row) => isWaiting(row.left)).length;
-  const { byUuid } = useBackupVms(cluster);
-  const outdated = new Set(
-    useOutdatedCopies(cluster.key).flatMap(({ uuid }) => (byUuid.has(uuid) ? [] : uuid)),
-  ).size;
+  const paused = active.filter(({ views, status }) => views.paused && status.tone !== 'working');
+  const stuck = paused.some(({ status }) => status.because !== undefined);
+  const unprotected = active.filter(({ views }) => views.unprotected).length;
+  const untried = active.filter(({ protection }) => protection.tone === 'waiting').length;
+  const unseen = rows.filter(({ live, views }) => !live && !views.down).length;
+  const down = rows.filter(({ views, status }) => views.down && status.tone === 'error').length;
+  const waiting = rows.filter(({ views }) => views.down).length - down;
+  const outdated = listed.length - rows.length;
   const tone: Tone =
     stuck || down > 0 || waiting > 0
       ? 'error'
@@ -150,7 +150,10 @@ function VmCount({ cluster }: { cluster: Cluster }) {
     untried === 0 ? '' : words.untried(untried),
     unseen === 0 ? '' : words.unknown(unseen),
   ].filter((part) => part !== '');
-  const whole = running.length === 0 || cluster.view.alone ? words.defined(rows.length) : words.allProtected;
+  const whole =
+    running.length === 0 || !running.every(({ failsOver }) => failsOver)
+      ? words.defined(rows.length)
+      : words.allProtected;
   return (
     <>
       <Status tone={tone}>{stuck ? standing.paused : standing.running}</Status>
@@ -163,7 +166,7 @@ function VmCount({ cluster }: { cluster: Cluster }) {
 function BackupCount({ cluster }: { cluster: Cluster }) {
   const backups = useConsole((state) => selectBackups(state)[cluster.key]);
   const href = routeHref({ screen: 'cluster', key: cluster.key, tab: 'backups' });
-  const vms = vmRowsOf(useConsole(selectVmRows), cluster.key);
+  const vms = useBackupVms(cluster).rows;
   const rows = backups?.rows ?? [];
   if (rows.length === 0) {
     return (
@@ -187,6 +190,26 @@ function BackupCount({ cluster }: { cluster: Cluster }) {
       <FactDetail>
         <a href={href}>{words.restorePoints}</a>
       </FactDetail>
+    </>
+  );
+}
+
+function BackupOutlook({ cluster }: { cluster: Cluster }) {
+  const { rows = [], repositories = [] } = useConsole(selectBackups)[cluster.key] ?? {};
+  const now = useNow();
+  const next = Math.min(...rows.map((row) => row.next ?? now));
+  return (
+    <>
+      {rows.length === 0 ? null : (
+        <Fact name={words.nextBackup}>{next <= now ? words.due : words.within(formatSpan(next - now))}</Fact>
+      )}
+      {repositories.map(({ name, free, size }) =>
+        free === undefined || size === undefined ? null : (
+          <Fact key={name} name={words.freeIn(name)}>
+            {formatPart(free, size)}
+          </Fact>
+        ),
+      )}
     </>
   );
 }

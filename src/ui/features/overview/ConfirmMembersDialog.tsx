@@ -2,6 +2,7 @@ import { useState } from 'react';
 import { identityChanges, identityOf, type KnownHost } from '../../../contract/console-api/membership.ts';
 import { selectKnownHosts } from '../../../health/site/membership.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
+import { Pair } from '../../components/layout/Pair.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
@@ -45,10 +46,9 @@ export function ConfirmMembersDialog({ clusterName, hosts, close }: ConfirmMembe
             <dd className="mm-code">{identity.machineId}</dd>
             <dt>{words.hostKey}</dt>
             <dd className="mm-code">{identity.hostKey ?? words.hostKeyUnknown}</dd>
-            <dt>{words.clusterKey}</dt>
-            <dd>
+            <Pair name={words.clusterKey}>
               <Proof host={known.find(({ entry }) => entry.id === hostId) ?? host} />
-            </dd>
+            </Pair>
           </dl>
           {host.entry.pinned === undefined
             ? null

@@ -1,5 +1,6 @@
 import type { Fencing } from '../../../contract/cluster/clusterState.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
+import { Pair } from '../../components/layout/Pair.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status, type Tone } from '../../components/status/Status.tsx';
@@ -25,24 +26,17 @@ export function FencingPanel({ cluster }: { cluster: Cluster }) {
   return (
     <Panel title={words.title} summary={live ? null : <StaleBadge since={cluster.viewFrom.staleSince} />}>
       <dl className="mm-pairs">
-        <dt>{words.method}</dt>
-        <dd>
+        <Pair name={words.method}>
           <Status tone={methodTone(fencing, live)}>
             {fencing.enabled ? method : words.switchedOff(method)}
           </Status>
-        </dd>
-        {fencing.agents.length === 0 ? null : (
-          <>
-            <dt>{words.agents}</dt>
-            <dd>{fencing.agents.join(', ')}</dd>
-          </>
-        )}
-        <dt>{words.watchdog}</dt>
-        <dd>
+        </Pair>
+        {fencing.agents.length === 0 ? null : <Pair name={words.agents}>{fencing.agents.join(', ')}</Pair>}
+        <Pair name={words.watchdog}>
           {device === undefined || timeoutS === undefined
             ? (device ?? words.noWatchdog)
             : words.watchdogTimeout(device, timeoutS)}
-        </dd>
+        </Pair>
       </dl>
       {fencing.devices.map((device) => (
         <PoisonPillDisk key={device.path} device={device} live={live} />

@@ -1,17 +1,21 @@
 import { useState } from 'react';
 import { type ShownIncident, selectConcerns } from '../../../health/problems/concerns.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
+import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
+import { kindOf } from '../../routes/site.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
+import { HostsTable } from '../hosts/list/HostsTable.tsx';
+import { useHosts } from '../hosts/list/inventoryHost.ts';
+import { HostVmsPanel } from '../hosts/panels/HostVmsPanel.tsx';
 import { IncidentCard } from '../incident/IncidentCard.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { VirtualIpsPanel } from '../virtual-ips/VirtualIpsPanel.tsx';
-import { EsxiHostsPanel } from '../vmware/hosts/EsxiHostsPanel.tsx';
+import { AllLosses } from '../vms/losses/AllLosses.tsx';
 import { ClusterFacts } from './ClusterFacts.tsx';
 import { FencingPanel } from './FencingPanel.tsx';
 import { HeartbeatPanel } from './HeartbeatPanel.tsx';
-import { HostsPanel } from './HostsPanel.tsx';
 import { MembershipBanner } from './MembershipBanner.tsx';
 import { ProblemsPanel } from './ProblemsPanel.tsx';
 import { QuorumDisksPanel } from './QuorumDisksPanel.tsx';
@@ -32,7 +36,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
   return (
     <Screen
       title={cluster.name}
-      context={cluster.view.alone ? texts.alone : texts.context}
+      context={kindOf(cluster)}
       status={<ClusterHealth cluster={cluster} />}
       actions={<ClusterActions cluster={cluster} />}
     >
@@ -42,28 +46,30 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
       ))}
       <MembershipBanner cluster={cluster} />
       <ProblemsPanel cluster={cluster} />
-      {cluster.view.alone ? (
-        <>
+      <AllLosses cluster={cluster} />
+      <div className="mm-halves">
+        <div className="mm-column">
           <HostsPanel cluster={cluster} />
-          <EsxiHostsPanel cluster={cluster} isBrief />
           <ReadinessPanel cluster={cluster} />
-        </>
-      ) : (
-        <div className="mm-halves">
-          <div className="mm-column">
-            <HostsPanel cluster={cluster} />
-            <ReadinessPanel cluster={cluster} />
-            <EsxiHostsPanel cluster={cluster} isBrief />
-            <QuorumDisksPanel cluster={cluster} />
-            <VmStoragePanel cluster={cluster} />
-          </div>
+          {cluster.view.alone ? null : <QuorumDisksPanel cluster={cluster} />}
+          <VmStoragePanel cluster={cluster} />
+        </div>
+        {cluster.view.alone ? (
+          <HostVmsPanel host={cluster.viewFrom} clusterKey={cluster.key} />
+        ) : (
           <div className="mm-column">
             <HeartbeatPanel cluster={cluster} />
             <FencingPanel cluster={cluster} />
             <VirtualIpsPanel cluster={cluster} />
           </div>
-        </div>
-      )}
+        )}
+      </div>
     </Screen>
   );
 }
+
+const HostsPanel = ({ cluster }: { cluster: Cluster }) => (
+  <Panel title={texts.hosts.title} className="mm-scroll-x">
+    <HostsTable label={texts.hosts.table(cluster.name)} rows={useHosts(cluster)} cluster={cluster} isBrief />
+  </Panel>
+);

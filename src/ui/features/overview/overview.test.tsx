@@ -5,8 +5,6 @@ import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import type { HostEntry } from '../../../contract/console-api/inventory.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import { selectClusters } from '../../../health/site/clusters.ts';
-import { useConsole } from '../../store/ConsoleContext.tsx';
 import { backedUp } from '../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { RECORD_ID } from '../../testing/fixtures/failoverRecords.ts';
@@ -34,13 +32,8 @@ import { OverviewScreen } from './OverviewScreen.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function Shown() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <OverviewScreen cluster={cluster} />;
-}
-
 const open = async (snapshot: Snapshot, handlers: Handlers = {}) =>
-  await act(async () => renderConsole(<Shown />, snapshot, handlers));
+  await act(async () => renderConsole((cluster) => <OverviewScreen cluster={cluster} />, snapshot, handlers));
 
 it('keeps what was entered for a problem while the link to the hosts drops', async () => {
   const { bridge } = await open(troubled());

@@ -63,6 +63,10 @@ const facts = {
   defined: (vms: number) => `${count(vms, 'VM')} defined`,
   allProtected: 'all of them protected',
   backups: 'Backups',
+  nextBackup: 'Next backup',
+  due: 'due now',
+  within: (span: string) => `in ${span}`,
+  freeIn: (repository: string) => `Free in ${repository}`,
   noBackups: 'None',
   setUpBackups: 'Set up backups',
   openBackups: 'Backups',
@@ -109,13 +113,6 @@ const problems = {
 const hosts = {
   title: 'Hosts',
   table: (cluster: string) => `Hosts of ${cluster}`,
-  host: 'Host',
-  state: 'State',
-  cpu: 'CPU',
-  memory: 'Memory',
-  vms: 'VMs',
-  dc: 'DC',
-  dcMeaning: 'Designated coordinator: this host decides for Pacemaker',
 };
 
 /** What the failure of a host would mean. */
@@ -238,8 +235,6 @@ const fencing = {
 };
 
 export const texts = {
-  context: 'Cluster',
-  alone: 'Single host',
   facts,
   membership,
   problems,

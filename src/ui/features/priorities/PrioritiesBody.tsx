@@ -1,6 +1,7 @@
 import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { Screen } from '../../components/layout/Screen.tsx';
+import { kindOf } from '../../routes/site.ts';
 import { ConflictDialog } from './apply/ConflictDialog.tsx';
 import { DiscardDialog } from './apply/DiscardDialog.tsx';
 import { HeadActions } from './apply/HeadActions.tsx';
@@ -12,7 +13,6 @@ import { usePolicyVms } from './members.ts';
 import { movedIn } from './model/draft.ts';
 import { policyDiff } from './model/policyDiff.ts';
 import { readOnlyReason } from './readOnlyReason.ts';
-import { texts } from './texts/screen.ts';
 import type { Priorities } from './usePriorities.ts';
 
 interface PrioritiesBodyProps {
@@ -42,7 +42,7 @@ export function PrioritiesBody({ cluster, priorities, title, status }: Prioritie
   return (
     <Screen
       title={title}
-      context={texts.context}
+      context={kindOf(cluster)}
       status={status}
       actions={
         <HeadActions

@@ -5,6 +5,7 @@ import { Screen } from '../../components/layout/Screen.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { routeHref } from '../../routes/routes.ts';
+import { kindOf } from '../../routes/site.ts';
 import type { PolicyInForce } from '../../store/selectors/policy.ts';
 import { PrioritiesBody } from './PrioritiesBody.tsx';
 import { texts } from './texts/screen.ts';
@@ -18,14 +19,14 @@ export function PrioritiesScreen({ cluster }: { cluster: Cluster }) {
   const title = texts.title(cluster.name);
   if (cluster.id === null) {
     return (
-      <Screen title={title} context={texts.context}>
+      <Screen title={title} context={kindOf(cluster)}>
         <Nothing title={texts.notDeployed}>{texts.notDeployedBody}</Nothing>
       </Screen>
     );
   }
   if (priorities === null) {
     return (
-      <Screen title={title} context={texts.context}>
+      <Screen title={title} context={kindOf(cluster)}>
         <Waiting cluster={cluster} />
       </Screen>
     );

@@ -3,6 +3,7 @@ import { useId } from 'react';
 import type { Prompt } from '../../../contract/console-api/inventory.ts';
 import { CopyButton } from '../../components/CopyButton.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
+import { Pair } from '../../components/layout/Pair.tsx';
 import { texts } from './texts.ts';
 import { usePromptAnswer } from './usePromptAnswer.ts';
 import { Waiting } from './Waiting.tsx';
@@ -31,13 +32,11 @@ export function HostKeyPrompt({ prompt, waiting, isSettled }: HostKeyPromptProps
           <p>{words.meaning}</p>
           {prompt.note === undefined ? null : <p>{prompt.note}</p>}
           <dl className="mm-pairs">
-            <dt>{words.type}</dt>
-            <dd>{prompt.keyType}</dd>
-            <dt>{words.fingerprint}</dt>
-            <dd>
+            <Pair name={words.type}>{prompt.keyType}</Pair>
+            <Pair name={words.fingerprint}>
               <span className="mm-code mm-fingerprint">{prompt.fingerprint}</span>{' '}
               <CopyButton text={prompt.fingerprint} label={words.copy} />
-            </dd>
+            </Pair>
             <dt>{words.command}</dt>
             <dd className="mm-code">{fingerprintCommand(prompt.keyType)}</dd>
           </dl>

@@ -10,7 +10,6 @@ import { Status } from '../../components/status/Status.tsx';
 import { momentWord } from '../../components/time/moment.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { ReplicateDialog } from './ReplicateDialog.tsx';
-import { StartFromReplica } from './StartFromReplica.tsx';
 import { texts } from './texts.ts';
 import { lacksReplica, useReplicas } from './useReplicas.ts';
 
@@ -26,11 +25,6 @@ export function ReplicaPanel({ cluster, row }: { cluster: Cluster; row: VmRow })
   const close = () => setDialog(null);
   const actions = (
     <div className="mm-bar">
-      <StartFromReplica
-        clusterId={clusterId}
-        clusterKey={cluster.key}
-        uuids={row.left === null ? [] : [uuid]}
-      />
       <Button variant="secondary" size="sm" onClick={() => setDialog('set')}>
         {wish === undefined ? texts.replicate : texts.change}
       </Button>

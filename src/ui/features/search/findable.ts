@@ -3,11 +3,13 @@ import type { HostPowerAction } from '../../../contract/console-api/calls/cluste
 import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
 import { type HostIdentity, selectHosts } from '../../../health/site/hosts.ts';
 import { memoize } from '../../../health/site/memoize.ts';
-import { selectListedVmRows, type VmRow } from '../../../health/site/vms.ts';
 import { type ClusterVmware, selectVmware } from '../../../health/site/vmware.ts';
-import type { ClusterTab, Route } from '../../routes/routes.ts';
+import type { Route } from '../../routes/routes.ts';
+import { tabsOf } from '../../routes/site.ts';
 import { texts as routeTexts } from '../../routes/texts.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
+import { selectInventory, vmRoute } from '../vms/rows/inventory.ts';
+import { type InventoryVm } from '../vms/rows/inventoryVm.ts';
 import { texts } from './texts.ts';
 
 interface ChosenHost {
@@ -45,7 +47,7 @@ const screens: readonly [string, Route][] = [
 
 /** Everything that can be found: VMs, hosts, screens, and actions that work from anywhere. */
 export const selectFindable = memoize(
-  [selectListedVmRows, selectHosts, selectClusters, selectPolicies, selectVmware] as const,
+  [selectInventory, selectHosts, selectClusters, selectPolicies, selectVmware] as const,
   (rows, hosts, clusters, policies, vmware): Findable[] => [
     ...rows.flatMap(vmOf),
     ...Object.values(hosts).map((host) => hostOf(host, clusters)),
@@ -67,10 +69,11 @@ const entry = (
 ): Findable => ({ id: `${group} ${name} ${detail} ${alias[0] ?? ''}`, group, name, detail, alias, choice });
 
 /** A VM whose host is in no cluster has no page. */
-function vmOf({ clusterKey: key, uuid, name, runningOn, home }: VmRow): Findable[] {
-  if (key === null) return [];
+function vmOf(row: InventoryVm): Findable[] {
+  const { clusterKey, key, uuid, name, runningOn, home } = row;
+  if (clusterKey === '') return [];
   const where = runningOn.length === 0 ? words.off(home) : runningOn.map((host) => host.name).join(', ');
-  return [entry('vms', name, where, { kind: 'go', route: { screen: 'vm', key, uuid } }, [uuid])];
+  return [entry('vms', name, where, { kind: 'go', route: vmRoute(row) }, [key, uuid])];
 }
 
 function hostOf({ id, name, address }: HostIdentity, clusters: readonly Cluster[]): Findable {
@@ -84,15 +87,10 @@ function hostOf({ id, name, address }: HostIdentity, clusters: readonly Cluster[
 }
 
 function esxiOf({ key, name: cluster }: Cluster, vmware: ClusterVmware | undefined): Findable[] {
-  const choice: Choice = { kind: 'go', route: { screen: 'cluster', key, tab: 'vmware' } };
-  return [
-    ...(vmware?.hosts ?? []).map(({ name, known }) =>
-      entry('hosts', name, words.esxi(cluster), choice, [known.address]),
-    ),
-    ...(vmware?.listed ?? []).map(({ name, host, vmx, uuid }) =>
-      entry('vms', name, host.name, choice, [vmx, uuid]),
-    ),
-  ];
+  const choice: Choice = { kind: 'go', route: { screen: 'cluster', key, tab: 'hosts' } };
+  return (vmware?.hosts ?? []).map(({ name, known }) =>
+    entry('hosts', name, words.esxi(cluster), choice, [known.address]),
+  );
 }
 
 const virtualIpsOf = ({ key, name: cluster, view }: Cluster): Findable[] =>
@@ -132,18 +130,16 @@ function actionsOf(cluster: Cluster, policy: PolicyInForce | undefined): Findabl
         entry('actions', words.shutDown(host.name), name, { kind: 'power', action: 'shut-down', ...chosen }),
       ];
     }),
-  ];
+  ].filter(({ choice }) => cluster.hosts.length > 1 || choice.kind === 'power');
 }
 
-const screensOf = ({ key, name }: Cluster, vmware: ClusterVmware | undefined): Findable[] =>
-  Object.entries(routeTexts.tabs)
-    .filter(([tab]) => tab !== 'vmware' || (vmware?.hosts.length ?? 0) > 0)
-    .map(([tab, title]) =>
-      entry('screens', title, name, {
-        kind: 'go',
-        route: { screen: 'cluster', key, tab: tab as ClusterTab },
-      }),
-    );
+const screensOf = (cluster: Cluster, vmware: ClusterVmware | undefined): Findable[] =>
+  tabsOf(cluster, (vmware?.hosts.length ?? 0) > 0).map((tab) =>
+    entry('screens', routeTexts.tabs[tab], cluster.name, {
+      kind: 'go',
+      route: { screen: 'cluster', key: cluster.key, tab },
+    }),
+  );
 
 const mostShown = 30;
 

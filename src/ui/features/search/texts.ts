@@ -3,7 +3,7 @@ const groups = { vms: 'Virtual machines', hosts: 'Hosts', actions: 'Actions', sc
 /** What the search finds besides VMs and hosts. */
 const found = {
   deploy: 'Deploy a cluster',
-  freeHosts: 'Hosts without a cluster',
+  freeHosts: 'New hosts',
   activity: 'Activity',
   settings: 'Settings',
   testFencing: 'Test fencing',

@@ -2,6 +2,7 @@ import { Radio } from '@patternfly/react-core';
 import type { Settings } from '../../../contract/console-api/inventory.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
+import { Pair } from '../../components/layout/Pair.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { useAction } from '../../components/useAction.ts';
@@ -48,12 +49,9 @@ export function SettingsScreen() {
       {app === null ? null : (
         <Panel title={texts.about}>
           <dl className="mm-pairs">
-            <dt>{texts.version}</dt>
-            <dd>{texts.minime(app.version)}</dd>
-            <dt>{texts.shell}</dt>
-            <dd>{texts.shells[app.shell]}</dd>
-            <dt>{texts.secrets}</dt>
-            <dd>{texts.secretStorages[app.secretStorage]}</dd>
+            <Pair name={texts.version}>{texts.minime(app.version)}</Pair>
+            <Pair name={texts.shell}>{texts.shells[app.shell]}</Pair>
+            <Pair name={texts.secrets}>{texts.secretStorages[app.secretStorage]}</Pair>
           </dl>
           {app.notices.length === 0 ? null : <FindingList findings={app.notices} />}
         </Panel>

@@ -1,12 +1,9 @@
 import { Td, Tr } from '@patternfly/react-table';
-import { isRunning } from '../../../contract/vm/vm.ts';
 import { clusterHealth, selectConcerns } from '../../../health/problems/concerns.ts';
 import type { Health } from '../../../health/problems/problems.ts';
 import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
 import { type Failover, selectFailovers } from '../../../health/site/failovers.ts';
-import { isMissed } from '../../../health/site/leftVms.ts';
 import { memoize } from '../../../health/site/memoize.ts';
-import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { DataTable } from '../../components/lists/DataTable.tsx';
@@ -17,6 +14,7 @@ import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import type { ConsoleState } from '../../store/state.ts';
 import { healthTone, healthWord } from '../problems/health.ts';
+import { selectInventory } from '../vms/rows/inventory.ts';
 import { AllBackupsPanel } from './AllBackupsPanel.tsx';
 import { texts } from './texts.ts';
 
@@ -90,17 +88,17 @@ const rank: Record<Health, number> = { error: 0, unknown: 1, warning: 2, acknowl
 
 /** All clusters, the worst first. */
 const selectClusterRows: (state: ConsoleState) => ClusterRow[] = memoize(
-  [selectClusters, selectConcerns, selectVmRows, selectFailovers] as const,
+  [selectClusters, selectConcerns, selectInventory, selectFailovers] as const,
   (clusters, concerns, vms, failovers) =>
     clusters
       .map((cluster): ClusterRow => {
-        const rows = vmRowsOf(vms, cluster.key);
+        const rows = vms.filter(({ clusterKey }) => clusterKey === cluster.key);
         return {
           cluster,
           health: clusterHealth(cluster, concerns),
           online: cluster.view.members.filter(({ online }) => online).length,
-          running: rows.filter(({ live, state }) => live && isRunning(state)).length,
-          down: rows.filter(({ left }) => isMissed(left)).length,
+          running: rows.filter(({ views }) => views.running).length,
+          down: rows.filter(({ views }) => views.down).length,
           lastFailover: failovers[cluster.key]?.find(({ kind }) => kind === 'failover') ?? null,
         };
       })

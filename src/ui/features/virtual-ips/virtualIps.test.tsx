@@ -3,8 +3,6 @@ import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { VirtualIp } from '../../../contract/cluster/virtualIp.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { selectClusters } from '../../../health/site/clusters.ts';
-import { useConsole } from '../../store/ConsoleContext.tsx';
 import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
@@ -16,13 +14,10 @@ import { virtualIpStatus } from './virtualIpStatus.ts';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function Shown() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <VirtualIpsPanel cluster={cluster} />;
-}
-
 const open = async (handlers: Handlers = {}) =>
-  await act(async () => renderConsole(<Shown />, healthy(), handlers));
+  await act(async () =>
+    renderConsole((cluster) => <VirtualIpsPanel cluster={cluster} />, healthy(), handlers),
+  );
 const press = async (name: string, from = screen.getByRole('dialog')) =>
   await act(async () => fireEvent.click(within(from).getByRole('button', { name })));
 const type = (label: RegExp, value: string) =>

@@ -9,7 +9,9 @@ import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { SelectField } from '../../components/fields/SelectField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
+import { Pair } from '../../components/layout/Pair.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
+import { FolderField } from '../kvm-place/FolderField.tsx';
 import { NetworkFields } from '../kvm-place/NetworkFields.tsx';
 import { useNetworks } from '../kvm-place/useNetworks.ts';
 import { useVmFolder } from '../kvm-place/useVmFolder.ts';
@@ -111,7 +113,9 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
         isRequired
         onChange={(value) => change({ path: value })}
       />
-      <TextField
+      <FolderField
+        on={{ clusterId, node }}
+        needed={preview?.vm.disks.reduce((sum, { size }) => sum + size, 0)}
         {...{ label: words.folder, help: words.folderHelp, value: folder, problem: problems['folder'] }}
         isRequired
         onChange={(value) => change({ folder: value })}
@@ -133,7 +137,7 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
         isChecked={asCopy}
         onChange={(_event, checked) => change({ asCopy: checked })}
       />
-      <NetworkFields form={networks} isShared={false} />
+      <NetworkFields on={{ clusterId, node }} form={networks} isShared={false} />
       {isSeen ? <Preview vm={preview.vm} /> : null}
     </FormDialog>
   );
@@ -143,10 +147,9 @@ function Preview({ vm: { vm, vcpus, memory, firmware, disks, media = [], finding
   return (
     <div role="status" ref={showIt}>
       <dl className="mm-pairs">
-        <dt>{words.machine}</dt>
-        <dd>
+        <Pair name={words.machine}>
           {vm.name}: {words.machineOf(vcpus, formatBytes(memory), firmware)}
-        </dd>
+        </Pair>
         {[...disks, ...media].map(({ slot, size, path, snapshots, files = [] }) => (
           <Fragment key={slot}>
             <dt>{slot}</dt>

@@ -1,6 +1,6 @@
 import { VirtualMachineIcon } from '@patternfly/react-icons';
 import { selectClusters } from '../../../health/site/clusters.ts';
-import { selectListedVmRows, type VmRow } from '../../../health/site/vms.ts';
+import { type VmRow } from '../../../health/site/vms.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { Status } from '../../components/status/Status.tsx';
@@ -13,9 +13,9 @@ import { ActionButtons } from '../vms/actions/ActionButtons.tsx';
 import { Migrations } from '../vms/actions/Migrations.tsx';
 import { VmActions } from '../vms/actions/VmActions.tsx';
 import { VmProblems } from '../vms/actions/VmProblems.tsx';
+import { statusDuring, useVm } from '../vms/rows/inventory.ts';
 import { VmsLink } from '../vms/VmsLink.tsx';
 import { VmTabs } from '../vms/VmTabs.tsx';
-import { rowStatus } from '../vms/vmWords.ts';
 import { texts } from './texts.ts';
 import { VmScreen } from './VmScreen.tsx';
 
@@ -30,16 +30,14 @@ interface VmViewScreenProps {
  * migrates.
  */
 export function VmViewScreen({ clusterKey, uuid, view }: VmViewScreenProps) {
-  const row = useConsole((state) =>
-    selectListedVmRows(state).find((one) => one.clusterKey === clusterKey && one.uuid === uuid),
-  );
+  const row = useVm(clusterKey, uuid);
   const action = useConsole((state) => selectVmActions(state).get(uuid));
   const cluster = useConsole(selectClusters).find(({ key }) => key === clusterKey);
-  if (row === undefined || cluster === undefined) return <UnknownPlace what="VM" />;
-  const status = rowStatus(row, action);
+  if (row?.kvm === undefined || cluster === undefined) return <UnknownPlace what="VM" />;
+  const status = statusDuring(row, action);
   const hosts = row.runningOn.map(({ name }) => name);
   return (
-    <VmActions clusterId={cluster.id}>
+    <VmActions cluster={cluster}>
       <Screen
         title={row.name}
         context={<VmsLink cluster={cluster} />}
@@ -53,7 +51,7 @@ export function VmViewScreen({ clusterKey, uuid, view }: VmViewScreenProps) {
         <VmProblems rows={[row]} />
         <Migrations rows={[row]} />
         <VmTabs clusterKey={clusterKey} uuid={uuid} name={row.name} active={view} />
-        <View row={row} view={view} isStarting={action === 'start'} />
+        <View row={row.kvm} view={view} isStarting={action === 'start'} />
       </Screen>
     </VmActions>
   );

@@ -3,10 +3,10 @@ import { VirtualMachineIcon } from '@patternfly/react-icons';
 import { useDeferredValue, useMemo, useState } from 'react';
 import { selectLastBackups } from '../../../health/site/backups.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
-import { selectListedVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { ExportCsv } from '../../components/lists/ExportCsv.tsx';
+import { kindOf } from '../../routes/site.ts';
 import { useConsole, useConsoleClient } from '../../store/ConsoleContext.tsx';
 import { matches } from '../../store/useClusterVms.ts';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
@@ -19,16 +19,16 @@ import { VmActions } from './actions/VmActions.tsx';
 import { VmProblems } from './actions/VmProblems.tsx';
 import { NewVmButton } from './hardware/NewVmButton.tsx';
 import { useChosen } from './list/useChosen.ts';
-import { VmColumns } from './list/VmColumns.tsx';
+import { usefulColumns, VmColumns } from './list/VmColumns.tsx';
 import { VmTable } from './list/VmTable.tsx';
 import { vmLines } from './list/vmLines.ts';
 import { inView, sortRows, type VmSort } from './list/vmList.ts';
+import { useInventory } from './rows/inventory.ts';
 import { texts, type VmView, vmViews } from './texts/list.ts';
 
 export function VmsScreen({ cluster }: { cluster: Cluster }) {
   const { store } = useConsoleClient();
-  const all = useConsole(selectListedVmRows);
-  const rows = useMemo(() => vmRowsOf(all, cluster.key), [all, cluster.key]);
+  const rows = useInventory(cluster.key);
   const [filter, setFilter] = useState('');
   const [view, setView] = useState<VmView>('all');
   const [sort, setSort] = useState<VmSort>({ column: 'name', direction: 'asc' });
@@ -47,19 +47,21 @@ export function VmsScreen({ cluster }: { cluster: Cluster }) {
     [rows, view, words, sort, loads, backups],
   );
   const chosen = useChosen(shown);
+  const columns = usefulColumns(rows, backups.size > 0);
+  const [ticked = [], all = []] = [chosen.rows, rows].map((some) => some.flatMap(({ kvm }) => kvm ?? []));
   const views = vmViews
     .map((name) => ({ name, vms: rows.filter((row) => inView(row, name)).length }))
     .filter(({ name, vms }) => vms > 0 || name === 'all' || name === view);
   return (
     <Screen
       title={texts.title(cluster.name)}
-      context={texts.context}
+      context={kindOf(cluster)}
       status={<ClusterHealth cluster={cluster} />}
       actions={
         <>
           <NewVmButton cluster={cluster} />
           <ImportButton cluster={cluster} />
-          <VmColumns />
+          <VmColumns columns={columns} />
           <ExportCsv
             name={texts.file(cluster.name)}
             lines={() => vmLines(shown, store.getState().sections.load)}
@@ -67,9 +69,9 @@ export function VmsScreen({ cluster }: { cluster: Cluster }) {
         </>
       }
     >
-      <VmActions clusterId={cluster.id}>
+      <VmActions cluster={cluster}>
         <VmProblems rows={rows} />
-        <ReplicaOffer cluster={cluster} rows={chosen.rows.some(lacksReplica) ? chosen.rows : rows} />
+        <ReplicaOffer cluster={cluster} rows={ticked.some(lacksReplica) ? ticked : all} />
         <div className="mm-bar">
           <SearchInput
             aria-label={texts.filter}
@@ -122,6 +124,7 @@ export function VmsScreen({ cluster }: { cluster: Cluster }) {
             onSort={setSort}
             label={texts.title(cluster.name)}
             chosen={chosen}
+            columns={columns}
           />
         )}
         <Migrations rows={rows} />

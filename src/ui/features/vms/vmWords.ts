@@ -1,6 +1,5 @@
 import type { Vm } from '../../../contract/host-api/hostState.ts';
 import { isActive, isStuck, type Pause, pauseText, type VmState } from '../../../contract/vm/vm.ts';
-import type { PowerAction } from '../../../contract/vm/vmPower.ts';
 import type { StrandedVm } from '../../../health/site/leftVms.ts';
 import type { SyncState } from '../../../health/site/vmObstacles.ts';
 import type { VmRow } from '../../../health/site/vms.ts';
@@ -29,7 +28,7 @@ export const syncTone: Record<SyncState, Tone> = {
   unknown: 'unknown',
 };
 
-interface VmStatus {
+export interface VmStatus {
   tone: Tone;
   word: string;
   /** Why the VM is paused although no admin paused it, or on which hosts it cannot start. */
@@ -53,14 +52,10 @@ export function vmStatus({ state, pause, copy }: Pick<Vm, 'state' | 'pause' | 'c
   return isStuck(pause) ? { tone, word, because: pauseText[pause.reason] } : { tone, word };
 }
 
-/** State of a row. More than one host may report the VM. `action`: what an admin is doing to it now. */
-export function rowStatus(row: VmRow, action?: PowerAction): VmStatus {
+/** State of a row. More than one host may report the VM. */
+export function rowStatus(row: VmRow): VmStatus {
   const { copy } = row.shown.vm;
   if (copy !== undefined) return copyStatus(copy, row.live && isActive(row.state));
-  const doing = action === undefined ? undefined : texts.doing[action];
-  // Its host reports a start before the action has ended.
-  if (doing !== undefined && (action === 'start') === !isActive(row.state))
-    return { tone: 'working', word: doing };
   if (row.runningOn.length > 1) return { tone: 'error', word: texts.runningOnHosts(row.runningOn.length) };
   if (row.left !== null) return leftStatus(row.left);
   if (!row.live) return { tone: 'unknown', word: texts.was(row.state) };

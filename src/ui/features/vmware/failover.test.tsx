@@ -1,44 +1,34 @@
 // @vitest-environment happy-dom
-import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+
+import { act, cleanup, screen } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
-import { selectClusters } from '../../../health/site/clusters.ts';
-import { useConsole } from '../../store/ConsoleContext.tsx';
+import { applySnapshot } from '../../store/reduce.ts';
+import { initialState } from '../../store/state.ts';
 import * as fixtures from '../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
-import { VmwareScreen } from './VmwareScreen.tsx';
+import { choose, click, confirm, dialog, giveHeights, type } from '../../testing/steps.ts';
+import { ClusterHostsScreen } from '../hosts/ClusterHostsScreen.tsx';
+import { selectInventory } from '../vms/rows/inventory.ts';
+import { VmsScreen } from '../vms/VmsScreen.tsx';
 
 // Finding elements by role is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function OfCluster() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster && <VmwareScreen cluster={cluster} />;
-}
-
 /** Resolves with a function that returns the calls so far. */
-async function show(snapshot: Snapshot) {
+async function show(snapshot: Snapshot, Page = ClusterHostsScreen) {
+  giveHeights();
   const done = () => ({});
   const { bridge } = await act(() =>
-    renderConsole(<OfCluster />, snapshot, {
+    renderConsole((cluster) => <Page cluster={cluster} />, snapshot, {
       ...{ 'vmware.protect': done, 'vmware.toKvm': done, 'vmware.confirmOff': done, 'vmware.planStop': done },
       'vmware.testBoard': () => ({ power: 'on' }),
     }),
   );
   return () => bridge.calls.filter(({ name }) => name.startsWith('vmware.'));
-}
-
-const click = (element: HTMLElement) => act(async () => fireEvent.click(element));
-const dialog = () => within(screen.getByRole('dialog'));
-const confirm = (text: string) => click(dialog().getByRole('button', { name: text }));
-const type = (label: RegExp, value: string) =>
-  fireEvent.change(dialog().getByLabelText(label), { target: { value } });
-async function choose(name: string, item: string) {
-  await click(screen.getByLabelText(`Actions for ${name}`));
-  await click(screen.getByText(item, { selector: '[role=menuitem] *' }));
 }
 
 it('protects all hosts at once, after saying why a VM cannot start elsewhere', async () => {
@@ -107,7 +97,7 @@ it('tests and saves a board only once it is valid, and keeps the protected hosts
 });
 
 it('shows the loss before a VM may fail over to KVM, and withdraws that choice', async () => {
-  const calls = await show(fixtures.vmwareProtected());
+  const calls = await show(fixtures.vmwareProtected(), VmsScreen);
   await choose('crm', 'Failover to KVM…');
   dialog().getByText(/it would lose what it wrote in the last/);
   type(/^Folder/, '/srv/vms');
@@ -149,6 +139,12 @@ it.each<
   [string, boolean, (first: VmwareHostView, second: VmwareHostView, moves: KvmMove[]) => unknown, string[]]
 >([
   ['runs on another host', false, () => undefined, ['esxi-2']],
+  [
+    'has only missed a poll',
+    false,
+    (first) => Object.assign(first, { silent: undefined, lastSeen: 1 }),
+    ['esxi-2'],
+  ],
   ['was shut down there', false, (_, second) => Object.assign(crmOf(second), { power: 'off' }), ['esxi-2']],
   [
     'is still locked by its old host',
@@ -176,13 +172,11 @@ it.each<
   const [first, second] = keeper?.hosts ?? [];
   if (first === undefined || second === undefined) throw new Error('no ESXi hosts');
   change(first, second, moves);
-  await show(snapshot);
-  const rows = [...document.querySelectorAll('[aria-label="VMs on VMware"] tr')];
-  const ofCrm = rows.filter(({ textContent }) => textContent?.startsWith('crm'));
-  expect(ofCrm.map((row) => row.querySelector('[data-label="Host"]')?.textContent)).toEqual(hosts);
+  const rows = selectInventory(applySnapshot(initialState(), snapshot));
+  expect(rows.flatMap(({ name, home }) => (name === 'crm' ? home : []))).toEqual(hosts);
 });
 
 it('does not promise a failover to a host that is down', async () => {
-  await show(fixtures.esxiFailed());
+  await show(fixtures.esxiFailed(), VmsScreen);
   expect(screen.getByText('phones').closest('tr')?.textContent).toContain('esxi-1, once back');
 });

@@ -1,34 +1,32 @@
 // @vitest-environment happy-dom
-import { act, cleanup, fireEvent, screen, waitForElementToBeRemoved, within } from '@testing-library/react';
-import type { ReactNode } from 'react';
+
+import { act, cleanup, screen, waitForElementToBeRemoved } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import { selectProblems } from '../../../health/problems/problems.ts';
-import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
-import { useConsole } from '../../store/ConsoleContext.tsx';
 import { restorePoints } from '../../testing/fixtures/backups.ts';
 import { connection } from '../../testing/fixtures/hosts.ts';
 import * as fixtures from '../../testing/fixtures/vmware.ts';
-import { renderConsole } from '../../testing/renderConsole.tsx';
+import { type Content, renderConsole } from '../../testing/renderConsole.tsx';
 import type { Handlers } from '../../testing/scriptedBridge.ts';
+import { choose, click, confirm, dialog, giveHeights, openMenu, rowOf, type } from '../../testing/steps.ts';
 import { PointsScreen } from '../backups/points/PointsScreen.tsx';
+import { ClusterHostsScreen } from '../hosts/ClusterHostsScreen.tsx';
 import { ImportButton } from '../vm-import/ImportButton.tsx';
+import { VmsScreen } from '../vms/VmsScreen.tsx';
 import { FoundEsxiDialog } from './hosts/FoundEsxiDialog.tsx';
 import { VmwareScreen } from './VmwareScreen.tsx';
 
 afterEach(cleanup);
 
-type Content = (cluster: Cluster) => ReactNode;
-
-function OfCluster({ content }: { content: Content }) {
-  const [cluster] = useConsole(selectClusters);
-  return (
-    <>
-      {cluster && content(cluster)}
-      <FoundEsxiDialog />
-    </>
-  );
-}
+const vms = (cluster) => <VmsScreen cluster={cluster} />;
+const hosts = (cluster) => <ClusterHostsScreen cluster={cluster} />;
+const both = (cluster) => (
+  <>
+    {vms(cluster)}
+    {hosts(cluster)}
+  </>
+);
 
 const done = () => ({});
 const handlers: Handlers = {
@@ -39,9 +37,7 @@ const handlers: Handlers = {
     'vmware.networks': done,
     'vmware.remove': done,
   },
-  'vmware.act': () => ({
-    results: [{ uuid: '', problem: { kind: 'timeout', message: 'print has not shut down.' } }],
-  }),
+  'vm.power': () => ({ operationId: 'x' }),
   'vmware.previewImport': () => fixtures.importPreview,
   'backups.ask': () => ({ id: 'task' }),
   'backups.points': () => ({
@@ -51,56 +47,44 @@ const handlers: Handlers = {
 };
 
 async function show(snapshot: Snapshot, content: Content = (cluster) => <VmwareScreen cluster={cluster} />) {
-  const { bridge, client } = await act(() =>
-    renderConsole(<OfCluster content={content} />, snapshot, handlers),
-  );
+  giveHeights();
+  const { bridge, client } = await act(() => renderConsole(content, snapshot, handlers));
   const orders = () =>
-    bridge.calls.filter(({ name }) => name.startsWith('vmware.') || name === 'backups.ask');
+    bridge.calls.filter(
+      ({ name }) => name.startsWith('vmware.') || name === 'backups.ask' || name === 'vm.power',
+    );
   return { orders, problems: () => selectProblems(client.store.getState()).map(({ finding }) => finding.id) };
 }
 
-const click = (element: HTMLElement) => act(async () => fireEvent.click(element));
-const dialog = () => within(screen.getByRole('dialog'));
-const confirm = (text: string) => click(dialog().getByRole('button', { name: text }));
-const type = (label: string | RegExp, value: string) =>
-  fireEvent.change(dialog().getByLabelText(label), { target: { value } });
-const rowOf = (name: string) => screen.getByLabelText(`Actions for ${name}`).closest('tr')?.textContent;
-async function choose(name: string, item: string) {
-  await click(screen.getByLabelText(`Actions for ${name}`));
-  await click(screen.getByText(item, { selector: '[role=menuitem] *' }));
-}
-
 it('never shows a silent host or its VMs as healthy, and offers nothing that the probe has not passed', async () => {
-  const { problems } = await show(fixtures.vmwareTroubled());
+  const { problems } = await show(fixtures.vmwareTroubled(), both);
   expect(rowOf('esxi-2')).toMatch(/Not answering.*ago/);
-  expect(rowOf('phones')).toContain('Was running');
+  expect(rowOf('phones')).toContain('was running');
   expect(problems()).toContain('vmware-host-silent');
-  await click(screen.getByLabelText('Actions for accounting'));
+  await openMenu('accounting');
   expect(screen.getByText('esxi-1 has not passed its probe').closest('button')?.disabled).toBe(true);
 });
 
 it('knows nothing about the hosts while their keeper is out of reach', async () => {
   const snapshot = fixtures.vmware();
   for (const host of snapshot.hosts.slice(0, 1)) host.connection = connection({ state: 'reconnecting' });
-  await show(snapshot);
-  expect(screen.getByText('No connected host looks after them now')).toBeTruthy();
+  await show(snapshot, hosts);
   expect(rowOf('esxi-1')).toContain('Unknown');
 });
 
-it('says that tracking restarts a VM under the free licence, and shows why it failed', async () => {
-  const { orders } = await show(fixtures.vmware());
-  await choose('print', 'Track changes');
+it('says that tracking restarts a VM under the free licence', async () => {
+  const { orders } = await show(fixtures.vmware(), vms);
+  await choose('print', 'Track changes…');
   expect(dialog().getByText(/it is shut down and started again/)).toBeTruthy();
   expect(orders()).toEqual([]);
-  await confirm('Track changes');
+  await confirm('Track changes of print');
   expect(orders()).toMatchObject([
-    { input: { host: 'esxi-2', uuids: ['uuid-print'], action: 'track-changes' } },
+    { input: { vms: [{ node: 'esxi-2', uuid: 'uuid-print', onVmware: true }], action: 'track-changes' } },
   ]);
-  expect(screen.getByText('print has not shut down.')).toBeTruthy();
 });
 
 it('begins a move only once each port group has a network, and saves those first', async () => {
-  const { orders } = await show(fixtures.vmware());
+  const { orders } = await show(fixtures.vmware(), vms);
   await choose('phones', 'Move to KVM…');
   type(/Folder for their disks/, '/srv/new/');
   await confirm('Start copying');
@@ -142,17 +126,14 @@ it('warns against deleting old files that are not compared yet', async () => {
   expect(dialog().getByText(/Keep its old files/)).toBeTruthy();
 });
 
-it('shows a page of 2,000 VMs, and finds any of them', async () => {
-  await show(fixtures.vmwareThousands());
-  expect(
-    screen.getByLabelText('VMs on VMware', { selector: 'table' }).querySelectorAll('tbody tr'),
-  ).toHaveLength(25);
-  fireEvent.change(screen.getByLabelText('Find a VM on VMware'), { target: { value: 'vm-1999' } });
-  expect(rowOf('vm-1999')).toContain('Running');
+it('finds any of 2,000 VMs', async () => {
+  await show(fixtures.vmwareThousands(), vms);
+  type(/^Filter by name/, 'esxi vm-1999');
+  expect(rowOf('vm-1999')).toMatch(/running.*ESXi/);
 });
 
 it('forgets a silent host only if the admin says so', async () => {
-  const { orders } = await show(fixtures.vmwareTroubled());
+  const { orders } = await show(fixtures.vmwareTroubled(), hosts);
   await choose('esxi-2', 'Remove…');
   await click(dialog().getByLabelText(/Forget it anyway/));
   await confirm('Forget anyway');
@@ -160,7 +141,7 @@ it('forgets a silent host only if the admin says so', async () => {
 });
 
 it('adds a found host with the address by which the Linux hosts reach it', async () => {
-  const { orders } = await show(fixtures.esxiFound(), () => null);
+  const { orders } = await show(fixtures.esxiFound(), <FoundEsxiDialog />);
   type(/^Address/, 'two words');
   await confirm('Add ESXi host');
   expect(dialog().getByText('Enter a host name or an IP address.')).toBeTruthy();
@@ -173,15 +154,15 @@ it('adds a found host with the address by which the Linux hosts reach it', async
 
 it('sets a known host up again under its name, although its key has changed', async () => {
   const found = { ...fixtures.foundEsxi, address: '192.0.2.22' };
-  const { orders } = await show({ ...fixtures.vmware(), foundEsxi: [found] }, () => null);
+  const { orders } = await show({ ...fixtures.vmware(), foundEsxi: [found] }, <FoundEsxiDialog />);
   await confirm('Set up again');
   expect(orders()[0]?.input).toMatchObject({ host: { name: 'esxi-2', address: '192.0.2.22' } });
 });
 
-it('says that one Linux host is needed, and logs out', async () => {
-  const { orders } = await show(fixtures.esxiFoundFirst());
-  expect(dialog().getByText(/One Linux host is needed/)).toBeTruthy();
-  await confirm('Go to the hosts');
+it('lets a host wait for a Linux host, until the admin forgets it', async () => {
+  const { orders } = await show(fixtures.esxiFoundFirst(), <FoundEsxiDialog />);
+  screen.getByText(/It waits until/);
+  await confirm('Forget it');
   expect(orders().map(({ name }) => name)).toEqual(['vmware.dismiss']);
 });
 

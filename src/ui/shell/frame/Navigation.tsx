@@ -11,6 +11,7 @@ import { EmbeddedClusterLabel } from '../../features/embedded/EmbeddedLabel.tsx'
 import { useHasDraft } from '../../features/priorities/PrioritiesContext.tsx';
 import { healthTone, healthWord } from '../../features/problems/health.ts';
 import { type ClusterTab, type Route, routeHref } from '../../routes/routes.ts';
+import { tabsOf } from '../../routes/site.ts';
 import { useRoute } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { selectEmbeddedClusters } from '../../store/selectors/embedded.ts';
@@ -80,11 +81,6 @@ export function Navigation() {
   );
 }
 
-const tabs: readonly ClusterTab[] = [
-  ...(['overview', 'hosts', 'vms', 'priorities'] as const),
-  ...(['backups', 'vmware', 'drill', 'history', 'notifications'] as const),
-];
-
 /** The tab of the cluster that a screen belongs to. */
 const tabOfScreen: Partial<Record<Route['screen'], ClusterTab>> = {
   host: 'hosts',
@@ -116,9 +112,12 @@ function ClusterBranch({ clusterKey, route, isHere, startOpen }: ClusterBranchPr
   const name = useConsole((state) => selectClusters(state).find(({ key }) => key === clusterKey)?.name ?? '');
   const health = useConsole((state) => healthOfCluster(state, clusterKey));
   const hasDraft = useHasDraft(clusterKey);
-  const hasEsxi = useConsole((state) => hasEsxiHosts(state, clusterKey));
-  const isAlone = useConsole(
-    (state) => selectClusters(state).find(({ key }) => key === clusterKey)?.view.alone === true,
+  const tabs = useConsole(
+    useShallow((state: ConsoleState) =>
+      selectClusters(state).flatMap((one) =>
+        one.key === clusterKey ? tabsOf(one, hasEsxiHosts(state, clusterKey)) : [],
+      ),
+    ),
   );
   return (
     <NavExpandable
@@ -134,17 +133,15 @@ function ClusterBranch({ clusterKey, route, isHere, startOpen }: ClusterBranchPr
       isActive={isHere}
       onExpand={(_event, expand) => setOpen(expand)}
     >
-      {tabs
-        .filter((tab) => (!isAlone || hasEsxi || tab !== 'drill') && (hasEsxi || tab !== 'vmware'))
-        .map((tab) => (
-          <Item
-            key={tab}
-            to={{ screen: 'cluster', key: clusterKey, tab }}
-            label={words.tabs[tab]}
-            detail={tab === 'priorities' && hasDraft ? words.draft : ''}
-            isActive={isHere && tabOf(route) === tab}
-          />
-        ))}
+      {tabs.map((tab) => (
+        <Item
+          key={tab}
+          to={{ screen: 'cluster', key: clusterKey, tab }}
+          label={words.tabs[tab]}
+          detail={tab === 'priorities' && hasDraft ? words.draft : ''}
+          isActive={isHere && tabOf(route) === tab}
+        />
+      ))}
     </NavExpandable>
   );
 }

@@ -35,6 +35,7 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
       bridge.emit('settings.changed', settings);
       return settings;
     },
+    'hosts.places': () => ({ folders: [], networks: [] }),
     'embedded.act': () => ({}),
     'hosts.updates': () => ({
       updates: {

@@ -20,18 +20,24 @@ interface JobDialogProps {
   backups: ClusterBackups;
   /** Undefined for a new job. */
   job: BackupJob | undefined;
+  proposed?: Partial<JobForm>;
   vms: BackupVms;
   close: () => void;
 }
 
-export function JobDialog({ clusterId, backups: now, job, vms, close }: JobDialogProps) {
+export function JobDialog({ clusterId, backups: now, job, proposed, vms, close }: JobDialogProps) {
   // The settings that the fields were filled from. Saved as a change of these, so that the host refuses if
   // another admin has changed them since.
   const [backups] = useState(now);
   const { jobs, repositories } = backups.settings;
   const [form, setForm] = useState<JobForm>(() =>
     job === undefined
-      ? newJob((repositories.find(({ folder }) => !isVaultPlace(folder)) ?? repositories[0])?.name ?? '')
+      ? {
+          ...newJob(
+            (repositories.find(({ folder }) => !isVaultPlace(folder)) ?? repositories[0])?.name ?? '',
+          ),
+          ...proposed,
+        }
       : formOf(job),
   );
   const [problems, setProblems] = useState<JobProblems>({});

@@ -9,7 +9,7 @@ import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { dayName, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
-import { allDays, exclusionsText, type JobForm, type JobProblems } from './jobForm.ts';
+import { allDays, exclusionsText, type JobForm, type JobProblems, withSlots } from './jobForm.ts';
 
 const words = texts.job;
 const choices: JobForm['choice'][] = ['all', 'only', 'named'];
@@ -31,17 +31,7 @@ export function JobFields({ form, problems, change, vms, isToVault = false }: Jo
       <VmsFields form={form} problems={problems} change={change} vms={vms} />
       {form.from === '' ? (
         <>
-          <TextField
-            label={words.disks}
-            value={form.excludeText ?? exclusionsText(form.exclude, vms.nameOf)}
-            problem={problems.exclude}
-            help={
-              vms.rows.some(({ isEsxi }) => isEsxi)
-                ? `${words.disksHelp} ${words.esxiDisksHelp}`
-                : words.disksHelp
-            }
-            onChange={(excludeText) => change({ excludeText })}
-          />
+          <DiskFields form={form} problems={problems} change={change} vms={vms} />
           <Checkbox
             id="freeze"
             label={words.freeze}
@@ -74,6 +64,35 @@ export function JobFields({ form, problems, change, vms, isToVault = false }: Jo
         onChange={(value) => change({ verify: value as JobForm['verify'] })}
       />
     </>
+  );
+}
+
+function DiskFields({ form, problems, change, vms }: JobFieldsProps) {
+  const text = form.excludeText ?? exclusionsText(withSlots(form.exclude, vms.rows), vms.nameOf);
+  const disks = vms.rows
+    .filter((vm) => vm.disks.length > 1)
+    .flatMap(({ name, disks: own }) =>
+      own.map(
+        ({ target, slot, source }) =>
+          [`${name}:${target}`, `${name}: ${target} ${slot ?? source ?? ''}`] as const,
+      ),
+    );
+  return (
+    <div className="mm-halves">
+      <TextField
+        label={words.disks}
+        value={text}
+        problem={problems.exclude}
+        help={words.disksHelp}
+        onChange={(excludeText) => change({ excludeText })}
+      />
+      <SelectField
+        label={words.addDisk}
+        value=""
+        options={[['', disks.length === 0 ? words.noSecondDisk : ''], ...disks]}
+        onChange={(disk) => change({ excludeText: text === '' ? disk : `${text}, ${disk}` })}
+      />
+    </div>
   );
 }
 

@@ -102,7 +102,7 @@ export function readJob(
     ...form,
     from: from || undefined,
     vms: vmsOf(form),
-    exclude,
+    exclude: withSlots(exclude, vms),
     schedule,
   });
   if (read.success) {
@@ -116,8 +116,19 @@ export function readJob(
 export interface VmWithDisks {
   uuid: string;
   name: string;
-  disks: readonly { target: string }[];
+  disks: readonly { target: string; slot?: string | undefined }[];
 }
+
+/** VMware's disks are named by their position. Ties each to its slot, and gives it the name that it has now. */
+export const withSlots = (exclude: BackupJob['exclude'], vms: readonly VmWithDisks[]): BackupJob['exclude'] =>
+  exclude?.flatMap((entry) => {
+    const { disks = [] } = vms.find(({ uuid }) => uuid === entry.vm) ?? {};
+    if (disks.length === 0 || (entry.slot ?? disks[0]?.slot) === undefined) return entry;
+    const now = disks.find(({ target, slot }) =>
+      entry.slot === undefined ? target === entry.disk : slot === entry.slot,
+    );
+    return now === undefined ? [] : { ...entry, disk: now.target, slot: now.slot };
+  });
 
 export const exclusionsText = (exclude: BackupJob['exclude'], nameOf: (uuid: string) => string): string =>
   (exclude ?? []).map(({ vm, disk }) => (vm === undefined ? disk : `${nameOf(vm)}:${disk}`)).join(', ');

@@ -2,6 +2,7 @@ import { FormGroup, Radio } from '@patternfly/react-core';
 import { useId } from 'react';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { splitPasted } from '../../host-connection/addressForm.ts';
+import { FolderField } from '../../kvm-place/FolderField.tsx';
 import { texts } from '../texts/index.ts';
 import { DiskFields } from './DiskFields.tsx';
 import type { PlaceForm, PlaceProblems } from './placeForm.ts';
@@ -10,6 +11,9 @@ const words = texts.place;
 
 interface PlaceFieldsProps {
   clusterId: string;
+  /** The host whose folders are offered. */
+  hostId: string;
+  isRecovery: boolean;
   form: PlaceForm;
   problems: PlaceProblems;
   /** Names of backup disks that already are repositories. */
@@ -24,17 +28,17 @@ interface PlaceFieldsProps {
 const kinds: PlaceForm['kind'][] = ['folder', 'disk', 'machine'];
 
 /** Asks where to create a repository. */
-export function PlaceFields({
-  clusterId,
-  takenDisks,
-  form,
-  problems,
-  isEmbedded,
-  isAlone,
-  change,
-}: PlaceFieldsProps) {
+export function PlaceFields(props: PlaceFieldsProps) {
+  const { clusterId, hostId, isRecovery, takenDisks, form, problems, isEmbedded, isAlone, change } = props;
   const id = useId();
   const isMachine = form.kind === 'machine';
+  const folder = {
+    label: words.folder,
+    isRequired: true,
+    value: form.folder,
+    problem: problems.folder,
+    onChange: (value: string) => change({ folder: value }),
+  };
   return (
     <>
       {isEmbedded ? null : (
@@ -90,22 +94,15 @@ export function PlaceFields({
           taken={takenDisks}
           change={change}
         />
+      ) : isMachine ? (
+        <TextField {...folder} help={words.folderThere} />
       ) : (
-        <TextField
-          label={words.folder}
-          isRequired
-          value={form.folder}
-          problem={problems.folder}
-          help={
-            isEmbedded
-              ? words.folderEmbedded
-              : isMachine
-                ? words.folderThere
-                : isAlone
-                  ? words.folderHereAlone
-                  : words.folderHere
-          }
-          onChange={(folder) => change({ folder })}
+        <FolderField
+          {...folder}
+          on={{ hostId }}
+          use={isRecovery ? 'restore' : 'backups'}
+          proposes={isAlone || isRecovery}
+          help={isEmbedded ? words.folderEmbedded : isAlone ? words.folderHereAlone : words.folderHere}
         />
       )}
     </>

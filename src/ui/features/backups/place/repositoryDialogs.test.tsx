@@ -3,7 +3,6 @@ import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import type { ReactNode } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
 import { type ClusterBackups, selectBackups } from '../../../../health/site/backups.ts';
-import { selectClusters } from '../../../../health/site/clusters.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { backedUp } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
@@ -19,11 +18,6 @@ afterEach(cleanup);
 function WithBackups({ show }: { show: (backups: ClusterBackups) => ReactNode }) {
   const [backups] = Object.values(useConsole(selectBackups));
   return backups === undefined ? null : show(backups);
-}
-
-function Page() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <BackupsScreen cluster={cluster} />;
 }
 
 /** Another admin saves these settings. */
@@ -42,7 +36,7 @@ it('keeps what was entered to set up backups if another admin does the same mean
   const room = { size: 2 ** 42, free: 2 ** 41, clones: true, onSystemDisk: false };
   const place = { ...room, holds: 'repository' as const, id: 'c0ffee01', rate: 2 ** 30 };
   const { bridge } = await act(() =>
-    renderConsole(<Page />, snapshot, {
+    renderConsole((cluster) => <BackupsScreen cluster={cluster} />, snapshot, {
       'backups.look': () => ({ hosts: ['kvm1', 'kvm2', 'kvm3'].map((host) => ({ host, place })) }),
       'backups.set': () => ({ revision: 0 }),
     }),
@@ -80,7 +74,9 @@ async function addSlowRepository(isEmbedded: boolean) {
   const vms = { rows: [], byUuid: new Map(), nameOf: (uuid: string) => uuid };
   const dialog = (backups: ClusterBackups) => (
     <RepositoryDialog
-      {...{ clusterId: CLUSTER_ID, backups, vms, isEmbedded, hosts: ['kvm1', 'kvm2'] }}
+      backups={backups}
+      vms={vms}
+      cluster={{ id: CLUSTER_ID, viewFrom: { embedded: isEmbedded }, view: { members: [] } }}
       close={() => undefined}
     />
   );

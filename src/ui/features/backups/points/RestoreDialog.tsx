@@ -17,6 +17,7 @@ import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import { FolderField } from '../../kvm-place/FolderField.tsx';
 import { NetworkFields } from '../../kvm-place/NetworkFields.tsx';
 import { useNetworks } from '../../kvm-place/useNetworks.ts';
 import { texts } from '../texts/index.ts';
@@ -218,7 +219,10 @@ export function RestoreDialog(props: RestoreDialogProps) {
       {canBePlaced ? (
         <>
           <HostSelect label={words.host} value={host} hosts={hosts} onChange={setHost} />
-          <TextField
+          <FolderField
+            on={{ clusterId, node }}
+            needed={point.disks.reduce((sum, { size }) => sum + size, 0)}
+            proposes={ofVmware}
             label={kind === 'images' ? words.imagesFolder : words.folder}
             isRequired={kind === 'images' || ofVmware}
             value={folder}
@@ -235,7 +239,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
         </>
       ) : null}
       {isToEsxi(kind) ? <EsxiPlaceFields place={esxi} /> : null}
-      {hasNetworks ? <NetworkFields form={networks} isShared /> : null}
+      {hasNetworks ? <NetworkFields on={{ clusterId, node }} form={networks} isShared /> : null}
       {!isToKvm ? null : (
         <StartChoice
           value={start}

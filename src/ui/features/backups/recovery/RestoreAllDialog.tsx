@@ -2,12 +2,12 @@ import { useMemo, useState } from 'react';
 import { folderSchema } from '../../../../contract/backups/backup.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
-import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { FolderField } from '../../kvm-place/FolderField.tsx';
 import { texts } from '../texts/index.ts';
 import { type Doubt, mayStillRun, objectsOf, type ProposedVm, propose, restoreOf } from './proposal.ts';
 import {
@@ -155,7 +155,14 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
         )}
       </TickGroup>
       {field}
-      <TextField label={words.folder} isRequired value={folder} problem={problem} onChange={setFolder} />
+      <FolderField
+        on={{ clusterId, node: hosts[0] ?? backups.from.name }}
+        label={words.folder}
+        isRequired
+        value={folder}
+        problem={problem}
+        onChange={setFolder}
+      />
       <Tick ticks={ticks} choice={start} />
       {starting.length === 0 ? null : <Tick ticks={ticks} choice={autostart} />}
       <ObjectTicks ticks={ticks} objects={objects} />

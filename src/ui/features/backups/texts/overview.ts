@@ -3,8 +3,6 @@ import { count, firstOf } from '../../../../util/words.ts';
 /** The page with the backups of a cluster. */
 export const page = {
   title: (cluster: string) => `Backups of ${cluster}`,
-  context: 'Cluster',
-  alone: 'Single host',
   setBy: (admin: string) => `Set by ${admin}`,
   notManaged: 'This cluster was not deployed by Minime',
   notManagedWhy: 'Minime backs up VMs only in clusters that it deployed.',

@@ -1,8 +1,6 @@
 // @vitest-environment happy-dom
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
-import { selectClusters } from '../../../../health/site/clusters.ts';
-import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { backedUp, backupsFail, storedIn } from '../../../testing/fixtures/backups.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { BackupsScreen } from '../BackupsScreen.tsx';
@@ -10,13 +8,10 @@ import { BackupsScreen } from '../BackupsScreen.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function Shown() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <BackupsScreen cluster={cluster} />;
-}
+const content = (cluster) => <BackupsScreen cluster={cluster} />;
 
 const rowsOf = async (snapshot: ReturnType<typeof backedUp>) => {
-  await act(() => renderConsole(<Shown />, snapshot, { 'backups.stored': ({ folder }) => storedIn(folder) }));
+  await act(() => renderConsole(content, snapshot, { 'backups.stored': ({ folder }) => storedIn(folder) }));
   const table = screen.getByRole('grid', { name: /^Backups of the VMs/ });
   return within(table).getAllByRole('row').slice(1);
 };
@@ -48,7 +43,7 @@ it('does not restore the VMs of ESXi with all others, unless they are chosen', a
     const lost = vm && { ...vm, uuid: '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e', name: 'crm', ofVmware: true };
     return { ...found, vms: lost === undefined ? [] : [lost] };
   };
-  await act(() => renderConsole(<Shown />, backedUp(), { 'backups.stored': ({ folder }) => stored(folder) }));
+  await act(() => renderConsole(content, backedUp(), { 'backups.stored': ({ folder }) => stored(folder) }));
   fireEvent.click(await screen.findByRole('button', { name: 'Restore all…' }));
   expect(screen.getByRole<HTMLInputElement>('checkbox', { name: /^crm/ }).checked).toBe(false);
   expect(screen.getByText(/It was on VMware/)).toBeTruthy();

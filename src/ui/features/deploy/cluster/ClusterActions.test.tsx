@@ -14,10 +14,7 @@ import { AddClusterHostDialog } from './AddClusterHostDialog.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function Shown() {
-  const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <ClusterActions cluster={cluster} />;
-}
+const content = (cluster) => <ClusterActions cluster={cluster} />;
 
 const letIn: PlanStep = {
   id: 'n2/files/authorized_keys',
@@ -34,7 +31,7 @@ const update = async (steps: PlanStep[]) => {
   const snapshot = healthy();
   snapshot.app.version = '0.2.0';
   const { bridge } = await act(async () =>
-    renderConsole(<Shown />, snapshot, {
+    renderConsole(content, snapshot, {
       'deploy.reviewUpdate': () => ({ id: 'r1', steps }),
       'deploy.updateHostProgram': () => ({ operationId: 'o1' }),
     }),
@@ -72,7 +69,7 @@ it('offers the update if no host program speaks the protocol of this console, so
     host.sections = {};
   }
   const { bridge } = await act(async () =>
-    renderConsole(<Shown />, snapshot, { 'deploy.reviewUpdate': () => ({ id: 'r1', steps: [letIn] }) }),
+    renderConsole(content, snapshot, { 'deploy.reviewUpdate': () => ({ id: 'r1', steps: [letIn] }) }),
   );
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Update host program' })));
   expect(bridge.calls.at(-1)).toMatchObject({
@@ -90,7 +87,7 @@ it.each([
   const snapshot = healthy();
   for (const [index, host] of snapshot.hosts.entries())
     host.connection = { ...host.connection, ...[...changes][index] };
-  await act(async () => renderConsole(<Shown />, snapshot));
+  await act(async () => renderConsole(content, snapshot));
   expect(screen.queryAllByRole('button', { name: 'Update host program' })).toHaveLength(buttons);
 });
 
@@ -103,7 +100,7 @@ it.each([
   snapshot.operations = [
     { ...{ id: 'o1', kind: 'update-host-program', title: 'Update', clusterName, state }, ...ended },
   ];
-  await act(async () => renderConsole(<Shown />, snapshot));
+  await act(async () => renderConsole(content, snapshot));
   expect(screen.queryAllByRole('button', { name: 'Update host program' })).toHaveLength(buttons);
 });
 
@@ -114,7 +111,7 @@ it('offers the update if a host lacks the rules for SELinux', async () => {
     severity: 'warning',
     title: 'No rules',
   });
-  await act(async () => renderConsole(<Shown />, snapshot));
+  await act(async () => renderConsole(content, snapshot));
   expect(screen.queryAllByRole('button', { name: 'Update host program' })).toHaveLength(1);
 });
 
@@ -122,16 +119,16 @@ it('offers its actions unless all hosts are read-only here, no matter whose view
   const snapshot = healthy();
   const [first, ...others] = snapshot.hosts;
   if (first !== undefined) first.entry.readOnly = true;
-  await act(async () => renderConsole(<Shown />, snapshot));
+  await act(async () => renderConsole(content, snapshot));
   expect(screen.getByRole('button', { name: 'Verify' })).toBeTruthy();
   cleanup();
   for (const { entry } of others) entry.readOnly = true;
-  await act(async () => renderConsole(<Shown />, snapshot));
+  await act(async () => renderConsole(content, snapshot));
   expect(screen.queryByRole('button', { name: 'Verify' })).toBeNull();
 });
 
 it('still shows the host that was selected for a fence test if that host goes down', async () => {
-  const { bridge } = await act(async () => renderConsole(<Shown />, healthy()));
+  const { bridge } = await act(async () => renderConsole(content, healthy()));
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Cluster' })));
   await act(async () => fireEvent.click(screen.getByRole('menuitem', { name: /^Test fencing/ })));
   const select = within(screen.getByRole('dialog')).getByRole<HTMLSelectElement>('combobox');

@@ -7,6 +7,7 @@ import {
   yieldedTexts,
 } from '../../../../contract/cluster/planText.ts';
 import { formatDuration } from '../../../components/format.ts';
+import { Pair } from '../../../components/layout/Pair.tsx';
 import { clockTime } from './RecordTimeline.tsx';
 import { texts } from './texts.ts';
 
@@ -32,8 +33,7 @@ export function RecordVmDetails({ vm, planned, hasQuorumDisk }: RecordVmDetailsP
           <p key={reason}>{reason}</p>
         ))}
       <dl className="mm-pairs">
-        <dt>{words.attempts}</dt>
-        <dd>
+        <Pair name={words.attempts}>
           {vm.attempts.length === 0 ? words.noAttempts : null}
           {vm.attempts.map((attempt) => (
             <div key={`${attempt.startedAt}-${attempt.host}`}>
@@ -41,22 +41,17 @@ export function RecordVmDetails({ vm, planned, hasQuorumDisk }: RecordVmDetailsP
               {attempt.reason === undefined ? null : <div className="mm-dim">{attempt.reason}</div>}
             </div>
           ))}
-        </dd>
+        </Pair>
         {vm.nextTry === undefined ? null : (
-          <>
-            <dt>{words.nextAttempt}</dt>
-            <dd>{words.nextAttemptAt(clockTime(vm.nextTry))}</dd>
-          </>
+          <Pair name={words.nextAttempt}>{words.nextAttemptAt(clockTime(vm.nextTry))}</Pair>
         )}
-        <dt>{words.plan}</dt>
-        <dd>
+        <Pair name={words.plan}>
           <PlanReasons planned={planned} />
-        </dd>
+        </Pair>
         {movedTo !== undefined ? (
-          <>
-            <dt>{words.definition}</dt>
-            <dd>{vm.handedOver ? words.handedOver(movedTo) : words.notHandedOver(movedTo)}</dd>
-          </>
+          <Pair name={words.definition}>
+            {vm.handedOver ? words.handedOver(movedTo) : words.notHandedOver(movedTo)}
+          </Pair>
         ) : null}
       </dl>
     </div>

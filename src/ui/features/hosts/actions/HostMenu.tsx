@@ -34,9 +34,8 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
   const sync = useAction(() => call('hosts.sync', { hostId: host.id }));
   const error = connect.error ?? disconnect.error ?? sync.error;
   const close = () => setDialog(null);
-  // These actions migrate VMs, or need other hosts.
   const isAlone = cluster?.view.alone === true;
-  const clusterId = isAlone ? null : (cluster?.id ?? null);
+  const clusterId = cluster?.id ?? null;
   const former = useConsole((state) => selectFormerCluster(state, host.id));
   const leaves = isAlone ? null : (cluster ?? former);
   const nodeName = useConsole((state) => state.entries[host.id]?.pinned?.nodeName);
@@ -67,7 +66,7 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
       {dialog === 'remove-from-console' ? (
         <RemoveFromConsoleDialog
           host={host}
-          inCluster={cluster !== null}
+          inCluster={cluster !== null && !isAlone}
           close={close}
           removed={onPage ? () => navigate({ screen: 'start' }) : undefined}
         />

@@ -32,10 +32,10 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
     (row) => isActive(row.state) && row.runningOn.some((one) => one.id === host.id),
   );
   const outdated = useOutdatedCopies(clusterKey).filter((copy) => copy.host === name && copy.isOn);
-  const stuck = [...here.filter((row) => isTied(row.shown.vm.protection)), ...outdated].map(
-    (row) => row.name,
-  );
   const members = useConsole(selectClusters).find(({ key }) => key === clusterKey)?.hosts ?? [];
+  const migrates = members.length > 1;
+  const tied = [...here.filter((row) => isTied(row.shown.vm.protection)), ...outdated];
+  const stuck = migrates ? tied.map((row) => row.name) : [];
   const absent = members.filter(({ member }) => member?.online === false).map((member) => member.name);
   const own = words[action];
   const perform = async () => {
@@ -53,9 +53,12 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
       close={close}
     >
       <ol className="mm-numbered">
-        <li>{words.maintenance(name)}</li>
-        <li>{words.migration(here.length)}</li>
-        <li>{own.then(name)}</li>
+        {(migrates
+          ? [words.maintenance(name), words.migration(here.length), own.then(name)]
+          : [words.stopping(here.length), own.thenAlone]
+        ).map((step) => (
+          <li key={step}>{step}</li>
+        ))}
       </ol>
       {stuck.length === 0 ? null : (
         <p>
@@ -71,7 +74,7 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
         <Checkbox
           id={id}
           label={own.withVms}
-          description={words.withVmsHint}
+          description={migrates ? words.withVmsHint : words.forcedHint}
           isChecked={withVms}
           onChange={(_event, checked) => setWithVms(checked)}
         />

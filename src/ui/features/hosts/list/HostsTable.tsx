@@ -1,185 +1,150 @@
 import { Label } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
-import type { ReactNode } from 'react';
-import type { Cluster, ClusterHost } from '../../../../health/site/clusters.ts';
-import { selectClusters } from '../../../../health/site/clusters.ts';
-import { countedVms, runningCount } from '../../../../health/site/vmCounts.ts';
+import { useShallow } from 'zustand/react/shallow';
+import { type HostGlance } from '../../../../contract/console-api/hostGlance.ts';
+import type { Cluster } from '../../../../health/site/clusters.ts';
+import { formatBytes } from '../../../../util/words.ts';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { HostName } from '../../../components/HostName.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
+import { Meter } from '../../../components/Meter.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Age } from '../../../components/time/Age.tsx';
-import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { type ConsoleState } from '../../../store/state.ts';
 import { EmbeddedLabel } from '../../embedded/EmbeddedLabel.tsx';
-import { hostStatus, isDown } from '../../host-connection/hostStatus.ts';
+import { AddHostDialog } from '../../host-connection/AddHostDialog.tsx';
+import { VmwareHostMenu } from '../../vmware/hosts/VmwareHostMenu.tsx';
 import { HostMenu } from '../actions/HostMenu.tsx';
-import { HostCpu, HostMemory } from '../HostLoad.tsx';
 import { MaintenanceLabel } from '../MaintenanceLabel.tsx';
 import { texts } from '../texts/index.ts';
+import { useGlance } from '../useGlance.ts';
+import { type HostFigures, type InventoryHost } from './inventoryHost.ts';
 
 const words = texts.list;
 const { columns } = words;
 
 interface HostsTableProps {
   label: string;
-  rows: ClusterHost[];
+  rows: InventoryHost[];
   /** Null if the hosts are not in a cluster. */
   cluster: Cluster | null;
-  /** Action offered for a member that is not in the inventory. */
-  absentAction?: (name: string) => ReactNode;
+  /** For half the width of the screen. */
+  isBrief?: boolean;
 }
 
-export function HostsTable({ label, rows, cluster, absentAction }: HostsTableProps) {
+export function HostsTable({ label, rows, cluster, isBrief = false }: HostsTableProps) {
+  const more = isBrief
+    ? [columns.briefVms]
+    : ([
+        columns.vms,
+        columns.platform,
+        columns.system,
+        columns.booted,
+        [columns.actions, 'actions'],
+      ] as const);
   return (
-    <div className="mm-panel mm-scroll-x">
-      <DataTable
-        label={label}
-        columns={[
-          columns.host,
-          columns.state,
-          columns.cpu,
-          columns.memory,
-          columns.vms,
-          columns.system,
-          columns.booted,
-          [columns.actions, 'actions'],
-        ]}
-      >
-        {rows.map((row) => (
-          <HostsTableRow
-            key={row.host?.id ?? row.name}
-            row={row}
-            cluster={cluster}
-            absentAction={absentAction}
-          />
-        ))}
-      </DataTable>
-    </div>
+    <DataTable
+      label={label}
+      rows={isBrief ? rows.length : 0}
+      columns={[columns.host, columns.state, columns.cpu, columns.memory, ...more]}
+    >
+      {rows.map((row) => (
+        <HostRow key={row.key} row={row} cluster={cluster} isBrief={isBrief} />
+      ))}
+    </DataTable>
   );
 }
 
-interface RowProps {
-  row: ClusterHost;
+const figuresOf = ({ vms, ...figures }: HostGlance): HostFigures => ({
+  ...figures,
+  running: vms?.filter(({ isRunning }) => isRunning).length,
+  defined: vms?.length,
+  hypervisor: vms === null ? words.noHypervisor('libvirt') : undefined,
+});
+
+function HostRow({
+  row,
+  cluster,
+  isBrief,
+}: {
+  row: InventoryHost;
   cluster: Cluster | null;
-  absentAction: HostsTableProps['absentAction'];
-}
-
-function HostsTableRow({ row: { host, member, name }, cluster, absentAction }: RowProps) {
-  const status = hostStatus(host, member);
-  const served = useConsole(
-    (state) =>
-      selectClusters(state).find(({ view }) => host !== null && view.witness?.address === host.address)?.name,
-  );
-  if (host === null) {
-    return (
-      <Tr>
-        <Td dataLabel={columns.host}>
-          <HostName name={name} />
-        </Td>
-        <Td dataLabel={columns.state}>
-          <Status tone={status.tone}>{status.word}</Status>
-        </Td>
-        <Td colSpan={5} className="mm-dim">
-          {words.notInConsole}
-        </Td>
-        <Td>{absentAction?.(name)}</Td>
-      </Tr>
-    );
-  }
-  const stale = host.freshness === 'stale';
+  isBrief: boolean;
+}) {
+  const { name, address, href, status, staleSince, labels, linux, vmware } = row;
+  const reported = useConsole(useShallow((state: ConsoleState) => row.figures(state.sections)));
+  const glance = useGlance(linux);
+  const {
+    cpuPercent,
+    memoryFree = 0,
+    memoryTotal,
+    running,
+    defined,
+    system,
+    hypervisor,
+    bootedAt,
+  } = glance === undefined ? reported : figuresOf(glance);
   return (
-    <Tr className={stale ? 'mm-stale' : ''}>
+    <Tr className={staleSince === undefined ? '' : 'mm-stale'}>
       <Td dataLabel={columns.host} modifier="breakWord">
-        <a href={routeHref({ screen: 'host', hostId: host.id })}>
-          <HostName name={name} />
+        <a href={href}>
+          <HostName name={name} width={isBrief ? 'half' : 'full'} />
         </a>
-        {member?.pacemaker?.dc === true ? (
-          <Label isCompact className="mm-after">
-            {words.coordinator}
-          </Label>
-        ) : null}
-        {served === undefined ? null : (
-          <Label isCompact className="mm-after">
-            {words.witness(served)}
-          </Label>
-        )}
-        {host.embedded ? (
-          <>
-            {' '}
-            <EmbeddedLabel />
-          </>
-        ) : null}
-        {host.address === name ? null : <div className="mm-dim">{host.address}</div>}
+        {labels
+          .filter((text) => !isBrief || text === words.coordinator)
+          .map((text) => (
+            <Label key={text} isCompact className="mm-after">
+              {text}
+            </Label>
+          ))}{' '}
+        {linux?.embedded && !isBrief ? <EmbeddedLabel /> : null}
+        {isBrief || address === name ? null : <div className="mm-dim">{address}</div>}
       </Td>
       <Td dataLabel={columns.state}>
         <Status tone={status.tone}>{status.word}</Status>
-        <div>
-          <MaintenanceLabel clusterKey={cluster?.key ?? null} name={name} />
-        </div>
-        {stale ? (
-          <div>
-            <StaleBadge since={host.staleSince} />
-          </div>
-        ) : null}
+        <div>{linux && <MaintenanceLabel clusterKey={cluster?.key ?? null} name={name} />}</div>
+        {staleSince === undefined ? null : <StaleBadge since={staleSince} />}
       </Td>
-      {host.freshness === 'none' ? (
-        <Td colSpan={5}>
-          <span className="mm-dim">{cluster === null ? words.afterDeployment : words.notReported}</span>
-        </Td>
-      ) : (
+      <Td dataLabel={columns.cpu}>
+        {cpuPercent === undefined ? '–' : <Meter value={cpuPercent} label={words.cpuOf(name)} />}
+      </Td>
+      <Td dataLabel={columns.memory}>
+        {memoryTotal ? (
+          <Meter
+            value={100 - (100 * memoryFree) / memoryTotal}
+            label={words.memoryOf(name)}
+            text={words.free(formatBytes(memoryFree))}
+            warnAt={92}
+          />
+        ) : (
+          '–'
+        )}
+      </Td>
+      <Td dataLabel={isBrief ? columns.briefVms : columns.vms}>
+        {running ?? '–'}
+        {isBrief || running === undefined ? null : (
+          <span className="mm-dim"> {words.ofAll(defined ?? 0)}</span>
+        )}
+      </Td>
+      {isBrief ? null : (
         <>
-          <Td dataLabel={columns.cpu}>
-            <HostCpu hostId={host.id} name={name} />
+          <Td dataLabel={columns.platform}>{row.platform}</Td>
+          <Td dataLabel={columns.system}>
+            {system}
+            <div className="mm-dim">{linux === null ? words.notInConsole : hypervisor}</div>
           </Td>
-          <Td dataLabel={columns.memory}>
-            <HostMemory hostId={host.id} name={name} />
+          <Td dataLabel={columns.booted}>{bootedAt === undefined ? null : <Age at={bootedAt} />}</Td>
+          <Td isActionCell>
+            {linux && <HostMenu host={linux} cluster={cluster} />}
+            {vmware && cluster && <VmwareHostMenu host={vmware} cluster={cluster} />}
+            <DialogButton text={words.connectTo(name)} variant="link" isOffered={linux === null}>
+              {(close) => <AddHostDialog suggestedAddress={name} close={close} />}
+            </DialogButton>
           </Td>
-          <Td dataLabel={columns.vms}>
-            <VmCount hostId={host.id} isDown={isDown(host, member)} />
-          </Td>
-          <SystemCells hostId={host.id} />
         </>
       )}
-      <Td isActionCell>
-        <HostMenu host={host} cluster={cluster} />
-      </Td>
     </Tr>
-  );
-}
-
-function VmCount({ hostId, isDown: isOff }: { hostId: string; isDown: boolean }) {
-  const vms = useConsole((state) => state.sections.vms[hostId]?.vms);
-  if (vms === undefined) return <span className="mm-dim">{words.unknown}</span>;
-  return (
-    <>
-      {isOff ? 0 : runningCount(vms)} <span className="mm-dim">{words.ofAll(countedVms(vms).length)}</span>
-    </>
-  );
-}
-
-function SystemCells({ hostId }: { hostId: string }) {
-  const system = useConsole((state) => state.sections.system[hostId]);
-  if (system === undefined) {
-    return (
-      <Td colSpan={2} className="mm-dim">
-        {words.notReported}
-      </Td>
-    );
-  }
-  return (
-    <>
-      <Td dataLabel={columns.system}>
-        {system.distribution.prettyName}
-        <div className="mm-dim">
-          {system.hypervisor.reachable
-            ? system.hypervisor.version
-            : words.noHypervisor(system.hypervisor.kind)}
-        </div>
-      </Td>
-      <Td dataLabel={columns.booted}>
-        <Age at={system.bootedAt} />
-      </Td>
-    </>
   );
 }

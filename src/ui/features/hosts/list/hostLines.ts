@@ -1,20 +1,14 @@
-import type { ClusterHost } from '../../../../health/site/clusters.ts';
 import type { HostSections } from '../../../../health/site/state.ts';
-import { runningCount } from '../../../../health/site/vmCounts.ts';
-import { hostStatus } from '../../host-connection/hostStatus.ts';
 import { texts } from '../texts/index.ts';
+import { type InventoryHost } from './inventoryHost.ts';
 
 /** The hosts as rows of a table, headings first. */
-export const hostLines = (rows: readonly ClusterHost[], { load, vms, system }: HostSections): string[][] => [
+export const hostLines = (rows: readonly InventoryHost[], sections: HostSections): string[][] => [
   texts.list.exported,
-  ...rows.map(({ name, host, member }) => {
-    const id = host?.id ?? '';
-    const listed = vms[id]?.vms;
-    const running = listed && runningCount(listed);
-    return [
-      ...[name, host?.address ?? '', hostStatus(host, member).word, String(load[id]?.cpuPercent ?? '')],
-      ...[String(load[id]?.memoryFree ?? ''), String(load[id]?.memoryTotal ?? ''), String(running ?? '')],
-      system[id]?.distribution.prettyName ?? '',
-    ];
+  ...rows.map(({ name, address, status, figures, platform }) => {
+    const { cpuPercent, memoryFree, memoryTotal, running, system } = figures(sections);
+    return [name, address, status.word, cpuPercent, memoryFree, memoryTotal, running, system, platform].map(
+      (cell) => String(cell ?? ''),
+    );
   }),
 ];

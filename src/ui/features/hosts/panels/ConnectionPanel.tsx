@@ -3,6 +3,7 @@ import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { errorText } from '../../../components/findings/findings.ts';
 import { formatSpan } from '../../../components/format.ts';
+import { Pair } from '../../../components/layout/Pair.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { Since } from '../../../components/time/Age.tsx';
@@ -22,11 +23,10 @@ export function ConnectionPanel({ host }: { host: HostIdentity }) {
   return (
     <Panel title={words.title}>
       <dl className="mm-pairs">
-        <dt>{words.state}</dt>
-        <dd>
+        <Pair name={words.state}>
           <Status tone={status.tone}>{status.word}</Status> <Since at={connection.since} />
           <NextAttempt connection={connection} />
-        </dd>
+        </Pair>
         <dt>{words.address}</dt>
         <dd className="mm-code">{login}</dd>
         {entry?.identityFile === undefined ? null : (
@@ -36,24 +36,17 @@ export function ConnectionPanel({ host }: { host: HostIdentity }) {
           </>
         )}
         {connection.privilege === undefined ? null : (
-          <>
-            <dt>{words.rootAccess}</dt>
-            <dd>{entry?.readOnly === true ? words.readOnly : words.privileges[connection.privilege]}</dd>
-          </>
+          <Pair name={words.rootAccess}>
+            {entry?.readOnly === true ? words.readOnly : words.privileges[connection.privilege]}
+          </Pair>
         )}
         {connection.vmclVersion === undefined ? null : (
-          <>
-            <dt>{words.program}</dt>
-            <dd>{words.version(connection.vmclVersion)}</dd>
-          </>
+          <Pair name={words.program}>{words.version(connection.vmclVersion)}</Pair>
         )}
         {connection.error === undefined ? null : (
-          <>
-            <dt>{words.lastError}</dt>
-            <dd>
-              {connection.error.message} <CopyButton text={errorText(connection.error)} />
-            </dd>
-          </>
+          <Pair name={words.lastError}>
+            {connection.error.message} <CopyButton text={errorText(connection.error)} />
+          </Pair>
         )}
       </dl>
     </Panel>

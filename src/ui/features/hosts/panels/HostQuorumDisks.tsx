@@ -1,6 +1,7 @@
 import type { QuorumDisksSection } from '../../../../contract/host-api/hostState.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { formatPart } from '../../../components/format.ts';
+import { Pair } from '../../../components/layout/Pair.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Meter } from '../../../components/Meter.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -41,32 +42,29 @@ function Disk({ disk, host, sync }: DiskProps) {
   const share = disk.size === 0 ? 0 : (disk.used / disk.size) * 100;
   return (
     <dl className="mm-pairs">
-      <dt>{words.home}</dt>
-      <dd>
+      <Pair name={words.home}>
         {disk.home === host.name ? (
           words.own(disk.home)
         ) : (
           <Status tone="warning">{words.takenOver(disk.home)}</Status>
         )}
-      </dd>
+      </Pair>
       <dt>{words.source}</dt>
       <dd className="mm-code">{disk.source}</dd>
-      <dt>{words.used}</dt>
-      <dd>
+      <Pair name={words.used}>
         <Meter value={share} label={words.useOf(disk.home)} text={formatPart(disk.used, disk.size)} />
-      </dd>
-      <dt>{words.mode}</dt>
-      <dd>{disk.readOnly ? <Status tone="error">{words.readOnly}</Status> : words.readWrite}</dd>
-      <dt>{words.lastSync}</dt>
-      <dd>
+      </Pair>
+      <Pair name={words.mode}>
+        {disk.readOnly ? <Status tone="error">{words.readOnly}</Status> : words.readWrite}
+      </Pair>
+      <Pair name={words.lastSync}>
         <SyncState completeAt={disk.lastSyncAt} sync={sync} />
-      </dd>
-      <dt>{words.definitions}</dt>
-      <dd>
+      </Pair>
+      <Pair name={words.definitions}>
         <Status tone={live ? (current === disk.definitions.length ? 'ok' : 'warning') : 'unknown'}>
           {words.current(current, disk.definitions.length)}
         </Status>
-      </dd>
+      </Pair>
     </dl>
   );
 }

@@ -3,7 +3,7 @@ import type { Vm } from '../../../../contract/host-api/hostState.ts';
 import { isOutdated } from '../../../../contract/vm/copies.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { selectVmRows, type VmRow, vmRowsOf } from '../../../../health/site/vms.ts';
-import { formatBytes } from '../../../../util/words.ts';
+import { firstOf, formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -16,6 +16,7 @@ import { VmCpu } from '../../vms/VmCpu.tsx';
 import { VmName } from '../../vms/VmName.tsx';
 import { protectionStatus, vmStatus } from '../../vms/vmWords.ts';
 import { texts } from '../texts/index.ts';
+import { useGlance } from '../useGlance.ts';
 
 const words = texts.vms;
 const { columns } = words;
@@ -25,6 +26,9 @@ const SHOWN = 50;
 
 export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; clusterKey: string | null }) {
   const vms = useConsole((state) => state.sections.vms[host.id]?.vms);
+  const glanced = useGlance(host)?.vms?.map(({ name, isRunning }) =>
+    isRunning ? words.running(name) : name,
+  );
   const live = host.freshness === 'live';
   const rows = new Map(vmRowsOf(useConsole(selectVmRows), clusterKey).map((row) => [row.uuid, row] as const));
   return (
@@ -37,7 +41,7 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
       }
     >
       {vms === undefined ? (
-        <p className="mm-dim">{words.notSetUp}</p>
+        <p>{glanced === undefined ? words.notSetUp : firstOf(glanced, SHOWN) || words.none}</p>
       ) : vms.length === 0 ? (
         <p className="mm-dim">{words.none}</p>
       ) : (
@@ -64,7 +68,7 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
               <Td dataLabel={columns.memory}>{formatBytes(vm.memory)}</Td>
               <Td dataLabel={columns.vcpus}>{vm.vcpus}</Td>
               <Td dataLabel={columns.cpu}>
-                <VmCpu hostId={host.id} uuid={vm.uuid} />
+                <VmCpu reporterId={host.id} uuid={vm.uuid} />
               </Td>
               <Td dataLabel={columns.protection}>
                 <Protection row={isOutdated(vm) ? undefined : rows.get(vm.uuid)} />

@@ -52,6 +52,8 @@ export const power = {
     action: (host: string) => `Reboot ${host}`,
     then: (host: string) =>
       `${host} reboots, then leaves maintenance. Its VMs are migrated back as far as it has room.`,
+    thenAlone:
+      'The host reboots, and Minime starts them again. If you close Minime meanwhile, only VMs with autostart start.',
     withVms: 'Reboot even if VMs are still running on it',
   },
   'shut-down': {
@@ -59,6 +61,7 @@ export const power = {
     action: (host: string) => `Shut down ${host}`,
     then: (host: string) =>
       `${host} shuts down and is switched off. It stays in maintenance until you switch it on and leave maintenance.`,
+    thenAlone: 'The host is switched off. At its next boot, only VMs with autostart start.',
     withVms: 'Shut down even if VMs are still running on it',
   },
   maintenance: (host: string) => `${host} goes into maintenance, so that no failover starts a VM on it.`,
@@ -66,6 +69,8 @@ export const power = {
     vms === 0
       ? 'No VM runs on it, so nothing is migrated.'
       : `Its ${count(vms, 'running VM')} ${vms === 1 ? 'is' : 'are'} migrated live to other hosts, wherever there is room.`,
+  stopping: (vms: number) => `Minime shuts down ${count(vms, 'running VM')}.`,
+  forcedHint: 'A guest that ignores its shutdown then loses what it has not written to its disks.',
   withVmsHint:
     'They shut down with the host, and start again on another one or when it is back. Otherwise the host stays up.',
   absent: (hosts: readonly string[]) =>

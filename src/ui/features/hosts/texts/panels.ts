@@ -86,8 +86,9 @@ export const disks = {
 
 export const vms = {
   title: 'Virtual machines',
-  all: 'All of the cluster',
-  notSetUp: 'VMs appear here once the host is set up.',
+  all: 'All VMs',
+  notSetUp: 'They are not known yet.',
+  running: (vm: string) => `${vm} (running)`,
   none: 'No VMs are defined on this host.',
   table: (host: string) => `Virtual machines of ${host}`,
   columns: {

@@ -1,5 +1,4 @@
 export const list = {
-  context: 'Cluster',
   title: (cluster: string) => `Hosts of ${cluster}`,
   file: (cluster: string) => `hosts-of-${cluster}`,
   connectTo: (host: string) => `Connect to ${host}`,
@@ -9,6 +8,8 @@ export const list = {
     cpu: 'CPU',
     memory: 'Memory',
     vms: 'Running VMs',
+    briefVms: 'VMs',
+    platform: 'Platform',
     system: 'System',
     booted: 'Booted',
     actions: 'Actions',
@@ -17,22 +18,22 @@ export const list = {
   coordinator: 'DC',
   notInConsole: 'A member of the cluster that is not in this console.',
   ofAll: (all: number) => `of ${all}`,
-  unknown: 'unknown',
-  afterDeployment: 'shown after deployment',
-  notReported: 'not reported yet',
+  filter: 'Name, address or platform',
+  add: 'Add host',
+  addLinux: 'Add Linux host',
   noHypervisor: (hypervisor: string) => `${hypervisor} is not responding`,
   cpuOf: (host: string) => `CPU use of ${host}`,
   memoryOf: (host: string) => `Memory use of ${host}`,
   free: (amount: string) => `${amount} free`,
   exported: [
     ...['host', 'address', 'state', 'CPU (%)', 'memory free (bytes)', 'memory (bytes)'],
-    ...['running VMs', 'system'],
+    ...['running VMs', 'system', 'platform'],
   ],
 };
 
 /** Hosts that are in no cluster. */
 export const free = {
-  title: 'Hosts without a cluster',
+  title: 'New hosts',
   titleWithoutClusters: 'Hosts',
   deploy: 'Deploy a cluster',
   alone: (host: string) => `${host} on its own`,
@@ -40,9 +41,8 @@ export const free = {
   none: 'No hosts yet',
   noneHint:
     'Add a hypervisor host that Minime can reach over SSH, then back it up, deploy a cluster, or add the host to one.',
-  allTaken: 'Every host belongs to a cluster',
-  allTakenHint:
-    'Hosts that belong to no cluster appear here. You can add them to a cluster or deploy a new one.',
+  allTaken: 'Every host is set up',
+  allTakenHint: 'Hosts that you add appear here until you set them up.',
   open: (cluster: string) => `Open ${cluster}`,
 };
 

@@ -1,7 +1,6 @@
 /** The screen around the parts of the policy. */
 export const texts = {
   title: (cluster: string) => `Priorities of ${cluster}`,
-  context: 'Cluster',
   notDeployed: 'This cluster was not deployed by Minime',
   notDeployedBody:
     'Minime sets priorities only in clusters that it deployed. To use them, remove the present cluster configuration from the hosts, then deploy the cluster with Minime.',

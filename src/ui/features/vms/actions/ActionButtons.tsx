@@ -1,13 +1,13 @@
 import { Button } from '@patternfly/react-core';
-import type { VmRow } from '../../../../health/site/vms.ts';
 import { useSettled } from '../../../components/useSettled.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { offeredActions } from './targets.ts';
 import { actionLabel, useAct } from './VmActions.tsx';
 
 /** Actions on one VM, as buttons in its details. */
-export function ActionButtons({ row }: { row: VmRow }) {
+export function ActionButtons({ row }: { row: InventoryVm }) {
   const act = useAct();
   const doing = useConsole(selectVmActions);
   const offered = act === null ? [] : offeredActions([row], doing);
@@ -22,10 +22,11 @@ export function ActionButtons({ row }: { row: VmRow }) {
           size="sm"
           variant="secondary"
           isDanger={wanted.action === 'force-off'}
-          isDisabled={!isSettled}
+          isDisabled={!isSettled || wanted.whyNot !== undefined}
           onClick={() => act?.(wanted)}
         >
           {actionLabel(wanted)}
+          {wanted.whyNot && ` (${wanted.whyNot})`}
         </Button>
       ))}
     </div>

@@ -1,7 +1,7 @@
 import { Dropdown, MenuToggle } from '@patternfly/react-core';
 import { useState } from 'react';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 
-import type { VmRow } from '../../../../health/site/vms.ts';
 import { texts } from '../texts/actions.ts';
 import { ActionItems } from './ActionItems.tsx';
 
@@ -11,7 +11,7 @@ const words = texts.menu;
  * Actions on all selected VMs. Always visible: if it appeared with the first tick, the list would jump under
  * the pointer.
  */
-export function ChosenVms({ rows }: { rows: readonly VmRow[] }) {
+export function ChosenVms({ rows }: { rows: readonly InventoryVm[] }) {
   const [open, setOpen] = useState(false);
   const { length } = rows;
   return (

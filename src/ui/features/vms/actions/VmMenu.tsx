@@ -1,13 +1,13 @@
 import { Dropdown, DropdownGroup } from '@patternfly/react-core';
 import { useEffect, useRef, useState } from 'react';
-import type { VmRow } from '../../../../health/site/vms.ts';
 import { useOtherCopies } from '../../../store/useOtherCopies.ts';
 import { CopyMenuGroups } from '../../copies/OtherCopies.tsx';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/actions.ts';
 import { ActionItems } from './ActionItems.tsx';
 
 interface VmMenuProps {
-  row: VmRow;
+  row: InventoryVm;
   /** The button of the row that opened it. */
   button: HTMLButtonElement;
   close: () => void;

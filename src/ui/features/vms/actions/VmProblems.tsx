@@ -1,13 +1,13 @@
 import { Button } from '@patternfly/react-core';
 import type { Operation } from '../../../../contract/console-api/operation.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
-import type { VmRow } from '../../../../health/site/vms.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/actions.ts';
 import { offeredActions } from './targets.ts';
 import { useAct } from './VmActions.tsx';
@@ -20,7 +20,7 @@ const mostShown = 3;
 const kinds: readonly Operation['kind'][] = ['vm-power', 'vm-migration', 'vm-snapshot'];
 
 /** Actions on these VMs that failed, until an admin dismisses them. */
-export function VmProblems({ rows }: { rows: readonly VmRow[] }) {
+export function VmProblems({ rows }: { rows: readonly InventoryVm[] }) {
   const operations = useConsole((state) => state.operations);
   const byUuid = new Map(rows.map((row) => [row.uuid, row]));
   return operations
@@ -30,7 +30,7 @@ export function VmProblems({ rows }: { rows: readonly VmRow[] }) {
 
 interface FailedOperationProps {
   operation: Operation;
-  byUuid: ReadonlyMap<string, VmRow>;
+  byUuid: ReadonlyMap<string, InventoryVm>;
 }
 
 function FailedOperation({ operation, byUuid }: FailedOperationProps) {
@@ -67,7 +67,7 @@ function FailedOperation({ operation, byUuid }: FailedOperationProps) {
   );
 }
 
-function Problem({ row, error }: { row: VmRow; error: NonNullable<Operation['error']> }) {
+function Problem({ row, error }: { row: InventoryVm; error: NonNullable<Operation['error']> }) {
   const act = useAct();
   const doing = useConsole(selectVmActions);
   const force = offeredActions([row], doing).find(({ action }) => action === 'force-off');

@@ -1,14 +1,15 @@
 // @vitest-environment happy-dom
+
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Snapshot } from '../../../../contract/console-api/consoleApi.ts';
-import { selectVmRows } from '../../../../health/site/vms.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { operation } from '../../../testing/fixtures/deployment.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import type { Handlers, ScriptedBridge } from '../../../testing/scriptedBridge.ts';
+import { selectInventory } from '../rows/inventory.ts';
 import { ActionButtons } from './ActionButtons.tsx';
 import { ChosenVms } from './ChosenVms.tsx';
 import { VmActions } from './VmActions.tsx';
@@ -19,19 +20,21 @@ afterEach(cleanup);
 
 /** The list draws only rows that are in view, and in a test none are. */
 function WebVms({ names }: { names: readonly string[] }) {
-  const all = useConsole(selectVmRows);
+  const all = useConsole(selectInventory);
   const rows = all.filter(({ name }) => names.includes(name));
   return (
-    <VmActions clusterId={CLUSTER_ID}>
+    <VmActions cluster={{ id: CLUSTER_ID }}>
       <VmProblems rows={rows} />
       <ChosenVms rows={rows} />
     </VmActions>
   );
 }
 function Buttons() {
-  const row = useConsole(selectVmRows).find(({ name }) => name === 'web-1');
+  const row = useConsole(selectInventory).find(({ name }) => name === 'web-1');
   return (
-    <VmActions clusterId={CLUSTER_ID}>{row === undefined ? null : <ActionButtons row={row} />}</VmActions>
+    <VmActions cluster={{ id: CLUSTER_ID }}>
+      {row === undefined ? null : <ActionButtons row={row} />}
+    </VmActions>
   );
 }
 const open = async (snapshot: Snapshot, names = ['web-1'], more: Handlers = {}) =>

@@ -1,16 +1,17 @@
 // @vitest-environment happy-dom
+
 import { act, cleanup, screen } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
-import { selectVmRows } from '../../../../health/site/vms.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
+import { selectInventory } from '../rows/inventory.ts';
 import { VmDetails } from './VmDetails.tsx';
 
 afterEach(cleanup);
 
 function OfMail() {
-  const row = useConsole(selectVmRows).find(({ name }) => name === 'mail');
+  const row = useConsole(selectInventory).find(({ name }) => name === 'mail');
   return row === undefined ? null : <VmDetails row={row} />;
 }
 

@@ -39,7 +39,7 @@ export function NewVmButton({ cluster }: { cluster: Cluster }) {
               onChange={setChosen}
             />
             <Command text={virtManagerCommand(entry, host.connection.privilege)} />
-            <p className="mm-dim">{words.shared}</p>
+            {cluster.hosts.length > 1 ? <p className="mm-dim">{words.shared}</p> : null}
           </div>
         </ViewDialog>
       )}

@@ -1,5 +1,6 @@
 import type { VmRow } from '../../../../health/site/vms.ts';
 import { Command } from '../../../components/Command.tsx';
+import { Pair } from '../../../components/layout/Pair.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/page.ts';
 import { virtManagerCommand } from './virtManager.ts';
@@ -12,11 +13,8 @@ export function VmHardware({ row: { uuid, left, shown } }: { row: VmRow }) {
   const entry = useConsole((state) => state.entries[id]);
   if (entry === undefined || embedded || left !== null || freshness !== 'live') return null;
   return (
-    <>
-      <dt>{words.hardware}</dt>
-      <dd>
-        {words.changeHardware} <Command text={virtManagerCommand(entry, connection.privilege, uuid)} />
-      </dd>
-    </>
+    <Pair name={words.hardware}>
+      {words.changeHardware} <Command text={virtManagerCommand(entry, connection.privilege, uuid)} />
+    </Pair>
   );
 }

@@ -3,17 +3,30 @@ import { useState } from 'react';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts, type VmColumn } from '../texts/list.ts';
 import { hideableColumns } from './vmList.ts';
 
-const none: readonly string[] = [];
+/** The columns that have something to say about these VMs. */
+export function usefulColumns(rows: readonly InventoryVm[], hasBackups: boolean): VmColumn[] {
+  const hasQuorumDisks = rows.some(({ sync }) => sync !== undefined);
+  const isMixed = rows.some(({ platform }) => platform !== 'KVM');
+  const useful: Partial<Record<VmColumn, boolean>> = {
+    backup: hasBackups,
+    platform: isMixed,
+    sync: hasQuorumDisks,
+    home: hasQuorumDisks || isMixed,
+    host: hasQuorumDisks,
+  };
+  return hideableColumns.filter((column) => useful[column] !== false);
+}
 
 /** The columns that the admin has hidden. Stored with Minime's settings. */
 export const useHiddenColumns = (): readonly string[] =>
-  useConsole((state) => state.settings.hiddenVmColumns ?? none);
+  useConsole((state) => state.settings.hiddenVmColumns) ?? [];
 
 /** Selects the columns of the list of VMs. */
-export function VmColumns() {
+export function VmColumns({ columns }: { columns: readonly VmColumn[] }) {
   const call = useCall();
   const hidden = useHiddenColumns();
   const [isOpen, setOpen] = useState(false);
@@ -35,7 +48,7 @@ export function VmColumns() {
         )}
       >
         <SelectList>
-          {hideableColumns.map((column) => (
+          {columns.map((column) => (
             <SelectOption key={column} value={column} hasCheckbox isSelected={!hidden.includes(column)}>
               {texts.columns[column]}
             </SelectOption>

@@ -1,37 +1,30 @@
 import { Table, TableContext, TableVariant, Th, Thead, Tr } from '@patternfly/react-table';
 import { measureElement, useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useCallback, useRef, useState } from 'react';
-import { selectLastBackups } from '../../../../health/site/backups.ts';
-import type { VmRow } from '../../../../health/site/vms.ts';
-import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { VmMenu } from '../actions/VmMenu.tsx';
-import { texts, vmColumns } from '../texts/list.ts';
-import { isOnSingleHost } from '../vmWords.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { texts, type VmColumn, vmColumns } from '../texts/list.ts';
 import { assignSlots } from './rowSlots.ts';
 import type { Chosen } from './useChosen.ts';
 import { useHiddenColumns } from './VmColumns.tsx';
 import { VmTableRow } from './VmTableRow.tsx';
-import { type VmSort, vmRowKey } from './vmList.ts';
+import { hideableColumns, type VmSort } from './vmList.ts';
 
 /** Height of a folded row in pixels, until it has been measured. */
 const ROW_HEIGHT = 38;
 
 interface VmTableProps {
-  rows: VmRow[];
+  rows: InventoryVm[];
   sort: VmSort;
   onSort: (sort: VmSort) => void;
   label: string;
+  columns: readonly VmColumn[];
   chosen: Chosen;
 }
 
 /** Thousands of rows. Only those in view are in the page. */
-export function VmTable({ rows, sort, onSort, label, chosen }: VmTableProps) {
-  const hasBackups = useConsole((state) => selectLastBackups(state).size > 0);
-  const hidden = [
-    ...useHiddenColumns(),
-    ...(hasBackups ? [] : ['backup']),
-    ...(rows.slice(0, 1).some(isOnSingleHost) ? ['home', 'host', 'sync'] : []),
-  ];
+export function VmTable({ rows, sort, onSort, label, chosen, columns }: VmTableProps) {
+  const hidden = [...useHiddenColumns(), ...hideableColumns.filter((column) => !columns.includes(column))];
   const scroller = useRef<HTMLDivElement>(null);
   const [open, setOpen] = useState<ReadonlySet<string>>(new Set());
   /** The height of each row element as the browser last reported it. */
@@ -48,10 +41,7 @@ export function VmTable({ rows, sort, onSort, label, chosen }: VmTableProps) {
       if (entry !== undefined) reported.current.set(element, height);
       return height;
     },
-    getItemKey: (index) => {
-      const row = rows[index];
-      return row === undefined ? index : vmRowKey(row);
-    },
+    getItemKey: (index) => rows[index]?.key ?? index,
   });
   // Always the same function, so that unchanged rows are not rendered again.
   const onToggle = useCallback((key: string) => {
@@ -61,8 +51,8 @@ export function VmTable({ rows, sort, onSort, label, chosen }: VmTableProps) {
       return next;
     });
   }, []);
-  const [menu, setMenu] = useState<{ row: VmRow; button: HTMLButtonElement } | null>(null);
-  const onMenu = useCallback((row: VmRow, button: HTMLButtonElement) => setMenu({ row, button }), []);
+  const [menu, setMenu] = useState<{ row: InventoryVm; button: HTMLButtonElement } | null>(null);
+  const onMenu = useCallback((row: InventoryVm, button: HTMLButtonElement) => setMenu({ row, button }), []);
   const items = virtualizer.getVirtualItems();
   const slots = useRef<ReadonlyMap<string, number>>(new Map());
   slots.current = assignSlots(
@@ -119,7 +109,7 @@ export function VmTable({ rows, sort, onSort, label, chosen }: VmTableProps) {
           {items.map((item) => {
             const row = rows[item.index];
             if (row === undefined) return null;
-            const key = vmRowKey(row);
+            const { key } = row;
             return (
               <VmTableRow
                 key={slots.current.get(key)}
@@ -138,7 +128,7 @@ export function VmTable({ rows, sort, onSort, label, chosen }: VmTableProps) {
           <Spacer height={after} />
         </Table>
       </section>
-      {menu === null ? null : <VmMenu key={vmRowKey(menu.row)} {...menu} close={() => setMenu(null)} />}
+      {menu === null ? null : <VmMenu key={menu.row.key} {...menu} close={() => setMenu(null)} />}
     </>
   );
 }

@@ -1,10 +1,7 @@
 import { EllipsisVIcon } from '@patternfly/react-icons';
 import { Td, Tr } from '@patternfly/react-table';
 import { memo, useLayoutEffect, useRef } from 'react';
-import { isDoubt } from '../../../../contract/host-api/protection.ts';
 import { selectLastBackups } from '../../../../health/site/backups.ts';
-import { isMissed } from '../../../../health/site/leftVms.ts';
-import type { VmRow } from '../../../../health/site/vms.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { ToggleCell } from '../../../components/fields/ToggleCell.tsx';
 import { shortenMiddle } from '../../../components/format.ts';
@@ -18,19 +15,20 @@ import { selectVmActions } from '../../../store/selectors/vmActions.ts';
 import { useOtherCopies } from '../../../store/useOtherCopies.ts';
 import { backupWord } from '../../backups/backupWords.ts';
 import { CopyLines } from '../../copies/OtherCopies.tsx';
-import { ReplicaLoss } from '../../replicas/ReplicaLoss.tsx';
+import { Protection } from '../details/Protection.tsx';
 import { VmDetails } from '../details/VmDetails.tsx';
+import { statusDuring, vmRoute } from '../rows/inventory.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts as actions } from '../texts/actions.ts';
 import { texts } from '../texts/list.ts';
 import { texts as states } from '../texts/states.ts';
 import { VmCpu } from '../VmCpu.tsx';
-import { protectionStatus, rowStatus, syncTone } from '../vmWords.ts';
-import { isAway, vmRowKey } from './vmList.ts';
+import { syncTone } from '../vmWords.ts';
 
 const { columns, row: words } = texts;
 
 interface VmTableRowProps {
-  row: VmRow;
+  row: InventoryVm;
   index: number;
   observe: (element: HTMLElement | null) => void;
   onShown: (index: number, element: HTMLElement) => void;
@@ -38,7 +36,7 @@ interface VmTableRowProps {
   onToggle: (key: string) => void;
   isChosen: boolean;
   onChoose: (keys: readonly string[], isChosen: boolean) => void;
-  onMenu: (row: VmRow, button: HTMLButtonElement) => void;
+  onMenu: (row: InventoryVm, button: HTMLButtonElement) => void;
 }
 
 /** One VM: a line, with its details below when it is open. */
@@ -61,7 +59,7 @@ export const VmTableRow = memo(function VmTableRow({
   useLayoutEffect(() => {
     if (body.current !== null) onShown(index, body.current);
   }, [onShown, index, row, isOpen]);
-  const key = vmRowKey(row);
+  const { key } = row;
   const keyBefore = useRef(key);
   useLayoutEffect(() => {
     if (keyBefore.current === key) return;
@@ -73,7 +71,7 @@ export const VmTableRow = memo(function VmTableRow({
   }, [key]);
   const action = useConsole((state) => selectVmActions(state).get(row.uuid));
   const copies = useOtherCopies(row.clusterKey, row.uuid);
-  const status = rowStatus(row, action);
+  const status = statusDuring(row, action);
   return (
     <tbody ref={body} data-index={index}>
       <tr
@@ -85,25 +83,24 @@ export const VmTableRow = memo(function VmTableRow({
           isTicked={isChosen}
           onTick={(ticked) => onChoose([key], ticked)}
         />
-        <ToggleCell isOpen={isOpen} id={`vm-${row.uuid}`} onToggle={() => onToggle(key)} />
+        <ToggleCell isOpen={isOpen} id={`vm-${index}`} onToggle={() => onToggle(key)} />
         <Cell label={columns.name} title={row.name} truncate>
-          {row.clusterKey === null ? (
-            row.name
-          ) : (
-            <a href={routeHref({ screen: 'vm', key: row.clusterKey, uuid: row.uuid })}>{row.name}</a>
-          )}
+          <a href={routeHref(vmRoute(row))}>{row.name}</a>
         </Cell>
         <Cell label={columns.state}>
-          {row.shown.vm.copy === undefined ? <Status tone={status.tone}>{status.word}</Status> : null}
+          {row.copy === undefined ? <Status tone={status.tone}>{status.word}</Status> : null}
           {status.because === undefined ? null : <div className="mm-because">{status.because}</div>}
           {row.live ? null : <StaleBadge since={row.staleSince} />}
           <CopyLines copies={copies} />
         </Cell>
         <Cell label={columns.protection}>
-          {isMissed(row.left) ? <span className="mm-dim">–</span> : <Protection row={row} />}
+          {row.views.down ? <span className="mm-dim">–</span> : <Protection row={row} />}
         </Cell>
         <Cell label={columns.backup} className="mm-col-backup">
           <LastBackup uuid={row.uuid} />
+        </Cell>
+        <Cell label={columns.platform} className="mm-col-platform">
+          {row.platform}
         </Cell>
         <Cell label={columns.home} className="mm-col-home" title={row.home} truncate>
           {row.home}
@@ -111,34 +108,30 @@ export const VmTableRow = memo(function VmTableRow({
         <Cell label={columns.host} className="mm-col-host">
           {row.runningOn.length === 0 ? <span className="mm-dim">–</span> : null}
           {row.runningOn.map((host, position) => (
-            <span key={host.id}>
+            <span key={host.name}>
               {position > 0 ? ', ' : ''}
-              <a
-                href={routeHref({ screen: 'host', hostId: host.id })}
-                className="mm-truncate"
-                title={host.name}
-              >
+              <a href={host.href} className="mm-truncate" title={host.name}>
                 {host.name}
               </a>
             </span>
           ))}
           {row.awaySince !== null ? (
             <div className="mm-because">{movedText(row.home, row.awaySince)}</div>
-          ) : isAway(row) ? (
+          ) : row.views.away ? (
             <span className="mm-dim"> {words.away}</span>
           ) : null}
         </Cell>
         <Cell label={columns.memory} className="mm-col-memory">
-          {formatBytes(row.shown.vm.memory)}
+          {formatBytes(row.memory)}
         </Cell>
         <Cell label={columns.vcpus} className="mm-col-vcpus">
-          {row.shown.vm.vcpus}
+          {row.vcpus}
         </Cell>
         <Cell label={columns.cpu} className="mm-col-cpu">
-          <VmCpu hostId={row.shown.host.id} uuid={row.uuid} />
+          <VmCpu reporterId={row.reporterId} uuid={row.uuid} cpuPercent={row.cpuPercent} />
         </Cell>
         <Cell label={columns.sync} className="mm-col-sync">
-          <Status tone={syncTone[row.sync]}>{states.definitions[row.sync]}</Status>
+          {row.sync && <Status tone={syncTone[row.sync]}>{states.definitions[row.sync]}</Status>}
         </Cell>
         <MenuCell label={actions.menu.of(row.name)} onOpen={(button) => onMenu(row, button)} />
       </tr>
@@ -163,28 +156,6 @@ function LastBackup({ uuid }: { uuid: string }) {
   if (backup === undefined) return <span className="mm-dim">{words.noJob}</span>;
   const { tone, word } = backupWord(backup, undefined, today());
   return <Status tone={tone}>{word.replace(/^Last backup /, '')}</Status>;
-}
-
-function Protection({ row }: { row: VmRow }) {
-  const { tone, word, because } = protectionStatus(row);
-  const reason = row.protected ? because : words.because(firstReason(row));
-  return (
-    <>
-      <Status tone={tone}>{word}</Status>
-      {reason === undefined ? null : <div className="mm-because">{reason}</div>}
-      {row.shown.vm.protection.replicated ? <ReplicaLoss row={row} /> : null}
-    </>
-  );
-}
-
-function firstReason(row: VmRow): string {
-  const [first, ...more] = [
-    ...row.findings.filter(({ severity }) => severity === 'error'),
-    ...row.findings.filter(isDoubt),
-  ];
-  if (first === undefined) return words.noReason;
-  const title = first.title.charAt(0).toLowerCase() + first.title.slice(1);
-  return more.length > 0 ? words.andMore(title, more.length) : title;
 }
 
 interface MenuCellProps {

@@ -1,10 +1,9 @@
 import { useCallback, useMemo, useState } from 'react';
-import type { VmRow } from '../../../../health/site/vms.ts';
-import { vmRowKey } from './vmList.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 
 export interface Chosen {
   /** The visible rows that are selected: no action applies to a VM that a filter hides. */
-  rows: VmRow[];
+  rows: InventoryVm[];
   keys: ReadonlySet<string>;
   choose: (keys: readonly string[], isChosen: boolean) => void;
   /** True if all visible rows are selected. */
@@ -13,7 +12,7 @@ export interface Chosen {
 }
 
 /** Keeps track of the selected rows of a list. */
-export function useChosen(shown: readonly VmRow[]): Chosen {
+export function useChosen(shown: readonly InventoryVm[]): Chosen {
   const [keys, setKeys] = useState<ReadonlySet<string>>(new Set());
   const choose = useCallback((changed: readonly string[], isChosen: boolean) => {
     setKeys((before) => {
@@ -25,9 +24,13 @@ export function useChosen(shown: readonly VmRow[]): Chosen {
       return next;
     });
   }, []);
-  const rows = useMemo(() => shown.filter((row) => keys.has(vmRowKey(row))), [shown, keys]);
+  const rows = useMemo(() => shown.filter((row) => keys.has(row.key)), [shown, keys]);
   const chooseAll = useCallback(
-    (isChosen: boolean) => choose(shown.map(vmRowKey), isChosen),
+    (isChosen: boolean) =>
+      choose(
+        shown.map(({ key }) => key),
+        isChosen,
+      ),
     [shown, choose],
   );
   const isAll = rows.length > 0 && rows.length === shown.length;

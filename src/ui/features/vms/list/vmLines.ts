@@ -1,23 +1,23 @@
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
-import type { VmRow } from '../../../../health/site/vms.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/list.ts';
 import { texts as states } from '../texts/states.ts';
-import { protectionStatus, rowStatus } from '../vmWords.ts';
 import { cpuOf } from './vmList.ts';
 
 /** The VMs as rows of a table, headings first. */
-export const vmLines = (rows: readonly VmRow[], loads: Record<string, LoadSection>): string[][] => [
+export const vmLines = (rows: readonly InventoryVm[], loads: Record<string, LoadSection>): string[][] => [
   texts.csv,
   ...rows.map((row) => [
     row.name,
     row.uuid,
-    rowStatus(row).word,
-    protectionStatus(row).word,
+    row.status.word,
+    row.protection.word,
     row.home,
     row.runningOn.map(({ name }) => name).join(' '),
-    String(row.shown.vm.memory),
-    String(row.shown.vm.vcpus),
+    String(row.memory),
+    String(row.vcpus),
     String(cpuOf(row, loads) ?? ''),
-    states.definitions[row.sync],
+    row.sync === undefined ? '' : states.definitions[row.sync],
+    row.platform,
   ]),
 ];

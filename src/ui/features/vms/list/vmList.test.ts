@@ -1,16 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { selectVmRows } from '../../../../health/site/vms.ts';
 import { applySnapshot } from '../../../store/reduce.ts';
 import { initialState } from '../../../store/state.ts';
 import { matches } from '../../../store/useClusterVms.ts';
 import { failedOver, recovered, unfenced } from '../../../testing/fixtures/failovers.ts';
 import { healthy, troubled } from '../../../testing/fixtures/scenarios.ts';
+import { selectInventory, statusDuring } from '../rows/inventory.ts';
 import { vmColumns } from '../texts/list.ts';
-import { rowStatus } from '../vmWords.ts';
 import { inView, sortRows } from './vmList.ts';
 
 const state = applySnapshot(initialState(), healthy());
-const rows = selectVmRows(state);
+const rows = selectInventory(state);
 const namesOf = (list: typeof rows) => list.map((row) => row.name);
 
 describe('the list of virtual machines', () => {
@@ -27,7 +26,7 @@ describe('the list of virtual machines', () => {
   });
 
   it('shows VMs that no host could start as down, not as unprotected', () => {
-    const after = selectVmRows(applySnapshot(initialState(), failedOver()));
+    const after = selectInventory(applySnapshot(initialState(), failedOver()));
     expect(namesOf(after.filter((row) => inView(row, 'down'))).sort()).toEqual([
       'crm',
       'data-warehouse',
@@ -37,7 +36,7 @@ describe('the list of virtual machines', () => {
   });
 
   it('does not count a VM as running while its host is silent', () => {
-    const silent = selectVmRows(applySnapshot(initialState(), unfenced())).filter(({ live }) => !live);
+    const silent = selectInventory(applySnapshot(initialState(), unfenced())).filter(({ live }) => !live);
     expect(namesOf(silent)).toEqual(['monitoring', 'files', 'test-iso']);
     expect(namesOf(silent.filter((row) => inView(row, 'running') || inView(row, 'paused')))).toEqual([]);
   });
@@ -46,7 +45,9 @@ describe('the list of virtual machines', () => {
     const snapshot = recovered();
     for (const { sections } of snapshot.hosts)
       for (const vm of sections.vms?.vms ?? []) if (vm.name === 'files') vm.state = 'shut-off';
-    const away = selectVmRows(applySnapshot(initialState(), snapshot)).filter((row) => inView(row, 'away'));
+    const away = selectInventory(applySnapshot(initialState(), snapshot)).filter((row) =>
+      inView(row, 'away'),
+    );
     expect(away.map(({ name, state }) => [name, state])).toEqual([
       ['monitoring', 'running'],
       ['files', 'shut-off'],
@@ -63,10 +64,8 @@ describe('the list of virtual machines', () => {
   it('sorts by memory and by measured CPU use', () => {
     expect(namesOf(sortRows(rows, { column: 'memory', direction: 'desc' }, {}))[0]).toBe('erp-db');
     const [busiest] = sortRows(rows, { column: 'cpu', direction: 'desc' }, state.sections.load);
-    const figures = rows.map(
-      (row) => state.sections.load[row.shown.host.id]?.vms[row.uuid]?.cpuPercent ?? -1,
-    );
-    expect(state.sections.load[busiest?.shown.host.id ?? '']?.vms[busiest?.uuid ?? '']?.cpuPercent).toBe(
+    const figures = rows.map((row) => state.sections.load[row.reporterId]?.vms[row.uuid]?.cpuPercent ?? -1);
+    expect(state.sections.load[busiest?.reporterId ?? '']?.vms[busiest?.uuid ?? '']?.cpuPercent).toBe(
       Math.max(...figures),
     );
   });
@@ -79,15 +78,17 @@ describe('the list of virtual machines', () => {
 
   it('shows what an admin is doing to a VM until its host reports the result', () => {
     const words = (name: string, action: 'start' | 'shut-down') =>
-      rows.filter((row) => row.name === name).map((row) => rowStatus(row, action).word);
+      rows.filter((row) => row.name === name).map((row) => statusDuring(row, action).word);
     const off = rows.find(({ state: is }) => is === 'shut-off')?.name ?? '';
     expect([words(off, 'start'), words(off, 'shut-down')]).toEqual([['starting'], ['shut off']]);
     expect([words('web-1', 'start'), words('web-1', 'shut-down')]).toEqual([['running'], ['shutting down']]);
   });
 
   it('reports a VM that runs on two hosts as an error', () => {
-    const twice = selectVmRows(applySnapshot(initialState(), troubled())).find((row) => row.name === 'mail');
-    expect(twice === undefined ? null : rowStatus(twice)).toEqual({
+    const twice = selectInventory(applySnapshot(initialState(), troubled())).find(
+      (row) => row.name === 'mail',
+    );
+    expect(twice?.status).toEqual({
       tone: 'error',
       word: 'running on 2 hosts',
     });

@@ -1,10 +1,7 @@
 import type { VmBackup } from '../../../../contract/backups/backupStatus.ts';
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
-import { isOutdated } from '../../../../contract/vm/copies.ts';
-import { isRunning } from '../../../../contract/vm/vm.ts';
-import { isMissed, isWaiting } from '../../../../health/site/leftVms.ts';
 import type { SyncState } from '../../../../health/site/vmObstacles.ts';
-import type { VmRow } from '../../../../health/site/vms.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { type VmColumn, type VmView, vmColumns } from '../texts/list.ts';
 
 /** The list would be useless without the first three columns. */
@@ -15,42 +12,14 @@ export interface VmSort {
   direction: 'asc' | 'desc';
 }
 
-/** Key of a row in the list. A VM that two hosts claim as theirs has two rows. */
-export const vmRowKey = ({ uuid, home }: VmRow): string => `${uuid}@${home}`;
-
 type Loads = Record<string, LoadSection>;
 
-export function inView(row: VmRow, view: VmView): boolean {
-  switch (view) {
-    case 'all':
-      return true;
-    case 'running':
-      return row.live && isRunning(row.state) && !isOutdated(row.shown.vm);
-    case 'down':
-      return isMissed(row.left) || isWaiting(row.left);
-    case 'paused':
-      return row.live && row.state === 'paused';
-    case 'away':
-      return isAway(row);
-    case 'unprotected':
-      // What a VM that is down needs is a host, not protection.
-      return !row.protected && !isMissed(row.left);
-    case 'not-current':
-      return row.sync !== 'current';
-  }
-}
+export const inView = ({ views }: InventoryVm, view: VmView): boolean =>
+  view === 'all' || views[view] === true;
 
-/**
- * True if the VM is not on its home host. One that moved and was then shut down is still away: it starts again
- * where it was moved to.
- */
-export const isAway = (row: VmRow): boolean =>
-  row.awaySince !== null || (row.runningOn.length === 1 && row.runningOn[0]?.name !== row.home);
-
-/** CPU use of a VM in percent of one core, on the host that the row shows. Null if it is not known. */
-export function cpuOf(row: VmRow, loads: Loads): number | null {
-  return loads[row.shown.host.id]?.vms[row.uuid]?.cpuPercent ?? null;
-}
+/** CPU use of a VM in percent of one core. Null if it is not known. */
+export const cpuOf = ({ cpuPercent, reporterId, uuid }: InventoryVm, loads: Loads): number | null =>
+  cpuPercent ?? loads[reporterId]?.vms[uuid]?.cpuPercent ?? null;
 
 /** What needs attention comes first. */
 const syncRank: Record<SyncState, number> = {
@@ -65,15 +34,15 @@ const syncRank: Record<SyncState, number> = {
 const words = new Intl.Collator('en', { numeric: true, sensitivity: 'base' });
 
 type LastBackups = ReadonlyMap<string, Pick<VmBackup, 'last'>>;
-type Compare = (a: VmRow, b: VmRow) => number;
+type Compare = (a: InventoryVm, b: InventoryVm) => number;
 
 /** Returns a sorted copy. Equal rows are sorted by name, so that the list does not jump. */
 export function sortRows(
-  rows: VmRow[],
+  rows: InventoryVm[],
   sort: VmSort,
   loads: Loads,
   backups: LastBackups = new Map(),
-): VmRow[] {
+): InventoryVm[] {
   const byName = comparisonByName(rows);
   const compare = sort.column === 'name' ? byName : comparison(sort.column, loads, backups);
   const sign = sort.direction === 'asc' ? 1 : -1;
@@ -87,7 +56,7 @@ let places: ReadonlyMap<string, number> = new Map();
  * Remembers the order of names: comparing strings is slow, lists are sorted again whenever any VM changes,
  * and names hardly ever change.
  */
-function comparisonByName(rows: readonly VmRow[]): Compare {
+function comparisonByName(rows: readonly InventoryVm[]): Compare {
   if (rows.some(({ name }) => !places.has(name))) {
     const ordered = [...new Set(rows.map(({ name }) => name))].toSorted((a, b) => words.compare(a, b));
     places = new Map(ordered.map((name, place) => [name, place]));
@@ -102,19 +71,19 @@ function comparison(column: Exclude<VmColumn, 'name'>, loads: Loads, backups: La
       return (a, b) => b.runningOn.length - a.runningOn.length || words.compare(a.state, b.state);
     case 'backup':
       return (a, b) => (backups.get(a.uuid)?.last?.at ?? 0) - (backups.get(b.uuid)?.last?.at ?? 0);
+    case 'platform':
     case 'home':
-      return (a, b) => words.compare(a.home, b.home);
+      return (a, b) => words.compare(a[column], b[column]);
     case 'host':
       return (a, b) => words.compare(a.runningOn[0]?.name ?? '', b.runningOn[0]?.name ?? '');
     case 'memory':
-      return (a, b) => a.shown.vm.memory - b.shown.vm.memory;
     case 'vcpus':
-      return (a, b) => a.shown.vm.vcpus - b.shown.vm.vcpus;
+      return (a, b) => a[column] - b[column];
     case 'cpu':
       return (a, b) => (cpuOf(a, loads) ?? -1) - (cpuOf(b, loads) ?? -1);
     case 'sync':
-      return (a, b) => syncRank[a.sync] - syncRank[b.sync];
+      return (a, b) => syncRank[a.sync ?? 'current'] - syncRank[b.sync ?? 'current'];
     case 'protection':
-      return (a, b) => Number(a.protected) - Number(b.protected);
+      return (a, b) => Number(b.views.unprotected) - Number(a.views.unprotected);
   }
 }

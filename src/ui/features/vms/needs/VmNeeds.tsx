@@ -1,6 +1,7 @@
 import { Td, Tr } from '@patternfly/react-table';
 import type { VmRow } from '../../../../health/site/vms.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { Pair } from '../../../components/layout/Pair.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -28,10 +29,9 @@ export function VmNeeds({ clusterId, row }: VmNeedsProps) {
       {isHere ? <Needs clusterId={clusterId} row={row} /> : null}
       {hasTrials ? (
         <dl className="mm-pairs">
-          <dt>{texts.details.trials}</dt>
-          <dd>
+          <Pair name={texts.details.trials}>
             <VmTrials row={row} />
-          </dd>
+          </Pair>
         </dl>
       ) : null}
     </Panel>

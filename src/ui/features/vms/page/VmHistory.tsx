@@ -4,7 +4,6 @@ import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { selectEvents } from '../../../../health/site/events.ts';
 import { selectFailovers } from '../../../../health/site/failovers.ts';
-import type { VmRow } from '../../../../health/site/vms.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -16,6 +15,7 @@ import { eventStatus } from '../../history/eventWords.ts';
 import { titleOf } from '../../history/failoverWords.ts';
 import { outcomeTone } from '../../history/record/recordVms.ts';
 import { texts as recordTexts } from '../../history/record/texts.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 import { type StoryEntry, vmStory } from './vmStory.ts';
 
@@ -24,7 +24,7 @@ const words = texts.history;
 const SHOWN = 20;
 
 /** What happened to the VM: failovers, and events that name it. */
-export function VmHistory({ cluster, row }: { cluster: Cluster; row: VmRow }) {
+export function VmHistory({ cluster, row }: { cluster: Cluster; row: InventoryVm }) {
   const events = useConsole(selectEvents)[cluster.key];
   const { records, error } = useFailoverRecords(cluster);
   const { uuid, name } = row;

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../../health/site/clusters.ts';
-import { selectListedVmRows, type VmRow, vmRowsOf } from '../../../../health/site/vms.ts';
+import { type VmRow } from '../../../../health/site/vms.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Screen } from '../../../components/layout/Screen.tsx';
@@ -15,27 +15,26 @@ import { Migrations } from '../actions/Migrations.tsx';
 import { VmActions } from '../actions/VmActions.tsx';
 import { VmProblems } from '../actions/VmProblems.tsx';
 import { VmDetails } from '../details/VmDetails.tsx';
+import { VmLosses } from '../losses/VmLosses.tsx';
 import { VmNeeds } from '../needs/VmNeeds.tsx';
+import { statusDuring, useVm } from '../rows/inventory.ts';
 import { SnapshotsPanel } from '../snapshots/SnapshotsPanel.tsx';
 import { texts } from '../texts/page.ts';
 import { VmCpu } from '../VmCpu.tsx';
 import { VmsLink } from '../VmsLink.tsx';
 import { VmTabs } from '../VmTabs.tsx';
-import { protectionStatus, rowStatus } from '../vmWords.ts';
-import { VmForecast } from './VmForecast.tsx';
 import { VmHistory } from './VmHistory.tsx';
 import { VmPriority } from './VmPriority.tsx';
 
 /** Everything known about one VM, and all actions on it. */
-export function VmPage({ cluster, uuid }: { cluster: Cluster; uuid: string }) {
+export function VmPage({ cluster, uuid: id }: { cluster: Cluster; uuid: string }) {
   // Its rules may name VMs of ESXi hosts.
   const { nameOf } = useBackupVms(cluster);
-  const row = vmRowsOf(useConsole(selectListedVmRows), cluster.key).find((each) => each.uuid === uuid);
-  const action = useConsole((state) => selectVmActions(state).get(uuid));
+  const row = useVm(cluster.key, id);
+  const action = useConsole((state) => selectVmActions(state).get(row?.uuid ?? ''));
   if (row === undefined) return <UnknownPlace what="VM" />;
-  const status = rowStatus(row, action);
-  const protection = protectionStatus(row);
-  const { vcpus, memory } = row.shown.vm;
+  const status = statusDuring(row, action);
+  const { uuid, vcpus, memory, protection, kvm } = row;
   return (
     <Screen
       title={row.name}
@@ -47,29 +46,34 @@ export function VmPage({ cluster, uuid }: { cluster: Cluster; uuid: string }) {
         </>
       }
     >
-      <VmTabs clusterKey={cluster.key} uuid={uuid} name={row.name} active="overview" />
-      <VmActions clusterId={cluster.id}>
+      {row.hasScreens ? (
+        <VmTabs clusterKey={cluster.key} uuid={uuid} name={row.name} active="overview" />
+      ) : null}
+      <VmActions cluster={cluster}>
         <VmProblems rows={[row]} />
+        {row.copy === undefined ? <VmLosses cluster={cluster} row={row} /> : null}
         <Panel
           title={texts.thisVm}
           summary={
             <span className="mm-dim">
-              {texts.size(vcpus, formatBytes(memory))} <VmCpu hostId={row.shown.host.id} uuid={uuid} />
+              {row.platform}, {texts.size(vcpus, formatBytes(memory))}{' '}
+              <VmCpu reporterId={row.reporterId} uuid={row.uuid} cpuPercent={row.cpuPercent} />
             </span>
           }
         >
-          <VmDetails row={row} withoutTrials />
+          <VmDetails row={row} isOnPage />
         </Panel>
         <Migrations rows={[row]} />
       </VmActions>
-      <ReplicaPanel cluster={cluster} row={row} />
-      <div className="mm-halves">
-        <VmForecast cluster={cluster} row={row} />
-        <VmPriority cluster={cluster} uuid={uuid} nameOf={nameOf} />
-      </div>
-      <VmNeeds key={uuid} clusterId={cluster.id} row={row} />
-      {row.shown.vm.copy === undefined ? <SnapshotsPanel clusterId={cluster.id} row={row} /> : null}
-      <VmCharts cluster={cluster} row={row} />
+      <VmPriority cluster={cluster} uuid={uuid} nameOf={nameOf} />
+      {kvm && (
+        <>
+          <ReplicaPanel cluster={cluster} row={kvm} />
+          <VmNeeds key={uuid} clusterId={cluster.id} row={kvm} />
+          {row.copy === undefined ? <SnapshotsPanel clusterId={cluster.id} row={kvm} /> : null}
+          <VmCharts cluster={cluster} row={kvm} />
+        </>
+      )}
       <VmHistory cluster={cluster} row={row} />
     </Screen>
   );

@@ -30,11 +30,11 @@ function OfMail() {
   return row === undefined ? null : <SnapshotsPanel clusterId={CLUSTER_ID} row={row} />;
 }
 
-it('says what a snapshot means for backups and failover before it is taken', async () => {
+it('says what a snapshot means for backups before it is taken', async () => {
   const answers = { 'vm.snapshots': () => ({ snapshots: [] }) };
   await act(async () => renderConsole(<OfMail />, healthy(), answers));
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Take snapshot' })));
-  expect(screen.getByRole('dialog').textContent).toMatch(/Backups continue.*failover/);
+  expect(screen.getByRole('dialog').textContent).toMatch(/Backups continue.*not a backup/);
 });
 
 it('keeps what was entered for a snapshot while the link to the hosts drops', async () => {

@@ -5,6 +5,10 @@ const actions: Readonly<Record<VmAction, string>> = {
   ...actionWords,
   migrate: 'Migrate',
   'start-on': 'Start on',
+  replicate: 'Replica',
+  'track-changes': 'Track changes',
+  'move-to-kvm': 'Move to KVM',
+  'kvm-fallback': 'Failover to KVM',
 };
 
 const menu = {
@@ -22,21 +26,23 @@ const menu = {
 };
 
 /** What is lost by an action. Actions without an entry need no confirmation. */
-const losses: Partial<Record<PowerAction, string>> = {
+const losses: Partial<Record<VmAction, string>> = {
+  'track-changes': 'Backups then read only the blocks that have changed.',
   reboot: 'The guest closes its programs and boots again. Anyone using it is disconnected until it is back.',
   'force-off':
     'This is like pulling the power cable: what the guest has not yet written to its disks is lost. A VM that is forced off stays off until someone starts it.',
 };
 
 /** The same for actions that need confirmation only if they stop several VMs. */
-const lossesOfSeveral: Partial<Record<PowerAction, string>> = {
+const lossesOfSeveral: Partial<Record<VmAction, string>> = {
   'shut-down': 'Everyone using them is disconnected. They stay off until someone starts them.',
   pause: 'They stop responding until someone resumes them.',
 };
 
 const confirm = {
-  question: (action: PowerAction, vms: string) => `${actions[action]} ${vms}?`,
-  answer: (action: PowerAction, vms: string) => `${actions[action]} ${vms}`,
+  answer: (action: VmAction, vms: string) =>
+    `${actions[action]}${action === 'track-changes' ? ' of' : ''} ${vms}`,
+  restarts: 'Under the free licence, it is shut down and started again for this.',
   vms: (vms: number) => count(vms, 'VM'),
   list: 'VMs',
   on: (host: string) => `on ${host}`,
@@ -109,4 +115,11 @@ const results = {
 
 export const texts = { actions, menu, confirm, hosts, migrate, start, startVms, results };
 
-export type VmAction = PowerAction | 'migrate' | 'start-on';
+export type VmAction =
+  | PowerAction
+  | 'migrate'
+  | 'start-on'
+  | 'replicate'
+  | 'track-changes'
+  | 'move-to-kvm'
+  | 'kvm-fallback';

@@ -7,6 +7,7 @@ export const vmColumns = [
   'state',
   'protection',
   'backup',
+  'platform',
   'home',
   'host',
   'memory',
@@ -30,6 +31,7 @@ const columns: Record<VmColumn, string> = {
   state: 'State',
   protection: 'Protection',
   backup: 'Last backup',
+  platform: 'Platform',
   home: 'Home',
   host: 'Runs on',
   memory: 'Memory',
@@ -52,7 +54,7 @@ const row = {
 /** The headings of the exported list. */
 const csv = [
   ...['name', 'uuid', 'state', 'protection', 'home', 'runs on', 'memory (bytes)', 'vCPU'],
-  ...['CPU (% of a core)', 'definition'],
+  ...['CPU (% of a core)', 'definition', 'platform'],
 ];
 
 const newVm = {
@@ -61,15 +63,13 @@ const newVm = {
   meaning: 'Minime leaves this to virt-manager. Run the command on your computer.',
   host: 'Host',
   shared:
-    'The VM appears in this list within a second. To fail over, it needs its disks in a folder that all hosts share, or local qcow2 disks and a replica.',
+    'To fail over, a VM needs its disks in a folder that all hosts share, or local qcow2 disks and a replica.',
 };
 
-/** Selecting VMs. */
 /** The list of VMs, and the controls that select among them. */
 export const texts = {
   title: (cluster: string) => `Virtual machines of ${cluster}`,
   scrollable: (label: string) => `${label}, scrollable`,
-  context: 'Cluster',
   file: (cluster: string) => `vms-of-${cluster}`,
   filter: 'Filter by name, host or uuid',
   placeholder: 'Name, host or uuid',
@@ -77,8 +77,7 @@ export const texts = {
   view: (view: VmView, vms: number) => `${views[view]} (${vms})`,
   shown: (shown: number, all: number) => `${shown} of ${all} shown`,
   none: 'No virtual machines',
-  noneBody:
-    'No VMs are defined on the hosts of this cluster. Create one with the tools of your hypervisor; it appears here within a second and is saved to its host’s quorum disk within five.',
+  noneBody: 'Create one with the tools of your hypervisor, or import one. It appears here within seconds.',
   noMatch: 'No VMs match the filter',
   hidden: (vms: number) => `The filter hides ${count(vms, 'VM')}.`,
   clear: 'Clear the filter',

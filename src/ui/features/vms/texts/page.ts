@@ -9,16 +9,12 @@ const tabs = {
 };
 
 const details = {
-  portable: 'Nothing in its definition keeps this VM from starting on other hosts.',
   trials: 'Trial starts',
   canStart: (host: string, when: string) => `can start on ${host}, tried ${when}`,
   nothingElse: (host: string, when: string) => `nothing else prevents a start on ${host}, tried ${when}`,
   notTriedOn: (hosts: readonly string[]) => `not tried yet on ${hosts.join(', ')}`,
   cannotShow: (parts: readonly string[]) => `Not covered by trial starts: ${parts.join(', ')}.`,
-  backups: 'Backups',
-  noBackups: 'No job backs it up',
-  noBackupIn: (repository: string) => `None in ${repository} yet`,
-  backedUp: (when: string, repository: string) => `Last backup ${when}, in the repository “${repository}”`,
+  networks: 'Port groups',
   definition: 'Definition',
   saved: 'Saved',
   disks: 'Disks',
@@ -72,17 +68,45 @@ const needs = {
 const hostList = (hosts: readonly string[]): string =>
   hosts.length > 4 ? `${hosts.length} hosts` : hosts.join(', ');
 
-const forecast = {
-  title: (host: string) => `If ${host} failed now`,
-  notCalculated: 'Not calculated yet',
-  restarts: (host: string, position: number, vms: number) =>
-    `Restarts on ${host}, number ${position} of ${vms}`,
+const losses = {
+  title: 'What if I lose it?',
+  all: 'What if I lose them?',
+  host: 'Its host dies',
+  storage: 'Its storage dies',
+  site: 'The site is lost or taken over',
+  ofAll: { host: 'A host dies', storage: 'Storage dies' },
+  sums: {
+    host: 'running VMs restart elsewhere',
+    storage: 'have a recent backup elsewhere',
+    site: 'have a recent copy in a vault',
+  },
+  sum: (good: number, all: number, what: string) => `${good} of ${all} ${what}`,
+  without: 'Not: ',
+  more: (vms: number) => ` and ${vms} more`,
+  noOtherHost: 'It stays down until you restore it on another host',
+  isOff: 'It is off, so nothing restarts it',
+  restarts: (host: string, after: string | undefined) =>
+    `Restarts on ${host}${after === undefined ? '' : ` after about ${after}`}`,
   staysDown: (reason: string) => `Stays down. ${reason}`,
+  noLoss: 'It loses nothing that it has written to its disks.',
+  addHost: 'Add a second host',
+  protect: 'Protect its host…',
+  priorities: 'Change priorities and limits',
+  noJob: 'No job backs it up',
+  backUp: 'Back it up…',
+  inRepository: (repository: string) => `Restore points in ${repository}`,
+  beside: 'They lie on the same storage, and would be lost with it.',
+  elsewhere: 'Add a repository elsewhere…',
+  verify: { passed: 'Verified', other: 'Found damaged', never: 'Never verified', button: 'Verify now' },
+  'test-boot': { passed: 'Booted', other: 'Not seen to boot', never: 'Never booted', button: 'Test boot' },
+  noVault: 'No vault has a copy',
+  deletable: 'Whoever takes over a host can delete this copy.',
+  toVault: 'Copy it to a vault…',
 };
 
 const history = {
   title: 'History',
-  ofCluster: 'History of the cluster',
+  ofCluster: 'All events',
   none: 'Nothing on record.',
   on: (outcome: string, host: string) => `${outcome} on ${host}`,
 };
@@ -124,19 +148,18 @@ const snapshots = {
   deleteTitle: (snapshot: string) => `Delete snapshot ${snapshot}?`,
   deleteAction: 'Delete',
   deleteMeaning: (vm: string) =>
-    `${vm} keeps its present state. You can no longer revert to this snapshot. Backups and failover are not affected.`,
+    `${vm} keeps its present state. You can no longer revert to this snapshot. Backups are not affected.`,
   revertTitle: (vm: string, snapshot: string) => `Revert ${vm} to snapshot ${snapshot}?`,
   revertAction: 'Revert to snapshot',
   revertLoss: (vm: string) => `Everything that ${vm} has written since is lost.`,
   runsOn: 'It then continues from where it was.',
   staysOff: 'It is off afterwards, and stays off until you start it.',
   backupsStay:
-    'Restore points of backups stay as they are. The next backup reads the whole disk, and stores what changed. From now on, a failover starts the VM from this state.',
+    'Restore points of backups stay as they are. The next backup reads the whole disk, and stores what changed.',
   takeTitle: (vm: string) => `Take a snapshot of ${vm}`,
-  noBackup:
-    'Backups continue, and the snapshot moves with the VM in a failover. It is not a backup: if the disk is lost, so is the snapshot.',
+  noBackup: 'Backups continue. It is not a backup: if the disk is lost, so is the snapshot.',
   noBackupAndPause:
-    'The VM is paused while its memory is written to its disk: about a second per GiB. Backups continue, and the snapshot moves with the VM in a failover. It is not a backup: if the disk is lost, so is the snapshot.',
+    'The VM is paused while its memory is written to its disk: about a second per GiB. Backups continue. It is not a backup: if the disk is lost, so is the snapshot.',
   nameTaken: 'There is already a snapshot with this name.',
   nameExample: 'e.g. before-update',
   description: 'Description',
@@ -149,7 +172,7 @@ export const texts = {
   tabs,
   details,
   needs,
-  forecast,
+  losses,
   history,
   priority,
   snapshots,

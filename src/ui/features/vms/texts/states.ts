@@ -63,6 +63,8 @@ export const texts = {
   runningOn: (host: string) => `running on ${host}`,
   anotherHost: 'another host',
   down: 'down',
+  invalid: 'invalid',
+  needsTools: 'Needs VMware Tools in the guest',
   byRule: 'left down by its rule',
   unprotected: 'unprotected',
   protected: 'protected',

@@ -1,12 +1,14 @@
 import { Alert, Button, Checkbox, FormGroup } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
 import { useId, useMemo, useState } from 'react';
-import { type ClusterVmware, siteHostOf } from '../../../../health/site/vmware.ts';
+import { type Cluster } from '../../../../health/site/clusters.ts';
+import { type ClusterVmware, selectVmware, siteHostOf } from '../../../../health/site/vmware.ts';
 import { vcenterWarnings } from '../../../../planner/vmware/vcenter.ts';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
-import { useCall } from '../../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { places, protect as words } from '../texts/failover.ts';
 import { vmPlaces } from './vmPlaces.ts';
 
@@ -16,6 +18,21 @@ interface ProtectDialogProps {
   clusterId: string;
   vmware: ClusterVmware;
   close: () => void;
+}
+
+/** Nothing without VMware hosts. */
+export function ProtectButton({ cluster: { key, id } }: { cluster: Cluster }) {
+  const vmware = useConsole(selectVmware)[key];
+  if (id === null || vmware === undefined || vmware.hosts.length === 0) return null;
+  const guarded = vmware.hosts.filter(({ known }) => known.protected).length;
+  return (
+    <>
+      <DialogButton text={guarded === 0 ? words.open : words.change} isDisabled={vmware.keeper === null}>
+        {(close) => <ProtectDialog clusterId={id} vmware={vmware} close={close} />}
+      </DialogButton>
+      <span className="mm-dim">{words.summary(guarded, vmware.hosts.length)}</span>
+    </>
+  );
 }
 
 /** Chooses the hosts that take over from each other, and shows beforehand what that means for each VM. */

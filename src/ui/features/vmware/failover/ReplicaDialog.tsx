@@ -6,9 +6,9 @@ import { type Cluster } from '../../../../health/site/clusters.ts';
 import { type ClusterVmware, type EsxiVm, siteHostOf } from '../../../../health/site/vmware.ts';
 import { whyNoPeer } from '../../../../planner/vmware/replicaPeers.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
-import { TextField } from '../../../components/fields/TextField.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import { FolderField } from '../../kvm-place/FolderField.tsx';
 import { NetworkFields } from '../../kvm-place/NetworkFields.tsx';
 import { useNetworks } from '../../kvm-place/useNetworks.ts';
 import { useVmFolder } from '../../kvm-place/useVmFolder.ts';
@@ -85,7 +85,9 @@ export function ReplicaDialog({ cluster, clusterId, vmware, vm, close }: Replica
       ) : null}
       {isOn && folder !== undefined ? (
         <>
-          <TextField
+          <FolderField
+            on={{ clusterId, node: peer }}
+            needed={vm.size}
             label={toKvm.folder}
             isRequired
             value={typedFolder ?? usualFolder}
@@ -93,7 +95,7 @@ export function ReplicaDialog({ cluster, clusterId, vmware, vm, close }: Replica
             help={words.onKvm}
             onChange={setFolder}
           />
-          <NetworkFields form={networks} isShared />
+          <NetworkFields on={{ clusterId, node: peer }} form={networks} isShared />
         </>
       ) : null}
     </FormDialog>

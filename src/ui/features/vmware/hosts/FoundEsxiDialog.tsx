@@ -1,9 +1,9 @@
-import { FormGroup, List, ListItem } from '@patternfly/react-core';
+import { Button, FormGroup, List, ListItem } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { FoundEsxi } from '../../../../contract/console-api/calls/vmwareCalls.ts';
 import { type Cluster, selectClusters } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
-import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
@@ -19,28 +19,35 @@ const wordsFor = ({ workstation }: FoundEsxi): typeof setUp =>
 
 /** Opens on any screen when a host that the admin has added turns out to be an ESXi host, or after a login to Workstation. */
 export function FoundEsxiDialog() {
-  const found = useConsole((state) => state.foundEsxi[0]);
-  return found === undefined ? null : <Found key={found.id} found={found} />;
-}
-
-function Found({ found }: { found: FoundEsxi }) {
   const call = useCall();
+  const all = useConsole((state) => state.foundEsxi);
   const clusters = useConsole(selectClusters).filter(({ id, viewFrom }) => id !== null && !viewFrom.embedded);
-  const words = wordsFor(found);
-  // Without a link to the core, the dialog stays until there is one.
-  const close = () => void call('vmware.dismiss', { foundId: found.id }).catch(() => undefined);
-  if (clusters.length > 0) return <SetUp found={found} clusters={clusters} close={close} />;
-  return (
-    <ActionDialog
-      title={words.title(found.address)}
-      action={words.toHosts}
-      perform={() => Promise.resolve(navigate({ screen: 'hosts' }))}
-      close={close}
-    >
-      <p>{words.needsLinux}</p>
-      <p>{words.unchanged}</p>
-    </ActionDialog>
-  );
+  // One that has waited must not cover the dialog that sets up the Linux host.
+  const [waited, setWaited] = useState<readonly string[]>([]);
+  const fresh = all.find(({ id }) => !waited.includes(id));
+  if (fresh !== undefined && clusters.length === 0) setWaited([...waited, fresh.id]);
+  // Without a link to the core, it stays until there is one.
+  const forget = ({ id }: FoundEsxi) => void call('vmware.dismiss', { foundId: id }).catch(() => undefined);
+  return all.map((found) => {
+    if (found === fresh)
+      return <SetUp key={found.id} found={found} clusters={clusters} close={() => forget(found)} />;
+    const words = wordsFor(found);
+    return (
+      waited.includes(found.id) && (
+        <div key={found.id} className="mm-panel mm-bar mm-above" role="status">
+          <Status tone="waiting">
+            {words.title(found.address)}. {clusters.length === 0 ? words.needsLinux : ''}
+          </Status>
+          <DialogButton text={words.addIt} size="sm" isOffered={clusters.length > 0}>
+            {(close) => <SetUp found={found} clusters={clusters} close={close} />}
+          </DialogButton>
+          <Button variant="link" isInline onClick={() => forget(found)}>
+            {words.forget}
+          </Button>
+        </div>
+      )
+    );
+  });
 }
 
 function SetUp({

@@ -1,7 +1,6 @@
 import { offers } from '../../../../contract/vmware/probe.ts';
 import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import type { Tone } from '../../../components/status/Status.tsx';
-import { ofHost } from '../texts/failover.ts';
 import { hosts, probe as words } from '../texts/hosts.ts';
 
 interface Word {
@@ -9,8 +8,9 @@ interface Word {
   word: string;
 }
 
-export function esxiStatus({ live, silent, state }: EsxiHost): Word {
+export function esxiStatus({ live, silent, lastSeen, state }: EsxiHost): Word {
   if (silent !== undefined) return { tone: 'error', word: hosts.states.silent };
+  if (lastSeen !== undefined) return { tone: 'warning', word: hosts.states.silent };
   if (!live) return { tone: 'unknown', word: hosts.states.unknown };
   return state?.maintenance === true
     ? { tone: 'info', word: hosts.states.maintenance }
@@ -26,9 +26,4 @@ export function probeStatus({ live, probing, known: { probe, probeWanted } }: Es
     probe.locks?.some(({ proved }) => !proved) === true
     ? { tone: 'warning', word: words.states.partly }
     : { tone: 'ok', word: words.states.passed };
-}
-
-export function failoverStatus({ known }: EsxiHost): Word {
-  if (known.stopped !== undefined) return { tone: 'warning', word: ofHost.stopped };
-  return known.protected ? { tone: 'ok', word: ofHost.on } : { tone: 'off', word: ofHost.off };
 }

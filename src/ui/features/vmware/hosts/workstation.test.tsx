@@ -1,31 +1,33 @@
 // @vitest-environment happy-dom
-import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
+
+import { act, cleanup, screen } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
 import type { Snapshot } from '../../../../contract/console-api/consoleApi.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { selectClusters } from '../../../../health/site/clusters.ts';
-import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { foundWorkstation, vmware } from '../../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
-import { VmwareScreen } from '../VmwareScreen.tsx';
+import {
+  choose,
+  click,
+  confirm,
+  dialog,
+  giveHeights,
+  openMenu,
+  rowOf,
+  type,
+} from '../../../testing/steps.ts';
+import { ClusterHostsScreen } from '../../hosts/ClusterHostsScreen.tsx';
+import { VmsScreen } from '../../vms/VmsScreen.tsx';
 import { FoundEsxiDialog } from './FoundEsxiDialog.tsx';
 
 afterEach(cleanup);
 
-function OfCluster() {
-  const [cluster] = useConsole(selectClusters);
-  return (
-    <>
-      {cluster && <VmwareScreen cluster={cluster} />}
-      <FoundEsxiDialog />
-    </>
-  );
-}
-
 /** Only 192.0.2.99 lacks Workstation. Resolves with a function that returns the inputs of the calls so far. */
-async function show(snapshot: Snapshot) {
+async function show(snapshot: Snapshot, Page = ClusterHostsScreen) {
+  giveHeights();
+  const content = (cluster) => [<Page key="page" cluster={cluster} />, <FoundEsxiDialog key="found" />];
   const { bridge } = await act(() =>
-    renderConsole(<OfCluster />, snapshot, {
+    renderConsole(content, snapshot, {
       ...{ 'vmware.add': () => ({}), 'vmware.dismiss': () => ({}) },
       'vmware.findWorkstation': ({ address }) => {
         if (address === '192.0.2.99') throw new MinimeError({ kind: 'unsupported', message: 'No vmrun.' });
@@ -34,7 +36,8 @@ async function show(snapshot: Snapshot) {
       },
     }),
   );
-  return () => bridge.calls.flatMap(({ name, input }) => (/^(vmware|hosts)\./.test(name) ? [input] : []));
+  return () =>
+    bridge.calls.flatMap(({ name, input }) => (/^(vmware\.|hosts\.add)/.test(name) ? [input] : []));
 }
 
 /** esxi-2 runs Workstation. */
@@ -46,18 +49,11 @@ function withWorkstation(user: string): Snapshot {
   return snapshot;
 }
 
-const click = (element: HTMLElement) => act(async () => fireEvent.click(element));
-const dialog = () => within(document.querySelector<HTMLElement>('[role=dialog]') ?? document.body);
-const confirm = (text: string) => click(dialog().getByRole('button', { name: text }));
 const field = (label: RegExp) => dialog().getByLabelText<HTMLInputElement>(label);
-const type = (label: RegExp, value: string) => fireEvent.change(field(label), { target: { value } });
-async function choose(name: string, item: string) {
-  await click(screen.getByLabelText(`Actions for ${name}`));
-  await click(screen.getByText(item, { selector: '[role=menuitem] *' }));
-}
 
 it('logs in, proposes the folders, and adds the host with those that the admin has entered', async () => {
   const inputs = await show(vmware());
+  await click(screen.getByText('Add host'));
   await click(screen.getByText('Add Workstation host'));
   type(/^Address/, 'anna@192.0.2.99');
   await confirm('Log in');
@@ -94,22 +90,17 @@ it('sets a known one up again with its own folders, and says that another accoun
   expect(inputs()[1]).toMatchObject({ host: { name: 'esxi-2' }, folders: ['/srv/vms'] });
 });
 
-it('shows no licence for it, and says what removing it takes away', async () => {
+it('names its platform, and says what removing it takes away', async () => {
   await show(withWorkstation('anna'));
-  const rowOf = (name: string) => screen.getByLabelText(`Actions for ${name}`).closest('tr')?.textContent;
-  expect(rowOf('esxi-1')).toContain('full licence');
-  expect(rowOf('esxi-2')).not.toContain('licence');
+  expect(rowOf('esxi-2')).toContain('Workstation');
   await choose('esxi-2', 'Remove…');
   expect(dialog().getByText(/from ~\/.ssh\/authorized_keys of anna/)).toBeTruthy();
   expect(dialog().queryByText(/account|certificate|tracking/)).toBeNull();
 });
 
 it('does not offer to track the changes of its VMs', async () => {
-  await show(withWorkstation('anna'));
-  await click(screen.getByLabelText('Actions for print'));
-  const items = [...document.querySelectorAll('[role=menuitem]')]
-    .map(({ textContent }) => textContent)
-    .join();
+  await show(withWorkstation('anna'), VmsScreen);
+  const items = (await openMenu('print')).join();
   expect(items).toContain('Move to KVM');
   expect(items).not.toContain('Track changes');
 });

@@ -5,8 +5,8 @@ import { selectBackups } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
-import { TextField } from '../../../components/fields/TextField.tsx';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { FolderField } from '../../kvm-place/FolderField.tsx';
 import { NetworkFields } from '../../kvm-place/NetworkFields.tsx';
 import { useNetworks } from '../../kvm-place/useNetworks.ts';
 import { useVmFolder } from '../../kvm-place/useVmFolder.ts';
@@ -52,6 +52,8 @@ export function useKvmTarget({ cluster, clusterId, vmware, uuids, hosts, saved }
     return { to, folder: path.data, repository };
   };
   return {
+    on: { clusterId, node: to },
+    needed: vmware.vms.reduce((sum, { uuid, size }) => sum + (uuids.includes(uuid) ? size : 0), 0),
     ...{ hosts, to, setTo, repositories, repository, setRepository },
     ...{ folder, problem, setFolder, networks, rows, submit },
   };
@@ -74,7 +76,9 @@ export function KvmTargetFields({ form, words }: KvmTargetFieldsProps) {
           onChange={form.setRepository}
         />
       </div>
-      <TextField
+      <FolderField
+        on={form.on}
+        needed={form.needed}
         label={words.folder}
         isRequired
         value={form.folder}
@@ -82,7 +86,7 @@ export function KvmTargetFields({ form, words }: KvmTargetFieldsProps) {
         help={words.folderHelp}
         onChange={form.setFolder}
       />
-      <NetworkFields form={form.networks} isShared />
+      <NetworkFields on={form.on} form={form.networks} isShared />
     </>
   );
 }

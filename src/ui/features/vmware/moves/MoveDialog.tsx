@@ -44,6 +44,7 @@ export function MoveDialog({ cluster, clusterId, vmware, first, close }: MoveDia
     const target = await form.submit();
     if (target === undefined) return false;
     await call('vmware.move', { clusterId, order: { kind: 'prepare', uuids: [...uuids], ...target } });
+    navigate({ screen: 'cluster', key: cluster.key, tab: 'vmware' });
     return true;
   };
   const leftOut = vmware.vms.length - movable.rows.length;

@@ -1,11 +1,12 @@
-import { lossInWords } from '../../../../contract/vm/replicas.ts';
 import { count, firstOf } from '../../../../util/words.ts';
 
 export const protect = {
   open: 'Protect…',
   change: 'Change protection…',
   summary: (on: number, all: number) =>
-    on === 0 ? 'Failover is off' : `Failover is on for ${on} of ${count(all, 'host')}`,
+    on === 0
+      ? 'Failover is off for VMware hosts'
+      : `Failover is on for ${on} of ${count(all, 'VMware host')}`,
   title: 'Protect VMware hosts',
   intro:
     'If one of these hosts fails, its VMs restart on the others, in the order of Priorities. Minime takes over the autostart of VMs without locks or on a local datastore.',
@@ -27,23 +28,18 @@ export const protect = {
 export const places = {
   on: (hosts: readonly string[]) => firstOf(hosts, 4),
   onceBack: (hosts: readonly string[]) => `${firstOf(hosts, 4)}, once back`,
-  nowhere: 'Nowhere',
-  replicate: 'Its menu offers a replica.',
-  unprotected: 'Unprotected',
-  off: 'Off',
+  off: (host: string) => `Failover is off for ${host}.`,
   because: (reason: string) => `Because ${reason}.`,
   notOn: (hosts: readonly string[], reason: string) => `Not on ${firstOf(hosts, 4)}: ${reason}.`,
   alone: 'no other host is protected',
   kvm: (host: string) => `${host} (KVM)`,
   elseKvm: (host: string) => `Else on ${host} (KVM)`,
-  point: 'Restore point:',
+  point: (when: string) => `From its restore point of ${when}`,
   noPoint: 'It has no restore point yet.',
 };
 
 export const ofHost = {
-  column: 'Failover',
-  on: 'Protected',
-  off: 'Off',
+  protected: 'Protected',
   stopped: 'Stop planned',
   board: 'With a board',
   confirmOff: 'Confirm that it is off…',
@@ -88,7 +84,6 @@ export const board = {
 };
 
 export const toKvm = {
-  open: 'Failover to KVM…',
   title: (vm: string) => `Failover of ${vm} to KVM`,
   choice: 'Start on KVM if no VMware host can take it',
   meaning: (host: string, hasBoard: boolean) =>
@@ -104,14 +99,10 @@ export const toKvm = {
 };
 
 export const replica = {
-  open: 'Replica…',
   anyPeer: 'An ESXi host with room',
   keep: 'Keep a replica',
   meaning: (host: string, hasBoard: boolean) =>
     `It starts only once ${hasBoard ? `${host} is fenced` : `you confirm that ${host} is off`}.`,
   untracked: 'Changed block tracking is off, so each pass reads both copies whole.',
   onKvm: 'An existing folder of that host. It starts on KVM there: try that with a test boot of a backup.',
-  none: 'No replica could start',
-  loss: (seconds: number, isWithin: boolean) =>
-    `Its replica would lose ${lossInWords(seconds)}${isWithin ? '' : ', so a failover waits for you'}.`,
 };

@@ -12,8 +12,7 @@ export const screen = {
   untriedAdvice:
     'Minime offers only what a host has passed in its probe. Restore a backup before you rely on it.',
   none: 'No VMware hosts',
-  noneHint:
-    'Log in to ESXi as root, or to a Linux machine with Workstation as the owner of its VMs. Minime first shows what it would change there.',
+  noneHint: 'Add one under Hosts. Minime first shows what it would change there.',
   add: 'Add ESXi host',
   addWorkstation: 'Add Workstation host',
   move: 'Move to KVM…',
@@ -22,31 +21,15 @@ export const screen = {
 };
 
 export const hosts = {
-  title: 'VMware hosts',
-  columns: {
-    host: 'Host',
-    state: 'State',
-    cpu: 'CPU',
-    memory: 'Memory',
-    vms: 'VMs running',
-    copied: '.vmx files copied',
-    probe: 'Probe',
-    actions: 'Actions',
-  },
+  title: 'Probes',
+  columns: { host: 'Host', probe: 'Probe', copied: '.vmx files copied' },
   states: { online: 'Online', maintenance: 'Maintenance', silent: 'Not answering', unknown: 'Unknown' },
-  product: (product: string, version: string) => `${product} ${version}`,
-  licence: (isFree: boolean) => `, ${isFree ? 'free' : 'full'} licence`,
-  build: (build: string, address: string) => `Build ${build}, at ${address}`,
-  cpuOf: (host: string) => `CPU use of ${host}`,
-  memoryOf: (host: string) => `Memory use of ${host}`,
-  free: (bytes: string) => `${bytes} free`,
-  running: (on: number, all: number) => `${on} of ${all}`,
+  build: (build: string, isFree: boolean) => `Build ${build}${isFree ? ', free licence' : ''}`,
   notYet: 'not yet',
   actionsOf: (host: string) => `Actions for ${host}`,
   showProbe: 'Show the probe',
   setUpAgain: 'Set up again…',
-  setUpAgainHint: 'After a new host key or certificate, or a refused account',
-  setUpWorkstationHint: 'To change its folders, or after a new host key',
+  setUpAgainHint: 'After a change of its host key, certificate, account or folders',
   remove: 'Remove…',
 };
 
@@ -125,10 +108,9 @@ export const setUp = {
     'Switches on changed block tracking for the VMs that it backs up, where that needs no restart.',
   ],
   undo: 'The root password is not kept. Removing the host takes the key and the account away again.',
-  needsLinux:
-    'One Linux host is needed to look after it. Add one, and set it up as a single host or deploy a cluster. Then add this host again.',
-  unchanged: 'Nothing was changed on it, and its root password is not kept.',
-  toHosts: 'Go to the hosts',
+  needsLinux: 'It waits until you have set up a Linux host, which looks after it. Nothing was changed on it.',
+  addIt: 'Add it now…',
+  forget: 'Forget it',
 };
 
 /** What differs from `setUp`. */
@@ -146,7 +128,6 @@ export const setUpWorkstation = (user: string): typeof setUp => ({
     'Probes it with a VM of 32 MB, which is removed again.',
   ],
   undo: 'Nothing is installed, and the password is not kept. Removing the host takes the key and its entries in the hidden folders away again.',
-  unchanged: 'Nothing was changed on it, and the password is not kept.',
 });
 
 export const keyStays = (user: string) =>

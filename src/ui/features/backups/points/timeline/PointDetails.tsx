@@ -5,6 +5,7 @@ import { inClearText, isGap } from '../../../../../contract/backups/leftOut.ts';
 import type { RetentionRule } from '../../../../../contract/backups/retention.ts';
 import { lockText } from '../../../../../contract/backups/vault.ts';
 import { formatBytes } from '../../../../../util/words.ts';
+import { Pair } from '../../../../components/layout/Pair.tsx';
 import { Status } from '../../../../components/status/Status.tsx';
 import { Age } from '../../../../components/time/Age.tsx';
 import { useNow } from '../../../../components/time/clock.ts';
@@ -130,12 +131,7 @@ export function PointDetails({ vm, slot, rules, of, actions }: PointDetailsProps
 }
 
 function Fact({ name, children }: { name: string; children: ReactNode }) {
-  return (
-    <>
-      <dt>{name}</dt>
-      <dd>{children}</dd>
-    </>
-  );
+  return <Pair name={name}>{children}</Pair>;
 }
 
 function keepingWord({ kept }: PointView, rules: readonly RetentionRule[] | undefined): string {

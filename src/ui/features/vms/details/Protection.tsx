@@ -1,0 +1,31 @@
+import { Status } from '../../../components/status/Status.tsx';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { texts } from '../../replicas/texts.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
+
+/** Whether another host could start the VM. Only this part is drawn again when its replica ages. */
+export function Protection({ row: { protection, uuid, live, reporterId } }: { row: InventoryVm }) {
+  const sent = useConsole((state) =>
+    state.sections.replicas[reporterId]?.sent.find((each) => each.uuid === uuid),
+  );
+  const { lossS, copying, error, warnings = [] } = (live && sent) || {};
+  const lines = [
+    protection.because,
+    lossS === undefined ? copying && texts.copying(copying.to, copying.share) : texts.wouldLose(lossS),
+    error?.kind === 'busy' ? undefined : error?.message,
+    ...warnings,
+  ];
+  return (
+    <>
+      <Status tone={protection.tone}>{protection.word}</Status>
+      {lines.map(
+        (line) =>
+          line && (
+            <div key={line} className="mm-because">
+              {line}
+            </div>
+          ),
+      )}
+    </>
+  );
+}

@@ -1,0 +1,66 @@
+import { selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
+import { type Cluster } from '../../../../health/site/clusters.ts';
+import { Fact, FactDetail } from '../../../components/layout/Fact.tsx';
+import { Panel } from '../../../components/layout/Panel.tsx';
+import { Status } from '../../../components/status/Status.tsx';
+import { routeHref } from '../../../routes/routes.ts';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { useInventory, vmRoute } from '../rows/inventory.ts';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { texts } from '../texts/page.ts';
+
+const words = texts.losses;
+
+const mostNamed = 4;
+
+/** The three answers of the page of a VM, summed up. */
+export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
+  const rows = useInventory(key).filter(({ copy }) => copy === undefined);
+  const backups = useConsole(selectVmBackups)[key];
+  const readiness = useConsole((state) => state.readiness[id ?? '']);
+  if (id === null || rows.length === 0) return null;
+  const withoutRoom = new Set(
+    readiness?.hosts.flatMap(
+      ({ plan }) => plan?.vms.flatMap((vm) => (vm.outcome === 'start' ? [] : vm.uuid)) ?? [],
+    ),
+  );
+  const sum = (what: string, all: InventoryVm[], isGood: (row: InventoryVm) => boolean | undefined) => {
+    const bad = all.filter((row) => !isGood(row));
+    return (
+      <>
+        <Status tone={all.length === 0 ? 'off' : bad.length === 0 ? 'ok' : 'warning'}>
+          {words.sum(all.length - bad.length, all.length, what)}
+        </Status>
+        <FactDetail>
+          {bad.slice(0, mostNamed).map((row, index) => (
+            <span key={row.key}>
+              {index === 0 ? words.without : ', '}
+              <a href={routeHref(vmRoute(row))}>{row.name}</a>
+            </span>
+          ))}
+          {bad.length > mostNamed ? words.more(bad.length - mostNamed) : null}
+        </FactDetail>
+      </>
+    );
+  };
+  const active = rows.filter(({ runningOn }) => runningOn.length > 0);
+  return (
+    <Panel title={words.all}>
+      <div className="mm-losses">
+        <Fact name={words.ofAll.host}>
+          {sum(
+            words.sums.host,
+            active,
+            (row) => row.failsOver && (row.leavesPlatform || !withoutRoom.has(row.uuid)),
+          )}
+        </Fact>
+        <Fact name={words.ofAll.storage}>
+          {sum(words.sums.storage, rows, ({ uuid }) => backups?.get(uuid)?.survivesStorage)}
+        </Fact>
+        <Fact name={words.site}>
+          {sum(words.sums.site, rows, ({ uuid }) => backups?.get(uuid)?.survivesSite)}
+        </Fact>
+      </div>
+    </Panel>
+  );
+}

@@ -1,0 +1,193 @@
+import { Button } from '@patternfly/react-core';
+import { type ReactNode, useState } from 'react';
+import { isVaultPlace } from '../../../../contract/backups/vault.ts';
+import { noVmBackups, selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
+import { type BackupRow, type ClusterBackups, selectBackups } from '../../../../health/site/backups.ts';
+import { type Cluster } from '../../../../health/site/clusters.ts';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
+import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { formatAge } from '../../../components/format.ts';
+import { Fact } from '../../../components/layout/Fact.tsx';
+import { Panel } from '../../../components/layout/Panel.tsx';
+import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
+import { Status } from '../../../components/status/Status.tsx';
+import { useNow } from '../../../components/time/clock.ts';
+import { useAction } from '../../../components/useAction.ts';
+import { routeHref } from '../../../routes/routes.ts';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { type BackupVms, useBackupVms } from '../../../store/useBackupVms.ts';
+import { backupWord, copiedWord, reasonOf } from '../../backups/backupWords.ts';
+import { JobDialog } from '../../backups/jobs/JobDialog.tsx';
+import { usePoints } from '../../backups/points/usePoints.ts';
+import { RepositoryDialog } from '../../backups/RepositoryDialog.tsx';
+import { VaultDialog } from '../../backups/vaults/VaultDialog.tsx';
+import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { texts } from '../texts/page.ts';
+import { IfHostDies } from './IfHostDies.tsx';
+
+const words = texts.losses;
+
+/** What the loss of its host, its storage or the site would cost, each with the button that lessens it. */
+export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm }) {
+  const vms = useBackupVms(cluster);
+  const backups = useConsole(selectBackups)[cluster.key];
+  const { rows, copies } = useConsole(selectVmBackups)[cluster.key]?.get(row.uuid) ?? noVmBackups;
+  if (cluster.id === null || backups === undefined) return null;
+  const site = { cluster, clusterId: cluster.id, backups, vms };
+  const hasVaultCopy = copies.some(({ isInVault }) => isInVault);
+  return (
+    <Panel title={words.title}>
+      <div className="mm-losses">
+        <Fact name={words.host}>
+          <IfHostDies cluster={cluster} row={row} />
+        </Fact>
+        <Fact name={words.storage}>
+          {rows.length === 0 ? <Status tone="warning">{words.noJob}</Status> : null}
+          {rows.map((each) => (
+            <LastPoint
+              key={each.job}
+              clusterKey={cluster.key}
+              row={each}
+              warning={each.isBeside && words.beside}
+            >
+              {each.last && <Proofs {...site} row={each} point={each.last.name} />}
+            </LastPoint>
+          ))}
+          <DialogButton
+            text={rows.length === 0 ? words.backUp : words.elsewhere}
+            size="sm"
+            isOffered={rows.every(({ isBeside }) => isBeside)}
+          >
+            {(close) =>
+              rows.length === 0 && backups.repositories.length > 0 ? (
+                <JobDialog
+                  {...site}
+                  job={undefined}
+                  proposed={{ name: row.name, choice: 'only', only: [row.uuid] }}
+                  close={close}
+                />
+              ) : (
+                <RepositoryDialog {...site} close={close} />
+              )
+            }
+          </DialogButton>
+        </Fact>
+        <Fact name={words.site}>
+          {hasVaultCopy ? null : <Status tone="warning">{words.noVault}</Status>}
+          {copies.map((each) => (
+            <LastPoint
+              key={each.job}
+              clusterKey={cluster.key}
+              row={each}
+              warning={!each.isInVault && words.deletable}
+            />
+          ))}
+          <DialogButton text={words.toVault} size="sm" isOffered={!hasVaultCopy && rows.length > 0}>
+            {(close) => <ToVault {...site} row={rows[0]} close={close} />}
+          </DialogButton>
+        </Fact>
+      </div>
+    </Panel>
+  );
+}
+
+interface Site {
+  cluster: Cluster;
+  clusterId: string;
+  backups: ClusterBackups;
+  vms: BackupVms;
+}
+
+function ToVault({ row, ...props }: Site & { row: BackupRow | undefined; close: () => void }) {
+  const { settings } = props.backups;
+  const [vault] = useState(settings.repositories.find(({ folder }) => isVaultPlace(folder))?.name);
+  if (vault === undefined || row === undefined)
+    return (
+      <VaultDialog
+        {...props}
+        purpose="new"
+        settings={settings}
+        isEmbedded={props.cluster.viewFrom.embedded}
+      />
+    );
+  const copying = {
+    name: `${row.name} to ${vault}`,
+    from: row.repository,
+    repository: vault,
+    only: [row.uuid],
+  };
+  return <JobDialog {...props} job={undefined} proposed={{ ...copying, choice: 'only' }} />;
+}
+
+function LastPoint(props: {
+  clusterKey: string;
+  row: BackupRow;
+  warning: string | false;
+  children?: ReactNode;
+}) {
+  const { clusterKey: key, row, warning, children } = props;
+  const now = useNow();
+  const { uuid, repository, host } = row;
+  const { tone, word } = row.from === undefined ? backupWord(row, undefined, now) : copiedWord(row, now);
+  return (
+    <>
+      <div>
+        <Status tone={warning && tone === 'ok' ? 'warning' : tone}>{word}</Status>{' '}
+        {host.freshness === 'live' ? null : <StaleBadge since={host.staleSince} />}
+        <div className="mm-because">
+          {reasonOf(row)} {warning}
+        </div>
+      </div>
+      {children}
+      <a href={routeHref({ screen: 'restore-points', key, repository, uuid })}>
+        {words.inRepository(repository)}
+      </a>
+    </>
+  );
+}
+
+/** When a restore point was last verified, and last booted. `point`: the newest. */
+function Proofs({ clusterId, backups, row, point }: Site & { row: BackupRow; point: string }) {
+  const call = useCall();
+  const now = useNow();
+  const { uuid, name, repository, host } = row;
+  const { folder = '', through } = backups.repositories.find((each) => each.name === repository) ?? {};
+  const tasks = backups.tasks.filter(({ vm }) => vm.uuid === uuid);
+  const { points, error } = usePoints(
+    { clusterId, node: through?.name ?? null, folder, vm: uuid },
+    `${point} ${tasks.map(({ endedAt }) => endedAt)}`,
+  );
+  const ask = useAction((kind: 'verify' | 'test-boot') =>
+    call('backups.ask', {
+      clusterId,
+      node: host.name,
+      request: { kind, vm: { uuid, name }, repository, point },
+    }),
+  );
+  const newestFirst = points?.points.toSorted((one, other) => other.at - one.at);
+  const verified = newestFirst?.find((each) => each.verified)?.verified;
+  const boot = newestFirst?.find((each) => each.boot)?.boot;
+  const line = (kind: 'verify' | 'test-boot', at: number | undefined, isGood: boolean) => {
+    const { passed, other, never, button } = words[kind];
+    const task = tasks.find((each) => each.kind === kind);
+    const isBusy = task !== undefined && task.endedAt === undefined;
+    return (
+      <div>
+        <Status tone={isBusy ? 'working' : isGood ? 'ok' : 'warning'}>
+          {at === undefined ? never : `${isGood ? passed : other} ${formatAge(at, now)}`}
+        </Status>{' '}
+        <Button variant="link" isInline isDisabled={isBusy || ask.pending} onClick={() => void ask.run(kind)}>
+          {button}
+        </Button>
+        <div className="mm-because">{task?.error?.message}</div>
+      </div>
+    );
+  };
+  return (
+    <>
+      {points && line('verify', verified?.at, verified?.problems.length === 0)}
+      {points && line('test-boot', boot?.at, boot?.outcome === 'booted')}
+      <ErrorNotice error={error ?? ask.error} />
+    </>
+  );
+}

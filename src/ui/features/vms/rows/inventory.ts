@@ -1,0 +1,64 @@
+import { useMemo } from 'react';
+import { isActive } from '../../../../contract/vm/vm.ts';
+import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
+import { selectEsxiIncidents } from '../../../../health/problems/esxiIncidents.ts';
+import { memoize } from '../../../../health/site/memoize.ts';
+import { selectListedVmRows, type VmRow } from '../../../../health/site/vms.ts';
+import { selectVmware } from '../../../../health/site/vmware.ts';
+import { type Route } from '../../../routes/routes.ts';
+import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { texts } from '../texts/states.ts';
+import { type VmStatus } from '../vmWords.ts';
+import { type InventoryVm } from './inventoryVm.ts';
+import { kvmRow } from './kvmRow.ts';
+import { vmwareRows } from './vmwareRows.ts';
+
+/** A row stays the same object while its VM does, so that it is not drawn again. */
+const known = new WeakMap<VmRow, InventoryVm>();
+const selectOnKvm = memoize([selectListedVmRows] as const, (rows) =>
+  rows.map((row) => {
+    const made = known.get(row) ?? kvmRow(row);
+    known.set(row, made);
+    return made;
+  }),
+);
+const selectOnVmware = memoize([selectVmware, selectEsxiIncidents] as const, (sites, incidents) =>
+  Object.entries(sites).flatMap(([key, site]) => vmwareRows(key, site, incidents[key] ?? [])),
+);
+
+/** The VMs of all platforms. A copy that is not the VM has a row only if the VM has none in which it could stand. */
+export const selectInventory = memoize([selectOnKvm, selectOnVmware] as const, (onKvm, onVmware) => {
+  const all = [...onKvm, ...onVmware];
+  return all.filter((row) => {
+    if (row.copy === undefined) return true;
+    const same = all.filter(({ uuid, clusterKey }) => uuid === row.uuid && clusterKey === row.clusterKey);
+    return same[0] === row && same.every(({ copy }) => copy !== undefined);
+  });
+});
+
+export function useInventory(key: string): InventoryVm[] {
+  const all = useConsole(selectInventory);
+  return useMemo(() => all.filter(({ clusterKey }) => clusterKey === key), [all, key]);
+}
+
+/** By UUID if that is unambiguous, so that the page follows its VM to another host or platform. */
+export function vmRoute({ clusterKey, uuid, key, findings }: InventoryVm): Route {
+  const isAmbiguous = uuid === '' || findings.some(({ id }) => id === 'vmware-same-uuid');
+  return { screen: 'vm', key: clusterKey, uuid: isAmbiguous ? key : uuid };
+}
+
+export function useVm(clusterKey: string, id: string): InventoryVm | undefined {
+  const found = useInventory(clusterKey).filter(({ uuid, key }) => uuid === id || key === id);
+  return found.find(({ views }) => views.running) ?? found[0];
+}
+
+/** `action`: what an admin is doing to it now. Its host reports a start before that has ended. */
+export function statusDuring(
+  { status, state, copy }: InventoryVm,
+  action: PowerAction | undefined,
+): VmStatus {
+  const word = action && texts.doing[action];
+  return word !== undefined && copy === undefined && (action === 'start') === !isActive(state)
+    ? { tone: 'working', word }
+    : status;
+}

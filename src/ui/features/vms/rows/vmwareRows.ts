@@ -1,0 +1,143 @@
+import { isOutdated } from '../../../../contract/vm/copies.ts';
+import { isWithinLimit } from '../../../../contract/vm/replicas.ts';
+import { type Incident, type IncidentVm } from '../../../../health/problems/incidents.ts';
+import {
+  type ClusterVmware,
+  type EsxiVm,
+  platformOf,
+  runsNow,
+  siteHostOf,
+} from '../../../../health/site/vmware.ts';
+import { momentWord } from '../../../components/time/moment.ts';
+import { routeHref } from '../../../routes/routes.ts';
+import { copyStatus } from '../../copies/copyStatus.ts';
+import { mayHaveReplica, type VmPlaces, vmPlaces } from '../../vmware/failover/vmPlaces.ts';
+import { whyNotMovable } from '../../vmware/moves/movable.ts';
+import { places as words } from '../../vmware/texts/failover.ts';
+import { type VmAction } from '../texts/actions.ts';
+import { texts } from '../texts/states.ts';
+import { type VmStatus, vmStatus } from '../vmWords.ts';
+import { type Ability, type InventoryVm } from './inventoryVm.ts';
+
+const states = { on: 'running', off: 'shut-off', suspended: 'suspended' } as const;
+
+export function vmwareRows(
+  clusterKey: string,
+  site: ClusterVmware,
+  incidents: readonly Incident[],
+): InventoryVm[] {
+  const href = routeHref({ screen: 'cluster', key: clusterKey, tab: 'hosts' });
+  const failed = new Map(incidents.flatMap(({ vms }) => vms.map((vm) => [vm.uuid, vm])));
+  const all = site.hosts.map(siteHostOf);
+  // Most VMs of a host need the same, and this runs at each poll.
+  const known = new Map<string, VmPlaces>();
+  return site.listed.map((vm) => {
+    const { name, host, valid, copy, memory, vcpus, findings } = vm;
+    const { live, staleSince } = host;
+    const uuid = valid ? vm.uuid : (vm.lastUuid ?? '');
+    const state = valid ? states[vm.power] : 'unknown';
+    const needs = JSON.stringify([host.name, vm.needs, vm.networks, vm.replica]);
+    const places = known.get(needs) ?? vmPlaces(vm, all);
+    known.set(needs, places);
+    const protection = protectionOf(vm, site, places);
+    const down = runsNow(vm) ? undefined : downStatus(failed.get(uuid));
+    const { cores = 0, mhz = 0 } = host.state?.cpu ?? {};
+    return {
+      key: `${host.name} ${vm.vmx}`,
+      uuid,
+      name,
+      clusterKey,
+      state,
+      live,
+      staleSince,
+      memory,
+      vcpus,
+      copy,
+      findings,
+      protection,
+      platform: platformOf(host),
+      home: host.name,
+      awaySince: null,
+      runningOn: state === 'running' && down === undefined ? [{ name: host.name, href }] : [],
+      status: copy === undefined ? (down ?? statusOf(vm)) : copyStatus(copy, runsNow(vm)),
+      failsOver: live && protection.tone !== 'warning',
+      leavesPlatform: places.hosts.length === 0,
+      views: {
+        running: runsNow(vm) && !isOutdated(vm),
+        down: down !== undefined,
+        unprotected: protection.tone === 'warning' && down === undefined,
+      },
+      ability: (action) => abilityOf(vm, site, action),
+      hasScreens: false,
+      reporterId: site.keeper?.id ?? '',
+      cpuPercent: runsNow(vm) && mhz > 0 ? (100 * vm.cpuMhz * cores) / mhz : undefined,
+      vmware: vm,
+    };
+  });
+}
+
+function statusOf({ valid, host, power, findings }: EsxiVm): VmStatus {
+  const because = findings.find(({ severity }) => severity !== 'info')?.title;
+  if (!valid) return { tone: 'warning', word: texts.invalid, because };
+  const state = states[power];
+  return host.live ? { ...vmStatus({ state }), because } : { tone: 'unknown', word: texts.was(state) };
+}
+
+function downStatus(told: IncidentVm | undefined): VmStatus | undefined {
+  if (told?.state === 'starting' || told?.state === 'waiting')
+    return { tone: 'waiting', word: texts.waiting };
+  return told?.state === 'down'
+    ? { tone: 'error', word: texts.down, because: told.why?.cause ?? told.reasons[0] }
+    : undefined;
+}
+
+function protectionOf(
+  { uuid, host, replica }: EsxiVm,
+  site: ClusterVmware,
+  { hosts, reasons }: VmPlaces,
+): VmStatus {
+  const unprotected = (because: string): VmStatus => ({ tone: 'warning', word: texts.unprotected, because });
+  const { canStart } = texts.trials;
+  if (host.known.protected !== true) return unprotected(words.off(host.name));
+  if (replica?.onKvm && isWithinLimit(replica))
+    return { tone: 'ok', word: canStart(words.kvm(replica.host)) };
+  const kvm = replica === undefined ? site.settings.toKvm?.[uuid] : undefined;
+  if (hosts.length > 0) {
+    const isReady = site.hosts.some(
+      (each) => hosts.includes(each.name) && each.live && !each.known.stopped && !each.state?.maintenance,
+    );
+    const word = canStart((isReady ? words.on : words.onceBack)(hosts));
+    return { tone: isReady ? 'ok' : 'warning', word, because: kvm && words.elseKvm(kvm.to) };
+  }
+  if (kvm === undefined) return unprotected(reasons.join(' '));
+  const at = site.points[uuid];
+  return at === undefined
+    ? unprotected(words.noPoint)
+    : { tone: 'info', word: canStart(words.kvm(kvm.to)), because: words.point(momentWord(at, Date.now())) };
+}
+
+function abilityOf(vm: EsxiVm, site: ClusterVmware, action: VmAction): Ability | undefined {
+  const { live, known, name } = vm.host;
+  const isOn = vm.power === 'on';
+  const offered: Partial<Record<VmAction, boolean | undefined>> = {
+    start: live && !isOn,
+    'shut-down': live && isOn,
+    'force-off': live && isOn,
+    'track-changes': live && !vm.tracksChanges && vm.power !== 'suspended' && known.workstation === undefined,
+    'move-to-kvm': live,
+    // These two also while its host is down, when they are needed most.
+    'kvm-fallback': known.protected && vm.replica === undefined,
+    replicate: action === 'replicate' && mayHaveReplica(vm, site),
+  };
+  if (!vm.valid || vm.copy !== undefined || !offered[action]) return undefined;
+  const shutsDown = action === 'shut-down' || (action === 'track-changes' && restartsForTracking(vm));
+  const lack = shutsDown && !vm.hasTools ? texts.needsTools : undefined;
+  return {
+    node: name,
+    onVmware: true,
+    whyNot: action === 'move-to-kvm' ? whyNotMovable(vm, site.moves) : lack,
+  };
+}
+
+export const restartsForTracking = ({ host, power }: EsxiVm): boolean =>
+  host.state?.freeLicence === true && power === 'on';

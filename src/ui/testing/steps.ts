@@ -1,0 +1,34 @@
+import { act, fireEvent, screen, within } from '@testing-library/react';
+import { onTestFinished, vi } from 'vitest';
+
+export const click = (element: HTMLElement) => act(async () => fireEvent.click(element));
+export const dialog = () => within(document.querySelector<HTMLElement>('[role=dialog]') ?? document.body);
+export const confirm = (text: string) => click(dialog().getByRole('button', { name: text }));
+export const type = (label: string | RegExp, value: string) =>
+  fireEvent.change(dialog().getByLabelText(label), { target: { value } });
+const menuOf = (name: string) => screen.getByLabelText(`Actions for ${name}`, { selector: 'button' });
+export const rowOf = (name: string) => menuOf(name).closest('tr')?.textContent;
+
+/** Resolves with the texts of its entries. */
+export async function openMenu(name: string) {
+  await click(menuOf(name));
+  const items = await screen.findAllByText(() => true, { selector: '[role=menuitem]' }, { timeout: 30_000 });
+  return items.map(({ textContent }) => textContent);
+}
+
+export async function choose(name: string, item: string) {
+  await openMenu(name);
+  await click(screen.getByText(item, { selector: '[role=menuitem] *' }));
+}
+
+/** Without a layout, everything has a height of 0, and no row of the list of VMs would be in view. */
+export function giveHeights(): void {
+  for (const property of ['clientHeight', 'offsetHeight'] as const) {
+    const spy = vi.spyOn(HTMLElement.prototype, property, 'get').mockImplementation(function height(
+      this: HTMLElement,
+    ) {
+      return this.className.includes('scroller') ? 900 : 38;
+    });
+    onTestFinished(() => spy.mockRestore());
+  }
+}
