@@ -44,7 +44,7 @@ export async function leaveEsxi(
     throw new MinimeError({
       kind: 'conflict',
       message: 'Failover is on for VMware hosts, so nothing was removed.',
-      remedy: 'Switch it off under VMware first, so that their VMs get their autostart back.',
+      remedy: 'Switch it off under Hosts first, so that their VMs get their autostart back.',
     });
   const prefix = ownPrefix(clusterId);
   const left = ({ name: host, workstation }: Site['hosts'][number], cause: string): void =>

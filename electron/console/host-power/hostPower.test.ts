@@ -107,3 +107,36 @@ describe('a host without VMs', () => {
     await expect(switchHost(session, 'shut-down', { node: 'n1', signal })).rejects.toBe(error);
   });
 });
+
+it.each([
+  ['a guest ignores its shutdown', { problem: { message: 'db runs on.' } }, 'stays up'],
+  ['it refuses the reboot', {}, 'refused'],
+  ['the admin cancels', { cancels: true }, 'abort'],
+])('a single host starts its VMs again if %s', async (_, { problem, cancels }, error) => {
+  const cancel = new AbortController();
+  const vms = [
+    { uuid: 'db', state: 'running' },
+    { uuid: 'off', state: 'shut-off' },
+  ];
+  const orders = [];
+  const call = async (_name, { action, uuids }, { signal }) => {
+    signal?.throwIfAborted();
+    orders.push(`${action} ${uuids}`);
+    if (cancels) cancel.abort();
+    return { results: [{ uuid: 'db', problem }] };
+  };
+  const session = {
+    view: () => ({ sections: { cluster: { alone: true }, vms: { vms } } }),
+    vmcl: () => ({ call }),
+  };
+  const order = {
+    session,
+    node: 'n1',
+    action: 'reboot',
+    switchHost: () => Promise.reject(new Error('refused')),
+  };
+  await expect(
+    runHostPower(order, { signal: cancel.signal, step: () => undefined, finding: () => undefined }),
+  ).rejects.toThrow(error);
+  expect(orders).toEqual(['shut-down db', 'start db']);
+});

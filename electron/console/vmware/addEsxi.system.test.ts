@@ -42,11 +42,15 @@ async function startCore() {
   });
   onTestFinished(() => core.stop());
   core.answers['host-key'] = [acceptKey];
-  return { core, secretStorage };
+  return {
+    core,
+    secretStorage,
+    stored: () => readFileSync(join(sshEnvironment.home, 'data/hosts.json'), 'utf8'),
+  };
 }
 
-test('an ESXi host is recognised and leaves the inventory, and its password is kept nowhere', async () => {
-  const { core, secretStorage } = await startCore();
+test('an ESXi host is recognised and remembered until it is dismissed, and its password is kept nowhere', async () => {
+  const { core, secretStorage, stored } = await startCore();
   core.answers.password = [secret('wrong'), secret(esxi.password, true)];
   const { hostId } = await core.call('hosts.add', address());
   await core.until(
@@ -61,7 +65,9 @@ test('an ESXi host is recognised and leaves the inventory, and its password is k
   });
   expect(await secretStorage.get(secretName.password('root', esxi.address, esxi.sshPort))).toBeNull();
   expect(await core.everythingOutside()).not.toContain(`"${esxi.password}"`);
+  expect(stored()).toContain(hostId);
   await core.call('vmware.dismiss', { foundId: hostId });
+  await expect.poll(stored).not.toContain(hostId);
   expect((await core.call('snapshot', {})).foundEsxi).toEqual([]);
   expect(esxi.refused()).toEqual([]);
 });

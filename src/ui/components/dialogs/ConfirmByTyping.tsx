@@ -1,17 +1,7 @@
-import {
-  Button,
-  Form,
-  FormGroup,
-  Modal,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-  TextInput,
-} from '@patternfly/react-core';
-import { type ReactNode, useId, useState } from 'react';
-import { ErrorNotice } from '../findings/ErrorNotice.tsx';
+import { type ReactNode, useState } from 'react';
+import { TextField } from '../fields/TextField.tsx';
 import { texts } from '../texts.ts';
-import { useAction } from '../useAction.ts';
+import { FormDialog } from './FormDialog.tsx';
 
 interface ConfirmByTypingProps {
   title: string;
@@ -27,61 +17,13 @@ interface ConfirmByTypingProps {
 }
 
 /** A confirmation that cannot be given by accident. Stays open, with the reason, if the action fails. */
-export function ConfirmByTyping({
-  title,
-  children,
-  expected,
-  expectedIs,
-  action,
-  perform,
-  close,
-}: ConfirmByTypingProps) {
-  const titleId = useId();
-  const inputId = useId();
+export function ConfirmByTyping({ children, expected, expectedIs, perform, ...frame }: ConfirmByTypingProps) {
   const [typed, setTyped] = useState('');
-  const { run, pending, error } = useAction(perform);
-  const submit = async () => {
-    // Enter also gets here while the action is running.
-    if (typed === expected && !pending && (await run())) close();
-  };
+  const submit = () => perform().then(() => true);
   return (
-    <Modal isOpen variant="medium" onClose={close} aria-labelledby={titleId}>
-      <ModalHeader title={title} titleIconVariant="warning" labelId={titleId} />
-      <ModalBody>
-        <div className="mm-stack">
-          <Form
-            onSubmit={(event) => {
-              event.preventDefault();
-              void submit();
-            }}
-          >
-            {children}
-            <FormGroup label={texts.confirmByTyping(expectedIs, expected)} fieldId={inputId}>
-              <TextInput
-                id={inputId}
-                value={typed}
-                onChange={(_event, value) => setTyped(value)}
-                autoComplete="off"
-                spellCheck="false"
-              />
-            </FormGroup>
-          </Form>
-          {error === null ? null : <ErrorNotice error={error} />}
-        </div>
-      </ModalBody>
-      <ModalFooter>
-        <Button
-          variant="danger"
-          isDisabled={typed !== expected || pending}
-          isLoading={pending}
-          onClick={() => void submit()}
-        >
-          {action}
-        </Button>
-        <Button variant="link" onClick={close}>
-          {texts.cancel}
-        </Button>
-      </ModalFooter>
-    </Modal>
+    <FormDialog {...frame} size="medium" isDanger isDisabled={typed !== expected} submit={submit}>
+      {children}
+      <TextField label={texts.confirmByTyping(expectedIs, expected)} value={typed} onChange={setTyped} />
+    </FormDialog>
   );
 }

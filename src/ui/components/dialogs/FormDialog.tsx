@@ -45,13 +45,18 @@ export function FormDialog(props: FormDialogProps) {
       // The first field, or the cancel button while there is no field yet.
       elementToFocus={`#${CSS.escape(formId)} :is(input, select), #${CSS.escape(cancelId)}`}
     >
-      <ModalHeader title={title} labelId={titleId} {...(description === undefined ? {} : { description })} />
+      <ModalHeader
+        title={title}
+        labelId={titleId}
+        description={description}
+        {...(isDanger && { titleIconVariant: 'warning' })}
+      />
       <ModalBody>
         <Form
           id={formId}
           onSubmit={(event) => {
             event.preventDefault();
-            if (!isDisabled) void run();
+            if (!isDisabled && !pending) void run();
           }}
         >
           {children}

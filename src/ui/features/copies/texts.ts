@@ -9,7 +9,6 @@ export const texts = {
   replaced: 'replaced',
   running: 'running',
   silent: 'Its host does not answer.',
-  notBackedUp: 'Not backed up',
   actions: {
     choose: 'Make it the VM',
     discard: 'Remove this copy',

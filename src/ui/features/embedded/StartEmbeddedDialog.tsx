@@ -1,6 +1,6 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { SelectField } from '../../components/fields/SelectField.tsx';
 import { navigate } from '../../routes/useRoute.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
@@ -37,7 +37,7 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
       submit={submit}
       close={close}
     >
-      <Choice
+      <SelectField
         label={words.size}
         options={sizes.map((size) => [
           size,
@@ -46,7 +46,7 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
         value={hosts}
         onChange={setHosts}
       />
-      <Choice
+      <SelectField
         label={words.speed}
         options={[
           [1, words.realSpeed],
@@ -56,7 +56,7 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
         onChange={setSpeed}
       />
       {hosts === 1 ? null : (
-        <Choice
+        <SelectField
           label={words.highAvailability}
           options={[
             [kinds.setUp, words.setUp],
@@ -68,25 +68,5 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
         />
       )}
     </FormDialog>
-  );
-}
-
-interface ChoiceProps {
-  label: string;
-  options: [number, string][];
-  value: number;
-  onChange: (value: number) => void;
-}
-
-function Choice({ label, options, value, onChange }: ChoiceProps) {
-  const id = useId();
-  return (
-    <FormGroup label={label} fieldId={id}>
-      <FormSelect id={id} value={value} onChange={(_event, choice) => onChange(Number(choice))}>
-        {options.map(([option, text]) => (
-          <FormSelectOption key={option} value={option} label={text} />
-        ))}
-      </FormSelect>
-    </FormGroup>
   );
 }

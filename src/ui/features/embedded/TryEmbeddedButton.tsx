@@ -1,20 +1,11 @@
-import { Button } from '@patternfly/react-core';
-import { useState } from 'react';
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { StartEmbeddedDialog } from './StartEmbeddedDialog.tsx';
 import { texts } from './texts.ts';
 
 /** Shown where there is nothing else to look at. Empty once there is an embedded cluster. */
-export function TryEmbeddedButton() {
-  const there = useConsole((state) => state.embedded !== null);
-  const [open, setOpen] = useState(false);
-  if (there && !open) return null;
-  return (
-    <>
-      <Button variant="secondary" onClick={() => setOpen(true)}>
-        {texts.start.title}
-      </Button>
-      {open ? <StartEmbeddedDialog close={() => setOpen(false)} /> : null}
-    </>
-  );
-}
+export const TryEmbeddedButton = () => (
+  <DialogButton text={texts.start.title} isOffered={useConsole((state) => state.embedded === null)}>
+    {(close) => <StartEmbeddedDialog close={close} />}
+  </DialogButton>
+);

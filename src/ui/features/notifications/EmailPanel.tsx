@@ -1,9 +1,9 @@
 import { Checkbox, Grid } from '@patternfly/react-core';
 import { smtpSecurities } from '../../../contract/cluster/notifications.ts';
 import { LongTextField } from '../../components/fields/LongTextField.tsx';
+import { SelectField } from '../../components/fields/SelectField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { Choice } from './Choice.tsx';
 import { type FieldsProps, isBasic } from './form.ts';
 import { type SmtpForm, tidied, usualPorts } from './smtpForm.ts';
 import { texts } from './texts.ts';
@@ -69,11 +69,10 @@ function ServerFields({ form: { smtp }, view, problems: { smtp: problems = {} },
         onBlur={() => change(tidied(smtp))}
       />
       <Grid hasGutter md={6}>
-        <Choice
+        <SelectField
           label={words.security}
           value={smtp.security}
-          options={smtpSecurities}
-          names={words.securities}
+          options={smtpSecurities.map((each) => [each, words.securities[each]])}
           onChange={(security) => change({ security })}
         />
         <TextField

@@ -1,9 +1,9 @@
 import { Alert, Checkbox } from '@patternfly/react-core';
 import { webhookForms } from '../../../contract/cluster/notifications.ts';
 import { LongTextField } from '../../components/fields/LongTextField.tsx';
+import { SelectField } from '../../components/fields/SelectField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
-import { Choice } from './Choice.tsx';
 import { type FieldsProps, isBasic, isUnencrypted, serviceAt, takesCertificate } from './form.ts';
 import { texts } from './texts.ts';
 
@@ -25,11 +25,13 @@ export function WebhookPanel({ form, view, problems, live, set }: FieldsProps) {
         />
         {form.webhookOn ? (
           <>
-            <Choice
+            <SelectField
               label={words.service}
               value={form.webhookForm}
-              options={isBasic(view) ? ['json'] : webhookForms}
-              names={words.services}
+              options={(isBasic(view) ? (['json'] as const) : webhookForms).map((each) => [
+                each,
+                words.services[each],
+              ])}
               onChange={(webhookForm) => set({ webhookForm })}
             />
             <TextField

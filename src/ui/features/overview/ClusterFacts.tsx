@@ -3,6 +3,7 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import { isUpToDate, selectBackups } from '../../../health/site/backups.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { type LinkSummary, linkSummaries } from '../../../health/site/heartbeat.ts';
+import { selectVmware } from '../../../health/site/vmware.ts';
 import { formatPart, formatSpan } from '../../components/format.ts';
 import { Fact, FactDetail } from '../../components/layout/Fact.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
@@ -70,10 +71,17 @@ function HostCount({ cluster }: { cluster: Cluster }) {
   const online = members.filter((member) => member.online).length;
   const live = cluster.hosts.filter(({ host }) => host?.freshness === 'live').length;
   const all = cluster.hosts.length;
+  const vmware = useConsole(selectVmware)[cluster.key]?.hosts ?? [];
+  const answering = vmware.filter((host) => host.live).length;
   return (
     <>
       <Status tone={share(online, members.length, cluster)}>{words.online(online, members.length)}</Status>
       <FactDetail>{live === all ? words.allConnected : words.connected(live, all)}</FactDetail>
+      {vmware.length === 0 ? null : (
+        <Status tone={share(answering, vmware.length, cluster)}>
+          {words.vmwareHosts(answering, vmware.length)}
+        </Status>
+      )}
     </>
   );
 }
@@ -195,7 +203,7 @@ function BackupCount({ cluster }: { cluster: Cluster }) {
 }
 
 function BackupOutlook({ cluster }: { cluster: Cluster }) {
-  const { rows = [], repositories = [] } = useConsole(selectBackups)[cluster.key] ?? {};
+  const { rows, repositories } = useConsole(selectBackups)[cluster.key] ?? { rows: [], repositories: [] };
   const now = useNow();
   const next = Math.min(...rows.map((row) => row.next ?? now));
   return (

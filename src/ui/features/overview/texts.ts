@@ -63,6 +63,7 @@ const facts = {
   defined: (vms: number) => `${count(vms, 'VM')} defined`,
   allProtected: 'all of them protected',
   backups: 'Backups',
+  vmwareHosts: (online: number, all: number) => `VMware: ${online} of ${all}`,
   nextBackup: 'Next backup',
   due: 'due now',
   within: (span: string) => `in ${span}`,

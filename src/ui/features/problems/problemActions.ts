@@ -46,7 +46,17 @@ const places: readonly {
   { ids: ['host-failed'], text: words.openOverview, tab: 'overview' },
   { ids: ['vms-unprotected', 'vms-untried', 'restore-not-started'], text: words.showVms, tab: 'vms' },
   { ids: ['backup', 'vms-not-backed-up', 'restore'], text: words.openBackups, tab: 'backups' },
-  { ids: ['vmware'], text: words.openVmware, tab: 'vmware' },
+  {
+    ids: ['vmware-move', 'vmware-probe', 'vmware-locks', 'vmware-storage'],
+    text: words.openVmware,
+    tab: 'vmware',
+  },
+  {
+    ids: ['vmware-vm', 'vmware-vms', 'vmware-disk', 'vmware-same-uuid', 'vmware-no-point'],
+    text: words.showVms,
+    tab: 'vms',
+  },
+  { ids: ['vmware'], text: words.showHosts, tab: 'hosts' },
   { ids: ['notifications'], text: words.openNotifications, tab: 'notifications' },
   { ids: ['policy', 'start-timeout-short'], text: words.openPriorities, tab: 'priorities' },
 ];

@@ -15,6 +15,7 @@ const actions = {
   openOverview: 'Show what to do',
   showVms: 'Show VMs',
   openBackups: 'Open backups',
+  showHosts: 'Show hosts',
   openVmware: 'Open VMware',
   openNotifications: 'Open notifications',
   openPriorities: 'Open priorities',

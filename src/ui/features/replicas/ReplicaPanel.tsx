@@ -4,6 +4,7 @@ import { type ReplicasSection, type SentReplica } from '../../../contract/vm/rep
 import { type Cluster } from '../../../health/site/clusters.ts';
 import { type VmRow } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Status } from '../../components/status/Status.tsx';
@@ -89,7 +90,6 @@ function OldDisksOn({
   section: ReplicasSection;
 }) {
   const call = useCall();
-  const [isAsking, setAsking] = useState(false);
   const sets = old.filter((each) => each.uuid === uuid && each.until > 0);
   const words = texts.old;
   if (sets.length === 0) return null;
@@ -100,20 +100,19 @@ function OldDisksOn({
           {words.kept(host, momentWord(until, 0))} <span className="mm-code">{files.join(', ')}</span>
         </p>
       ))}
-      <Button variant="link" isInline onClick={() => setAsking(true)}>
-        {words.button}
-      </Button>
-      {isAsking ? (
-        <ActionDialog
-          title={words.title(host)}
-          action={words.action}
-          isDanger
-          perform={() => call('replica.discard', { clusterId, node: host, uuid })}
-          close={() => setAsking(false)}
-        >
-          <p>{words.meaning}</p>
-        </ActionDialog>
-      ) : null}
+      <DialogButton text={words.button} variant="link" isInline>
+        {(close) => (
+          <ActionDialog
+            title={words.title(host)}
+            action={words.action}
+            isDanger
+            perform={() => call('replica.discard', { clusterId, node: host, uuid })}
+            close={close}
+          >
+            <p>{words.meaning}</p>
+          </ActionDialog>
+        )}
+      </DialogButton>
     </div>
   );
 }

@@ -82,7 +82,7 @@ function useSteps(): Record<Goal, Step[]> {
   );
   const site = useConsole(selectClusters).find(({ id, viewFrom }) => id !== null && !viewFrom.embedded);
   const key = site?.key ?? '';
-  const { repositories = [], rows = [] } = useConsole(selectBackups)[key] ?? {};
+  const { rows, repositories } = useConsole(selectBackups)[key] ?? { rows: [], repositories: [] };
   const vmware = useConsole(selectVmware)[key];
   const esxi = vmware?.hosts ?? [];
   const { email, webhook, ping } = useConsole(selectPolicies)[key]?.section.notifications ?? {};

@@ -11,7 +11,6 @@ import { ProbesPanel } from './hosts/ProbesPanel.tsx';
 import { MoveDialog } from './moves/MoveDialog.tsx';
 import { MovesPanel } from './moves/MovesPanel.tsx';
 import { screen as words } from './texts/hosts.ts';
-import { VmwareProblems } from './VmwareProblems.tsx';
 
 /** What only VMware hosts have: probes, datastores, and moves to KVM. */
 export function VmwareScreen({ cluster }: { cluster: Cluster }) {
@@ -48,7 +47,6 @@ export function VmwareScreen({ cluster }: { cluster: Cluster }) {
         </Nothing>
       ) : (
         <>
-          <VmwareProblems cluster={cluster} />
           <ProbesPanel clusterId={clusterId} hosts={vmware.hosts} />
           <MovesPanel cluster={cluster} clusterId={clusterId} vmware={vmware} />
           <DatastoresPanel hosts={vmware.hosts} />

@@ -57,7 +57,7 @@ export function JobFields({ form, problems, change, vms, isToVault = false }: Jo
           onChange={(limit) => change({ limit })}
         />
       </FormGroup>
-      <SelectField
+      <SelectField<string>
         label={words.check}
         value={form.verify}
         options={Object.entries(isToVault ? texts.vaults.checks : words.checks)}
@@ -86,7 +86,7 @@ function DiskFields({ form, problems, change, vms }: JobFieldsProps) {
         help={words.disksHelp}
         onChange={(excludeText) => change({ excludeText })}
       />
-      <SelectField
+      <SelectField<string>
         label={words.addDisk}
         value=""
         options={[['', disks.length === 0 ? words.noSecondDisk : ''], ...disks]}

@@ -278,7 +278,7 @@ function FormatSelect({ value, onlyRaw, onChange }: FormatSelectProps) {
       label={words.format}
       value={value}
       options={offered.map((format) => [format, words.formats[format]])}
-      onChange={(format) => onChange(format as DiskFormat)}
+      onChange={onChange}
     >
       {onlyRaw ? <p className="mm-dim">{words.onlyRaw}</p> : null}
     </SelectField>

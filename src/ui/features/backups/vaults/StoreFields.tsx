@@ -27,7 +27,7 @@ export function StoreFields({
   return (
     <>
       {isKnown ? null : (
-        <SelectField
+        <SelectField<string>
           label={words.where}
           value={form.place}
           options={Object.entries(words.places)}

@@ -87,7 +87,7 @@ export const removal = {
   replicas: (vms: readonly string[]) =>
     `The replicas of ${firstOf(vms, 8)} stay as files, in .minime-replicas beside the disks. To free that room, delete them first on the pages of their VMs.`,
   esxiSilentHint: 'Key and account then stay there, until you remove them yourself.',
-  esxiProtected: 'Switch off the failover of VMware hosts first, under VMware.',
+  esxiProtected: 'Switch off the failover of VMware hosts first, under Hosts.',
   hostTitle: (host: string, cluster: string) => `Remove ${host} from ${cluster}?`,
   hostName: 'the name of the host',
   hostAction: 'Remove host',

@@ -93,6 +93,7 @@ function Dialog(props: DialogProps) {
   const vmware = useConsole((state) => selectVmware(state)[props.cluster.key]);
   const { action, targets, rows } = props.asking;
   const { kvm, vmware: vm } = rows[0] ?? {};
+  if (isOrder(action)) return <ConfirmPowerDialog {...props} />;
   switch (action) {
     case 'migrate':
       return <MigrateDialog {...props} vms={targets} />;
@@ -112,8 +113,6 @@ function Dialog(props: DialogProps) {
       return vm && vmware && <ToKvmDialog {...props} vmware={vmware} vm={vm} />;
     case 'move-to-kvm':
       return vmware && <MoveDialog {...props} vmware={vmware} first={targets.map(({ uuid }) => uuid)} />;
-    default:
-      return <ConfirmPowerDialog {...props} />;
   }
 }
 

@@ -4,7 +4,8 @@ import { texts } from '../../replicas/texts.ts';
 import { type InventoryVm } from '../rows/inventoryVm.ts';
 
 /** Whether another host could start the VM. Only this part is drawn again when its replica ages. */
-export function Protection({ row: { protection, uuid, live, reporterId } }: { row: InventoryVm }) {
+export function Protection({ row, hasWord = true }: { row: InventoryVm; hasWord?: boolean }) {
+  const { protection, uuid, live, reporterId } = row;
   const sent = useConsole((state) =>
     state.sections.replicas[reporterId]?.sent.find((each) => each.uuid === uuid),
   );
@@ -17,7 +18,7 @@ export function Protection({ row: { protection, uuid, live, reporterId } }: { ro
   ];
   return (
     <>
-      <Status tone={protection.tone}>{protection.word}</Status>
+      {hasWord && <Status tone={protection.tone}>{protection.word}</Status>}
       {lines.map(
         (line) =>
           line && (

@@ -43,6 +43,7 @@ export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
       </>
     );
   };
+  const isBlocked = readiness?.problems.some(({ severity }) => severity === 'error');
   const active = rows.filter(({ runningOn }) => runningOn.length > 0);
   return (
     <Panel title={words.all}>
@@ -51,7 +52,7 @@ export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
           {sum(
             words.sums.host,
             active,
-            (row) => row.failsOver && (row.leavesPlatform || !withoutRoom.has(row.uuid)),
+            (row) => !isBlocked && row.failsOver && (row.leavesPlatform || !withoutRoom.has(row.uuid)),
           )}
         </Fact>
         <Fact name={words.ofAll.storage}>

@@ -17,7 +17,6 @@ import { routeHref } from '../../../routes/routes.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectPolicies } from '../../../store/selectors/policy.ts';
 import { StartFromReplica } from '../../replicas/StartFromReplica.tsx';
-import { useReplicas } from '../../replicas/useReplicas.ts';
 import { ProtectDialog } from '../../vmware/failover/ProtectDialog.tsx';
 import { offeredActions } from '../actions/targets.ts';
 import { actionLabel, useAct } from '../actions/VmActions.tsx';
@@ -37,7 +36,7 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
   const policy = useConsole(selectPolicies)[key]?.policy;
   const vmware = useConsole(selectVmware)[key];
   const readiness = useConsole((state) => state.readiness[clusterId]);
-  const hasReplica = useReplicas(key).some(({ sent }) => sent.some(({ uuid }) => uuid === row.uuid));
+  const blocking = readiness?.problems.find(({ severity }) => severity === 'error');
   const planned = readiness?.hosts
     .find(({ host }) => host === failed[0])
     ?.plan?.vms.find(({ uuid }) => uuid === row.uuid);
@@ -55,17 +54,21 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
   const remedies = offeredActions([row], new Map()).filter(
     ({ action }) => action === 'replicate' || action === 'kvm-fallback',
   );
+  const isPlanned =
+    planned !== undefined && !row.leavesPlatform && !row.views.unprotected && blocking === undefined;
   return (
     <>
+      {blocking && <Status tone="error">{blocking.title}</Status>}
       {isOff(row.state) && !row.views.down ? <Status tone="off">{words.isOff}</Status> : null}
-      {planned && !row.leavesPlatform && !row.views.unprotected ? (
-        <Planned planned={planned} afterS={answer?.startedAtS[row.uuid]} />
-      ) : null}
+      {isPlanned ? <Planned planned={planned} afterS={answer?.startedAtS[row.uuid]} /> : null}
       <div>
-        <Protection row={row} />
+        <Protection row={row} hasWord={!isPlanned || row.protection.tone !== 'ok'} />
       </div>
-      {planned?.outcome === 'start' && row.failsOver && !hasReplica ? (
+      {planned?.outcome === 'start' && row.failsOver && !row.isReplicated ? (
         <p className="mm-dim">{words.noLoss}</p>
+      ) : null}
+      {row.failsOver && (row.awaitsAdmin ?? cluster.view.fencing.method === 'none') ? (
+        <Status tone="warning">{words.awaitsAdmin}</Status>
       ) : null}
       <StartFromReplica
         clusterId={clusterId}

@@ -155,7 +155,7 @@ function Proofs({ clusterId, backups, row, point }: Site & { row: BackupRow; poi
   const tasks = backups.tasks.filter(({ vm }) => vm.uuid === uuid);
   const { points, error } = usePoints(
     { clusterId, node: through?.name ?? null, folder, vm: uuid },
-    `${point} ${tasks.map(({ endedAt }) => endedAt)}`,
+    `${point} ${tasks.map(({ endedAt }) => endedAt).join()}`,
   );
   const ask = useAction((kind: 'verify' | 'test-boot') =>
     call('backups.ask', {
@@ -170,11 +170,14 @@ function Proofs({ clusterId, backups, row, point }: Site & { row: BackupRow; poi
   const line = (kind: 'verify' | 'test-boot', at: number | undefined, isGood: boolean) => {
     const { passed, other, never, button } = words[kind];
     const task = tasks.find((each) => each.kind === kind);
+    const isOfNewest = newestFirst?.[0]?.[kind === 'verify' ? 'verified' : 'boot'] !== undefined;
     const isBusy = task !== undefined && task.endedAt === undefined;
     return (
       <div>
         <Status tone={isBusy ? 'working' : isGood ? 'ok' : 'warning'}>
-          {at === undefined ? never : `${isGood ? passed : other} ${formatAge(at, now)}`}
+          {at === undefined
+            ? never
+            : `${isGood ? passed : other} ${formatAge(at, now)}${isOfNewest ? '' : words.older}`}
         </Status>{' '}
         <Button variant="link" isInline isDisabled={isBusy || ask.pending} onClick={() => void ask.run(kind)}>
           {button}

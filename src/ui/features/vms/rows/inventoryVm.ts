@@ -27,6 +27,9 @@ export interface InventoryVm
   failsOver: boolean;
   /** True if that host would be of another platform, which plans leave out. */
   leavesPlatform?: boolean;
+  isReplicated: boolean;
+  /** True if it would start only on an admin's word. Absent if the fencing of its cluster decides. */
+  awaitsAdmin?: boolean;
   /** The filters that show it. */
   views: Partial<Record<VmView, boolean>>;
   ability: (action: VmAction) => Ability | undefined;

@@ -27,6 +27,7 @@ export function kvmRow(row: VmRow): InventoryVm {
     status: rowStatus(row),
     protection: { ...protectionStatus(row), ...(!row.protected && { because: firstReason(row) }) },
     failsOver: hasPeers && live && row.protected && !isUntried(row),
+    isReplicated: vm.protection.replicated === true,
     views: {
       running: live && isRunning(state) && !isOutdated(vm),
       down: isMissed(left) || isWaiting(left),

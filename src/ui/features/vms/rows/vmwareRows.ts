@@ -62,6 +62,8 @@ export function vmwareRows(
       status: copy === undefined ? (down ?? statusOf(vm)) : copyStatus(copy, runsNow(vm)),
       failsOver: live && protection.tone !== 'warning',
       leavesPlatform: places.hosts.length === 0,
+      isReplicated: vm.replica !== undefined,
+      awaitsAdmin: host.known.board === undefined && (vm.replica !== undefined || places.hosts.length === 0),
       views: {
         running: runsNow(vm) && !isOutdated(vm),
         down: down !== undefined,

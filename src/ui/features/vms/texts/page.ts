@@ -88,6 +88,8 @@ const losses = {
   restarts: (host: string, after: string | undefined) =>
     `Restarts on ${host}${after === undefined ? '' : ` after about ${after}`}`,
   staysDown: (reason: string) => `Stays down. ${reason}`,
+  awaitsAdmin: 'It waits until you confirm that its host is off.',
+  older: ' (an older point)',
   noLoss: 'It loses nothing that it has written to its disks.',
   addHost: 'Add a second host',
   protect: 'Protect its host…',

@@ -1,8 +1,7 @@
-import { Button } from '@patternfly/react-core';
-import { useState } from 'react';
 import type { Finding } from '../../../../contract/finding.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { hosts as words } from '../texts/hosts.ts';
 import { LogInDialog } from './LogInDialog.tsx';
@@ -16,23 +15,20 @@ export function EsxiRemedy({ cluster, finding }: { cluster: Cluster; finding: Fi
   const host = useConsole((state) =>
     selectVmware(state)[cluster.key]?.hosts.find(({ name }) => name === finding.host),
   );
-  const [isOpen, setOpen] = useState(false);
   if (host === undefined || cluster.id === null) return null;
   const isProbe = finding.id === 'vmware-probe-failed';
   const isRefused =
     finding.id === 'vmware-host-silent' && !ofNetwork.includes(host.silent?.error.kind ?? 'timeout');
   if (!isProbe && !isRefused) return null;
-  const close = () => setOpen(false);
   return (
-    <>
-      <Button variant="secondary" size="sm" onClick={() => setOpen(true)}>
-        {isProbe ? words.showProbe : words.setUpAgain}
-      </Button>
-      {!isOpen ? null : isProbe ? (
-        <ProbeDialog clusterId={cluster.id} host={host} close={close} />
-      ) : (
-        <LogInDialog known={host.known} close={close} />
-      )}
-    </>
+    <DialogButton text={isProbe ? words.showProbe : words.setUpAgain} size="sm">
+      {(close) =>
+        isProbe ? (
+          <ProbeDialog clusterId={cluster.id ?? ''} host={host} close={close} />
+        ) : (
+          <LogInDialog known={host.known} close={close} />
+        )
+      }
+    </DialogButton>
   );
 }

@@ -5,6 +5,7 @@ import { type Cluster, selectClusters } from '../../../../health/site/clusters.t
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { LongTextField } from '../../../components/fields/LongTextField.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -12,7 +13,6 @@ import { navigate, useRoute } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { keyStays, screen, setUp, setUpWorkstation } from '../texts/hosts.ts';
 import { type EsxiFields, isSameHost, proposeFields, readFields } from './esxiForm.ts';
-import { FoldersField } from './FoldersField.tsx';
 
 const wordsFor = ({ workstation }: FoundEsxi): typeof setUp =>
   workstation === undefined ? setUp : setUpWorkstation(workstation.user);
@@ -123,7 +123,7 @@ function SetUp({
           {workstation === undefined ? <TextField {...field('apiPort')} /> : null}
         </div>
       </div>
-      {workstation === undefined ? null : <FoldersField {...field('folders')} />}
+      {workstation === undefined ? null : <LongTextField help={words.foldersHelp} {...field('folders')} />}
       <FormGroup role="group" label={words.plan} fieldId={`${id}-plan`}>
         <List className="mm-esxi-plan">
           {words.steps(found.fingerprint).map((step) => (

@@ -16,8 +16,6 @@ export const screen = {
   add: 'Add ESXi host',
   addWorkstation: 'Add Workstation host',
   move: 'Move to KVM…',
-  problems: 'Problems',
-  decide: 'Start them or leave them off on the Overview',
 };
 
 export const hosts = {
