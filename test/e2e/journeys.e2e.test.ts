@@ -23,7 +23,7 @@ const follow = (name) => pressOn(page.getByRole('link', { name, exact: true }).f
 const seen = (text, timeout) => page.getByText(text).first().waitFor({ timeout });
 const atStep = (text, timeout) => page.locator('[aria-current=step]').getByText(text).waitFor({ timeout });
 const submit = () => pressOn(page.getByRole('dialog').locator('button[type=submit]'));
-const plugIn = (host) => shell(host, `mkdir /mnt/usb; mount ${lab.devices.spare} /mnt/usb`);
+const plugIn = (host) => shell(host, `umount /srv/vms; mkdir /mnt/usb; mount ${lab.devices.spare} /mnt/usb`);
 
 async function look(name) {
   const picture = (theme) =>

@@ -46,13 +46,17 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
 
   test('replicates VMs of ESXi, to the other host and to KVM', async () => {
     const { page } = consoles;
+    // Only this one is sure to have room.
+    await openTab(page, 'Overview');
+    await breakIt(page, 'Boot embedded-3');
+    await page.getByText('3 of 3 at home').waitFor();
     await openTab(page, 'Hosts');
     await click('Protect…');
     await click('Protect 2 hosts');
     await page.getByText('Failover is on for 2 of 2 VMware hosts').waitFor();
     for (const [vm, peer] of [
       ['crm', ''],
-      ['intranet', 'embedded-2'],
+      ['intranet', 'embedded-3'],
       ['accounting', 'esxi-2'],
     ]) {
       await findVm(page, vm);
@@ -70,7 +74,7 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
       .getByText(/^would lose/)
       .nth(2)
       .waitFor();
-    await see('embedded-2 (KVM)');
+    await see('embedded-3 (KVM)');
   });
 
   test('shows the loss before they start, also for one that was off', async () => {

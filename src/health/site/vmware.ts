@@ -28,6 +28,7 @@ export interface EsxiVm extends VmwareVmView {
 export interface ClusterVmware {
   settings: VmwareSettings;
   moves: readonly KvmMove[];
+  problems: VmwareSection['problems'];
   progress: KeeperView['progress'];
   points: NonNullable<KeeperView['points']>;
   /** The host that reports all this. */
@@ -98,6 +99,7 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
   return {
     ...{ settings, moves, from: best.host, keeper, hosts },
     progress: (keeper === null ? undefined : last?.section.keeper?.progress) ?? {},
+    problems: last?.section.problems ?? [],
     points: last?.section.keeper?.points ?? {},
     vms: listed.filter((vm) => !isOutdated(vm)),
     listed,

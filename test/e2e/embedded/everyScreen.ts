@@ -50,7 +50,7 @@ export function everyScreen(): void {
       await openTab(page, 'Fire drill');
       await page.getByLabel('Host', { exact: true }).selectOption('embedded-3');
       await page.getByRole('button', { name: 'Dry run' }).click();
-      await page.getByText(/^Restarts on embedded-\d after about \d+ s/).waitFor();
+      await page.getByRole('heading', { name: 'If embedded-3 failed now' }).waitFor();
       await look('drill');
       await page.getByRole('button', { name: 'Real drill…' }).click();
       await look('drill-confirm');

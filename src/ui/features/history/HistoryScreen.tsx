@@ -84,14 +84,16 @@ function HistoryList({ cluster, rows }: { cluster: Cluster; rows: HistoryRow[] }
           className="mm-filter"
         />
         <ToggleGroup aria-label={texts.show}>
-          {historyViews.map((name) => (
-            <ToggleGroupItem
-              key={name}
-              text={texts.view(name, rows.filter((row) => inView(row, name)).length)}
-              isSelected={view === name}
-              onChange={() => show(name, filter)}
-            />
-          ))}
+          {historyViews
+            .filter((name) => rows.some((row) => inView(row, name)))
+            .map((name) => (
+              <ToggleGroupItem
+                key={name}
+                text={texts.view(name, rows.filter((row) => inView(row, name)).length)}
+                isSelected={view === name}
+                onChange={() => show(name, filter)}
+              />
+            ))}
         </ToggleGroup>
         {last === 1 ? null : (
           <Pagination

@@ -1,11 +1,11 @@
 import type { LogGroup, LogQuery, LogTime } from '../../../contract/host-api/hostLog.ts';
 
 export const texts = {
-  notForEmbedded: 'It keeps no journal. See the history of its cluster.',
+  notForEmbedded: 'It keeps no journal. See History.',
   table: (host: string) => `Log of ${host}`,
   group: 'Source',
   groups: {
-    important: 'Cluster, VMs and kernel errors',
+    important: 'Services, VMs and kernel errors',
     minime: 'Minime',
     cluster: 'Corosync, Pacemaker and SBD',
     vms: 'libvirt and QEMU',

@@ -7,7 +7,7 @@ export const texts = {
   notManaged: 'This cluster was not deployed by Minime',
   notManagedHint: 'Minime sends notifications only from clusters that it deployed.',
   reading: 'Reading the settings',
-  unreachable: 'No host of this cluster can be reached',
+  unreachable: 'No host can be reached',
   unreachableHint: 'The settings are shown as soon as one responds.',
   outdated: 'The hosts cannot send notifications yet',
   outdatedHint: 'Their host program is older than this console. Update it on the Hosts page.',
@@ -20,7 +20,7 @@ export const texts = {
   },
   form: {
     intro:
-      'The hosts send these themselves, even when Minime is closed: when a failover begins, waits for you or ends, when fencing fails, and when VMs have no recent backup. A failover never waits for a notification.',
+      'The hosts send these themselves, even when Minime is closed: when VMs go down, wait for you or run again, and when they have no recent backup. No restart waits for a notification.',
     email: 'E-mail',
     sendEmail: 'Send e-mail',
     to: 'To',
@@ -56,7 +56,7 @@ export const texts = {
       'Anyone on the network path can read the messages, and the address, which is all they need to post. Use https:// if the server offers it.',
     certificate: 'Certificate of the webhook',
     url: 'Address',
-    urlHelp: 'Stored encrypted with the cluster key, and not shown again.',
+    urlHelp: 'Stored encrypted, and not shown again.',
     newUrl: (server: string) => `New address, in place of the one at ${server}`,
     newUrlHelp: 'Leave empty to keep the current one. It is not shown, because anyone who knows it can post.',
     save: 'Save',

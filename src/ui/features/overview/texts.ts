@@ -120,7 +120,7 @@ const hosts = {
 const readiness = {
   title: 'If a host failed now',
   calculating: 'Calculating…',
-  notConnected: 'No host of this cluster is connected, so it cannot be calculated.',
+  notConnected: 'No host is connected, so it cannot be calculated.',
   updated: 'updated',
   vmsUnknown: 'its running VMs are not known',
   why: 'Why',
@@ -228,7 +228,7 @@ const fencing = {
   unreadable: 'cannot be read',
   slots: (disk: string) => `Slots of ${disk}`,
   history: 'Fencing history',
-  neverFenced: 'No host of this cluster has been fenced.',
+  neverFenced: 'No host has been fenced.',
   event: (host: string, action: string, outcome: keyof typeof fencingOutcomes) =>
     `${host} ${action}: ${fencingOutcomes[outcome]}`,
   by: (client: string) => `by ${client}`,

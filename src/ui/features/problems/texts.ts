@@ -2,11 +2,11 @@ import { count } from '../../../util/words.ts';
 
 const screen = {
   title: 'All problems',
-  context: 'All clusters',
+  context: 'All hosts',
   order: 'Worst first',
   none: 'No problems on any host.',
-  noneNew: 'No new problems. The overview of a cluster lists those that admins have acknowledged.',
-  unknown: 'Not up to date: there is a cluster with no connected host.',
+  noneNew: 'No new problems. The Overview lists those that admins have acknowledged.',
+  unknown: 'Not up to date: some hosts are not connected.',
   openHost: 'Open host',
 };
 
@@ -68,14 +68,13 @@ const down = {
   start: (vms: number) => (vms === 1 ? 'Start now' : `Start ${count(vms, 'VM')} now`),
   /** Follows a request to start them, since the cluster may leave them down for the same reasons. */
   requested:
-    'The cluster is trying again. What is still listed after some seconds cannot start for the reason given.',
+    'Minime is trying again. What is still listed after some seconds cannot start for the reason given.',
   leaveOff: 'Leave off…',
   restore: (vm: string) => `Restore ${vm} from its backup`,
   leaveOffTitle: (vm: string) => `Leave ${vm} off?`,
   chooseTitle: 'Which VMs should stay off?',
   leaveOffAction: 'Leave off',
-  leaveOffMeaning:
-    'The cluster stops trying to start what you leave off. You can start it yourself at any time.',
+  leaveOffMeaning: 'Minime stops trying to start what you leave off. You can start it yourself at any time.',
 };
 
 export const texts = { screen, actions, accept, acknowledge, acknowledged, down };

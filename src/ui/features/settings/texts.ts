@@ -35,7 +35,7 @@ export const texts = {
   desktop: {
     title: 'Desktop notifications',
     label: 'Notify me when a failover begins and ends',
-    hint: 'Shown while Minime is open, even in the background. For alerts when it is closed, set up Notifications of the cluster.',
+    hint: 'Shown while Minime is open, even in the background. For alerts when it is closed, set up Notifications.',
     test: 'Show a test notification',
     testTitle: 'Minime can reach you',
     testBody: 'Nothing has happened: this is a test.',

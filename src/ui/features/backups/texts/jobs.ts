@@ -18,7 +18,7 @@ export const jobs = {
   reviewTitle: (job: string) => `Let ${job} delete restore points that it did not make?`,
   reviewAction: 'Let it delete them',
   reviewMeaning: (retention: string) =>
-    `They are from another cluster, or were made by hand. The job keeps ${retention}, so its next backups would delete these, and later ones as they age. To keep them, edit the job to keep more, or keep single points.`,
+    `They are from another installation, or were made by hand. The job keeps ${retention}, so its next backups would delete these, and later ones as they age. To keep them, edit the job to keep more, or keep single points.`,
   edit: 'Edit',
   editJob: (job: string) => `Edit ${job}`,
   remove: 'Remove',

@@ -7,7 +7,7 @@ export const page = {
   notManaged: 'This cluster was not deployed by Minime',
   notManagedWhy: 'Minime backs up VMs only in clusters that it deployed.',
   reading: 'Reading the backups',
-  notConnected: 'No host of this cluster can be reached',
+  notConnected: 'No host can be reached',
   notConnectedHint: 'Its backups are shown as soon as one responds.',
   none: 'No VMs are backed up',
   why: 'High availability protects against host failures, not against lost disks, broken guests or mistakes. Minime backs up running VMs, copies only what changed, and keeps each restore point as a plain disk image.',
@@ -99,7 +99,7 @@ export const recovery = {
   mayStillRun:
     'Several sites share the repository. This one has the latest backup, so it may still run. Start its VMs only if it is the lost one.',
   startWarning: 'Only if they run nowhere else: they have the addresses of the originals.',
-  whichSite: 'Lost cluster or host',
+  whichSite: 'Lost site',
   vms: 'VMs',
   vmsOf: (site: string, moment: string) => `VMs of ${site} at its last backup, ${moment}`,
   wasOff: 'It was off, and is not started.',

@@ -77,7 +77,7 @@ export const place = {
     machine: {
       label: 'A machine over SSH',
       description:
-        'A NAS or any Linux machine outside the cluster. Its backups survive the loss of the storage of your VMs.',
+        'A NAS or any other Linux machine. Its backups survive the loss of the storage of your VMs.',
     },
   } satisfies Record<PlaceKind, { label: string; description: string }>,
   folderAlone: {
@@ -158,8 +158,8 @@ export const slow = {
 /** Restore points that this cluster has not signed. */
 export const foreign = {
   title: (vms: number) =>
-    `This repository has restore points of ${count(vms, 'VM')} that this cluster did not sign`,
-  why: 'They are probably from another cluster, or from this one before it was deployed again. Minime signs restore points so that no one can tamper with them unnoticed.',
+    `This repository has restore points of ${count(vms, 'VM')} that were not signed here`,
+  why: 'They are probably from another installation of Minime, or from an earlier one. Minime signs restore points so that no one can tamper with them unnoticed.',
   trust: 'Trust them',
   trustMeaning:
     'You can then restore them, and new backups continue from them. No job deletes one before it has asked you. Do this only if no one else can write to this storage.',

@@ -39,7 +39,7 @@ export const restore = {
   imagesFolderHelp:
     'An existing folder on this host. Nothing in it is overwritten, and nothing is written if there is too little free space.',
   folder: 'Folder for its disks',
-  kvmFolderHelp: 'An existing folder of that host. On shared storage, or with a replica, it can fail over.',
+  kvmFolderHelp: 'An existing folder of that host.',
   onKvm: (label: string) => `${label} on KVM`,
   esxi: {
     bringBack: (vm: string) => `Bring ${vm} back on VMware`,
@@ -49,7 +49,7 @@ export const restore = {
     host: 'VMware host',
     datastore: 'Datastore',
     room: (datastore: string, free: string) => `${datastore}, ${free} free`,
-    none: 'This cluster has no VMware host.',
+    none: 'There is no VMware host.',
     silent: (host: string) => `${host} does not answer.`,
     notProved: (host: string) => `The probe of ${host} has not proved restores.`,
   },

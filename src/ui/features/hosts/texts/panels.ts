@@ -32,7 +32,7 @@ export const connection = {
 
 export const system = {
   title: 'System',
-  none: 'Available once the host is set up. Deploy a cluster to do that.',
+  none: 'Available once the host is set up.',
   hostName: 'Host name',
   distribution: 'Distribution',
   kernel: 'Kernel',

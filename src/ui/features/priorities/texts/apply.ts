@@ -3,7 +3,7 @@ import { count } from '../../../../util/words.ts';
 const review = {
   title: (changes: number, cluster: string) => `Apply ${count(changes, 'change')} to ${cluster}?`,
   meaning:
-    'They take effect on all hosts at once, and apply to any failover that starts from then on. No VM is started, stopped or moved now.',
+    'They take effect at once, for any restart that begins from then on. No VM is started, stopped or moved now.',
   contradicts: 'A policy that contradicts itself cannot be applied:',
   changes: 'Changes',
   apply: 'Apply',

@@ -5,7 +5,7 @@ export const texts = {
   notDeployedBody:
     'Minime sets priorities only in clusters that it deployed. To use them, remove the present cluster configuration from the hosts, then deploy the cluster with Minime.',
   reading: 'Reading the policy',
-  notReachable: 'No host of this cluster can be reached',
+  notReachable: 'No host can be reached',
   notReachableBody: 'The priorities are shown as soon as one responds.',
   notReachableAction: 'See why on its hosts',
   defaults: 'Defaults, not edited yet',
@@ -13,7 +13,7 @@ export const texts = {
   revisionBy: (revision: number, admin: string) => `Revision ${revision} by ${admin}`,
   readOnly: {
     notConnected:
-      'No host of this cluster is online with quorum. These are the last known priorities; you can change them once one responds.',
+      'No host is online with quorum. These are the last known priorities; you can change them once one responds.',
     noRoot: (host: string) =>
       `Minime has no root access on ${host}. Connect as root, or as a user with sudo.`,
   },

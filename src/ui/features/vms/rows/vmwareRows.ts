@@ -94,13 +94,15 @@ function downStatus(told: IncidentVm | undefined): VmStatus | undefined {
 }
 
 function protectionOf(
-  { uuid, host, replica }: EsxiVm,
+  { uuid, name, host, replica }: EsxiVm,
   site: ClusterVmware,
   { hosts, reasons }: VmPlaces,
 ): VmStatus {
   const unprotected = (because: string): VmStatus => ({ tone: 'warning', word: texts.unprotected, because });
   const { canStart } = texts.trials;
   if (host.known.protected !== true) return unprotected(words.off(host.name));
+  const noRoom = site.problems.find(({ id, subject }) => id === 'vmware-no-room' && subject === name);
+  if (noRoom !== undefined && hosts.length === 0) return unprotected(noRoom.title);
   if (replica?.onKvm && isWithinLimit(replica))
     return { tone: 'ok', word: canStart(words.kvm(replica.host)) };
   const kvm = replica === undefined ? site.settings.toKvm?.[uuid] : undefined;

@@ -125,7 +125,7 @@ const priority = {
   place: (tier: string, place: number) => `Tier ${tier}, place ${place}`,
   unlisted: (tier: string) => `Tier ${tier}, last in order`,
   noRules: 'No rules.',
-  leftDown: 'A failover does not restart it',
+  leftDown: 'Minime does not restart it',
   onlyOn: (hosts: readonly string[]) => `Runs only on ${hosts.join(', ') || 'no host'}`,
   prefers: (hosts: readonly string[]) => `Prefers ${hosts.join(', then ')}`,
   group: (kind: GroupRule['kind'], vms: readonly string[], rule: string) =>
