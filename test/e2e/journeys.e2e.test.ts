@@ -78,9 +78,9 @@ afterEach(async ({ task }) => {
 
 test('back up one host, which has no word of clusters, and reboot it', async () => {
   await shell('n1', `mkfs.ext4 -q ${lab.devices.spare}`);
-  await plugIn('n1');
   await lab.addVm('n1', { name: 'ledger', disk: 'local' });
   await lab.startVm('n1', 'ledger');
+  await plugIn('n1');
   await look('first');
   await press('Back up a host');
   await logIn(lab.host('n1'));
@@ -182,6 +182,10 @@ test('make hosts without shared storage fail over', async () => {
   }
   await follow('Go there');
   await seen('VMs stay on local disks');
+  // Containers have no watchdog, and to do without one takes a typed word.
+  await press('Change watchdog');
+  await typeInto(page.locator('input[aria-label="Watchdog device"]'), 'none');
+  await press('Done');
   await look('proposal');
   await press('Deploy now');
   await page.getByRole('link', { name: /^Open / }).waitFor({ timeout: 400_000 });

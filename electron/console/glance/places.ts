@@ -50,7 +50,10 @@ export function candidatesOf({
       };
     });
   return [
-    ...of('disks', [...disks, ...pools]),
+    ...of(
+      'disks',
+      disks.length + pools.length === 0 ? [{ folder: '/var/lib/libvirt/images' }] : [...disks, ...pools],
+    ),
     ...of(
       'mount',
       visible.filter(({ folder, fsType }) => !ofSystem.test(folder) && !keepsNothing.includes(fsType)),

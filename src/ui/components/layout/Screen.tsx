@@ -21,7 +21,10 @@ export function Screen({ title, context, status, actions, children }: ScreenProp
   useEffect(() => {
     document.title = texts.windowTitle(title);
   }, [title]);
-  useEffect(() => heading.current?.focus({ preventScroll: true }), []);
+  useEffect(() => {
+    heading.current?.closest('main')?.scrollTo(0, 0);
+    heading.current?.focus({ preventScroll: true });
+  }, []);
   return (
     <div className="mm-screen">
       <div className="mm-screen-head">

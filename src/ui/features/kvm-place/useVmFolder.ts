@@ -1,10 +1,12 @@
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 
-/** The folder in which this host has most of the disks of its VMs, on shared storage if any. Empty if it has none. */
+/** The folder in which this host has most of the disks of its VMs, on shared storage if any. Without VMs, that of another host. */
 export function useVmFolder({ hosts }: Cluster, node: string): string {
-  const hostId = hosts.find(({ name }) => name === node)?.host?.id ?? '';
-  const vms = useConsole((state) => state.sections.vms[hostId]?.vms);
+  const ids = hosts
+    .toSorted((one, other) => Number(other.name === node) - Number(one.name === node))
+    .map(({ host }) => host?.id ?? '');
+  const vms = useConsole((state) => ids.map((id) => state.sections.vms[id]?.vms).find((own) => own?.length));
   const disks = (vms ?? [])
     .flatMap((vm) => vm.disks)
     .filter(({ source }) => /^\/(?!dev\/)/.test(source ?? ''));

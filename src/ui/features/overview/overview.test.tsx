@@ -254,7 +254,7 @@ describe('VMs that should run and are down', () => {
   it('can be started now, or left off one by one', async () => {
     const { bridge } = await open(vmsDown(), { 'vm.decide': () => ({}) });
     await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Start 2 VMs now' })));
-    expect(screen.getByText(/^The cluster is trying again/)).toBeTruthy();
+    expect(screen.getByText(/^Minime is trying again/)).toBeTruthy();
     const [leaveOff] = screen.getAllByRole('button', { name: 'Leave off…' });
     if (leaveOff !== undefined) fireEvent.click(leaveOff);
     const dialog = within(screen.getByRole('dialog'));
