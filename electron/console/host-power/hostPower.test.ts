@@ -115,7 +115,7 @@ it.each([
 ])('a single host starts its VMs again if %s', async (_, { problem, cancels }, error) => {
   const cancel = new AbortController();
   const vms = [
-    { uuid: 'db', state: 'running' },
+    { uuid: 'db', state: 'running', protection: { findings: [] } },
     { uuid: 'off', state: 'shut-off' },
   ];
   const orders = [];
@@ -139,4 +139,19 @@ it.each([
     runHostPower(order, { signal: cancel.signal, step: () => undefined, finding: () => undefined }),
   ).rejects.toThrow(error);
   expect(orders).toEqual(['shut-down db', 'start db']);
+});
+
+it.each([
+  ['paused', []],
+  ['suspended', []],
+  ['running', [{ id: 'vm-transient' }]],
+])('a single host stops no VM if one is %s with %j', async (state, findings) => {
+  const vms = [
+    { name: 'db', state: 'running', protection: { findings: [] } },
+    { name: 'odd', state, protection: { findings } },
+  ];
+  const session = { view: () => ({ sections: { cluster: { alone: true }, vms: { vms } } }) };
+  await expect(runHostPower({ session, node: 'n1', action: 'reboot' }, {})).rejects.toThrow(
+    'n1 stays up: odd cannot',
+  );
 });

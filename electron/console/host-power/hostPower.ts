@@ -3,6 +3,8 @@ import type { HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import { MinimeError, toErrorInfo } from '../../../src/contract/errors.ts';
 import type { Finding } from '../../../src/contract/finding.ts';
 import { isActive, isOff } from '../../../src/contract/vm/vm.ts';
+import { actionsFor, cannotRestart } from '../../../src/contract/vm/vmPower.ts';
+import { restartOrder } from '../../../src/planner/restartOrder.ts';
 import { ask } from '../clusters/ask.ts';
 import type { OperationContext } from '../operations/operations.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
@@ -101,8 +103,19 @@ async function runAlone(
   const { session, node, action, by, switchHost, withVms } = order;
   const { signal } = operation;
   const bootedAt = session.view().sections.system?.bootedAt ?? 0;
-  const active = running(session.view());
-  const wanted = active.filter(({ state, copy }) => state === 'running' && copy === undefined);
+  const all = running(session.view());
+  const stuck = all.filter(cannotRestart);
+  if (stuck.length > 0 && !withVms)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${node} stays up: ${stuck.map(({ name }) => name).join(', ')} cannot be shut down and started again.`,
+      cause: 'A paused or suspended guest does not hear a shutdown, and a transient VM is gone after one.',
+      remedy: 'Resume or define those, or let them go down with the host. No VM was touched.',
+    });
+  const active = all.filter((vm) => actionsFor(vm).includes('shut-down'));
+  const policy = session.view().sections.policy?.policy;
+  const restarted = all.filter((vm) => !cannotRestart(vm) && vm.copy === undefined);
+  const wanted = policy ? restartOrder(policy, restarted).map(({ vm }) => vm) : restarted;
   try {
     await during('empty', `Shut down the VMs of ${node}`, async () => {
       if (active.length === 0) return;

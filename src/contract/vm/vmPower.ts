@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
+import { type Finding } from '../finding.ts';
 import { isOff, type Pause, type VmState } from './vm.ts';
 
 /** Power actions that an admin can apply to a VM on its current host. */
@@ -71,3 +72,7 @@ export function isDone(action: PowerAction, { state, pause }: PowerState): boole
 /** The result of an action for one VM. `problem` is absent if it succeeded. */
 export const vmResultSchema = z.object({ uuid: z.string(), problem: errorInfoSchema.optional() });
 export type VmResult = z.infer<typeof vmResultSchema>;
+
+/** Of an active VM: true if it would not hear a shutdown, or be gone after it. */
+export const cannotRestart = (vm: PowerState & { protection: { findings: readonly Finding[] } }): boolean =>
+  !actionsFor(vm).includes('shut-down') || vm.protection.findings.some(({ id }) => id === 'vm-transient');

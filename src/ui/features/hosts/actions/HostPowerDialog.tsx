@@ -3,6 +3,7 @@ import { useId, useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
 import { isTied } from '../../../../contract/host-api/protection.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
+import { cannotRestart } from '../../../../contract/vm/vmPower.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { selectVmRows, vmRowsOf } from '../../../../health/site/vms.ts';
@@ -35,7 +36,9 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
   const members = useConsole(selectClusters).find(({ key }) => key === clusterKey)?.hosts ?? [];
   const migrates = members.length > 1;
   const tied = [...here.filter((row) => isTied(row.shown.vm.protection)), ...outdated];
-  const stuck = migrates ? tied.map((row) => row.name) : [];
+  const stuck = (migrates ? tied : here.filter(({ shown }) => cannotRestart(shown.vm))).map(
+    (row) => row.name,
+  );
   const absent = members.filter(({ member }) => member?.online === false).map((member) => member.name);
   const own = words[action];
   const perform = async () => {
@@ -62,7 +65,7 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
       </ol>
       {stuck.length === 0 ? null : (
         <p>
-          <strong>{texts.actions.stuck(stuck)}</strong>
+          <strong>{(migrates ? texts.actions : words).stuck(stuck)}</strong>
         </p>
       )}
       {absent.length === 0 ? null : (

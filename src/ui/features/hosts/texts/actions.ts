@@ -69,7 +69,10 @@ export const power = {
     vms === 0
       ? 'No VM runs on it, so nothing is migrated.'
       : `Its ${count(vms, 'running VM')} ${vms === 1 ? 'is' : 'are'} migrated live to other hosts, wherever there is room.`,
-  stopping: (vms: number) => `Minime shuts down ${count(vms, 'running VM')}.`,
+  stopping: (vms: number) =>
+    `Minime shuts down ${count(vms, 'running VM')}. While the host is down, it backs up and watches nothing.`,
+  stuck: (vms: readonly string[]) =>
+    `Paused, suspended or transient, so not started again: ${vms.join(', ')}.`,
   forcedHint: 'A guest that ignores its shutdown then loses what it has not written to its disks.',
   withVmsHint:
     'They shut down with the host, and start again on another one or when it is back. Otherwise the host stays up.',
