@@ -11,7 +11,7 @@ export function foldersFor(
 ): { offered: Folder[]; best: string | undefined } {
   const those = (kind: Folder['kind']): Folder[] =>
     all.filter((each) => each.kind === kind).sort((one, other) => (other.free ?? -1) - (one.free ?? -1));
-  const fits = ({ free }: Folder): boolean => free !== null && free > needed;
+  const fits = ({ free, isFat }: Folder): boolean => !isFat && free !== null && free > needed;
   const once = (folders: Folder[]): Folder[] =>
     folders.filter(({ path }, index) => folders.findIndex((each) => each.path === path) === index);
   const repositories = those('repository');

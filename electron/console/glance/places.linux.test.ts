@@ -65,3 +65,31 @@ it('keeps the answers of the others if one storage hangs', async () => {
     40_960,
   ]);
 });
+
+it.each([
+  ['vms', 'zfs tank/vms', 'zfs tank/backups'],
+  [undefined, 'zfs tank/vms', 'zfs tank2'],
+  ['vms', 'nfs4 nas:/vms', 'cifs //nas/backups'],
+  ['vms', 'xfs /dev/md0', 'ext4 /dev/sdc2'],
+  ['system', 'xfs /dev/md0', 'xfs /dev/mapper/rl-home'],
+  [undefined, 'xfs /dev/md0', 'xfs /dev/sdaa'],
+])('a folder is beside %s if VMs are on %s and it is on %s', (beside, ofVms, own) => {
+  const tree = `/dev/sda
+\`-/dev/sda2
+  |-/dev/mapper/rl-root
+  \`-/dev/mapper/rl-home
+/dev/sdb
+\`-/dev/md0
+/dev/sdc
+|-/dev/sdc1
+| \`-/dev/md0
+\`-/dev/sdc2
+/dev/sdaa
+`;
+  const mounts = ['/ xfs /dev/mapper/rl-root', `/vms ${ofVms}`, `/b ${own}`]
+    .map((line) => line.split(' '))
+    .map(([folder, fsType, source]) => ({ folder, fsType, source }));
+  expect(
+    candidatesOf({ mounts, disks: [{ vm: 'db', folder: '/vms' }], pools: [] }, tree).at(-1),
+  ).toMatchObject({ path: '/b', beside });
+});

@@ -3,6 +3,7 @@ import { type HostPlaces } from '../../../src/contract/console-api/hostGlance.ts
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { folderSchema } from '../../../src/contract/folder.ts';
 import { type VmsSection } from '../../../src/contract/host-api/hostState.ts';
+import { serverOf } from '../../../src/contract/host-api/sharedFileSystems.ts';
 import { storageAt } from '../../../src/contract/host-api/storage.ts';
 import { kvmNetworkSchema } from '../../../src/contract/vmware/vmwareSettings.ts';
 import { MiB } from '../../../src/util/units.ts';
@@ -28,25 +29,32 @@ const keepsNothing = [
   'nsfs',
 ];
 
-/** The folders that may take files, still without their room. Pure. */
-export function candidatesOf({
-  mounts,
-  disks,
-  pools,
-}: Pick<HostStorage, 'mounts' | 'disks' | 'pools'>): Folder[] {
+/** The folders that may take files, still without their room. `tree`: the output of `lsblk -inpo NAME`. Pure. */
+export function candidatesOf(
+  { mounts, disks, pools }: Pick<HostStorage, 'mounts' | 'disks' | 'pools'>,
+  tree = '',
+): Folder[] {
   // Of several mounts at one folder, the last counts. Bind mounts and subvolumes name their part in brackets.
   const visible = [...new Map(mounts.map((mount) => [mount.folder, mount])).values()];
-  const deviceOf = (folder: string): string | undefined =>
-    storageAt(`${folder}/`, visible)?.source.replace(/\[\/.*]$/, '');
-  const withVms = new Set(disks.map(({ folder }) => deviceOf(folder)));
+  const physical = tree.split(/^(?=\/)/m).map((disk): string[] => disk.match(/\/\S+/g) ?? []);
+  const devicesOf = (folder: string): string[] => {
+    const mount = storageAt(`${folder}/`, visible);
+    const source = mount?.source.replace(mount.fsType === 'zfs' ? /[/@[].*/ : /\[\/.*]$/, '') ?? '';
+    return [
+      (mount && serverOf(mount)) ?? source,
+      ...physical.flatMap((names) => (names.includes(source) ? names.slice(0, 1) : [])),
+    ];
+  };
+  const withVms = [...new Set(disks.map(({ folder }) => folder))].flatMap(devicesOf);
   const of = (kind: Folder['kind'], all: readonly { folder: string }[]): Folder[] =>
     [...new Set(all.map(({ folder }) => folder))].slice(0, mostFolders).map((path) => {
-      const device = deviceOf(path);
+      const shares = (others: string[]): boolean => devicesOf(path).some((device) => others.includes(device));
       return {
         path,
         kind,
         free: null,
-        beside: withVms.has(device) ? 'vms' : device === deviceOf('') ? 'system' : undefined,
+        isFat: /^(vfat|msdos)$/.test(storageAt(`${path}/`, visible)?.fsType ?? ''),
+        beside: shares(withVms) ? 'vms' : shares(devicesOf('')) ? 'system' : undefined,
       };
     });
   return [
@@ -111,7 +119,9 @@ export async function measured(
 /** Changes nothing on the host. */
 export async function readPlaces(remote: RemoteHost): Promise<HostPlaces> {
   const [folders, stats, networks, bridges] = await Promise.all([
-    hostStorage('', remote).then((storage) => measured(remote, candidatesOf(storage))),
+    Promise.all([hostStorage('', remote), remote.exec(['lsblk', '-inpo', 'NAME'], { maxOutput: MiB })]).then(
+      ([storage, { stdout }]) => measured(remote, candidatesOf(storage, stdout)),
+    ),
     askLibvirt(remote, 'domstats --block --nowait'),
     askLibvirt(remote, 'net-list --name'),
     remote.exec(['sh', '-c', 'cd /sys/class/net && ls -d */bridge'], { maxOutput: MiB }),

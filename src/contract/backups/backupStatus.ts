@@ -4,6 +4,7 @@ import { findingSchema } from '../finding.ts';
 import { backupSettingsSchema } from './backup.ts';
 import { leftOutSchema } from './leftOut.ts';
 import { pointNameSchema } from './pointPlace.ts';
+import { sameDiskSchema } from './sameDisk.ts';
 import { sealViewSchema, storeKindOf, vaultViewSchema } from './vault.ts';
 
 /* The state of backups that hosts report. Times are Unix milliseconds, sizes bytes. */
@@ -136,6 +137,7 @@ export const repositoryViewSchema = z.object({
   id: z.string().optional(),
   /** What is mounted at its folder on this host. Absent for another machine, or a disk of the cluster. */
   source: z.string().optional(),
+  sameDisk: sameDiskSchema.optional(),
   /** Size of its file system. */
   size: bytes.optional(),
   /** Free space there. */

@@ -94,6 +94,7 @@ export const surveySchema = z.object({
   disk: z.string().optional(),
   /** As in `RepositoryView`. */
   source: z.string().optional(),
+  sameDisk: sameDiskSchema.optional(),
   id: z.string(),
   size: bytes,
   free: bytes,

@@ -22,7 +22,9 @@ export const hostPlacesSchema = z.object({
       kind: z.enum(['disks', 'mount', 'repository']),
       /** Null if its storage does not answer. */
       free: z.number().nullable(),
-      /** What else its file system holds. */
+      /** FAT holds no file of 4 GiB. */
+      isFat: z.boolean().optional(),
+      /** What else its disk, ZFS pool or server holds. */
       beside: z.enum(['vms', 'system']).optional(),
     }),
   ),

@@ -1,20 +1,29 @@
 import { isVaultJob } from '../../contract/backups/backup.ts';
+import { type RepositoryView } from '../../contract/backups/backupStatus.ts';
 import { isGap } from '../../contract/backups/leftOut.ts';
-import { storageAt } from '../../contract/host-api/storage.ts';
+import { storeKindOf } from '../../contract/backups/vault.ts';
 import { type BackupRow, type ClusterBackups, isUpToDate, selectBackups } from '../site/backups.ts';
 import { memoize } from '../site/memoize.ts';
 import { type SiteState } from '../site/state.ts';
+import { sharesStorage } from './besideVms.ts';
 
 /** What would bring a VM back. */
 export interface VmBackups {
-  /** `isBeside`: its repository is on a file system that has a disk of the VM. */
-  rows: (BackupRow & { isBeside: boolean })[];
-  copies: (BackupRow & { isInVault: boolean })[];
+  /** `isBeside`: lost together with a disk of the VM. `isUntraced`: the host could not rule that out. */
+  rows: (BackupRow & { isBeside: boolean; isUntraced: boolean })[];
+  /** `safeUntil`: until when an intruder on a host cannot delete it, in Unix milliseconds. */
+  copies: (BackupRow & { isInVault: boolean; safeUntil: number })[];
   survivesStorage: boolean;
-  survivesSite: boolean;
+  survivesSiteUntil: number;
 }
 
-export const noVmBackups: VmBackups = { rows: [], copies: [], survivesStorage: false, survivesSite: false };
+export const noVmBackups: VmBackups = { rows: [], copies: [], survivesStorage: false, survivesSiteUntil: 0 };
+
+/** USB disks have no lock: they are safe because they are carried away. */
+function safeUntilOf(vault: RepositoryView['vault'], { last }: BackupRow): number {
+  if (vault !== undefined && storeKindOf(vault.address) === 'usb') return Number.POSITIVE_INFINITY;
+  return last?.seal?.isLocked ? last.seal.until : 0;
+}
 
 /** By cluster key, then by UUID. What a host that is out of touch has last said does not count as recent. */
 export const selectVmBackups = memoize(
@@ -24,29 +33,32 @@ export const selectVmBackups = memoize(
     (state: SiteState) => state.sections.backups,
   ] as const,
   (all, vms, sections): Record<string, ReadonlyMap<string, VmBackups>> => {
-    const isBesideVm = ({ host: { id }, uuid, repository }: BackupRow): boolean => {
-      const mounted = sections[id]?.repositories.find(({ name }) => name === repository)?.source;
-      const { disks = [] } = vms[id]?.vms.find((vm) => vm.uuid === uuid) ?? {};
-      return (
-        mounted !== undefined &&
-        disks.some(
-          ({ source = '' }) =>
-            !/\.iso$/i.test(source) && storageAt(source, vms[id]?.storage ?? [])?.source === mounted,
-        )
-      );
+    const viewOf = ({ host, repository }: BackupRow): RepositoryView | undefined =>
+      sections[host.id]?.repositories.find(({ name }) => name === repository);
+    const storageOf = (row: BackupRow): { isBeside: boolean; isUntraced: boolean } => {
+      const { host, uuid } = row;
+      const view = viewOf(row);
+      const section = vms[host.id];
+      const vm = section?.vms.find((each) => each.uuid === uuid);
+      if (!view || !section || !vm) return { isBeside: false, isUntraced: false };
+      return {
+        isBeside: sharesStorage(view, vm, section, host.name),
+        isUntraced: Boolean(view.sameDisk?.unknown.length),
+      };
     };
     const byUuid = ({ rows, copies, settings }: ClusterBackups): Map<string, VmBackups> => {
       const found = new Map<string, VmBackups>();
       for (const row of [...rows, ...copies]) {
         const own = found.get(row.uuid) ?? { ...noVmBackups, rows: [], copies: [] };
         found.set(row.uuid, own);
-        const isBeside = isBesideVm(row);
+        const storage = storageOf(row);
+        const safeUntil = safeUntilOf(viewOf(row)?.vault, row);
         const isInVault = isVaultJob(settings, row);
-        if (row.from === undefined) own.rows.push({ ...row, isBeside });
-        else own.copies.push({ ...row, isInVault });
+        if (row.from === undefined) own.rows.push({ ...row, ...storage });
+        else own.copies.push({ ...row, isInVault, safeUntil });
         const isGood = row.host.freshness === 'live' && isUpToDate(row) && !row.last?.leftOut?.some(isGap);
-        own.survivesStorage ||= isGood && !isBeside;
-        own.survivesSite ||= isGood && isInVault;
+        own.survivesStorage ||= isGood && !storage.isBeside;
+        if (isGood) own.survivesSiteUntil = Math.max(own.survivesSiteUntil, safeUntil);
       }
       return found;
     };

@@ -32,6 +32,18 @@ const machinesOf = ({ disks, protection }: Vm, { storage = [] }: VmsSection, hos
     return mount === undefined ? [] : machineOf(mount.source, host);
   });
 
+/** True if the repository shares a file system, a physical disk or a storage server with the VM. */
+export function sharesStorage(repository: RepositoryView, vm: Vm, vms: VmsSection, host: string): boolean {
+  const machine = machineOfRepository(repository, host);
+  if (machine === undefined) return false;
+  if (machine !== shortName(host, host)) return machinesOf(vm, vms, host).includes(machine);
+  const isOnIt = ({ source = '' }: Vm['disks'][number]): boolean =>
+    !/\.iso$/i.test(source) && storageAt(source, vms.storage ?? [])?.source === repository.source;
+  return (
+    repository.source === undefined || repository.sameDisk?.vms.includes(vm.name) || vm.disks.some(isOnIt)
+  );
+}
+
 export interface HostStorage {
   host: string;
   vms: VmsSection | undefined;

@@ -126,13 +126,14 @@ export class Repositories {
     return repositories.map(({ name, folder }) => {
       const { survey, error } = this.#looks.get(name) ?? {};
       if (survey === undefined) return { name, folder, ...(error === undefined ? {} : { error }) };
-      const { id, source, size, free, clones, perDay, unwritable } = survey;
+      const { id, source, sameDisk, size, free, clones, perDay, unwritable } = survey;
       const use = usesOf(id);
       return {
         name,
         folder,
         id,
         source,
+        sameDisk,
         size,
         free,
         clones,

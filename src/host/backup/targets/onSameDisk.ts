@@ -1,4 +1,5 @@
 import { realpath } from 'node:fs/promises';
+import { type RepositoryView } from '../../../contract/backups/backupStatus.ts';
 import { parsePlace } from '../../../contract/backups/repositoryPlace.ts';
 import type { SameDisk } from '../../../contract/backups/sameDisk.ts';
 import type { Below } from '../../linux/machine/physicalDisks.ts';
@@ -38,10 +39,16 @@ export async function onSameDisk(
   return { system, vms, unknown: [...unknown] };
 }
 
-/** The device or export that holds this repository. Undefined if it is no folder of this host. */
-export async function mountedAt({ host }: Storage, place: string): Promise<string | undefined> {
-  if (parsePlace(place).kind !== 'folder') return undefined;
+/** The device or export that holds this repository, and what else is there. Empty if it is no folder of this host. */
+export async function storageOfRepository(
+  storage: Storage,
+  place: string,
+): Promise<Pick<RepositoryView, 'source' | 'sameDisk'>> {
+  if (parsePlace(place).kind !== 'folder') return {};
   // The folders of embedded hosts are not where their names say.
   const folder = await realpath(place).catch(() => place);
-  return mountOf(folder, await host.machine.mounts())?.source;
+  return {
+    source: mountOf(folder, await storage.host.machine.mounts())?.source,
+    sameDisk: await onSameDisk(storage, place),
+  };
 }

@@ -33,7 +33,7 @@ import { copyLatest } from '../run/copy.ts';
 import { leaveQueue } from '../run/inTurn.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
-import { mountedAt, onSameDisk } from '../targets/onSameDisk.ts';
+import { onSameDisk, storageOfRepository } from '../targets/onSameDisk.ts';
 import { folderHere, openRepository } from '../targets/openRepository.ts';
 import { publicKeysOf } from '../targets/remote/sshKey.ts';
 import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
@@ -141,7 +141,7 @@ export function workers(platform: Platform): Workers {
         ? (await vaults()).surveyVault(platform, vaultNameOf(folder), recent)
         : {
             ...(await survey(await openAt(folder), await signingKeys(host), recent)),
-            source: await mountedAt(platform, folder),
+            ...(await storageOfRepository(platform, folder)),
           },
     queue: async ({ folder, vm }) => await (await openAt(folder)).takeTurn(vm),
     'leave-queue': async ({ folder, vm }) => {

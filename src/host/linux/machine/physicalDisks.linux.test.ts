@@ -81,6 +81,7 @@ it.each([
   ['/btrfs/a', 'sdc sdd', ''],
   ['/tank/a', 'sdb sdc sdd', ''],
   ['/nfs/a', '', ''],
+  ['/dev/zvol/tank/vms/db', 'sdb sdc sdd', ''],
   ['/silent/a', '', 'the ZFS pool silent'],
   ['/nbd/a', '', '/dev/nbd0'],
   ['/merged/a', '', '/merged (fuse.mergerfs)'],

@@ -51,6 +51,8 @@ export class PhysicalDisks {
     if (above.includes(path)) return unknown(path);
     const trail = [...above, path];
     try {
+      const pool = /^\/dev\/zvol\/([a-z][^/]*)\//i.exec(path)?.[1];
+      if (pool !== undefined) return await this.#pool(pool, trail);
       return /^\/dev\/(?!shm\b)/.test(path)
         ? await this.#device(await this.#nameOf(path), trail)
         : await this.#fileSystem(path, trail);

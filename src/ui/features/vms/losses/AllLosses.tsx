@@ -6,7 +6,7 @@ import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { useInventory, vmRoute } from '../rows/inventory.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type InventoryVm, isTwin } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -25,7 +25,7 @@ export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
     ),
   );
   const sum = (what: string, all: InventoryVm[], isGood: (row: InventoryVm) => boolean | undefined) => {
-    const bad = all.filter((row) => !isGood(row));
+    const bad = all.filter((row) => isTwin(row) || !isGood(row));
     return (
       <>
         <Status tone={all.length === 0 ? 'off' : bad.length === 0 ? 'ok' : 'warning'}>
@@ -43,6 +43,7 @@ export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
       </>
     );
   };
+  const now = Date.now();
   const isBlocked = readiness?.problems.some(({ severity }) => severity === 'error');
   const active = rows.filter(({ runningOn }) => runningOn.length > 0);
   return (
@@ -59,7 +60,7 @@ export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
           {sum(words.sums.storage, rows, ({ uuid }) => backups?.get(uuid)?.survivesStorage)}
         </Fact>
         <Fact name={words.site}>
-          {sum(words.sums.site, rows, ({ uuid }) => backups?.get(uuid)?.survivesSite)}
+          {sum(words.sums.site, rows, ({ uuid }) => (backups?.get(uuid)?.survivesSiteUntil ?? 0) > now)}
         </Fact>
       </div>
     </Panel>

@@ -31,10 +31,14 @@ const words = texts.losses;
 export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm }) {
   const vms = useBackupVms(cluster);
   const backups = useConsole(selectBackups)[cluster.key];
-  const { rows, copies } = useConsole(selectVmBackups)[cluster.key]?.get(row.uuid) ?? noVmBackups;
+  const { rows, copies, survivesStorage } =
+    useConsole(selectVmBackups)[cluster.key]?.get(row.uuid) ?? noVmBackups;
   if (cluster.id === null || backups === undefined) return null;
   const site = { cluster, clusterId: cluster.id, backups, vms };
   const hasVaultCopy = copies.some(({ isInVault }) => isInVault);
+  const unused = backups.repositories.find(
+    ({ name, folder }) => !isVaultPlace(folder) && !rows.some(({ repository }) => repository === name),
+  )?.name;
   return (
     <Panel title={words.title}>
       <div className="mm-losses">
@@ -48,7 +52,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
               key={each.job}
               clusterKey={cluster.key}
               row={each}
-              warning={each.isBeside && words.beside}
+              warning={each.isBeside ? words.beside : each.isUntraced && words.untraced}
             >
               {each.last && <Proofs {...site} row={each} point={each.last.name} />}
             </LastPoint>
@@ -56,14 +60,19 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
           <DialogButton
             text={rows.length === 0 ? words.backUp : words.elsewhere}
             size="sm"
-            isOffered={rows.every(({ isBeside }) => isBeside)}
+            isOffered={!survivesStorage && rows.every(({ isBeside }) => isBeside)}
           >
             {(close) =>
-              rows.length === 0 && backups.repositories.length > 0 ? (
+              unused !== undefined ? (
                 <JobDialog
                   {...site}
                   job={undefined}
-                  proposed={{ name: row.name, choice: 'only', only: [row.uuid] }}
+                  proposed={{
+                    name: `${row.name} to ${unused}`,
+                    repository: unused,
+                    choice: 'only',
+                    only: [row.uuid],
+                  }}
                   close={close}
                 />
               ) : (
@@ -79,7 +88,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
               key={each.job}
               clusterKey={cluster.key}
               row={each}
-              warning={!each.isInVault && words.deletable}
+              warning={each.last !== undefined && each.safeUntil < Date.now() && words.deletable}
             />
           ))}
           <DialogButton text={words.toVault} size="sm" isOffered={!hasVaultCopy && rows.length > 0}>

@@ -11,23 +11,31 @@ const ofBackups =
   (change) =>
   ({ sections }) =>
     sections.backups.vms.map(change);
-const besideVms = ({ sections: { vms, backups } }) => {
-  vms.storage = [{ folder: '/', source: 'nas:/all', space: null }];
-  for (const repository of backups.repositories) repository.source = 'nas:/all';
-};
+const stored =
+  (source, repository) =>
+  ({ sections: { vms, backups } }) => {
+    vms.storage = [{ folder: '/', source, space: null }];
+    const sameDisk = { vms: vms.vms.map(({ name }) => name), unknown: [] };
+    for (const each of backups.repositories)
+      Object.assign(each, {
+        folder: '/backups',
+        source: repository,
+        sameDisk: repository.startsWith('/') ? sameDisk : undefined,
+      });
+  };
+const sealed = (seal) => ofBackups(({ last }) => Object.assign(last?.seal ?? {}, seal));
 it.each([
-  ['good', () => undefined, true],
-  ['late', ofBackups((row) => Object.assign(row, { late: true })), false],
-  [
-    'without a disk',
-    ofBackups(({ last = {} }) => Object.assign(last, { leftOut: [{ kind: 'failed' }] })),
-    false,
-  ],
-  ['beside the VMs', besideVms, false],
-  ['of hosts out of reach', ({ connection }) => Object.assign(connection, { state: 'failed' }), false],
-])('backups that are %s', async (_case, change, count) => {
+  ['good', sealed({ until: 9e12 }), /Storage dies[1-9].*over[1-9]/],
+  ['not locked', sealed({ until: 9e12, isLocked: false }), /over0 of/],
+  ['locked no more', sealed({ until: 1 }), /over0 of/],
+  ['late', ofBackups((row) => Object.assign(row, { late: true }))],
+  ['without a disk', ofBackups(({ last = {} }) => Object.assign(last, { leftOut: [{ kind: 'failed' }] }))],
+  ['on the server of the VMs', stored('nas:/vms', 'NAS.lan:/backups')],
+  ['on the disk of the VMs', stored('/dev/sda1', '/dev/sda2')],
+  ['of hosts out of reach', ({ connection }) => Object.assign(connection, { state: 'failed' })],
+])('backups that are %s', async (_case, change, sums = /Storage dies0 of/) => {
   const snapshot = structuredClone(withVaults());
   for (const host of snapshot.hosts) change(host);
   await act(() => renderConsole((cluster) => <AllLosses cluster={cluster} />, snapshot));
-  expect(document.body.textContent).toMatch(count ? /Storage dies[1-9].*over[1-9]/ : /Storage dies0 of/);
+  expect(document.body.textContent).toMatch(sums);
 });

@@ -18,6 +18,7 @@ import { VmDetails } from '../details/VmDetails.tsx';
 import { VmLosses } from '../losses/VmLosses.tsx';
 import { VmNeeds } from '../needs/VmNeeds.tsx';
 import { statusDuring, useVm } from '../rows/inventory.ts';
+import { isTwin } from '../rows/inventoryVm.ts';
 import { SnapshotsPanel } from '../snapshots/SnapshotsPanel.tsx';
 import { texts } from '../texts/page.ts';
 import { VmCpu } from '../VmCpu.tsx';
@@ -51,7 +52,7 @@ export function VmPage({ cluster, uuid: id }: { cluster: Cluster; uuid: string }
       ) : null}
       <VmActions cluster={cluster}>
         <VmProblems rows={[row]} />
-        {row.copy === undefined ? <VmLosses cluster={cluster} row={row} /> : null}
+        {row.copy === undefined && !isTwin(row) ? <VmLosses cluster={cluster} row={row} /> : null}
         <Panel
           title={texts.thisVm}
           summary={
@@ -69,7 +70,7 @@ export function VmPage({ cluster, uuid: id }: { cluster: Cluster; uuid: string }
       {kvm && (
         <>
           <ReplicaPanel cluster={cluster} row={kvm} />
-          <VmNeeds key={uuid} clusterId={cluster.id} row={kvm} />
+          {cluster.hosts.length > 1 ? <VmNeeds key={uuid} clusterId={cluster.id} row={kvm} /> : null}
           {row.copy === undefined ? <SnapshotsPanel clusterId={cluster.id} row={kvm} /> : null}
           <VmCharts cluster={cluster} row={kvm} />
         </>

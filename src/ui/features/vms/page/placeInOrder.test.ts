@@ -26,6 +26,6 @@ it('puts a VM that is in no tier last', () => {
   expect(placeInOrder(policy, 'c', (uuid) => uuid)).toEqual({
     tier: 'Others',
     place: null,
-    rules: ['A failover does not restart it'],
+    rules: ['Minime does not restart it'],
   });
 });

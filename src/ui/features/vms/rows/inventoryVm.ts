@@ -44,3 +44,7 @@ export interface InventoryVm
   kvm?: VmRow;
   vmware?: EsxiVm;
 }
+
+/** It has the UUID of another VM, so what is known by UUID is about that one. */
+export const isTwin = ({ findings }: InventoryVm): boolean =>
+  findings.some(({ id }) => id === 'vmware-same-uuid');

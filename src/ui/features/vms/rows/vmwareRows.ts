@@ -101,6 +101,7 @@ function protectionOf(
   const unprotected = (because: string): VmStatus => ({ tone: 'warning', word: texts.unprotected, because });
   const { canStart } = texts.trials;
   if (host.known.protected !== true) return unprotected(words.off(host.name));
+  if (host.known.stopped !== undefined) return unprotected(words.inStop(host.name));
   const noRoom = site.problems.find(({ id, subject }) => id === 'vmware-no-room' && subject === name);
   if (noRoom !== undefined && hosts.length === 0) return unprotected(noRoom.title);
   if (replica?.onKvm && isWithinLimit(replica))

@@ -26,6 +26,7 @@ export const protect = {
 };
 
 export const places = {
+  inStop: (host: string) => `${host} is in a planned stop, so its VMs are not restarted.`,
   on: (hosts: readonly string[]) => firstOf(hosts, 4),
   onceBack: (hosts: readonly string[]) => `${firstOf(hosts, 4)}, once back`,
   off: (host: string) => `Failover is off for ${host}.`,
