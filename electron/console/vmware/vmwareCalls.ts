@@ -57,8 +57,6 @@ export function createVmwareCalls({ sessions, found, editor: by }: VmwareCallsOp
       ask(keeperOf(clusterId), 'vmware.remove', { ...host, by }, patient),
     'vmware.probe': ({ clusterId, name }) => ask(keeperOf(clusterId), 'vmware.probe', { name }),
     'vmware.networks': ({ clusterId, networks }) => ask(keeperOf(clusterId), 'vmware.networks', { networks }),
-    'vmware.act': ({ clusterId, ...order }) =>
-      ask(keeperOf(clusterId), 'vmware.act', { ...order, by }, patient),
     'vmware.move': ({ clusterId, order }) => ask(keeperOf(clusterId), 'vmware.move', { order, by }, patient),
     'vmware.protect': ({ clusterId, ...order }) =>
       ask(keeperOf(clusterId), 'vmware.protect', { ...order, by }, patient),

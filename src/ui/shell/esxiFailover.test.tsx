@@ -1,6 +1,7 @@
 // @vitest-environment happy-dom
+
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
-import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { detailsOf, summaryOf } from '../../contract/cluster/failover.ts';
 import type { Snapshot } from '../../contract/console-api/consoleApi.ts';
 import { PrioritiesProvider } from '../features/priorities/PrioritiesContext.tsx';
@@ -10,6 +11,7 @@ import { policySection } from '../testing/fixtures/policy.ts';
 import { esxiFailed, esxiRecord, vmwareProtected } from '../testing/fixtures/vmware.ts';
 import { renderConsole } from '../testing/renderConsole.tsx';
 import type { Handlers } from '../testing/scriptedBridge.ts';
+import { giveHeights } from '../testing/steps.ts';
 import { ScreenSwitch } from './ScreenSwitch.tsx';
 
 // Finding elements by role is slow on a busy machine.
@@ -63,11 +65,7 @@ it('its record does not speak of quorum disks', async () => {
 });
 
 it('a single Linux host has the what-if for its ESXi hosts, and knows their VMs by name', async () => {
-  // Without a layout, a list that draws only visible rows would be empty.
-  for (const property of ['clientHeight', 'offsetHeight'] as const) {
-    const height = vi.spyOn(HTMLElement.prototype, property, 'get').mockReturnValue(900);
-    onTestFinished(() => height.mockRestore());
-  }
+  giveHeights();
   const snapshot = vmwareProtected();
   for (const { sections } of snapshot.hosts) {
     sections.policy = policySection(null);

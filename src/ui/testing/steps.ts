@@ -22,12 +22,12 @@ export async function choose(name: string, item: string) {
 }
 
 /** Without a layout, everything has a height of 0, and no row of the list of VMs would be in view. */
-export function giveHeights(): void {
+export function giveHeights(row = 38): void {
   for (const property of ['clientHeight', 'offsetHeight'] as const) {
     const spy = vi.spyOn(HTMLElement.prototype, property, 'get').mockImplementation(function height(
       this: HTMLElement,
     ) {
-      return this.className.includes('scroller') ? 900 : 38;
+      return /scroller|mm-prio-plan$/.test(this.className) ? 900 : row;
     });
     onTestFinished(() => spy.mockRestore());
   }

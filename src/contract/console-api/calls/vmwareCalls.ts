@@ -60,10 +60,6 @@ export const vmwareCalls = {
   },
   'vmware.probe': { input: clusterId.extend(ofHosts['vmware.probe'].params.shape), output: nothing },
   'vmware.networks': { input: clusterId.extend(ofHosts['vmware.networks'].params.shape), output: nothing },
-  'vmware.act': {
-    input: clusterId.extend(ofHosts['vmware.act'].params.omit({ by: true }).shape),
-    output: ofHosts['vmware.act'].result,
-  },
   'vmware.move': {
     input: clusterId.extend(ofHosts['vmware.move'].params.omit({ by: true }).shape),
     output: nothing,

@@ -82,7 +82,7 @@ export function addCheck(program: Command, host: Host, finish: Finish, { output 
   program.addCommand(check);
   check
     .description(
-      'check this host and its cluster as a Nagios plugin, with exit codes of its own: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN',
+      'check all that the Overview shows, as a Nagios plugin, with exit codes of its own: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN',
     )
     .option('-t, --timeout <seconds>', 'report UNKNOWN after this time', secondsOf, 30)
     .option('-v, --verbose', 'add a line for each problem, with its cause and remedy')

@@ -26,4 +26,14 @@ export async function runVmcl(
 }
 
 /** The help of a single host leaves these out. They still work. */
-const ofClusters = ['dispatch', 'peers', 'sync', 'shutdown', 'autostart', 'disk', 'fence', 'confirm-off'];
+const ofClusters = [
+  'dispatch',
+  'peers',
+  'sync',
+  'shutdown',
+  'autostart',
+  'disk',
+  'fence',
+  'confirm-off',
+  'replica',
+];

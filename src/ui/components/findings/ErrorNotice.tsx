@@ -8,14 +8,14 @@ const words = texts.error;
 
 interface ErrorNoticeProps {
   /** Without one, nothing is shown. */
-  error: ErrorInfo | null;
+  error: ErrorInfo | null | undefined;
   /** Offered as the next thing to try. */
   retry?: { label: string; run: () => void };
 }
 
 /** An error for the admin: what happened, where, why and what to do, with a button that copies all of it. */
 export function ErrorNotice({ error, retry }: ErrorNoticeProps) {
-  if (error === null) return null;
+  if (!error) return null;
   return (
     <Alert
       variant="danger"

@@ -58,9 +58,7 @@ function DecideDialog({
         {answer?.notes.map((note, index) => (
           <p key={note}>{index === 0 && action === 'choose' ? <strong>{note}</strong> : note}</p>
         ))}
-        {error === null ? null : (
-          <ErrorNotice error={error} retry={{ label: texts.checkAgain, run: again }} />
-        )}
+        <ErrorNotice error={error} retry={{ label: texts.checkAgain, run: again }} />
       </div>
     </ActionDialog>
   );

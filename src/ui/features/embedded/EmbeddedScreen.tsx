@@ -113,9 +113,7 @@ function Failed({ site }: { site: EmbeddedSite }) {
   const error = again.error ?? site.error ?? null;
   return (
     <>
-      {error === null ? null : (
-        <ErrorNotice error={error} retry={{ label: words.startAgain, run: () => void again.run() }} />
-      )}
+      <ErrorNotice error={error} retry={{ label: words.startAgain, run: () => void again.run() }} />
       <p>
         <Button variant="secondary" isDanger onClick={() => setRemoving(true)}>
           {texts.remove.action}

@@ -76,7 +76,7 @@ const esxiBreakages = {
   network: {
     label: 'Cut its management network',
     watch: (host: string) =>
-      `${host} cannot be reached, but its VMs run on. The VMware page shows its last state, and how old that is.`,
+      `${host} cannot be reached, but its VMs run on. The page Hosts shows its last state, and how old that is.`,
   },
   storage: {
     label: 'Cut it off from its storage',
@@ -129,9 +129,9 @@ const power = {
   bootWatch: (host: string) =>
     `${host} is booting. Once it is back, it starts only VMs that run nowhere else; its page offers to move the others home.`,
   kill: (host: string) => `Kill ${host}`,
-  esxiBootWatch: (host: string) => `${host} is booting. The VMware page shows it as soon as it answers.`,
+  esxiBootWatch: (host: string) => `${host} is booting. The page Hosts shows it as soon as it answers.`,
   esxiKillWatch: (host: string) =>
-    `${host} has lost power. The VMware page shows what becomes of it and its VMs.`,
+    `${host} has lost power. The page Hosts shows what becomes of it and its VMs.`,
   killWatch: (host: string) =>
     `${host} has lost power. Watch the others notice, fence it, mount its quorum disk and start its VMs; History keeps the record.`,
 };

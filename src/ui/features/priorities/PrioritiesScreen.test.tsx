@@ -1,4 +1,5 @@
 // @vitest-environment happy-dom
+
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Policy, policySchema } from '../../../contract/cluster/policy.ts';
@@ -12,19 +13,13 @@ import { editedElsewhere, editedPolicy, forecastFor, policySection } from '../..
 import { healthy, NAMES, prioritized } from '../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import type { Handlers, ScriptedBridge } from '../../testing/scriptedBridge.ts';
+import { giveHeights } from '../../testing/steps.ts';
 import { PrioritiesScreen } from './PrioritiesScreen.tsx';
 
 // Finding elements by role is slow on a busy machine.
 vi.setConfig({ testTimeout: 60_000 });
 
-beforeEach(() => {
-  // Without a layout, everything has a height of 0, and lists that draw only visible rows would be empty.
-  for (const property of ['clientHeight', 'offsetHeight'] as const) {
-    vi.spyOn(HTMLElement.prototype, property, 'get').mockImplementation(function height(this: HTMLElement) {
-      return /scroller|mm-prio-plan$/.test(this.className) ? 900 : 28;
-    });
-  }
-});
+beforeEach(() => giveHeights(28));
 afterEach(() => {
   cleanup();
   vi.restoreAllMocks();

@@ -28,7 +28,7 @@ type Step = [text: string, isDone: boolean, control: (isNext: boolean) => ReactN
 
 /** Leads through what the admin chose on the first screen, above whichever screen is open. */
 export function GoalSteps() {
-  const goal = useConsole((state) => state.settings.goal ?? '');
+  const goal = useConsole((state) => (state.embedded === null ? (state.settings.goal ?? '') : ''));
   return Object.hasOwn(goals, goal) ? <Steps goal={goal as Goal} /> : null;
 }
 
@@ -82,7 +82,7 @@ function useSteps(): Record<Goal, Step[]> {
   );
   const site = useConsole(selectClusters).find(({ id, viewFrom }) => id !== null && !viewFrom.embedded);
   const key = site?.key ?? '';
-  const { rows, repositories } = useConsole(selectBackups)[key] ?? { rows: [], repositories: [] };
+  const { rows = [], repositories = [], tasks = [] } = useConsole(selectBackups)[key] ?? {};
   const vmware = useConsole(selectVmware)[key];
   const esxi = vmware?.hosts ?? [];
   const { email, webhook, ping } = useConsole(selectPolicies)[key]?.section.notifications ?? {};
@@ -101,6 +101,7 @@ function useSteps(): Record<Goal, Step[]> {
       );
   };
   const adding = (close: () => void) => <AddHostDialog close={close} />;
+  const loggingIn = (close: () => void) => <LogInDialog close={close} />;
   const place = (text: string, isRecovery: boolean): Step => [
     text,
     repositories.length > 0,
@@ -115,15 +116,16 @@ function useSteps(): Record<Goal, Step[]> {
   const notify: Step = [words.notify, Boolean(email ?? webhook ?? ping), leads('notifications')];
   const isBackedUp =
     repositories.length > 0 && rows.every(({ last }) => last) && (rows.length > 0 || vms.length === 0);
+  const isRestored = tasks.some(({ kind, state }) => kind === 'restore' && state === 'done');
   return {
     backup: [linux, place(words.place, false), [words.firstBackup, isBackedUp, leads('backups')], notify],
     vmware: [
       linux,
       place(words.place, false),
-      [words.addEsxi, esxi.length > 1, opens(words.addVmware, (close) => <LogInDialog close={close} />)],
+      [words.addEsxi, esxi.length > 0, opens(words.addVmware, loggingIn, esxi.length > 0)],
       [
         words.probes,
-        esxi.length > 1 && esxi.every(({ known, probing }) => known.probe && !known.probeWanted && !probing),
+        esxi.length > 0 && esxi.every(({ known, probing }) => known.probe && !known.probeWanted && !probing),
         leads('vmware'),
       ],
       [
@@ -142,6 +144,6 @@ function useSteps(): Record<Goal, Step[]> {
       [words.replicate, isCluster && !vms.some(({ kvm }) => kvm && lacksReplica(kvm)), leads('vms')],
       notify,
     ],
-    restore: [linux, place(words.open, true), [words.restore, vms.length > 0, leads('backups')]],
+    restore: [linux, place(words.open, true), [words.restore, isRestored, leads('backups')]],
   };
 }

@@ -18,7 +18,7 @@ export const steps = {
   place: 'Choose where backups go',
   firstBackup: 'Wait for the first backups',
   notify: 'Say who hears of a failure',
-  addEsxi: 'Add two ESXi hosts',
+  addEsxi: 'Add your ESXi hosts',
   probes: 'Wait for their probes',
   protect: 'Switch failover on',
   deploy: 'Deploy the cluster',

@@ -39,9 +39,7 @@ export function TerminalView({ label, open, againLabel, hint }: TerminalViewProp
   };
   return (
     <>
-      {error === undefined ? null : (
-        <ErrorNotice error={error} retry={{ label: againLabel(error), run: again }} />
-      )}
+      <ErrorNotice error={error} retry={{ label: againLabel(error), run: again }} />
       <div className="mm-terminal-frame" onKeyDownCapture={onKeyDownCapture}>
         <Terminal
           key={last.attempt}

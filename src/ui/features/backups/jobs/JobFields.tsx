@@ -9,7 +9,7 @@ import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { dayName, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
-import { allDays, exclusionsText, type JobForm, type JobProblems, withSlots } from './jobForm.ts';
+import { allDays, exclusionsText, type JobForm, type JobProblems, uniqueName, withSlots } from './jobForm.ts';
 
 const words = texts.job;
 const choices: JobForm['choice'][] = ['all', 'only', 'named'];
@@ -68,13 +68,14 @@ export function JobFields({ form, problems, change, vms, isToVault = false }: Jo
 }
 
 function DiskFields({ form, problems, change, vms }: JobFieldsProps) {
-  const text = form.excludeText ?? exclusionsText(withSlots(form.exclude, vms.rows), vms.nameOf);
+  const nameOf = (uuid: string) => uniqueName({ uuid, name: vms.nameOf(uuid) }, vms.rows);
+  const text = form.excludeText ?? exclusionsText(withSlots(form.exclude, vms.rows), nameOf);
   const disks = vms.rows
     .filter((vm) => vm.disks.length > 1)
-    .flatMap(({ name, disks: own }) =>
+    .flatMap(({ uuid, name, disks: own }) =>
       own.map(
         ({ target, slot, source }) =>
-          [`${name}:${target}`, `${name}: ${target} ${slot ?? source ?? ''}`] as const,
+          [`${nameOf(uuid)}:${target}`, `${name}: ${target} ${slot ?? source ?? ''}`] as const,
       ),
     );
   return (

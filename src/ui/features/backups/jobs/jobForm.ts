@@ -130,6 +130,12 @@ export const withSlots = (exclude: BackupJob['exclude'], vms: readonly VmWithDis
     return now === undefined ? [] : { ...entry, disk: now.target, slot: now.slot };
   });
 
+/** Two hosts may each have a VM of this name. */
+export const uniqueName = (
+  { uuid, name }: { uuid: string; name: string },
+  vms: readonly VmWithDisks[],
+): string => (/[,;]/.test(name) || vms.some((vm) => vm.name === name && vm.uuid !== uuid) ? uuid : name);
+
 export const exclusionsText = (exclude: BackupJob['exclude'], nameOf: (uuid: string) => string): string =>
   (exclude ?? []).map(({ vm, disk }) => (vm === undefined ? disk : `${nameOf(vm)}:${disk}`)).join(', ');
 
@@ -143,10 +149,10 @@ function readExclusions(text: string, vms: readonly VmWithDisks[]): BackupJob['e
     const [, name, disk = ''] = /^(?:(.*?)\s*:\s*)?([^:]*)$/.exec(part) ?? [];
     const owners = vms.filter(
       (vm) =>
-        vm.name === (name ?? vm.name) &&
+        [undefined, vm.name, vm.uuid].includes(name) &&
         (isOtherStorage(disk) || vm.disks.some(({ target }) => target === disk)),
     );
-    if (owners.length === 0) return part;
+    if (owners.length === 0 || (name !== undefined && owners.length > 1)) return part;
     exclude.push(...(name === undefined ? [{ disk }] : owners.map(({ uuid }) => ({ vm: uuid, disk }))));
   }
   return exclude.length === 0 ? undefined : exclude;

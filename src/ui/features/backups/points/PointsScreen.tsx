@@ -202,9 +202,7 @@ function Points(props: PointsProps) {
               {words.showChanges}
             </Button>
           </div>
-          {failed === null ? null : (
-            <ErrorNotice error={failed} retry={{ label: words.tryAgain, run: again }} />
-          )}
+          <ErrorNotice error={failed} retry={{ label: words.tryAgain, run: again }} />
           <TasksPanel clusterId={clusterId} tasks={tasks} />
           {points === null ? null : points.points.length + points.damaged.length === 0 ? (
             <Nothing title={words.none}>{words.noneHint}</Nothing>

@@ -69,9 +69,7 @@ export function RestoreNotes({ point, preview }: { point: PointView; preview: Re
         </Alert>
       )}
       {isPending ? <Status tone="working">{texts.restore.checking}</Status> : null}
-      {error === undefined ? null : (
-        <ErrorNotice error={error} retry={{ label: texts.restore.checkAgain, run: again }} />
-      )}
+      <ErrorNotice error={error} retry={{ label: texts.restore.checkAgain, run: again }} />
     </>
   );
 }

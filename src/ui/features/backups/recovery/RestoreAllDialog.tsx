@@ -225,9 +225,7 @@ function VmTick({
               {note}
             </p>
           ))}
-          {error === undefined ? null : (
-            <ErrorNotice error={error} retry={{ label: texts.restore.checkAgain, run: again }} />
-          )}
+          <ErrorNotice error={error} retry={{ label: texts.restore.checkAgain, run: again }} />
           {offersBasic ? <Tick ticks={ticks} choice={basic} /> : null}
         </div>
       )}

@@ -108,6 +108,6 @@ export const jobProblems = {
   firstAt: 'Enter a time, e.g. 02:00.',
   until: 'Enter a time, e.g. 06:00.',
   nameTaken: 'There is already a job with this name.',
-  noSuchVm: (text: string) => `"${text}" names no disk of a VM. Enter it like db:vdb.`,
+  noSuchVm: (text: string) => `"${text}" names no disk of exactly one VM. Choose it from the list.`,
   invalid: 'This is not valid.',
 };

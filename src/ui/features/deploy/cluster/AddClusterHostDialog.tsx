@@ -106,12 +106,10 @@ export function AddClusterHostDialog({ cluster, clusterId, close }: AddClusterHo
         </Button>
       </div>
       {choose.pending ? <p role="status">{words.asking}</p> : null}
-      {choose.error === null ? null : (
-        <ErrorNotice
-          error={choose.error}
-          retry={{ label: words.askAgain, run: () => void choose.run(hostId) }}
-        />
-      )}
+      <ErrorNotice
+        error={choose.error}
+        retry={{ label: words.askAgain, run: () => void choose.run(hostId) }}
+      />
       {member === null || facts === null ? null : (
         <MemberFields
           cluster={cluster}

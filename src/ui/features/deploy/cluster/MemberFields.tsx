@@ -107,9 +107,7 @@ function MemberFenceFields({ cluster, values, onChange }: MemberFenceFieldsProps
   return (
     <FormGroup label={texts.newHost.fenceParameters(name)} role="group">
       {pending ? <p role="status">{texts.agent.reading}</p> : null}
-      {error === null ? null : (
-        <ErrorNotice error={error} retry={{ label: texts.agent.tryAgain, run: () => void run() }} />
-      )}
+      <ErrorNotice error={error} retry={{ label: texts.agent.tryAgain, run: () => void run() }} />
       {agent === null ? null : (
         <table className="mm-fields-table">
           <tbody>

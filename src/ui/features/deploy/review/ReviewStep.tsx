@@ -31,9 +31,7 @@ export function ReviewStep({ planRun }: { planRun: PlanRun }) {
           <Spinner size="md" aria-hidden /> {words.planning}
         </div>
       ) : null}
-      {planRun.error === null ? null : (
-        <ErrorNotice error={planRun.error} retry={{ label: words.planAgain, run: () => void run() }} />
-      )}
+      <ErrorNotice error={planRun.error} retry={{ label: words.planAgain, run: () => void run() }} />
       {known === null || !isCurrent ? null : <Plan plan={known.plan} />}
     </StepFrame>
   );

@@ -36,9 +36,7 @@ export function InstalledAgent({ name, problems }: InstalledAgentProps) {
   return (
     <>
       {load.pending ? <Spinner size="md" aria-label={words.reading} /> : null}
-      {load.error === null ? null : (
-        <ErrorNotice error={load.error} retry={{ label: words.tryAgain, run: () => void load.run() }} />
-      )}
+      <ErrorNotice error={load.error} retry={{ label: words.tryAgain, run: () => void load.run() }} />
       {agent === null || agent.name !== name ? null : <Parameters agent={agent} problems={problems} />}
     </>
   );

@@ -56,9 +56,7 @@ export function ChooseHostDialog<T extends Choice>(props: ChooseHostDialogProps<
       submit={submit}
       close={close}
     >
-      {search.error === null ? null : (
-        <ErrorNotice error={search.error} retry={{ label: words.tryAgain, run: () => void search.run() }} />
-      )}
+      <ErrorNotice error={search.error} retry={{ label: words.tryAgain, run: () => void search.run() }} />
       {search.pending ? <Spinner size="md" aria-label={words.asking} /> : null}
       {targets === null ? null : (
         <FormGroup role="radiogroup" className="mm-kinds" label={label} fieldId={id}>
