@@ -79,8 +79,12 @@ export function createVm(esxi: Esxi, host: EsxiHost, store: Store, described: Vm
   const folder = `${store.path}/${name}${taken ? `_${esxi.unique()}` : ''}`;
   store.folders.add(folder);
   const disks = Array.from({ length: described.disks }, (_, at) => `${name}${at === 0 ? '' : `_${at}`}.vmdk`);
-  for (const disk of disks)
-    addLink(esxi, store, newLink(esxi, `${folder}/${disk}`, esxi.diskBytes), esxi.diskBytes, true);
+  for (const disk of disks) {
+    const link = newLink(esxi, `${folder}/${disk}`, esxi.diskBytes);
+    // An empty boot sector: see `bootGuest`.
+    if (described.idle) link.write(510, Buffer.from([0x55, 0xaa]));
+    addLink(esxi, store, link, esxi.diskBytes, true);
+  }
   store.files.set(`${folder}/${name}.nvram`, { bytes: hashOf(folder), room: 0, admins: true });
   store.files.set(`${folder}/${name}.vmx`, {
     bytes: newVmx(described, name, disks),

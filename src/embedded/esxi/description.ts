@@ -39,6 +39,8 @@ export const esxiVmSchema = z.object({
   tracking: z.boolean().default(true),
   autostart: z.boolean().default(false),
   running: z.boolean().default(true),
+  /** Its guest writes nothing. */
+  idle: z.boolean().optional(),
   /** Further lines of its `.vmx`, such as `scsi0:0.sharing`. */
   settings: z.record(z.string(), z.string()).default({}),
 });

@@ -142,6 +142,8 @@ function manyOnEsxi(cluster: number, vms: number): EsxiDescription {
     vms: Array.from({ length: vms }, (_, index) => ({
       name: `app-${cluster}-${index + 1}`,
       host: hostOf(index),
+      // Saving the writes of so many guests would starve the hosts, which share one process.
+      idle: true,
     })),
   };
 }

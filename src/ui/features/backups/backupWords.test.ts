@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { backupWord, retentionWord, scheduleWord, worstFirst } from './backupWords.ts';
-import { formOf, newJob, readJob, timesOf } from './jobs/jobForm.ts';
+import { formOf, newJob, readJob, timesOf, uniqueName } from './jobs/jobForm.ts';
 
 const now = new Date('2026-12-20T14:00:00').getTime();
 const last = {
@@ -79,4 +79,11 @@ describe('the job form', () => {
     expect(readJob({ ...form, days: [] }, [])).toMatchObject({ problems: { days: expect.any(String) } });
     expect(readJob({ ...form, choice: 'only' }, [])).toMatchObject({ problems: { vms: expect.any(String) } });
   });
+});
+
+it('leaves out the disk of only one of two VMs with the same name', () => {
+  const vms = [1, 2].map(() => ({ uuid: crypto.randomUUID(), name: 'db', disks: [{ target: 'vdb' }] }));
+  const read = (vm) => readJob({ ...newJob('Main'), excludeText: `${vm}:vdb` }, [], vms);
+  expect(read('db')).toHaveProperty('problems.exclude');
+  expect(read(uniqueName(vms[1], vms)).value.exclude).toEqual([{ vm: vms[1].uuid, disk: 'vdb' }]);
 });

@@ -97,7 +97,10 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
 function Planned({ planned, afterS }: { planned: Plan['vms'][number]; afterS: number | undefined }) {
   const notes =
     planned.outcome === 'start'
-      ? [...(planned.overCpu ? [overCpuText(planned)] : []), ...yieldedTexts(planned)]
+      ? [
+          ...(planned.overCpu ? [overCpuText(planned)] : []),
+          ...yieldedTexts({ host: planned.host, yielded: planned.yielded ?? [] }),
+        ]
       : [];
   return (
     <div>

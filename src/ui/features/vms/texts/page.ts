@@ -77,7 +77,7 @@ const losses = {
   ofAll: { host: 'A host dies', storage: 'Storage dies' },
   sums: {
     host: 'running VMs restart elsewhere',
-    storage: 'have a recent backup elsewhere',
+    storage: 'have a recent backup on other storage',
     site: 'have a recent, safe copy in a vault',
   },
   sum: (good: number, all: number, what: string) => `${good} of ${all} ${what}`,
