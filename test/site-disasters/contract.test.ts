@@ -38,7 +38,7 @@ const exemptInConsole = {
     support.save hosts.add hosts.remove hosts.connect hosts.disconnect hosts.loadHistory hosts.updates
     hosts.confirmMembers prompts.answer policy.forecast history.get deploy.facts deploy.fenceAgent deploy.findCables
     deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate deploy.reviewAlone
-    vm.startChoices backups.disks backups.stored
+    hosts.glance hosts.places vm.startChoices backups.disks backups.stored
     backups.restoreHost files.open files.list files.download files.close vmware.findWorkstation vmware.dismiss
     vmware.previewImport vault.newSheet vault.watch vault.unwatch`,
   'it makes a call of hosts that has another name':

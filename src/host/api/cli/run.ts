@@ -17,7 +17,9 @@ export async function runVmcl(
 ): Promise<void> {
   const program = vmclProgram(host, finish, terminal, options);
   await addMore?.(program);
-  if (argv.length <= 1 && isAlone(await configIfGood(host)))
+  const wantsHelp = argv.every((word) => ['help', '--help', '-h'].includes(word));
+  // Only root may read the configuration.
+  if (wantsHelp && (await configIfGood(host).then(isAlone, () => false)))
     program.configureHelp({
       visibleCommands: (command) =>
         new Help().visibleCommands(command).filter((each) => !ofClusters.includes(each.name())),

@@ -24,7 +24,5 @@ function subscribe(listener: () => void): () => void {
   };
 }
 
-/** The current time, updated once a second. */
-export function useNow(): number {
-  return useSyncExternalStore(subscribe, () => now);
-}
+/** The current time, updated once a second, or in coarser steps. */
+export const useNow = (stepMs = 1): number => useSyncExternalStore(subscribe, () => now - (now % stepMs));

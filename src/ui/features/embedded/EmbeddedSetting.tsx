@@ -1,6 +1,5 @@
 import { Button } from '@patternfly/react-core';
-import { useState } from 'react';
-
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { RemoveEmbeddedDialog } from './RemoveEmbeddedDialog.tsx';
@@ -12,7 +11,6 @@ const words = texts.setting;
 /** Creates the embedded cluster, links to it, and removes it. */
 export function EmbeddedSetting() {
   const site = useConsole((state) => state.embedded);
-  const [removing, setRemoving] = useState(false);
   return (
     <div className="mm-bar">
       {site === null ? (
@@ -25,13 +23,12 @@ export function EmbeddedSetting() {
           <Button variant="secondary" component="a" href={routeHref({ screen: 'embedded' })}>
             {words.open}
           </Button>
-          <Button variant="link" isInline onClick={() => setRemoving(true)}>
-            {texts.remove.action}
-          </Button>
+          <DialogButton text={texts.remove.action} variant="link" isInline>
+            {(close) => <RemoveEmbeddedDialog close={close} />}
+          </DialogButton>
           <span className="mm-dim">{words.summary(site.hosts.length, site.vms.length, site.folder)}</span>
         </>
       )}
-      {removing ? <RemoveEmbeddedDialog close={() => setRemoving(false)} /> : null}
     </div>
   );
 }

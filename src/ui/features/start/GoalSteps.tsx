@@ -82,7 +82,8 @@ function useSteps(): Record<Goal, Step[]> {
   );
   const site = useConsole(selectClusters).find(({ id, viewFrom }) => id !== null && !viewFrom.embedded);
   const key = site?.key ?? '';
-  const { rows = [], repositories = [], tasks = [] } = useConsole(selectBackups)[key] ?? {};
+  const backups = useConsole(selectBackups)[key];
+  const { rows, repositories, tasks } = backups ?? { rows: [], repositories: [], tasks: [] };
   const vmware = useConsole(selectVmware)[key];
   const esxi = vmware?.hosts ?? [];
   const { email, webhook, ping } = useConsole(selectPolicies)[key]?.section.notifications ?? {};

@@ -3,6 +3,7 @@ import { type Cluster } from '../../../../health/site/clusters.ts';
 import { Fact, FactDetail } from '../../../components/layout/Fact.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
+import { useNow } from '../../../components/time/clock.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { useInventory, vmRoute } from '../rows/inventory.ts';
@@ -18,6 +19,7 @@ export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
   const rows = useInventory(key).filter(({ copy }) => copy === undefined);
   const backups = useConsole(selectVmBackups)[key];
   const readiness = useConsole((state) => state.readiness[id ?? '']);
+  const now = useNow(60_000);
   if (id === null || rows.length === 0) return null;
   const withoutRoom = new Set(
     readiness?.hosts.flatMap(
@@ -43,7 +45,6 @@ export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
       </>
     );
   };
-  const now = Date.now();
   const isBlocked = readiness?.problems.some(({ severity }) => severity === 'error');
   const active = rows.filter(({ runningOn }) => runningOn.length > 0);
   return (

@@ -33,6 +33,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
   const backups = useConsole(selectBackups)[cluster.key];
   const { rows, copies, survivesStorage } =
     useConsole(selectVmBackups)[cluster.key]?.get(row.uuid) ?? noVmBackups;
+  const now = useNow(60_000);
   if (cluster.id === null || backups === undefined) return null;
   const site = { cluster, clusterId: cluster.id, backups, vms };
   const hasVaultCopy = copies.some(({ isInVault }) => isInVault);
@@ -88,7 +89,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
               key={each.job}
               clusterKey={cluster.key}
               row={each}
-              warning={each.last !== undefined && each.safeUntil < Date.now() && words.deletable}
+              warning={each.last !== undefined && each.safeUntil < now && words.deletable}
             />
           ))}
           <DialogButton text={words.toVault} size="sm" isOffered={!hasVaultCopy && rows.length > 0}>
