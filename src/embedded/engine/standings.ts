@@ -19,14 +19,20 @@ export class HostStates {
     this.#standings.set(host, { state: 'left', detectedAt: at });
   }
 
-  lost(host: string, at: number, unseen: boolean): void {
-    this.#standings.set(host, { state: 'unfenced', detectedAt: at, ...(unseen ? { unseen: true } : {}) });
+  /** `lastSeenAt` is absent if it has not come up with the others. */
+  lost(host: string, at: number, lastSeenAt?: number): void {
+    this.#standings.set(host, {
+      state: 'unfenced',
+      detectedAt: at,
+      ...(lastSeenAt === undefined ? { unseen: true } : { lastSeenAt }),
+    });
   }
 
   fenced(host: string, at: number, how: string): void {
-    const { detectedAt } = this.#standings.get(host) ?? {};
+    const { detectedAt, lastSeenAt = detectedAt ?? at, unseen } = this.#standings.get(host) ?? {};
     this.#standings.set(host, {
       state: 'fenced',
+      ...(!unseen && { lastSeenAt }),
       detectedAt: detectedAt ?? at,
       fencedAt: at,
       how,
