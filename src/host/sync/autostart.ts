@@ -4,6 +4,7 @@ import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { isAlone } from '../../contract/host-api/manifest.ts';
 import { isTied } from '../../contract/host-api/protection.ts';
 import { isActive } from '../../contract/vm/vm.ts';
+import { vmxOfCopy } from '../copies/entry.ts';
 import { autostartOnKvm } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { changeRemembered, rememberedAutostart } from '../copies/rememberedAutostart.ts';
@@ -63,16 +64,20 @@ export async function giveBackAutostart(host: Host): Promise<{ given: string[]; 
 }
 
 /** Only a host that has rejoined, and has its quorum disk, knows by itself which of its VMs have failed over. */
-async function mustNotHaveLeft(host: Host, { uuid, name }: VmRecord): Promise<void> {
+async function mustNotHaveLeft(host: Host, { uuid, name, spec }: VmRecord): Promise<void> {
   const self = await nodeNameOf(host);
   const disk = await diskOf(host, self);
   const moved = disk && (await movedOrNone(disk).catch(() => undefined));
   const knows = moved !== undefined && (await hasFlag(host, 'rejoined'));
-  const { copies, silent } = await locateCopies(host, uuid, { hurried: knows });
+  // It may have come from VMware, whose keeper may have stopped with this host's program.
+  const everyVmwareHost = spec.copyMark !== undefined;
+  const { copies, silent } = await locateCopies(host, uuid, { hurried: knows, everyVmwareHost });
   const there =
     moved?.find((vm) => vm.uuid === uuid && vm.state !== 'cleared')?.to ??
     copies.find((copy) => copy.host !== self && copy.silent !== true && (copy.power === 'on' || !knows))
       ?.host ??
+    // Its VMware host may start that copy at any moment, and nothing would hold this one back.
+    copies.find((copy) => vmxOfCopy(copy.id) !== undefined && (copy.silent || copy.autostart))?.host ??
     (knows ? undefined : silent[0]?.host);
   if (there === undefined) return;
   throw new MinimeError({

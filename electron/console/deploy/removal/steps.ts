@@ -76,6 +76,8 @@ export function stopSteps(node: Node, units: readonly string[], keepsSettings = 
     }),
     commandStep(node, 'stop-resources', 'autostart', 'Give libvirt back the autostart of VMs', {
       argv: [hostPaths.command, 'autostart', 'restore'],
+      // For each VM that was restored or moved, it may wait for a silent VMware host.
+      timeoutMs: 15 * 60_000,
       // Runs after the host program has stopped, since its next sync would take autostart over again. Skipped
       // if there is no record: there is nothing to restore, and the host program may be too old to know the
       // command. Also skipped if an earlier removal has deleted the host program, since it did this first.
