@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
 import { downSince } from '../../src/contract/cluster/failover.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { parseCommands } from './run/commands.ts';
+import { outcomeOf } from './run/outcome.ts';
+import { Scenario, scenarioClusterSchema } from './run/scenario.ts';
 
 it('a dead ESXi host shows after one missed poll, and downtime counts from its last answer', () =>
   VmwareSite.run(
@@ -23,3 +26,16 @@ it('a dead ESXi host shows after one missed poll, and downtime counts from its l
       expect(said).toBeGreaterThanOrEqual((site.starts.at(-1).at - cutAt) / 1000);
     },
   ));
+
+it('the downtime of a KVM host counts from its power cut', async () => {
+  const hosts = ['n1', 'n2', 'n3'].map((name) => ({ name }));
+  const scenario = new Scenario(
+    scenarioClusterSchema.parse({ hosts, vms: [{ name: 'db', host: 'n1' }] }),
+    parseCommands('at 0s kill n1\nuntil 100s'),
+  );
+  await scenario.run();
+  const cutAt = scenario.clock.now() - scenario.now;
+  const { records } = await outcomeOf(scenario.cluster);
+  scenario.cluster.close();
+  expect(downSince(records[0].record.times)).toBeCloseTo(cutAt, -1);
+});

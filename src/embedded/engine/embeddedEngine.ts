@@ -317,7 +317,7 @@ export class EmbeddedEngine {
       } else if (before === 'member') {
         const inOrder = this.#left.has(host);
         if (inOrder) this.#standings.left(host, clock.now());
-        else this.#standings.lost(host, clock.now(), clock.now() - this.#options.timing.detectionMs);
+        else this.#standings.lost(host, clock.now(), false);
         tell(`${host} ${inOrder ? 'has left' : 'is lost'}`);
         this.happenings.note({ kind: 'host-lost', host, at: clock.now() });
       }
@@ -338,7 +338,7 @@ export class EmbeddedEngine {
     if (this.#active.length === 0) return;
     for (const host of this.#options.hosts) {
       if (this.#standings.of(host) !== undefined) continue;
-      this.#standings.lost(host, this.#options.clock.now());
+      this.#standings.lost(host, this.#options.clock.now(), true);
       this.#options.tell(`${host} was not seen since the cluster came up`);
     }
     this.#fenceLost();

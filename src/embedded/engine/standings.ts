@@ -19,20 +19,14 @@ export class HostStates {
     this.#standings.set(host, { state: 'left', detectedAt: at });
   }
 
-  /** `lastSeenAt` is absent if it has not come up with the others. */
-  lost(host: string, at: number, lastSeenAt?: number): void {
-    this.#standings.set(host, {
-      state: 'unfenced',
-      detectedAt: at,
-      ...(lastSeenAt === undefined ? { unseen: true } : { lastSeenAt }),
-    });
+  lost(host: string, at: number, unseen: boolean): void {
+    this.#standings.set(host, { state: 'unfenced', detectedAt: at, ...(unseen ? { unseen: true } : {}) });
   }
 
   fenced(host: string, at: number, how: string): void {
-    const { detectedAt, lastSeenAt = detectedAt ?? at, unseen } = this.#standings.get(host) ?? {};
+    const { detectedAt } = this.#standings.get(host) ?? {};
     this.#standings.set(host, {
       state: 'fenced',
-      ...(!unseen && { lastSeenAt }),
       detectedAt: detectedAt ?? at,
       fencedAt: at,
       how,

@@ -110,7 +110,11 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     if (!boot.engineUp) this.#mustRun();
     const startedAt = clock.now() - (clock.elapsed() - boot.engineSince);
     const happenings = engine.happenings.since(boot.host, startedAt - 1);
-    return lossFrom(await this.state(), target, { events: alertsOf(happenings, clock.now()) });
+    // Corosync notices a loss after the token and the consensus, which is 1.2 tokens.
+    const timing = { tokenMs: Math.ceil(this.#options.timing.detectionMs / 2.2) };
+    return lossFrom({ ...(await this.state()), timing }, target, {
+      events: alertsOf(happenings, clock.now()),
+    });
   }
 
   async confirmFenced(target: string): Promise<void> {
