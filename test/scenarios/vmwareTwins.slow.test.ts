@@ -126,3 +126,19 @@ test('removing a silent ESXi host by force names the VMs whose autostart stays o
     await site.wait(120);
     expect([said, ...site.letters.map(({ text }) => text)].join()).toContain('autostart');
   }));
+
+test.each([
+  ['force-off', 0],
+  ['force-off', 14],
+  ['shut-down', 10],
+])('a VM fails over although its clone gets %s %i s after the loss', (action, afterS) =>
+  VmwareSite.run({ linux: {}, vms: [steps.web, { name: 'shop', uuid, host: 'e2' }] }, async (site) => {
+    await steps.protectHosts(site);
+    await site.wait(60);
+    site.esxi.cutPower('e1');
+    await site.wait(afterS);
+    await site.order('n1', 'vmware.act', { host: 'e2', uuids: [uuid], action });
+    await site.wait(400);
+    expect([site.esxi.runsOn('web'), site.esxi.runsOn('shop')], site.mails.join()).toEqual([['e2'], []]);
+  }),
+);

@@ -1,18 +1,20 @@
 import { isOutdated } from '../../../src/contract/vm/copies.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 
-/** Returns a function from uuid to name. If no host reports the VM, its name is the uuid. */
-export function vmNames(sessions: Sessions): (uuid: string) => string {
+/** Looks up the name of a VM, or gives its UUID. `node` tells clones with one UUID on VMware hosts apart. */
+export function vmNames(sessions: Sessions): (uuid: string, node?: string) => string {
   const names = new Map(
     sessions
       .views()
       .flatMap(({ sections: { vms, vmware } }) => [
-        ...(vmware?.keeper?.hosts.flatMap(({ state }) => state?.vms ?? []) ?? []),
-        ...(vms?.vms ?? []),
+        ...(vmware?.keeper?.hosts.flatMap(
+          ({ name, state }) => state?.vms.map((vm) => ({ vm, node: name })) ?? [],
+        ) ?? []),
+        ...(vms?.vms.map((vm) => ({ vm, node: '' })) ?? []),
       ])
       // The last name counts, and the VM may have been renamed since a copy became outdated.
-      .sort((a, b) => Number(isOutdated(b)) - Number(isOutdated(a)))
-      .map((vm) => [vm.uuid, vm.name]),
+      .sort((a, b) => Number(isOutdated(b.vm)) - Number(isOutdated(a.vm)))
+      .flatMap(({ vm, node }) => [vm.uuid, `${vm.uuid} ${node}`].map((key) => [key, vm.name] as const)),
   );
-  return (uuid) => names.get(uuid) ?? uuid;
+  return (uuid, node) => names.get(`${uuid} ${node}`) ?? names.get(uuid) ?? uuid;
 }

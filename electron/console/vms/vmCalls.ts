@@ -33,7 +33,7 @@ export function createVmCalls(options: VmCallsOptions): VmCalls {
   const { sessions, operations, editor: by } = options;
   const named = (vms: readonly Omit<NamedVm, 'name'>[]): NamedVm[] => {
     const nameOf = vmNames(sessions);
-    return vms.map((vm) => ({ ...vm, name: nameOf(vm.uuid) }));
+    return vms.map((vm) => ({ ...vm, name: nameOf(vm.uuid, vm.node) }));
   };
   const start = (
     clusterId: string,

@@ -3,6 +3,7 @@ import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { HostCallParams } from '../../contract/host-api/hostProtocol.ts';
 import { isInTransit, isOnKvm } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareAction } from '../../contract/host-api/vmwareCalls.ts';
+import { type VmwareHostView, type VmwareVmView } from '../../contract/host-api/vmwareSection.ts';
 import { limits } from '../../contract/limits.ts';
 import type { VmResult } from '../../contract/vm/vmPower.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
@@ -41,18 +42,22 @@ export async function actOnVmware(
   const stops = action === 'shut-down' || action === 'force-off';
   const { protected: isProtected } = knownHost(await vmwareSettings.read(host.engine), name);
   // Wishes go by UUID, and to stop an outdated copy says nothing about the VM.
-  const listed =
-    (await readVmwareStatus(host)).keeper?.hosts.find((each) => each.name === name)?.state?.vms ?? [];
+  const views = (await readVmwareStatus(host)).keeper?.hosts ?? [];
+  const listed = views.find((each) => each.name === name)?.state?.vms ?? [];
+  const twins = twinsOf(
+    listed.filter(({ uuid }) => uuids.includes(uuid)),
+    views,
+  );
   const current = uuids.filter((uuid) => {
     const copies = listed.filter((vm) => vm.uuid === uuid);
     return copies.length === 0 || copies.some(({ outdated }) => outdated !== true);
   });
-  if (isProtected && action === 'start') await giveOrder(host, { kind: 'try-again', uuids: current });
+  if (isProtected && action === 'start') await giveOrder(host, { kind: 'try-again', uuids: current, twins });
   const results = await withHost(host, name, async (reached) => {
     const state = await reached.vmware.state();
     // Before the command, so that no other host starts them if this one dies a second later. One that is dead keeps its failover.
     if (stops) await dropRestarts(host, current);
-    if (isProtected && stops) await giveOrder(host, { kind: 'leave-off', uuids: current });
+    if (isProtected && stops) await giveOrder(host, { kind: 'leave-off', uuids: current, twins });
     const record = await knownCopies(host);
     const act = async (uuid: string): Promise<VmResult> => {
       try {
@@ -70,6 +75,7 @@ export async function actOnVmware(
       await protectAgain(
         reached,
         each.filter(({ uuid }) => current.includes(uuid)),
+        twins,
       );
     return each;
   });
@@ -78,8 +84,23 @@ export async function actOnVmware(
   return results;
 }
 
+/** The `.vmx` of the other VMs that have the UUID of one of these. */
+function twinsOf(vms: readonly VmwareVmView[], hosts: readonly VmwareHostView[]): string[] {
+  const cloned = vms.filter(({ findings }) => findings.some(({ id }) => id === 'vmware-same-uuid'));
+  return hosts
+    .flatMap(({ state }) => state?.vms ?? [])
+    .filter((other) =>
+      cloned.some(({ uuid, vmx }) => uuid === (other.lastUuid ?? other.uuid) && vmx !== other.vmx),
+    )
+    .map(({ vmx }) => vmx);
+}
+
 /** Takes the order to leave VMs off back where the command has failed. One that timed out may still act. */
-async function protectAgain({ host, vmware }: Reached, results: readonly VmResult[]): Promise<void> {
+async function protectAgain(
+  { host, vmware }: Reached,
+  results: readonly VmResult[],
+  twins: string[],
+): Promise<void> {
   const failed = results.filter(({ problem }) => problem !== undefined && problem.kind !== 'timeout');
   if (failed.length === 0) return;
   const { vms } = await vmware.state().catch((error: unknown) => {
@@ -92,7 +113,7 @@ async function protectAgain({ host, vmware }: Reached, results: readonly VmResul
   const uuids = failed.flatMap(({ uuid, problem }) =>
     problem?.kind === 'unsupported' || vms.some((vm) => vm.uuid === uuid && vm.power === 'on') ? uuid : [],
   );
-  if (uuids.length > 0) await giveOrder(host, { kind: 'try-again', uuids });
+  if (uuids.length > 0) await giveOrder(host, { kind: 'try-again', uuids, twins });
 }
 
 async function shutDown(reached: Reached, vm: VmwareVm, ifLate: string): Promise<void> {

@@ -17,7 +17,15 @@ import {
 } from './observation.ts';
 import { close, setPhase } from './phase.ts';
 import { settle } from './settle.ts';
-import { entryOf, type Facts, type FailoverState, factsOf, type HostEntry, isStale } from './state.ts';
+import {
+  entryOf,
+  type Facts,
+  type FailoverState,
+  factsOf,
+  type HostEntry,
+  isMeant,
+  isStale,
+} from './state.ts';
 
 /** The time of a boot shifts a little with the host's clock. */
 const sameBootMs = 30_000;
@@ -109,7 +117,7 @@ const isFree = (
 ): boolean =>
   !isMoving(observation, vm) &&
   !isOutdatedOnVmware(observation.copies, vm) &&
-  !failover.stopping.some(({ uuid }) => uuid === vm.uuid) &&
+  !failover.stopping.some((each) => isMeant(each, vm)) &&
   !failover.down.some(({ vmx, uuid }) => vmx === vm.vmx && [uuid, ''].includes(vm.uuid));
 
 function noteRunning(
@@ -139,7 +147,7 @@ function noteRunning(
     const was = before.get(vm.vmx);
     const isOurs = !isProbeVm(vm) && isFree(failover, observation, was ?? vm);
     if (vm.valid && vm.power === 'off')
-      failover.stopping = failover.stopping.filter(({ uuid }) => uuid !== vm.uuid);
+      failover.stopping = failover.stopping.filter((each) => !isMeant(each, vm));
     if (!isOurs) continue;
     if (runsWell(state, vm)) entry.wanted.push(facts(vm));
     else if (was === undefined) {
@@ -160,10 +168,10 @@ function noteRunning(
   // No shutdown outlasts a boot.
   if (hasBooted)
     failover.stopping = failover.stopping.filter(
-      ({ uuid }) =>
+      (each) =>
         !state.vms.some(
           (vm) =>
-            vm.uuid === uuid &&
+            isMeant(each, vm) &&
             !isStale(failover, entry.name, vm.vmx) &&
             !isOutdatedOnVmware(observation.copies, vm),
         ),

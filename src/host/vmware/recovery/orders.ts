@@ -9,13 +9,14 @@ import { SharedDocument } from '../../util/sharedDocument.ts';
 import { openIncident } from './incident.ts';
 import type { Observation } from './observation.ts';
 import { close, setPhase } from './phase.ts';
-import { entryOf, type FailoverState, type PendingVm } from './state.ts';
+import { entryOf, type FailoverState, isMeant, type PendingVm } from './state.ts';
 
 const wishSchema = z.discriminatedUnion('kind', [
   z.object({
     kind: z.enum(['try-again', 'leave-off']),
     uuids: z.array(z.string()),
     acceptedS: z.number().optional(),
+    twins: z.array(z.string()).optional(),
   }),
   z.object({ kind: z.literal('off'), host: z.string() }),
   z.object({ kind: z.literal('drill'), host: z.string(), drill: drillSchema.optional() }),
@@ -51,12 +52,16 @@ function isDone(failover: FailoverState, observation: Observation, { at, wish }:
   const { now, statuses, moves } = observation;
   if ('uuids' in wish) {
     if (wish.acceptedS !== undefined) wantFromReplicas(failover, observation, wish.uuids);
+    const { twins } = wish;
     const hasArrived = (vm: PendingVm): boolean =>
       moves.some(({ uuid, phase }) => uuid === vm.uuid && phase === 'moved');
     const down = failover.down.filter(
-      (vm) => wish.uuids.includes(vm.uuid) && (vm.phase !== 'to-kvm' || hasArrived(vm)),
+      (vm) =>
+        wish.uuids.some((uuid) => isMeant({ uuid, twins }, vm)) && (vm.phase !== 'to-kvm' || hasArrived(vm)),
     );
-    failover.stopping = failover.stopping.filter(({ uuid }) => !wish.uuids.includes(uuid));
+    failover.stopping = failover.stopping.filter(
+      (each) => !wish.uuids.includes(each.uuid) || each.twins?.some((vmx) => twins?.includes(vmx) === false),
+    );
     if (wish.kind === 'try-again') {
       for (const vm of down) {
         if (vm.phase === 'held') {
@@ -72,7 +77,7 @@ function isDone(failover: FailoverState, observation: Observation, { at, wish }:
     }
     for (const vm of down) close(failover, observation, vm, 'not-wanted', { reasons: [] });
     for (const uuid of wish.uuids)
-      if (!down.some((vm) => vm.uuid === uuid)) failover.stopping.push({ uuid, until: now + validMs });
+      if (!down.some((vm) => vm.uuid === uuid)) failover.stopping.push({ uuid, twins, until: now + validMs });
     return true;
   }
   const entry = entryOf(failover, wish.host);

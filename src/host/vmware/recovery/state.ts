@@ -142,7 +142,7 @@ export const storedStateSchema = z.object({
   /** The `.vmx` in `heldAutostarts`, and those that are still to be entered there. */
   autostart: z.array(z.string()),
   /** VMs that an admin is shutting down. */
-  stopping: z.array(z.object({ uuid: z.string(), until: z.number() })),
+  stopping: z.array(z.object({ uuid: z.string(), until: z.number(), twins: z.array(z.string()).optional() })),
   incidents: z.array(incidentSchema),
   /** Hosts that have not answered since this state was lost, or taken from a copy. Any VM may have started there. */
   unheard: z.array(z.string()).optional(),
@@ -244,3 +244,9 @@ export function endAttempt(
   if (last !== undefined && last.outcome === undefined)
     Object.assign(last, { outcome, endedAt: now, reason });
 }
+
+/** Whether an admin's wish is about this VM. `twins`: the `.vmx` of other VMs with that UUID. */
+export const isMeant = (
+  { uuid, twins }: { uuid: string; twins?: string[] | undefined },
+  vm: { uuid: string; vmx: string },
+): boolean => uuid === vm.uuid && twins?.includes(vm.vmx) !== true;
