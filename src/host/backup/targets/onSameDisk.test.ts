@@ -2,7 +2,7 @@ import { realpath } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
 import { sameDiskWarnings } from '../../../contract/backups/sameDisk.ts';
-import { onSameDisk } from './onSameDisk.ts';
+import { onSameDisk, storageOfRepository } from './onSameDisk.ts';
 import type { Storage } from './openRepository.ts';
 
 /** The warnings for a repository on these disks. */
@@ -28,4 +28,12 @@ it('a repository is warned of if it shares a disk, or may', async () => {
   expect(await warnings(['sdc'], ['web'])).toEqual([]);
   expect(await warnings(['sdb'], ['web'], ['web'])).toEqual([]);
   expect(await warnings([], ['odd'])).toEqual([]);
+});
+
+it('a survey goes on if the disks cannot be traced, and says so', async () => {
+  const host = { machine: { mounts: async () => [] }, log: { warn: () => undefined } };
+  const storage = { host, images: { at: String }, physicalDisks: () => ({}) };
+  expect((await storageOfRepository(storage, '/no/such/folder')).sameDisk.unknown).toEqual([
+    '/no/such/folder',
+  ]);
 });

@@ -49,6 +49,9 @@ export async function storageOfRepository(
   const folder = await realpath(place).catch(() => place);
   return {
     source: mountOf(folder, await storage.host.machine.mounts())?.source,
-    sameDisk: await onSameDisk(storage, place),
+    sameDisk: await onSameDisk(storage, place).catch((error: unknown) => {
+      storage.host.log.warn({ error, place }, 'cannot trace the disks of a repository');
+      return { system: false, vms: [], unknown: [place] };
+    }),
   };
 }
