@@ -9,7 +9,7 @@ import { applySnapshot } from '../../store/reduce.ts';
 import { initialState } from '../../store/state.ts';
 import * as fixtures from '../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
-import { choose, click, confirm, dialog, giveHeights, type } from '../../testing/steps.ts';
+import { choose, click, confirm, dialog, giveHeights, rowOf, type } from '../../testing/steps.ts';
 import { ClusterHostsScreen } from '../hosts/ClusterHostsScreen.tsx';
 import { selectInventory } from '../vms/rows/inventory.ts';
 import { VmsScreen } from '../vms/VmsScreen.tsx';
@@ -179,4 +179,20 @@ it.each<
 it('does not promise a failover to a host that is down', async () => {
   await show(fixtures.esxiFailed(), VmsScreen);
   expect(screen.getByText('phones').closest('tr')?.textContent).toContain('esxi-1, once back');
+});
+
+it.each([
+  [true, undefined],
+  [false, undefined],
+  [true, { host: 'kvm2', onKvm: true, lossS: 10, mostLossS: 600 }],
+  [false, { host: 'kvm2', onKvm: true, lossS: 10, mostLossS: 600 }],
+])('counts on a Linux host only while it is online: %s, with the replica %j', async (online, replica) => {
+  const snapshot = structuredClone(fixtures.vmwareProtected());
+  for (const { sections } of snapshot.hosts) sections.cluster.members[1].online = online;
+  const [home, other] = snapshot.hosts[0].sections.vmware.keeper.hosts;
+  other.state.networks = [];
+  home.state.vms.find(({ name }) => name === 'accounting').replica = replica;
+  await show(snapshot, VmsScreen);
+  expect(rowOf('accounting')).toContain('kvm2 (KVM)');
+  expect(rowOf('accounting').includes('once back')).toBe(!online);
 });

@@ -88,15 +88,17 @@ function KvmPairs({ row, withoutTrials }: { row: VmRow; withoutTrials: boolean }
           {states.states[vm.state]} <Since at={vm.stateSince} />
         </Pair>
       )}
-      <Pair name={words.home}>
-        {row.home}
-        {row.awaySince === null ? null : (
-          <span className="mm-dim">
-            {' '}
-            (<Age at={row.awaySince} prefix={words.movedAway} />)
-          </span>
-        )}
-      </Pair>
+      {isOnSingleHost(row) ? null : (
+        <Pair name={words.home}>
+          {row.home}
+          {row.awaySince === null ? null : (
+            <span className="mm-dim">
+              {' '}
+              (<Age at={row.awaySince} prefix={words.movedAway} />)
+            </span>
+          )}
+        </Pair>
+      )}
       <Pair name={words.afterBoot}>{startsBy(vm)}</Pair>
       <Pair name={words.definedOn}>
         {row.left === null

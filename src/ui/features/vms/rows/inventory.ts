@@ -2,6 +2,7 @@ import { useMemo } from 'react';
 import { isActive } from '../../../../contract/vm/vm.ts';
 import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
 import { selectEsxiIncidents } from '../../../../health/problems/esxiIncidents.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { memoize } from '../../../../health/site/memoize.ts';
 import { selectListedVmRows, type VmRow } from '../../../../health/site/vms.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
@@ -22,8 +23,13 @@ const selectOnKvm = memoize([selectListedVmRows] as const, (rows) =>
     return made;
   }),
 );
-const selectOnVmware = memoize([selectVmware, selectEsxiIncidents] as const, (sites, incidents) =>
-  Object.entries(sites).flatMap(([key, site]) => vmwareRows(key, site, incidents[key] ?? [])),
+const selectOnVmware = memoize(
+  [selectClusters, selectVmware, selectEsxiIncidents] as const,
+  (clusters, sites, incidents) =>
+    clusters.flatMap((cluster) => {
+      const site = sites[cluster.key];
+      return site === undefined ? [] : vmwareRows(cluster, site, incidents[cluster.key] ?? []);
+    }),
 );
 
 /** The VMs of all platforms. A copy that is not the VM has a row only if the VM has none in which it could stand. */

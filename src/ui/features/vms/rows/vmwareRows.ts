@@ -1,6 +1,7 @@
 import { isOutdated } from '../../../../contract/vm/copies.ts';
 import { isWithinLimit } from '../../../../contract/vm/replicas.ts';
 import { type Incident, type IncidentVm } from '../../../../health/problems/incidents.ts';
+import { type Cluster } from '../../../../health/site/clusters.ts';
 import {
   type ClusterVmware,
   type EsxiVm,
@@ -22,13 +23,14 @@ import { type Ability, type InventoryVm } from './inventoryVm.ts';
 const states = { on: 'running', off: 'shut-off', suspended: 'suspended' } as const;
 
 export function vmwareRows(
-  clusterKey: string,
+  { key: clusterKey, view }: Cluster,
   site: ClusterVmware,
   incidents: readonly Incident[],
 ): InventoryVm[] {
   const href = routeHref({ screen: 'cluster', key: clusterKey, tab: 'hosts' });
   const failed = new Map(incidents.flatMap(({ vms }) => vms.map((vm) => [vm.uuid, vm])));
   const all = site.hosts.map(siteHostOf);
+  const online = view.members.flatMap((member) => (member.online ? member.name : []));
   // Most VMs of a host need the same, and this runs at each poll.
   const known = new Map<string, VmPlaces>();
   return site.listed.map((vm) => {
@@ -39,7 +41,7 @@ export function vmwareRows(
     const needs = JSON.stringify([host.name, vm.needs, vm.networks, vm.replica]);
     const places = known.get(needs) ?? vmPlaces(vm, all);
     known.set(needs, places);
-    const protection = protectionOf(vm, site, places);
+    const protection = protectionOf(vm, site, places, online);
     const down = runsNow(vm) ? undefined : downStatus(failed.get(uuid));
     const { cores = 0, mhz = 0 } = host.state?.cpu ?? {};
     return {
@@ -97,15 +99,19 @@ function protectionOf(
   { uuid, name, host, replica }: EsxiVm,
   site: ClusterVmware,
   { hosts, reasons }: VmPlaces,
+  online: readonly string[],
 ): VmStatus {
   const unprotected = (because: string): VmStatus => ({ tone: 'warning', word: texts.unprotected, because });
   const { canStart } = texts.trials;
+  const onKvm = (to: string, tone: VmStatus['tone']): VmStatus =>
+    online.includes(to)
+      ? { tone, word: canStart(words.kvm(to)) }
+      : { tone: 'warning', word: canStart(words.onceBack([words.kvm(to)])) };
   if (host.known.protected !== true) return unprotected(words.off(host.name));
   if (host.known.stopped !== undefined) return unprotected(words.inStop(host.name));
   const noRoom = site.problems.find(({ id, subject }) => id === 'vmware-no-room' && subject === name);
   if (noRoom !== undefined && hosts.length === 0) return unprotected(noRoom.title);
-  if (replica?.onKvm && isWithinLimit(replica))
-    return { tone: 'ok', word: canStart(words.kvm(replica.host)) };
+  if (replica?.onKvm && isWithinLimit(replica)) return onKvm(replica.host, 'ok');
   const kvm = replica === undefined ? site.settings.toKvm?.[uuid] : undefined;
   if (hosts.length > 0) {
     const isReady = site.hosts.some(
@@ -118,7 +124,7 @@ function protectionOf(
   const at = site.points[uuid];
   return at === undefined
     ? unprotected(words.noPoint)
-    : { tone: 'info', word: canStart(words.kvm(kvm.to)), because: words.point(momentWord(at, Date.now())) };
+    : { ...onKvm(kvm.to, 'info'), because: words.point(momentWord(at, Date.now())) };
 }
 
 function abilityOf(vm: EsxiVm, site: ClusterVmware, action: VmAction): Ability | undefined {
