@@ -1,23 +1,24 @@
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useReducer, useRef, useState } from 'react';
 import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 
 /**
  * The answer to a question that this part of the screen asks when it opens, and again whenever `about` changes.
- * Keeps the last answer while a new one is on its way. Null until there is one.
+ * Keeps the last answer while a new one is on its way, or `ask` asks nothing. Null until there is one.
  */
 export function useAnswer<T>(
-  ask: () => Promise<T>,
+  ask: () => Promise<T> | undefined,
   about: string,
-): { answer: T | null; error: ErrorInfo | null } {
+): { answer: T | null; error: ErrorInfo | null; again: () => void } {
   const latest = useRef(ask);
   useEffect(() => {
     latest.current = ask;
   });
   const [answer, setAnswer] = useState<T | null>(null);
   const [error, setError] = useState<ErrorInfo | null>(null);
+  const [tries, again] = useReducer((before: number) => before + 1, 0);
   useEffect(() => {
     let isCurrent = true;
-    latest.current().then(
+    latest.current()?.then(
       (given) => {
         if (!isCurrent) return;
         setAnswer(given);
@@ -30,6 +31,6 @@ export function useAnswer<T>(
     return () => {
       isCurrent = false;
     };
-  }, [about]);
-  return { answer, error };
+  }, [about, tries]);
+  return { answer, error, again };
 }

@@ -1,8 +1,9 @@
-import { Button, FormGroup, Radio } from '@patternfly/react-core';
+import { FormGroup, Radio } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { problemId, problemTitle } from '../../../contract/cluster/acknowledgement.ts';
 import type { Problem } from '../../../health/problems/problems.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
@@ -15,23 +16,18 @@ const words = texts.acknowledge;
  * stores nothing for admins.
  */
 export function AcknowledgeButton({ cluster, problem }: { cluster: Cluster; problem: Problem }) {
-  const [open, setOpen] = useState(false);
-  // An open dialog keeps what the admin has entered, also if the link to the hosts drops for a moment.
-  if (cluster.id === null || (cluster.viewFrom.freshness !== 'live' && !open)) return null;
+  const { id, viewFrom } = cluster;
+  if (id === null) return null;
   return (
-    <>
-      <Button
-        variant="link"
-        isInline
-        aria-label={words.openOf(problem.finding.title)}
-        onClick={() => setOpen(true)}
-      >
-        {words.open}
-      </Button>
-      {open ? (
-        <AcknowledgeDialog clusterId={cluster.id} problem={problem} close={() => setOpen(false)} />
-      ) : null}
-    </>
+    <DialogButton
+      text={words.open}
+      variant="link"
+      isInline
+      isOffered={viewFrom.freshness === 'live'}
+      aria-label={words.openOf(problem.finding.title)}
+    >
+      {(close) => <AcknowledgeDialog clusterId={id} problem={problem} close={close} />}
+    </DialogButton>
   );
 }
 

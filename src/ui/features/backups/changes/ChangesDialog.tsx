@@ -1,13 +1,14 @@
 import { Button, FormSelect, FormSelectOption } from '@patternfly/react-core';
-import { useEffect, useState } from 'react';
+import { useState } from 'react';
 import { maxExactBytes, type PointView } from '../../../../contract/backups/backupWork.ts';
-import type { CallInput, CallOutput } from '../../../../contract/console-api/consoleApi.ts';
-import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
+import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
+import { type ErrorInfo } from '../../../../contract/errors.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
+import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { ChangeMap } from './ChangeMap.tsx';
@@ -99,12 +100,6 @@ export function ChangesDialog({ vm, points, of, close }: ChangesDialogProps) {
 
 type VmPoints = Pick<CallInput<'backups.changes'>, 'clusterId' | 'node' | 'folder' | 'vm'>;
 
-interface Answer {
-  /** The question that this answers. */
-  of: string;
-  points: CallOutput<'backups.changes'>['points'];
-}
-
 /**
  * The changes that each restore point recorded in a part of a disk. First estimated from the list of restore
  * points, then exact, once the host has answered. Only parts of up to `maxExactBytes` get an exact answer.
@@ -116,27 +111,12 @@ function useChanges(
   { clusterId, node, folder, vm }: VmPoints,
 ): { rows: { point: PointView; changed: number[] }[]; error: ErrorInfo | null } {
   const call = useCall();
-  const [answer, setAnswer] = useState<Answer | null>(null);
-  const [error, setError] = useState<ErrorInfo | null>(null);
-  const asked = `${disk} ${from} ${to}`;
-  const isExact = to - from <= maxExactBytes;
-  useEffect(() => {
-    if (!isExact) return;
-    let isCurrent = true;
-    call('backups.changes', { clusterId, node, folder, vm, disk, from, to }).then(
-      (found) => {
-        if (!isCurrent) return;
-        setAnswer({ of: asked, points: found.points });
-        setError(null);
-      },
-      (thrown: unknown) => {
-        if (isCurrent) setError(toErrorInfo(thrown));
-      },
-    );
-    return () => {
-      isCurrent = false;
-    };
-  }, [call, clusterId, node, folder, vm, disk, from, to, isExact, asked]);
+  const asked = [clusterId, node, folder, vm, disk, from, to].join();
+  const ask = async () => ({
+    of: asked,
+    ...(await call('backups.changes', { clusterId, node, folder, vm, disk, from, to })),
+  });
+  const { answer, error } = useAnswer(() => (to - from <= maxExactBytes ? ask() : undefined), asked);
   const exact = answer?.of === asked ? answer.points : [];
   const rows = points.flatMap((point) => {
     const found = point.disks.find(({ target }) => target === disk);

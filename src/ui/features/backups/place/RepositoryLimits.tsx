@@ -1,6 +1,7 @@
-import { Button, FormGroup } from '@patternfly/react-core';
+import { FormGroup } from '@patternfly/react-core';
 import { useState } from 'react';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
 import { texts } from '../texts/index.ts';
@@ -11,21 +12,16 @@ const words = texts.limits;
 
 /** A button that opens the limits of a repository. */
 export function RepositoryLimits(props: Omit<OfRepositoryProps, 'close'>) {
-  const [isOpen, setOpen] = useState(false);
-  const { backups, repository } = props;
   return (
-    <>
-      <Button
-        variant="link"
-        isInline
-        isDisabled={!backups.live}
-        aria-label={words.ofRepository(repository.name)}
-        onClick={() => setOpen(true)}
-      >
-        {words.open}
-      </Button>
-      {isOpen ? <LimitsDialog {...props} close={() => setOpen(false)} /> : null}
-    </>
+    <DialogButton
+      text={words.open}
+      variant="link"
+      isInline
+      isDisabled={!props.backups.live}
+      aria-label={words.ofRepository(props.repository.name)}
+    >
+      {(close) => <LimitsDialog {...props} close={close} />}
+    </DialogButton>
   );
 }
 

@@ -1,12 +1,11 @@
 import { Checkbox, FormGroup, Radio } from '@patternfly/react-core';
-import { useEffect, useId, useState } from 'react';
+import { useId, useState } from 'react';
 import {
   type DiskFormat,
   diskFormats,
   type PointView,
   type RestoreStart,
 } from '../../../../contract/backups/backupWork.ts';
-import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
 import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
@@ -16,6 +15,7 @@ import { formatSpan } from '../../../components/format.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
+import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { FolderField } from '../../kvm-place/FolderField.tsx';
 import { NetworkFields } from '../../kvm-place/NetworkFields.tsx';
@@ -114,7 +114,14 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const canBePlaced = hasPlaceChoice({ kind }, of);
   const hasDisks = hasDiskChoice({ kind }, of);
   const isRollback = kind === 'in-place' && !isGone;
-  const best = useBestHost({ clusterId, vm, isNew: !isGone || kind === 'new-vm', repository }, point.needs);
+  const { needs } = point;
+  const isNew = !isGone || kind === 'new-vm';
+  // Without an answer, the admin chooses the host.
+  const { answer } = useAnswer(
+    () => needs && call('backups.restoreHost', { clusterId, vm, isNew, needs, repository }),
+    `${isNew} ${point.name}`,
+  );
+  const best = answer?.host ?? null;
   const isBest = kind !== 'images' && best !== null && hosts.includes(best);
   const host = chosenHost ?? (isBest ? best : keeper);
   const node = canBePlaced ? host : ((isToEsxi(kind) ? vmware?.keeper?.name : holder) ?? keeper);
@@ -283,31 +290,4 @@ function FormatSelect({ value, onlyRaw, onChange }: FormatSelectProps) {
       {onlyRaw ? <p className="mm-dim">{words.onlyRaw}</p> : null}
     </SelectField>
   );
-}
-
-/** The host on which a restored VM should run. Null while that is not known, or if no host has room for it. */
-function useBestHost(
-  { clusterId, vm, isNew, repository }: Omit<CallInput<'backups.restoreHost'>, 'needs'>,
-  needs: PointView['needs'],
-): string | null {
-  const call = useCall();
-  const [best, setBest] = useState<string | null>(null);
-  const { uuid, name } = vm;
-  const { memory, vcpus } = needs ?? {};
-  useEffect(() => {
-    if (memory === undefined || vcpus === undefined) return;
-    let isCurrent = true;
-    const asked = { clusterId, vm: { uuid, name }, isNew, needs: { memory, vcpus }, repository };
-    call('backups.restoreHost', asked).then(
-      ({ host }) => {
-        if (isCurrent) setBest(host);
-      },
-      // The admin chooses the host then.
-      () => undefined,
-    );
-    return () => {
-      isCurrent = false;
-    };
-  }, [call, clusterId, uuid, name, isNew, memory, vcpus, repository]);
-  return best;
 }

@@ -1,6 +1,6 @@
-import { useCallback, useEffect, useState } from 'react';
 import type { CallOutput } from '../../../../contract/console-api/consoleApi.ts';
-import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
+import { type ErrorInfo } from '../../../../contract/errors.ts';
+import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 
 type Points = CallOutput<'backups.points'>;
@@ -19,26 +19,9 @@ export function usePoints(
   version: string,
 ): { points: Points | null; error: ErrorInfo | null; again: () => void } {
   const call = useCall();
-  const [points, setPoints] = useState<Points | null>(null);
-  const [error, setError] = useState<ErrorInfo | null>(null);
-  const [tries, setTries] = useState(0);
-  useEffect(() => {
-    let isCurrent = true;
-    if (node === null) return;
-    call('backups.points', { clusterId, node, folder, vm }).then(
-      (found) => {
-        if (!isCurrent) return;
-        setPoints(found);
-        setError(null);
-      },
-      (thrown: unknown) => {
-        if (isCurrent) setError(toErrorInfo(thrown));
-      },
-    );
-    return () => {
-      isCurrent = false;
-    };
-  }, [call, clusterId, node, folder, vm, version, tries]);
-  const again = useCallback(() => setTries((before) => before + 1), []);
-  return { points, error, again };
+  const { answer, ...rest } = useAnswer(
+    () => (node === null ? undefined : call('backups.points', { clusterId, node, folder, vm })),
+    [clusterId, node, folder, vm, version].join(),
+  );
+  return { points: answer, ...rest };
 }
