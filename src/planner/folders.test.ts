@@ -18,6 +18,7 @@ it.each([
   ['restore', [repository('/a'), repository('/b')], undefined],
   ['disks', [{ path: '/pool', free: 200, kind: 'disks' }], '/pool'],
   ['disks', [{ path: '/pool', free: 20, kind: 'disks' }], undefined],
+  ['disks', [{ path: '/iso', free: 900, kind: 'pool' }], undefined],
 ])('for %s, among %j, proposes %s', (use, more, best) =>
   expect(foldersFor(use, [...unfit, ...more], 100).best).toBe(best),
 );

@@ -1,6 +1,6 @@
 import { type HostPlaces } from '../contract/console-api/hostGlance.ts';
 
-export type FolderUse = 'disks' | 'backups' | 'restore';
+export type FolderUse = 'disks' | 'backups' | 'restore' | 'import';
 type Folder = HostPlaces['folders'][number];
 
 /** The folders of a host that suit a use, and the one to propose, if nothing speaks against it. `needed`: bytes. */
@@ -17,9 +17,15 @@ export function foldersFor(
   const repositories = those('repository');
   if (use === 'restore')
     return { offered: repositories, best: repositories.length === 1 ? repositories[0]?.path : undefined };
+  if (use === 'import') return { offered: those('import'), best: undefined };
+  // A pool without disks is not proposed: libvirt's tools make one of each folder with a CD image.
   if (use === 'disks')
     return {
-      offered: once([...those('disks'), ...those('mount').filter(({ path }) => path !== '/')]),
+      offered: once([
+        ...those('disks'),
+        ...those('pool'),
+        ...those('mount').filter(({ path }) => path !== '/'),
+      ]),
       best: those('disks').find(fits)?.path,
     };
   const fresh = those('mount').map((mount) => ({

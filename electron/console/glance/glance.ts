@@ -1,17 +1,14 @@
 import { type HostGlance } from '../../../src/contract/console-api/hostGlance.ts';
+import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { MiB } from '../../../src/util/units.ts';
 import { describeDistribution } from '../deploy/facts/osRelease.ts';
 import { type RemoteHost } from '../ssh/remoteHost.ts';
 
-/** Its lines of output. Null if libvirt is absent or does not answer in time. */
-export async function askLibvirt(
-  remote: RemoteHost,
-  command: string,
-  asRoot = true,
-): Promise<string[] | null> {
+/** Its lines of output. Rejects if libvirt is absent or does not answer in time. */
+export async function askLibvirt(remote: RemoteHost, command: string, asRoot = true): Promise<string[]> {
   const argv = ['virsh', '--readonly', '--connect', 'qemu:///system', command];
-  const answer = await remote.run(argv, { asRoot, timeoutMs: 10_000, maxOutput: 4 * MiB }).catch(() => null);
-  return answer?.stdout.split('\n').filter((line) => line !== '') ?? null;
+  const answer = await remote.run(argv, { asRoot, timeoutMs: 10_000, maxOutput: 4 * MiB });
+  return answer.stdout.split('\n').filter((line) => line !== '');
 }
 
 const script = 'cat /etc/os-release /proc/meminfo /proc/stat; sleep 1; head -n 1 /proc/stat';
@@ -19,9 +16,14 @@ const script = 'cat /etc/os-release /proc/meminfo /proc/stat; sleep 1; head -n 1
 /** Changes nothing on the host. */
 export async function readGlance(remote: RemoteHost, asRoot: boolean): Promise<HostGlance | null> {
   if (!(await remote.run(['uname', '-sn'], { maxOutput: 4096 })).stdout.startsWith('Linux')) return null;
+  let problem: string | undefined;
   const [all, running] = await Promise.all(
     ['--all', '--state-running'].map((which) => askLibvirt(remote, `list --name ${which}`, asRoot)),
-  );
+  ).catch((error: unknown) => {
+    const { message, cause = '' } = toErrorInfo(error);
+    problem = `${message} ${cause}`.trim().slice(0, 500);
+    return [];
+  });
   // Afterwards, so that the load is not our own.
   const { stdout } = await remote.run(['sh', '-c', script], { maxOutput: MiB });
   const figure = (name: string): number =>
@@ -39,6 +41,7 @@ export async function readGlance(remote: RemoteHost, asRoot: boolean): Promise<H
     cpuPercent: total > 0 ? 100 * (1 - ((spent[3] ?? 0) + (spent[4] ?? 0)) / total) : 0,
     memoryTotal: 1024 * figure('MemTotal'),
     memoryFree: 1024 * figure('MemAvailable'),
+    problem,
     vms: all && running ? all.map((name) => ({ name, isRunning: runs.has(name) })) : null,
   };
 }

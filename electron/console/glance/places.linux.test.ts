@@ -41,17 +41,19 @@ it('offers what keeps files, and says what shares a device with VMs or the syste
 
 const mount = (path) => ({ path, kind: 'mount', free: null });
 
-it('measures folders of any name, finds repositories, and leaves out what is no folder', async () => {
+it('measures folders of any name, finds repositories and VMs to import, and leaves out what is no folder', async () => {
   const top = mkdtempSync(`${tmpdir()}/it's $(a) "b" %s `);
   onTestFinished(() => rmSync(top, { recursive: true }));
   mkdirSync(`${top}/old backups`);
   writeFileSync(`${top}/old backups/repository.json`, '{"format":1,"id":"0123abcd"}');
   writeFileSync(`${top}/repository.json`, '{"name":"of another program"}');
+  for (const name of ['a b.OVA', 'web.vmxf', 'web.vmx.lck']) writeFileSync(`${top}/${name}`, '');
   const exec = async ([program, ...args], { onLine }) =>
     String(spawnSync(program, args).stdout).split('\n').map(onLine);
   expect(await measured({ exec }, [top, `${top}/absent`, `${top}/repository.json`].map(mount))).toEqual([
     { path: top, kind: 'mount', free: expect.any(Number) },
     { path: `${top}/old backups`, kind: 'repository', free: expect.any(Number) },
+    { path: `${top}/a b.OVA`, kind: 'import', free: expect.any(Number) },
   ]);
 });
 
@@ -92,4 +94,14 @@ it.each([
   expect(
     candidatesOf({ mounts, disks: [{ vm: 'db', folder: '/vms' }], pools: [] }, tree).at(-1),
   ).toMatchObject({ path: '/b', beside });
+});
+
+it.each([
+  ['vms', '/dev/mapper/vg-db', 'xfs', '/dev/mapper/vg-b'],
+  ['vms', '/dev/zvol/tank/vms/db', 'zfs', 'tank/b'],
+  [undefined, '/dev/sdc', 'xfs', '/dev/mapper/vg-b'],
+])('a folder is beside %s if a VM has the device %s', (beside, device, fsType, source) => {
+  const storage = { mounts: [{ folder: '/b', fsType, source }], disks: [], pools: [], devices: [device] };
+  const tree = '/dev/sdb\n|-/dev/mapper/vg-db\n`-/dev/mapper/vg-b\n/dev/sdc\n';
+  expect(candidatesOf(storage, tree).at(-1)).toMatchObject({ path: '/b', beside });
 });

@@ -31,21 +31,23 @@ const keepsNothing = [
 
 /** The folders that may take files, still without their room. `tree`: the output of `lsblk -inpo NAME`. Pure. */
 export function candidatesOf(
-  { mounts, disks, pools }: Pick<HostStorage, 'mounts' | 'disks' | 'pools'>,
+  { mounts, disks, pools, devices = [] }: Pick<HostStorage, 'mounts' | 'disks' | 'pools' | 'devices'>,
   tree = '',
 ): Folder[] {
   // Of several mounts at one folder, the last counts. Bind mounts and subvolumes name their part in brackets.
   const visible = [...new Map(mounts.map((mount) => [mount.folder, mount])).values()];
   const physical = tree.split(/^(?=\/)/m).map((disk): string[] => disk.match(/\/\S+/g) ?? []);
+  const disksBelow = (device: string): string[] =>
+    physical.flatMap((names) => (names.includes(device) ? names.slice(0, 1) : []));
   const devicesOf = (folder: string): string[] => {
     const mount = storageAt(`${folder}/`, visible);
     const source = mount?.source.replace(mount.fsType === 'zfs' ? /[/@[].*/ : /\[\/.*]$/, '') ?? '';
-    return [
-      (mount && serverOf(mount)) ?? source,
-      ...physical.flatMap((names) => (names.includes(source) ? names.slice(0, 1) : [])),
-    ];
+    return [(mount && serverOf(mount)) ?? source, ...disksBelow(source)];
   };
-  const withVms = [...new Set(disks.map(({ folder }) => folder))].flatMap(devicesOf);
+  const withVms = [
+    ...[...new Set(disks.map(({ folder }) => folder))].flatMap(devicesOf),
+    ...devices.flatMap((device) => /^\/dev\/zvol\/([^/]+)/.exec(device)?.[1] ?? disksBelow(device)),
+  ];
   const of = (kind: Folder['kind'], all: readonly { folder: string }[]): Folder[] =>
     [...new Set(all.map(({ folder }) => folder))].slice(0, mostFolders).map((path) => {
       const shares = (others: string[]): boolean => devicesOf(path).some((device) => others.includes(device));
@@ -60,7 +62,13 @@ export function candidatesOf(
   return [
     ...of(
       'disks',
-      disks.length + pools.length === 0 ? [{ folder: '/var/lib/libvirt/images' }] : [...disks, ...pools],
+      disks.length > 0
+        ? disks
+        : [pools.find(({ name }) => name === 'default') ?? { folder: '/var/lib/libvirt/images' }],
+    ),
+    ...of(
+      'pool',
+      pools.filter((pool) => !disks.some(({ folder }) => folder === pool.folder)),
     ),
     ...of(
       'mount',
@@ -76,6 +84,7 @@ for folder; do
     [ -d "$1" ] && [ -w "$1" ] || echo "$0 unfit"
     stat -f -c "$0 free %a %S" "$1"
     find "$1/" -xdev -maxdepth 3 -name repository.json -type f -size -2 -exec grep -q "format.:" {} \\; -exec echo "$0 marker" {} \\;
+    find "$1/" -xdev -maxdepth 3 -type f -regextype posix-extended -iregex ".*[.](vmx|vmtx|ovf|ova)" -printf "$0 import %p\\n" | head -n ${mostFolders}
   ' $i "$folder" 2>/dev/null &
   i=$((i + 1))
 done
@@ -111,23 +120,37 @@ export async function measured(
     return [
       ...(said('unfit').length > 0 ? [] : [own]),
       ...repositories.map((path) => ({ ...own, path, kind: 'repository' as const })),
+      ...said('import')
+        .slice(0, mostFolders)
+        .flatMap((file) => folderSchema.safeParse(file).data ?? [])
+        .map((path) => ({ ...own, path, kind: 'import' as const })),
     ];
   });
   return [...new Map(folders.map((folder) => [`${folder.kind} ${folder.path}`, folder])).values()];
 }
 
+async function readFolders(remote: RemoteHost): Promise<Folder[]> {
+  const lsblk = async (options: string, devices: readonly string[] = []): Promise<string> =>
+    (await remote.exec(['lsblk', options, 'NAME', ...devices], { maxOutput: MiB })).stdout;
+  const [{ devices = [], ...storage }, tree] = await Promise.all([hostStorage('', remote), lsblk('-inpo')]);
+  // VMs name their devices by links, which the tree lacks.
+  const resolved = devices.length === 0 ? [] : (await lsblk('-dnpo', devices.slice(0, 500))).split(/\s+/);
+  return await measured(remote, candidatesOf({ ...storage, devices: [...devices, ...resolved] }, tree));
+}
+
 /** Changes nothing on the host. */
 export async function readPlaces(remote: RemoteHost): Promise<HostPlaces> {
-  const [folders, stats, networks, bridges] = await Promise.all([
-    Promise.all([hostStorage('', remote), remote.exec(['lsblk', '-inpo', 'NAME'], { maxOutput: MiB })]).then(
-      ([storage, { stdout }]) => measured(remote, candidatesOf(storage, stdout)),
-    ),
-    askLibvirt(remote, 'domstats --block --nowait'),
-    askLibvirt(remote, 'net-list --name'),
+  const [folders, stats, networks, addresses, bridges] = await Promise.all([
+    readFolders(remote),
+    // A host without libvirt still has folders. Its page says what is wrong.
+    askLibvirt(remote, 'domstats --block --nowait').catch(() => null),
+    askLibvirt(remote, 'net-list --name').catch(() => null),
+    remote.exec(['ip', '-o', 'address', 'show', 'scope', 'global'], { asRoot: true, maxOutput: MiB }),
     remote.exec(['sh', '-c', 'cd /sys/class/net && ls -d */bridge'], { maxOutput: MiB }),
   ]);
   return {
     folders,
+    cards: [...new Set(addresses.stdout.match(/(?<=^\d+: )\S{1,15}/gm))],
     vmBytes: stats?.reduce(
       (sum, line) => sum + Number(/^ +block\.\d+\.allocation=(\d{1,18})$/.exec(line)?.[1] ?? 0),
       0,

@@ -75,7 +75,7 @@ export const groupRuleSchema = z.object({
 export const failoverSettingsSchema = z.object({
   /** How many VMs one host starts at the same time. */
   startsPerHost: z.number().int().min(1).max(32),
-  /** Seconds after which a start is abandoned and the VM is started on another host. */
+  /** Seconds after which a start on KVM is abandoned, and another host tries. */
   startTimeoutS: z.number().int().min(5).max(3600),
   /**
    * How often per hour a VM is restarted after it stopped unexpectedly, because its QEMU crashed or was

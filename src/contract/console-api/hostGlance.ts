@@ -9,8 +9,9 @@ export const hostGlanceSchema = z.object({
   cpuPercent: z.number(),
   memoryTotal: z.number(),
   memoryFree: z.number(),
-  /** Null if libvirt does not answer. */
+  /** Null if libvirt does not answer. `problem` says why. */
   vms: z.array(z.object({ name: z.string(), isRunning: z.boolean() })).nullable(),
+  problem: z.string().optional(),
 });
 export type HostGlance = z.infer<typeof hostGlanceSchema>;
 
@@ -18,8 +19,8 @@ export const hostPlacesSchema = z.object({
   folders: z.array(
     z.object({
       path: z.string(),
-      /** `disks`: a pool of libvirt, or where VMs have their disks. */
-      kind: z.enum(['disks', 'mount', 'repository']),
+      /** `disks`: where VMs have their disks. `pool`: of libvirt. `import`: no folder, but the main file of a VM. */
+      kind: z.enum(['disks', 'pool', 'mount', 'repository', 'import']),
       /** Null if its storage does not answer. */
       free: z.number().nullable(),
       /** FAT holds no file of 4 GiB. */
@@ -31,5 +32,7 @@ export const hostPlacesSchema = z.object({
   /** What the disks of its VMs take. */
   vmBytes: z.number().optional(),
   networks: z.array(kvmNetworkSchema),
+  /** Names of the network cards that have an address. */
+  cards: z.array(z.string()).optional(),
 });
 export type HostPlaces = z.infer<typeof hostPlacesSchema>;

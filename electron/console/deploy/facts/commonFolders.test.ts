@@ -66,7 +66,8 @@ describe('libvirt’s definitions', () => {
         { vm: 'db', folder: '/srv/fast' },
       ],
       pools: [{ name: 'fast', folder: '/srv/fast' }],
+      devices: ['/dev/vg/db', '/dev/sdb'],
     });
-    expect(readDefinitions('')).toEqual({ disks: [], pools: [] });
+    expect(readDefinitions('')).toEqual({ disks: [], pools: [], devices: [] });
   });
 });

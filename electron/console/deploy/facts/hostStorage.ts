@@ -16,6 +16,8 @@ export interface HostStorage {
   remote: RemoteHost;
   mounts: readonly Mount[];
   disks: readonly { vm: string; folder: string }[];
+  /** Block devices that are disks of VMs. */
+  devices?: readonly string[];
   /** libvirt storage pools that are folders. */
   pools: readonly { name: string; folder: string }[];
 }
@@ -46,7 +48,7 @@ const DEFINITIONS = [
   ...['-exec', 'cat', '{}', '+'],
 ];
 
-async function definitionsOf(probe: Probe): Promise<Pick<HostStorage, 'disks' | 'pools'>> {
+async function definitionsOf(probe: Probe): Promise<Pick<HostStorage, 'disks' | 'pools' | 'devices'>> {
   try {
     // `find` fails if one of the folders is missing, but its output is still valid.
     return readDefinitions((await probe.xml(...DEFINITIONS)).stdout);
@@ -58,12 +60,16 @@ async function definitionsOf(probe: Probe): Promise<Pick<HostStorage, 'disks' | 
 }
 
 /** Reads any number of concatenated domains and pools. Skips those that are invalid or have no disk. */
-export function readDefinitions(xml: string): Pick<HostStorage, 'disks' | 'pools'> {
+export function readDefinitions(xml: string): Pick<HostStorage, 'disks' | 'pools' | 'devices'> {
   const all = element('all', {}, parseAll(xml));
-  const pools = children(all, 'pool')
-    .map((pool) => ({ name: text(child(pool, 'name')), folder: text(child(pool, 'target', 'path')) }))
-    // Pools of disks and logical volumes contain devices, not folders.
-    .filter(({ name, folder }) => name !== '' && folder.startsWith('/') && !folder.startsWith('/dev'));
+  const targets = children(all, 'pool').map((pool) => ({
+    name: text(child(pool, 'name')),
+    folder: text(child(pool, 'target', 'path')),
+  }));
+  // Pools of disks and logical volumes contain devices, not folders.
+  const pools = targets.filter(
+    ({ name, folder }) => name !== '' && folder.startsWith('/') && !folder.startsWith('/dev'),
+  );
   const disks = children(all, 'domain').flatMap((domain) => {
     const vm = text(child(domain, 'name'));
     return children(child(domain, 'devices'), 'disk').flatMap((disk) => {
@@ -75,7 +81,14 @@ export function readDefinitions(xml: string): Pick<HostStorage, 'disks' | 'pools
         : [{ vm, folder }];
     });
   });
-  return { disks, pools };
+  const devices = children(all, 'domain')
+    .flatMap((domain) => children(child(domain, 'devices'), 'disk'))
+    .flatMap((disk) => {
+      const { dev, pool, volume } = child(disk, 'source')?.attributes ?? {};
+      const path = dev ?? `${targets.find(({ name }) => name === pool)?.folder}/${volume}`;
+      return path.startsWith('/dev/') ? path : [];
+    });
+  return { disks, pools, devices };
 }
 
 /** If a VM has a folder of its own, returns the parent of that folder. */

@@ -1,5 +1,6 @@
 import { TextInput } from '@patternfly/react-core';
 import { useId } from 'react';
+import { Suggestions } from './TextField.tsx';
 
 interface CellInputProps {
   label: string;
@@ -37,15 +38,7 @@ export function CellInput({
         {...(problem === undefined ? {} : { 'aria-describedby': `${id}-problem` })}
         {...(suggestions === undefined ? {} : { list: `${id}-list` })}
       />
-      {suggestions === undefined ? null : (
-        <datalist id={`${id}-list`}>
-          {suggestions.map((suggestion) => (
-            <option key={suggestion} value={suggestion}>
-              {suggestion}
-            </option>
-          ))}
-        </datalist>
-      )}
+      {suggestions && <Suggestions id={`${id}-list`} values={suggestions} />}
       {problem === undefined ? null : (
         <div id={`${id}-problem`} className="mm-field-problem">
           {problem}

@@ -8,6 +8,7 @@ interface TextFieldProps {
   help?: string;
   type?: 'text' | 'password';
   isRequired?: boolean;
+  suggestions?: readonly string[] | undefined;
   onChange: (value: string) => void;
   onBlur?: () => void;
 }
@@ -20,6 +21,7 @@ export function TextField({
   help,
   type = 'text',
   isRequired = false,
+  suggestions,
   onChange,
   onBlur,
 }: TextFieldProps) {
@@ -38,7 +40,9 @@ export function TextField({
         {...(problem === undefined && help === undefined ? {} : { 'aria-describedby': helpId })}
         autoComplete="off"
         spellCheck="false"
+        list={suggestions && `${id}-list`}
       />
+      {suggestions && <Suggestions id={`${id}-list`} values={suggestions} />}
       {problem === undefined && help === undefined ? null : (
         <FormHelperText>
           <HelperText id={helpId}>
@@ -51,3 +55,11 @@ export function TextField({
     </FormGroup>
   );
 }
+
+export const Suggestions = ({ id, values }: { id: string; values: readonly string[] }) => (
+  <datalist id={id}>
+    {values.map((value) => (
+      <option key={value}>{value}</option>
+    ))}
+  </datalist>
+);

@@ -8,7 +8,10 @@ import { useCall } from '../../store/ConsoleContext.tsx';
 const everyMs = 30_000;
 
 /** What a host without the host program says over SSH. Undefined for any other. */
-export function useGlance(host: HostIdentity | null | undefined): HostGlance | undefined {
+export function useGlance(host: HostIdentity | null | undefined): {
+  glance: HostGlance | undefined;
+  problem: string;
+} {
   const call = useCall();
   const hostId = host?.connection.state === 'bare' ? host.id : undefined;
   const [round, setRound] = useState(0);
@@ -20,5 +23,8 @@ export function useGlance(host: HostIdentity | null | undefined): HostGlance | u
     async () => (hostId === undefined ? null : (await call('hosts.glance', { hostId })).glance),
     `${hostId} ${round}`,
   );
-  return (error === null && answer) || undefined;
+  return {
+    glance: (error === null && answer) || undefined,
+    problem: error?.message ?? answer?.problem ?? '',
+  };
 }

@@ -21,7 +21,7 @@ export function usePlaces(on: OnHost) {
 
 interface FolderFieldProps extends ComponentProps<typeof TextField> {
   on: OnHost;
-  /** `restore`: an existing repository. */
+  /** `restore`: an existing repository. `import`: a file. */
   use?: FolderUse;
   /** Bytes. */
   needed?: number | undefined;
@@ -61,7 +61,7 @@ export function FolderField({ on, use = 'disks', needed: given, proposes, ...fie
               key={path}
               id={`${id}-${index}`}
               name={id}
-              label={`${path} – ${notes.flat().join(', ')}`}
+              label={kind === 'import' ? path : `${path} – ${notes.flat().join(', ')}`}
               isChecked={field.value === path}
               onChange={() => field.onChange(path)}
             />

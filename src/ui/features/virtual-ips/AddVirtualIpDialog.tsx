@@ -4,6 +4,7 @@ import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
+import { usePlaces } from '../kvm-place/FolderField.tsx';
 import { texts } from './texts.ts';
 
 const words = texts.add;
@@ -23,6 +24,7 @@ export function AddVirtualIpDialog({ clusterId, hosts, close }: AddVirtualIpDial
     preferredHost: '',
   });
   const [problems, setProblems] = useState<VirtualIpProblems>({});
+  const { places } = usePlaces({ clusterId, node: fields.preferredHost || (hosts[0] ?? '') });
   const submit = async () => {
     const read = readVirtualIp(fields);
     if ('problems' in read) {
@@ -72,6 +74,7 @@ export function AddVirtualIpDialog({ clusterId, hosts, close }: AddVirtualIpDial
         value={fields.networkCard}
         problem={problems.networkCard}
         help={words.cardHelp}
+        suggestions={places?.cards}
         onChange={(networkCard) => change({ networkCard })}
       />
     </FormDialog>

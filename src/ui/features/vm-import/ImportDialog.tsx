@@ -108,7 +108,9 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
         hosts={hosts}
         onChange={(value) => change({ node: value })}
       />
-      <TextField
+      <FolderField
+        on={{ clusterId, node }}
+        use="import"
         {...{ label: words.path, help: words.pathHelp, value: path, problem: problems['path'] }}
         isRequired
         onChange={(value) => change({ path: value })}

@@ -75,7 +75,7 @@ function HostRow({
 }) {
   const { name, address, href, status, staleSince, labels, linux, vmware } = row;
   const reported = useConsole(useShallow((state: ConsoleState) => row.figures(state.sections)));
-  const glance = useGlance(linux);
+  const { glance } = useGlance(linux);
   const {
     cpuPercent,
     memoryFree = 0,

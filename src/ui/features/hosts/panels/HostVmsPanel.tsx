@@ -26,9 +26,8 @@ const SHOWN = 50;
 
 export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; clusterKey: string | null }) {
   const vms = useConsole((state) => state.sections.vms[host.id]?.vms);
-  const glanced = useGlance(host)?.vms?.map(({ name, isRunning }) =>
-    isRunning ? words.running(name) : name,
-  );
+  const { glance, problem } = useGlance(host);
+  const glanced = glance?.vms?.map(({ name, isRunning }) => (isRunning ? words.running(name) : name));
   const live = host.freshness === 'live';
   const rows = new Map(vmRowsOf(useConsole(selectVmRows), clusterKey).map((row) => [row.uuid, row] as const));
   return (
@@ -41,7 +40,9 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
       }
     >
       {vms === undefined ? (
-        <p>{glanced === undefined ? words.notSetUp : firstOf(glanced, SHOWN) || words.none}</p>
+        <p>
+          {glanced === undefined ? `${words.notSetUp} ${problem}` : firstOf(glanced, SHOWN) || words.none}
+        </p>
       ) : vms.length === 0 ? (
         <p className="mm-dim">{words.none}</p>
       ) : (

@@ -10,7 +10,7 @@ import { useGlance } from '../useGlance.ts';
 const words = texts.system;
 
 export function SystemPanel({ host }: { host: HostIdentity }) {
-  const glance = useGlance(host);
+  const { glance } = useGlance(host);
   const system = useConsole((state) => state.sections.system[host.id]);
   if (system === undefined) {
     return (

@@ -8,7 +8,9 @@ import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { LongTextField } from '../../../components/fields/LongTextField.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
+import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../../components/status/Status.tsx';
+import { useAction } from '../../../components/useAction.ts';
 import { navigate, useRoute } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { keyStays, screen, setUp, setUpWorkstation } from '../texts/hosts.ts';
@@ -26,11 +28,10 @@ export function FoundEsxiDialog() {
   const [waited, setWaited] = useState<readonly string[]>([]);
   const fresh = all.find(({ id }) => !waited.includes(id));
   if (fresh !== undefined && clusters.length === 0) setWaited([...waited, fresh.id]);
-  // Without a link to the core, it stays until there is one.
-  const forget = ({ id }: FoundEsxi) => void call('vmware.dismiss', { foundId: id }).catch(() => undefined);
-  return all.map((found) => {
+  const { run: forget, error } = useAction(({ id }: FoundEsxi) => call('vmware.dismiss', { foundId: id }));
+  const shown = all.map((found) => {
     if (found === fresh)
-      return <SetUp key={found.id} found={found} clusters={clusters} close={() => forget(found)} />;
+      return <SetUp key={found.id} found={found} clusters={clusters} close={() => void forget(found)} />;
     const words = wordsFor(found);
     return (
       waited.includes(found.id) && (
@@ -41,13 +42,14 @@ export function FoundEsxiDialog() {
           <DialogButton text={words.addIt} size="sm" isOffered={clusters.length > 0}>
             {(close) => <SetUp found={found} clusters={clusters} close={close} />}
           </DialogButton>
-          <Button variant="link" isInline onClick={() => forget(found)}>
+          <Button variant="link" isInline onClick={() => void forget(found)}>
             {words.forget}
           </Button>
         </div>
       )
     );
   });
+  return [...shown, <ErrorNotice key="error" error={error} />];
 }
 
 function SetUp({
