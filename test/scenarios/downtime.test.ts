@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { downSince } from '../../src/contract/cluster/failover.ts';
+import { downSince, durationOf } from '../../src/contract/cluster/failover.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { parseCommands } from './run/commands.ts';
 import { outcomeOf } from './run/outcome.ts';
@@ -39,3 +39,20 @@ it('the downtime of a KVM host counts from its power cut', async () => {
   scenario.cluster.close();
   expect(downSince(records[0].record.times)).toBeCloseTo(cutAt, -1);
 });
+
+it('the downtime includes a VM that starts after its failover has ended', () =>
+  VmwareSite.run(
+    { hosts: [{ name: 'e1' }, { name: 'e2' }], vms: [{ name: 'web', host: 'e1' }] },
+    async (site) => {
+      await site.order('n1', 'vmware.protect', { hosts: ['e1', 'e2'] });
+      await site.wait(30);
+      site.esxi.cutPower('e1');
+      site.esxi.set('e2', { maintenance: true });
+      await site.wait(200);
+      site.esxi.set('e2', { maintenance: false });
+      await site.wait(120);
+      const { history } = (await site.order('n1', 'status', {})).sections;
+      expect(durationOf(history.failovers.find(({ ofVmware }) => ofVmware))).toBeGreaterThan(200_000);
+      expect(site.letters.map(({ text }) => text).join()).toMatch(/down for up to [4-6] min/);
+    },
+  ));

@@ -172,6 +172,8 @@ export const failoverSummarySchema = z.object({
   begun: time,
   /** When it ended. Absent while it is in progress. */
   ended: time.optional(),
+  /** When the last VM was started, if that was after the end. */
+  lateStart: time.optional(),
   /** True if a fire drill caused it. */
   drill: z.boolean().optional(),
   /** Set if the failed host is an ESXi host. */
@@ -234,6 +236,10 @@ export const downSince = ({
   lastSeen = begun,
 }: Pick<FailoverSummary, 'begun' | 'detected' | 'lastSeen'>): number => Math.min(lastSeen, detected, begun);
 
+/** Milliseconds of downtime, also of VMs that have waited. Null until it has ended. */
+export const durationOf = (summary: FailoverSummary): number | null =>
+  summary.ended === undefined ? null : (summary.lateStart ?? summary.ended) - downSince(summary);
+
 /** The stamp of the version that follows `before`. */
 export const nextStamp = (now: number, before: number | undefined): number =>
   Math.max(Math.floor(now), (before ?? 0) + 1);
@@ -242,6 +248,10 @@ export const nextStamp = (now: number, before: number | undefined): number =>
 export function summaryOf(record: FailoverRecord): FailoverSummary {
   const count = (...outcomes: FailoverVm['outcome'][]): number =>
     record.vms.filter(({ outcome }) => outcomes.includes(outcome)).length;
+  const lateStart = Math.max(
+    0,
+    ...record.vms.map(({ outcome, runningAt = 0 }) => (outcome === 'running' ? runningAt : 0)),
+  );
   return {
     id: record.id,
     kind: record.kind,
@@ -253,6 +263,7 @@ export function summaryOf(record: FailoverRecord): FailoverSummary {
     ...(record.drill === undefined ? {} : { drill: true }),
     ...(record.ofVmware === undefined ? {} : { ofVmware: true }),
     ...(record.times.ended === undefined ? {} : { ended: record.times.ended }),
+    ...(lateStart > (record.times.ended ?? lateStart) && { lateStart }),
     counts: {
       total: record.vms.filter(({ outcome }) => outcome !== 'not-wanted').length,
       running: count('running', 'running-elsewhere'),

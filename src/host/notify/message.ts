@@ -116,7 +116,7 @@ export const staysDownMessage = (record: FailoverRecord): Message => {
 export const runAgainMessage = (record: FailoverRecord): Message => ({
   kind: 'vms-run-again',
   title: `All VMs of ${listed(record.failed)} that should be running are running again.`,
-  lines: leftLines(record),
+  lines: [...downtimeLines(record), ...lossLines(record), ...leftLines(record)],
   record,
 });
 

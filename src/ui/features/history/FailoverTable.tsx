@@ -1,5 +1,5 @@
 import { Td, Tr } from '@patternfly/react-table';
-import { downSince } from '../../../contract/cluster/failover.ts';
+import { downSince, durationOf } from '../../../contract/cluster/failover.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { Failover } from '../../../health/site/failovers.ts';
 import { formatDuration } from '../../components/format.ts';
@@ -61,9 +61,9 @@ const Count = ({ number }: { number: number }) =>
 
 function Took({ failover }: { failover: Failover }) {
   const now = useNow();
-  const { state, ended } = failover;
+  const took = durationOf(failover);
   const from = downSince(failover);
-  if (ended !== undefined) return <>{formatDuration(ended - from)}</>;
-  if (state === 'running') return <>{formatDuration(Math.floor((now - from) / 1000) * 1000)}</>;
+  if (took !== null) return <>{formatDuration(took)}</>;
+  if (failover.state === 'running') return <>{formatDuration(Math.floor((now - from) / 1000) * 1000)}</>;
   return <span className="mm-dim">{words.durationUnknown}</span>;
 }

@@ -1,6 +1,6 @@
 import { Td, Tr } from '@patternfly/react-table';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
-import { downSince } from '../../../contract/cluster/failover.ts';
+import { durationOf } from '../../../contract/cluster/failover.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { Failover } from '../../../health/site/failovers.ts';
 import { formatDuration } from '../../components/format.ts';
@@ -33,14 +33,13 @@ export function HistoryTable({ cluster, rows }: { cluster: Cluster; rows: Histor
 }
 
 function FailoverRow({ failover, clusterKey }: { failover: Failover; clusterKey: string }) {
-  const { ended, state } = failover;
+  const { state } = failover;
+  const took = durationOf(failover);
   const counts = countsText(failover.counts);
   return (
     <Tr className={state === 'running' ? 'mm-chosen' : ''}>
       <FailoverCells failover={failover} clusterKey={clusterKey}>
-        <div className="mm-dim">
-          {ended === undefined ? counts : words.took(counts, formatDuration(ended - downSince(failover)))}
-        </div>
+        <div className="mm-dim">{took === null ? counts : words.took(counts, formatDuration(took))}</div>
       </FailoverCells>
     </Tr>
   );

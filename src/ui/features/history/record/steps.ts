@@ -1,5 +1,5 @@
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
-import { downSince } from '../../../../contract/cluster/failover.ts';
+import { downSince, durationOf, summaryOf } from '../../../../contract/cluster/failover.ts';
 import { inOwnTime } from '../../../components/time/moment.ts';
 import { type StepId, texts } from './texts.ts';
 
@@ -103,7 +103,4 @@ export function fencingText({ fencing, times }: FailoverRecord): string | null {
 /** When a failover began: at the failure, if its time is known. */
 export const beganAt = ({ times }: FailoverRecord): number => downSince(times);
 
-/** Milliseconds from the beginning to the end. Null while the failover is in progress. */
-export function totalMs(record: FailoverRecord): number | null {
-  return record.times.ended === undefined ? null : record.times.ended - beganAt(record);
-}
+export const totalMs = (record: FailoverRecord): number | null => durationOf(summaryOf(record));
