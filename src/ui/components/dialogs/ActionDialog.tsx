@@ -1,8 +1,9 @@
-import { Button, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { type ReactNode, useId } from 'react';
 import { ErrorNotice } from '../findings/ErrorNotice.tsx';
 import { texts } from '../texts.ts';
 import { useAction } from '../useAction.ts';
+import { Modal } from './Modal.ts';
 
 interface ActionDialogProps {
   title: string;

@@ -1,8 +1,9 @@
-import { Button, Form, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { type ReactNode, useEffect, useId } from 'react';
 import { ErrorNotice } from '../findings/ErrorNotice.tsx';
 import { texts } from '../texts.ts';
 import { useAction } from '../useAction.ts';
+import { Modal } from './Modal.ts';
 
 interface FormDialogProps {
   title: string;

@@ -1,6 +1,7 @@
-import { Button, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { type ReactNode, useId } from 'react';
 import { texts } from '../texts.ts';
+import { Modal } from './Modal.ts';
 
 interface ViewDialogProps {
   title: string;

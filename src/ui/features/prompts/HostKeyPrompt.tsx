@@ -1,7 +1,8 @@
-import { Button, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId } from 'react';
 import type { Prompt } from '../../../contract/console-api/inventory.ts';
 import { CopyButton } from '../../components/CopyButton.tsx';
+import { Modal } from '../../components/dialogs/Modal.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Pair } from '../../components/layout/Pair.tsx';
 import { texts } from './texts.ts';

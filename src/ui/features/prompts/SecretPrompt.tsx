@@ -1,15 +1,7 @@
-import {
-  Alert,
-  Button,
-  Checkbox,
-  Form,
-  Modal,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-} from '@patternfly/react-core';
+import { Alert, Button, Checkbox, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { Prompt } from '../../../contract/console-api/inventory.ts';
+import { Modal } from '../../components/dialogs/Modal.ts';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';

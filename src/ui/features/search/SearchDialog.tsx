@@ -1,6 +1,7 @@
-import { Modal, ModalBody } from '@patternfly/react-core';
+import { ModalBody } from '@patternfly/react-core';
 import { Command } from 'cmdk';
 import { useDeferredValue, useMemo, useState } from 'react';
+import { Modal } from '../../components/dialogs/Modal.ts';
 import { navigate } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { type Choice, type Findable, find, selectFindable } from './findable.ts';

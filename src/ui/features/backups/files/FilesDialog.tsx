@@ -1,14 +1,7 @@
-import {
-  Bullseye,
-  Button,
-  Modal,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-  Spinner,
-} from '@patternfly/react-core';
+import { Bullseye, Button, ModalBody, ModalFooter, ModalHeader, Spinner } from '@patternfly/react-core';
 import { useId } from 'react';
 import { noLibguestfs } from '../../../../contract/backups/pointFiles.ts';
+import { Modal } from '../../../components/dialogs/Modal.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';

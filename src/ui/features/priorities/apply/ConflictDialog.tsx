@@ -1,5 +1,6 @@
-import { Alert, Button, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId, useMemo } from 'react';
+import { Modal } from '../../../components/dialogs/Modal.ts';
 
 import { changeText } from '../model/changeText.ts';
 import { changesOf, type Draft, movedIn, replay } from '../model/draft.ts';

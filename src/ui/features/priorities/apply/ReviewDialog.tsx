@@ -1,6 +1,7 @@
-import { Button, Modal, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId, useMemo } from 'react';
 import { policyProblems } from '../../../../planner/rules/policyProblems.ts';
+import { Modal } from '../../../components/dialogs/Modal.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
 import type { DiffLine } from '../model/orderDiff.ts';
