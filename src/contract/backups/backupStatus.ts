@@ -26,6 +26,8 @@ export const pointSummarySchema = z.object({
   consistency: z.enum(['clean', 'crash']),
   /** Bytes that it added to the repository. */
   stored: bytes,
+  /** The disks that it holds: vda, sdb, … Absent up to 0.3.0. */
+  targets: z.array(z.string()).optional(),
   /** Disks and media of the VM that it does not hold. Absent if there are none. */
   leftOut: z.array(leftOutSchema).optional(),
   /** Present for a point in a vault. */

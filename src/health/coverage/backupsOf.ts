@@ -1,18 +1,22 @@
 import { isVaultJob } from '../../contract/backups/backup.ts';
-import { type RepositoryView } from '../../contract/backups/backupStatus.ts';
+import { isUnplugged, type RepositoryView } from '../../contract/backups/backupStatus.ts';
 import { isGap } from '../../contract/backups/leftOut.ts';
 import { storeKindOf } from '../../contract/backups/vault.ts';
 import { type BackupRow, type ClusterBackups, isUpToDate, selectBackups } from '../site/backups.ts';
 import { memoize } from '../site/memoize.ts';
 import { type SiteState } from '../site/state.ts';
+import { selectVmware } from '../site/vmware.ts';
 import { sharesStorage } from './besideVms.ts';
+
+/** `doubt`: why its last point may not bring the VM back, although the job is up to date. */
+export type JudgedBackup = BackupRow & { doubt: string | undefined };
 
 /** What would bring a VM back. */
 export interface VmBackups {
   /** `isBeside`: lost together with a disk of the VM. `isUntraced`: the host could not rule that out. */
-  rows: (BackupRow & { isBeside: boolean; isUntraced: boolean })[];
+  rows: (JudgedBackup & { isBeside: boolean; isUntraced: boolean })[];
   /** `safeUntil`: until when an intruder on a host cannot delete it, in Unix milliseconds. */
-  copies: (BackupRow & { isInVault: boolean; safeUntil: number })[];
+  copies: (JudgedBackup & { isInVault: boolean; safeUntil: number })[];
   survivesStorage: boolean;
   survivesSiteUntil: number;
 }
@@ -25,14 +29,32 @@ function safeUntilOf(vault: RepositoryView['vault'], { last }: BackupRow): numbe
   return last?.seal?.isLocked ? last.seal.until : 0;
 }
 
+function whyUnreadable(view: RepositoryView | undefined): string | undefined {
+  return view === undefined || view.id !== undefined || isUnplugged(view) ? undefined : view.error?.message;
+}
+
+/** `disks`: those that the VM has now. */
+function whyIncomplete({ last }: BackupRow, disks: readonly string[] = []): string | undefined {
+  const added = disks.filter(
+    (disk) => last?.targets?.includes(disk) === false && !last.leftOut?.some(({ target }) => target === disk),
+  );
+  return added.length === 0 ? undefined : `It lacks what was added since: ${added.join(', ')}.`;
+}
+
+const selectVmwareDisks = memoize(
+  [selectVmware] as const,
+  (sites) => new Map(Object.values(sites).flatMap(({ vms }) => vms.map(({ uuid, disks }) => [uuid, disks]))),
+);
+
 /** By cluster key, then by UUID. What a host that is out of touch has last said does not count as recent. */
 export const selectVmBackups = memoize(
   [
     selectBackups,
     (state: SiteState) => state.sections.vms,
     (state: SiteState) => state.sections.backups,
+    selectVmwareDisks,
   ] as const,
-  (all, vms, sections): Record<string, ReadonlyMap<string, VmBackups>> => {
+  (all, vms, sections, onVmware): Record<string, ReadonlyMap<string, VmBackups>> => {
     const viewOf = ({ host, repository }: BackupRow): RepositoryView | undefined =>
       sections[host.id]?.repositories.find(({ name }) => name === repository);
     const storageOf = (row: BackupRow): { isBeside: boolean; isUntraced: boolean } => {
@@ -46,17 +68,39 @@ export const selectVmBackups = memoize(
         isUntraced: Boolean(view.sameDisk?.unknown.length),
       };
     };
+    const disksOf = ({ host, uuid }: BackupRow): readonly string[] | undefined =>
+      onVmware.get(uuid) ??
+      vms[host.id]?.vms
+        .find((vm) => vm.uuid === uuid)
+        ?.disks.flatMap(({ target, source }) =>
+          source === undefined || /\.iso$/i.test(source) ? [] : target,
+        );
+    // Only one host checks a vault. All know it by its ID.
+    const atRisk = new Map(
+      Object.values(sections).flatMap(({ problems, repositories }) =>
+        problems
+          .filter(({ id }) => id === 'vault-at-risk')
+          .map(({ subject, title }) => [repositories.find(({ name }) => name === subject)?.id, `${title}.`]),
+      ),
+    );
     const byUuid = ({ rows, copies, settings }: ClusterBackups): Map<string, VmBackups> => {
       const found = new Map<string, VmBackups>();
       for (const row of [...rows, ...copies]) {
         const own = found.get(row.uuid) ?? { ...noVmBackups, rows: [], copies: [] };
         found.set(row.uuid, own);
         const storage = storageOf(row);
-        const safeUntil = safeUntilOf(viewOf(row)?.vault, row);
+        const view = viewOf(row);
+        const doubt =
+          whyUnreadable(view) ?? (view?.vault && atRisk.get(view.id)) ?? whyIncomplete(row, disksOf(row));
+        const safeUntil = safeUntilOf(view?.vault, row);
         const isInVault = isVaultJob(settings, row);
-        if (row.from === undefined) own.rows.push({ ...row, ...storage });
-        else own.copies.push({ ...row, isInVault, safeUntil });
-        const isGood = row.host.freshness === 'live' && isUpToDate(row) && !row.last?.leftOut?.some(isGap);
+        if (row.from === undefined) own.rows.push({ ...row, ...storage, doubt });
+        else own.copies.push({ ...row, isInVault, safeUntil, doubt });
+        const isGood =
+          row.host.freshness === 'live' &&
+          isUpToDate(row) &&
+          doubt === undefined &&
+          !row.last?.leftOut?.some(isGap);
         own.survivesStorage ||= isGood && !storage.isBeside;
         if (isGood) own.survivesSiteUntil = Math.max(own.survivesSiteUntil, safeUntil);
       }

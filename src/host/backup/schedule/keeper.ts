@@ -269,7 +269,8 @@ export class BackupKeeper {
           : { kind: request.kind, repository: request.repository };
       const ended = this.#tasks.add({ ...task, vm, by }, this.#works.of(request), id);
       void ended.then(async () => {
-        if (isVaultJob(this.#settings, task)) this.#repositories.outdate(task.repository);
+        const hasFailed = this.#tasks.all().some((each) => each.id === id && each.state === 'failed');
+        if (hasFailed || isVaultJob(this.#settings, task)) this.#repositories.outdate(task.repository);
         if (kind === 'restore' && !this.#stopped) {
           // If libvirt does not answer, the next `look` does it.
           await this.#lookAtRestores().catch(() => undefined);

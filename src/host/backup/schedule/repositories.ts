@@ -11,7 +11,7 @@ const surveyValidMs = 10 * 60_000;
 
 /** Providers bill for requests. A copy that is due looks anyway. */
 const vaultValidMs = 6 * 60 * 60_000;
-const movingMs = 60_000;
+const absentMs = 60_000;
 /** A server may be off for a night's maintenance. */
 const toleratedMs = 6 * 60 * 60_000;
 
@@ -52,14 +52,15 @@ export class Repositories {
     const now = this.#host.clock.elapsed();
     const old = repositories.filter(({ name, folder }) => {
       const look = this.#looks.get(name);
-      // A backup disk that is moving to another host is back soon.
-      const isMoving = look?.error?.kind === 'unreachable';
+      // A backup disk may be moving to another host, or an admin may be mounting the folder.
+      const mayReturn =
+        look?.error?.kind === 'unreachable' || (look?.error?.kind === 'not-found' && !isVaultPlace(folder));
       const validMs =
         isVaultPlace(folder) && look?.survey !== undefined && look.survey.disk === undefined
           ? vaultValidMs
           : surveyValidMs;
       const usual = newerThan ?? Math.max(this.#expiredAt, now - validMs);
-      const oldest = isMoving ? Math.max(usual, now - movingMs) : usual;
+      const oldest = mayReturn ? Math.max(usual, now - absentMs) : usual;
       return look === undefined || look.folder !== folder || look.at < oldest;
     });
     await Promise.all(

@@ -24,6 +24,7 @@ export function summaryOf({
     at: timeOf(name),
     consistency,
     stored,
+    targets: disks.map(({ target }) => target),
     seal,
     leftOut: leftOut.length === 0 ? undefined : leftOut,
   };

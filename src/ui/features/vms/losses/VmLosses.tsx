@@ -1,7 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { type ReactNode, useState } from 'react';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
-import { noVmBackups, selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
+import { type JudgedBackup, noVmBackups, selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
 import { type BackupRow, type ClusterBackups, selectBackups } from '../../../../health/site/backups.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
@@ -131,11 +131,12 @@ function ToVault({ row, ...props }: Site & { row: BackupRow | undefined; close: 
 
 function LastPoint(props: {
   clusterKey: string;
-  row: BackupRow;
+  row: JudgedBackup;
   warning: string | false;
   children?: ReactNode;
 }) {
-  const { clusterKey: key, row, warning, children } = props;
+  const { clusterKey: key, row, children } = props;
+  const warning = row.doubt ?? props.warning;
   const now = useNow();
   const { uuid, repository, host } = row;
   const { tone, word } = row.from === undefined ? backupWord(row, undefined, now) : copiedWord(row, now);

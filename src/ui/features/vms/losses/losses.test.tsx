@@ -24,10 +24,33 @@ const stored =
       });
   };
 const sealed = (seal) => ofBackups(({ last }) => Object.assign(last?.seal ?? {}, seal));
+const failing =
+  (view) =>
+  ({ sections }) =>
+    sections.backups.repositories.map((each) =>
+      Object.assign(each, { error: { kind: 'io', message: 'No.' } }, view),
+    );
+const atRisk = (host) => {
+  sealed({ until: 9e12 })(host);
+  const { repositories, problems } = host.sections.backups;
+  for (const { name } of repositories)
+    problems.push({ id: 'vault-at-risk', severity: 'error', subject: name, title: 'No' });
+};
 it.each([
   ['good', sealed({ until: 9e12 }), /Storage dies[1-9].*over[1-9]/],
   ['not locked', sealed({ until: 9e12, isLocked: false }), /over0 of/],
   ['locked no more', sealed({ until: 1 }), /over0 of/],
+  ['in a vault that has failed its check', atRisk, /Storage dies[1-9].*over0 of/],
+  ['in a repository that is gone', failing({ id: undefined })],
+  ['in one that is read-only', failing({}), /Storage dies[1-9]/],
+  ['older than a disk', ofBackups(({ last = {} }) => Object.assign(last, { targets: ['vdz'] }))],
+  [
+    'without an excluded disk',
+    ofBackups(({ last = {} }) =>
+      Object.assign(last, { targets: [], leftOut: [{ target: 'vda', kind: 'excluded' }] }),
+    ),
+    /Storage dies[1-9]/,
+  ],
   ['late', ofBackups((row) => Object.assign(row, { late: true }))],
   ['without a disk', ofBackups(({ last = {} }) => Object.assign(last, { leftOut: [{ kind: 'failed' }] }))],
   ['on the server of the VMs', stored('nas:/vms', 'NAS.lan:/backups')],
