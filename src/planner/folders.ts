@@ -1,6 +1,6 @@
 import { type HostPlaces } from '../contract/console-api/hostGlance.ts';
 
-export type FolderUse = 'disks' | 'backups' | 'restore' | 'import';
+export type FolderUse = 'disks' | 'backups' | 'vault' | 'restore' | 'import';
 type Folder = HostPlaces['folders'][number];
 
 /** The folders of a host that suit a use, and the one to propose, if nothing speaks against it. `needed`: bytes. */
@@ -30,8 +30,9 @@ export function foldersFor(
     };
   const fresh = those('mount').map((mount) => ({
     ...mount,
-    path: `${mount.path === '/' ? '/srv' : mount.path}/minime-backups`,
+    path: `${mount.path === '/' ? '/srv' : mount.path}/minime-${use}`,
   }));
+  if (use === 'vault') return { offered: fresh, best: undefined };
   const offered = once([...repositories, ...fresh]).sort(
     (one, other) => Number(one.beside !== undefined) - Number(other.beside !== undefined),
   );

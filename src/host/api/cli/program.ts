@@ -58,7 +58,7 @@ export function vmclProgram(
     .command('status')
     .description('the state of this host and its VMs, and all problems')
     .option('--json', 'all of it, for programs')
-    .option('--problems', 'with --json: ask the other hosts, and add the problems of the whole cluster')
+    .option('--problems', 'with --json: ask the other hosts, and add their problems')
     .action(async ({ json = false, problems = false }: { json?: boolean; problems?: boolean }) => {
       const read = statusReader(host);
       const judged =

@@ -23,8 +23,7 @@ const add = {
   keyHelp: 'Leave empty to use the keys of your agent and ~/.ssh.',
   keyNotPath: 'This is a key itself. Enter the path of its file, e.g. ~/.ssh/id_ed25519.',
   readOnly: 'Read-only',
-  readOnlyHelp:
-    'For an account without root access. It sees the cluster and its VMs, but cannot change anything.',
+  readOnlyHelp: 'For an account without root access. It sees hosts and VMs, but cannot change anything.',
 };
 
 /** State of a host in a few words. */

@@ -53,7 +53,7 @@ export function FolderField({ on, use = 'disks', needed: given, proposes, ...fie
         {offered.map(({ path, free, beside, kind }, index) => {
           const notes = [
             free === null ? words.silent : words.free(formatBytes(free), free < needed),
-            use === 'backups' && beside ? words.beside[beside] : [],
+            ['backups', 'vault'].includes(use) && beside ? words.beside[beside] : [],
             kind === 'repository' ? words.repository : [],
           ];
           return (

@@ -5,7 +5,7 @@ export const texts = {
   optional: 'Leave a name empty to leave them disconnected.',
   own: 'Leave a name empty to leave its cards unconnected.',
   missing: 'Choose one, or enter a name such as br0.',
-  kinds: { bridge: 'Bridge named…', network: 'Network of libvirt named…' },
+  kinds: { bridge: 'Choose, or name a bridge…', network: 'Network of libvirt named…' },
   known: ({ kind, name }: { kind: string; name: string }) => `${name} (${kind})`,
   kindOf: (group: string) => `Kind of network for ${group}`,
   nameOf: (group: string) => `Network on KVM for ${group}`,

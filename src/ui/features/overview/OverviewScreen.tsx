@@ -8,7 +8,6 @@ import { useConsole } from '../../store/ConsoleContext.tsx';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { HostsTable } from '../hosts/list/HostsTable.tsx';
 import { useHosts } from '../hosts/list/inventoryHost.ts';
-import { HostVmsPanel } from '../hosts/panels/HostVmsPanel.tsx';
 import { IncidentCard } from '../incident/IncidentCard.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { VirtualIpsPanel } from '../virtual-ips/VirtualIpsPanel.tsx';
@@ -22,6 +21,7 @@ import { QuorumDisksPanel } from './QuorumDisksPanel.tsx';
 import { ReadinessPanel } from './ReadinessPanel.tsx';
 import { texts } from './texts.ts';
 import { VmStoragePanel } from './VmStoragePanel.tsx';
+import { VmsPanel } from './VmsPanel.tsx';
 
 const none: readonly ShownIncident[] = [];
 
@@ -55,7 +55,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
           <VmStoragePanel cluster={cluster} />
         </div>
         {cluster.view.alone ? (
-          <HostVmsPanel host={cluster.viewFrom} clusterKey={cluster.key} />
+          <VmsPanel clusterKey={cluster.key} />
         ) : (
           <div className="mm-column">
             <HeartbeatPanel cluster={cluster} />

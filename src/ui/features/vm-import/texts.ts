@@ -11,7 +11,7 @@ export const texts = {
   path: 'Files of the VM',
   pathHelp: 'A .vmx, .ovf or .ova on that host, or a folder with one of them.',
   folder: 'Folder for its disks',
-  folderHelp: 'An existing folder of that host. On shared storage, or with a replica, it can fail over.',
+  folderHelp: 'An existing folder of that host.',
   name: 'Name',
   nameHelp: 'Leave empty to keep its name in VMware.',
   firmware: 'Firmware',

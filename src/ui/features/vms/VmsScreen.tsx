@@ -64,7 +64,7 @@ export function VmsScreen({ cluster }: { cluster: Cluster }) {
           <VmColumns columns={columns} />
           <ExportCsv
             name={texts.file(cluster.name)}
-            lines={() => vmLines(shown, store.getState().sections.load)}
+            lines={() => vmLines(shown, store.getState().sections.load, selectLastBackups(store.getState()))}
           />
         </>
       }

@@ -45,14 +45,11 @@ export const repositoryCommand = (backup: Command, usage: string, description: s
     .description(description)
     .requiredOption(
       '-r, --repository <place>',
-      'where the restore points are: a folder, ssh://USER@MACHINE/FOLDER, disk://NAME for a disk of the cluster, or vault://NAME',
+      'where the restore points are: a folder, ssh://USER@MACHINE/FOLDER, disk://NAME for a shared disk, or vault://NAME',
     );
 
 export const jsonOption = ['--json', 'print the result as JSON'] as const;
-export const anyKeyOption = [
-  '--any-key',
-  'trust restore points of other clusters and hosts as well',
-] as const;
+export const anyKeyOption = ['--any-key', 'trust restore points of other sites as well'] as const;
 
 /** Parses a whole number given as an option. */
 export function toNumber(text: string): number {

@@ -48,7 +48,7 @@ export function addImportCommand(program: Command, context: BackupContext): void
     )
     .option(
       '--unconnected <portgroup>',
-      'leave the cards of a port group unconnected, even if the cluster has a network for it; can be repeated',
+      'leave the cards of a port group unconnected, even if a network is saved for it; can be repeated',
       (group: string, before: string[] | undefined) => [...(before ?? []), group],
     )
     .option(

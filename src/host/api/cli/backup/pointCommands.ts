@@ -93,7 +93,7 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
   repositoryCommand(
     backup,
     'trust',
-    'sign restore points that another cluster or host has signed, so that they can be restored, and new backups continue from them',
+    'sign restore points that another site has signed, so that they can be restored, and new backups continue from them',
   )
     .option(...jsonOption)
     .action(async (flags: PointFlags) => {

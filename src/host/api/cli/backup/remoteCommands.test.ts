@@ -99,7 +99,7 @@ it('another name of a machine is refused, since its key would not be revoked', a
 
   const settings = (): string | undefined => [...fake.documents.values()].at(-1);
   const other = remove('ssh://backup@192.0.2.7/srv/backup', failing('auth-failed'), '--yes');
-  await expect(other).rejects.toThrow('192.0.2.7 has no key of this cluster');
+  await expect(other).rejects.toThrow('192.0.2.7 has no key of this site');
   expect(settings()).toContain(place);
   // An earlier attempt may have revoked the key, and then failed.
   await removeMachine(failing('auth-failed'), '--yes');

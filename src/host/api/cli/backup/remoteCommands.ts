@@ -21,7 +21,7 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
   const { platform, runner, terminal, finish } = context;
   backup
     .command('serve <folder>')
-    .description('answer the hosts of a cluster about the repository in this folder; run by sshd')
+    .description('answer other hosts about the repository in this folder; run by sshd')
     .option('--vault', 'the folder is a vault: refuse to change anything before its date')
     .action(async (folder: string, { vault }: { vault?: true }) => {
       if (vault) {
@@ -59,9 +59,7 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
 
   backup
     .command('remove-machine <place>')
-    .description(
-      'take the key and the program of this cluster away from that machine; the restore points stay',
-    )
+    .description('take the key and the program of this site away from that machine; the restore points stay')
     .option('--yes', 'do it; without this it is only shown')
     .option(...jsonOption)
     .action(async (text: string, flags: JsonFlag & { yes?: boolean }) => {
@@ -86,15 +84,15 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
       };
       await leaveRepository(platform.host, folder, done ? remove : undefined);
       const said = done
-        ? `The hosts of this cluster have no access to ${place.folder} on ${place.machine} any more.`
-        : `The hosts of this cluster would lose their access to ${place.folder} on ${place.machine}. Do it with --yes.`;
+        ? `This site has no access to ${place.folder} on ${place.machine} any more.`
+        : `This site would lose its access to ${place.folder} on ${place.machine}. Do it with --yes.`;
       answer(context, flags, { done }, said);
     });
 
   backup
     .command('ssh-key <place>')
     .description(
-      'print the line for ~/.ssh/authorized_keys of ssh://USER@MACHINE/FOLDER that lets the hosts of this cluster use the repository there, and nothing else',
+      'print the line for ~/.ssh/authorized_keys of ssh://USER@MACHINE/FOLDER that lets this site use the repository there, and nothing else',
     )
     .option('--program <path>', 'where vmcl.cjs is on that machine', '.minime/vmcl.cjs')
     .option('--vault', 'the folder is a vault')
@@ -122,7 +120,7 @@ export function addRemoteCommands(backup: Command, context: BackupContext): void
 const noKeyThere = (place: MachinePlace): MinimeError =>
   new MinimeError({
     kind: 'not-found',
-    message: `${place.machine} has no key of this cluster for ${place.folder}, so none was revoked.`,
+    message: `${place.machine} has no key of this site for ${place.folder}, so none was revoked.`,
     cause: 'Each name and address of a machine has its own key.',
     remedy: 'Name the machine as it was added: see "vmcl backup settings".',
   });

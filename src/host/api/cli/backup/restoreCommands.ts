@@ -149,7 +149,7 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
   repositoryCommand(
     backup,
     'finish <vm>',
-    'copy the disks of a running VM that was restored with --at-once, and verify its restore point; in a cluster that happens automatically',
+    'copy the disks of a running VM that was restored with --at-once, and verify its restore point; the agent does that by itself',
   )
     .option(...jsonOption)
     .action(async (vm: string, flags: FindOptions & JsonFlag) => {

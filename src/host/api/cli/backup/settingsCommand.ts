@@ -26,7 +26,7 @@ export function addBackupSettings(backup: Command, context: HostContext): void {
   const { host, terminal } = context;
   backup
     .command('settings')
-    .description('the backup jobs and repositories of the cluster')
+    .description('the backup jobs and repositories')
     .option('--set', 'replace them with what is on standard input: the output of --json, edited')
     .option(...jsonOption)
     .action(async (flags: JsonFlag & { set?: boolean }) => {
@@ -40,7 +40,7 @@ export function addBackupSettings(backup: Command, context: HostContext): void {
         await allTold(host);
         for (const name of await idleJobs(host, settings))
           terminal.error.write(
-            `warning: The job ${name} chooses no VM that runs in this cluster or is on this host.\n`,
+            `warning: The job ${name} chooses no VM that runs at this site or is on this host.\n`,
           );
       }
       const { revision, settings, unreadable } = await readBackupSettings(host);

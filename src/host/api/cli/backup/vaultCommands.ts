@@ -68,7 +68,7 @@ export function addVaultCommands(backup: Command, context: BackupContext & HostC
     );
   vault
     .command('list')
-    .description('the vaults of the cluster')
+    .description('the vaults of this site')
     .option(...jsonOption)
     .action(async (flags: JsonFlag) => (await actions()).listVaults(context, flags));
   vault

@@ -57,7 +57,7 @@ export const vaultDialog = {
     s3: 'Another S3 server',
     machine: 'A Linux machine, over SSH',
     usb: 'USB disks in turn',
-    folder: 'A folder that all hosts have mounted',
+    folder: 'A mounted folder',
   },
   embedded: 'The embedded cluster has a simulated bucket with object lock.',
   name: 'Name',

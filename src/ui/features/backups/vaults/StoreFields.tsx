@@ -1,12 +1,14 @@
 import { Button, Checkbox, FormGroup } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { usbAddress, usbDisksOf } from '../../../../contract/backups/vault.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { bucketPolicy } from '../../../../util/bucketPolicy.ts';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAnswer } from '../../../components/useAnswer.ts';
-import { useCall } from '../../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { FolderField } from '../../kvm-place/FolderField.tsx';
 import { texts } from '../texts/index.ts';
 import { AccessFields } from './AccessFields.tsx';
 import { addressOfForm, kindOfForm, providers, type VaultFieldsProps, type VaultForm } from './vaultForm.ts';
@@ -22,6 +24,8 @@ export function StoreFields({
   const id = useId();
   const { form, problems, change } = fields;
   const kind = kindOfForm(form);
+  const hostId = useConsole(selectClusters).find((each) => each.id === clusterId)?.viewFrom.id ?? '';
+  const AddressField = kind === 'folder' ? FolderField : TextField;
   const choose = (place: VaultForm['place']): void =>
     change({ place, address: '', node: undefined, region: providers[place]?.region ?? 'us-east-1' });
   return (
@@ -48,7 +52,9 @@ export function StoreFields({
               onChange={(bucket) => change({ bucket })}
             />
           ) : (
-            <TextField
+            <AddressField
+              on={{ hostId }}
+              use="vault"
               label={words.address}
               isRequired
               help={words.addressHelp[kind]}

@@ -98,6 +98,7 @@ export const vms = {
     vcpus: 'vCPU',
     cpu: 'CPU',
     protection: 'Protection',
+    host: 'Host',
   },
   more: (vms: number) => `and ${vms} more`,
 };

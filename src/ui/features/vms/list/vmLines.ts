@@ -1,11 +1,16 @@
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
+import { type BackupRow } from '../../../../health/site/backups.ts';
 import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/list.ts';
 import { texts as states } from '../texts/states.ts';
 import { cpuOf } from './vmList.ts';
 
 /** The VMs as rows of a table, headings first. */
-export const vmLines = (rows: readonly InventoryVm[], loads: Record<string, LoadSection>): string[][] => [
+export const vmLines = (
+  rows: readonly InventoryVm[],
+  loads: Record<string, LoadSection>,
+  backups: ReadonlyMap<string, BackupRow>,
+): string[][] => [
   texts.csv,
   ...rows.map((row) => [
     row.name,
@@ -19,5 +24,6 @@ export const vmLines = (rows: readonly InventoryVm[], loads: Record<string, Load
     String(cpuOf(row, loads) ?? ''),
     row.sync === undefined ? '' : states.definitions[row.sync],
     row.platform,
+    backups.get(row.uuid)?.last?.name ?? '',
   ]),
 ];

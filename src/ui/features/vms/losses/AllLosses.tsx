@@ -7,7 +7,7 @@ import { useNow } from '../../../components/time/clock.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { useInventory, vmRoute } from '../rows/inventory.ts';
-import { type InventoryVm, isTwin } from '../rows/inventoryVm.ts';
+import { awaitsAdmin, type InventoryVm, isTwin } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -15,7 +15,8 @@ const words = texts.losses;
 const mostNamed = 4;
 
 /** The three answers of the page of a VM, summed up. */
-export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
+export function AllLosses({ cluster }: { cluster: Cluster }) {
+  const { key, id } = cluster;
   const rows = useInventory(key).filter(({ copy }) => copy === undefined);
   const backups = useConsole(selectVmBackups)[key];
   const readiness = useConsole((state) => state.readiness[id ?? '']);
@@ -52,7 +53,7 @@ export function AllLosses({ cluster: { key, id } }: { cluster: Cluster }) {
       <div className="mm-losses">
         <Fact name={words.ofAll.host}>
           {sum(
-            words.sums.host,
+            words.sums.host(active.filter((row) => awaitsAdmin(row, cluster)).length),
             active,
             (row) => !isBlocked && row.failsOver && (row.leavesPlatform || !withoutRoom.has(row.uuid)),
           )}

@@ -21,7 +21,7 @@ import { ProtectDialog } from '../../vmware/failover/ProtectDialog.tsx';
 import { offeredActions } from '../actions/targets.ts';
 import { actionLabel, useAct } from '../actions/VmActions.tsx';
 import { Protection } from '../details/Protection.tsx';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { awaitsAdmin, type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -51,6 +51,24 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
         <a href={routeHref({ screen: 'hosts' })}>{words.addHost}</a>
       </>
     );
+  const fromReplica = (
+    <StartFromReplica
+      clusterId={clusterId}
+      clusterKey={key}
+      uuids={row.views.running || (row.kvm && !row.kvm.left) ? [] : [row.uuid]}
+    />
+  );
+  if (row.views.down)
+    return (
+      <>
+        <Status tone={row.status.tone}>
+          {words.isDown} {row.status.because}
+        </Status>
+        <a href={routeHref({ screen: 'cluster', key, tab: 'overview' })}>{words.toIncident}</a>
+        {fromReplica}
+      </>
+    );
+  const waits = awaitsAdmin(row, cluster);
   const remedies = offeredActions([row], new Map()).filter(
     ({ action }) => action === 'replicate' || action === 'kvm-fallback',
   );
@@ -60,21 +78,17 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
     <>
       {blocking && <Status tone="error">{blocking.title}</Status>}
       {isOff(row.state) && !row.views.down ? <Status tone="off">{words.isOff}</Status> : null}
-      {isPlanned ? <Planned planned={planned} afterS={answer?.startedAtS[row.uuid]} /> : null}
+      {isPlanned ? (
+        <Planned planned={planned} afterS={waits ? undefined : answer?.startedAtS[row.uuid]} />
+      ) : null}
       <div>
         <Protection row={row} hasWord={!isPlanned || row.protection.tone !== 'ok'} />
       </div>
       {planned?.outcome === 'start' && row.failsOver && !row.isReplicated ? (
         <p className="mm-dim">{words.noLoss}</p>
       ) : null}
-      {row.failsOver && (row.awaitsAdmin ?? cluster.view.fencing.method === 'none') ? (
-        <Status tone="warning">{words.awaitsAdmin}</Status>
-      ) : null}
-      <StartFromReplica
-        clusterId={clusterId}
-        clusterKey={key}
-        uuids={row.views.running || (row.kvm && !row.kvm.left) ? [] : [row.uuid]}
-      />
+      {waits ? <Status tone="warning">{words.awaitsAdmin}</Status> : null}
+      {fromReplica}
       {row.failsOver && !row.leavesPlatform && planned?.outcome === 'stays-down' ? (
         <a href={routeHref({ screen: 'cluster', key, tab: 'priorities' })}>{words.priorities}</a>
       ) : null}

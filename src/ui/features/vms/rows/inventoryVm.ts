@@ -1,4 +1,5 @@
 import { type Vm } from '../../../../contract/host-api/hostState.ts';
+import { type Cluster } from '../../../../health/site/clusters.ts';
 import { type VmRow } from '../../../../health/site/vms.ts';
 import { type EsxiVm } from '../../../../health/site/vmware.ts';
 import { type VmAction } from '../texts/actions.ts';
@@ -48,3 +49,6 @@ export interface InventoryVm
 /** It has the UUID of another VM, so what is known by UUID is about that one. */
 export const isTwin = ({ findings }: InventoryVm): boolean =>
   findings.some(({ id }) => id === 'vmware-same-uuid');
+
+export const awaitsAdmin = (row: InventoryVm, { view }: Cluster): boolean =>
+  row.failsOver && (row.awaitsAdmin ?? view.fencing.method === 'none');

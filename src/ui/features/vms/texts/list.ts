@@ -54,7 +54,7 @@ const row = {
 /** The headings of the exported list. */
 const csv = [
   ...['name', 'uuid', 'state', 'protection', 'home', 'runs on', 'memory (bytes)', 'vCPU'],
-  ...['CPU (% of a core)', 'definition', 'platform'],
+  ...['CPU (% of a core)', 'definition', 'platform', 'last backup'],
 ];
 
 const newVm = {

@@ -76,7 +76,8 @@ const losses = {
   site: 'The site is lost or taken over',
   ofAll: { host: 'A host dies', storage: 'Storage dies' },
   sums: {
-    host: 'running VMs restart elsewhere',
+    host: (waiting: number) =>
+      `running VMs restart elsewhere${waiting ? `, ${waiting} only on your word` : ''}`,
     storage: 'have a recent backup on other storage',
     site: 'have a recent, safe copy in a vault',
   },
@@ -89,6 +90,8 @@ const losses = {
     `Restarts on ${host}${after === undefined ? '' : ` after about ${after}`}`,
   staysDown: (reason: string) => `Stays down. ${reason}`,
   awaitsAdmin: 'It waits until you confirm that its host is off.',
+  isDown: 'It is down now.',
+  toIncident: 'Decide on the Overview',
   older: ' (an older point)',
   noLoss: 'It loses nothing that it has written to its disks.',
   addHost: 'Add a second host',

@@ -99,7 +99,7 @@ export const setUp = {
   folderWithin: (inner: string, outer: string) => `${inner} lies within ${outer}. Keep one of them.`,
   plan: 'What Minime does there',
   steps: (fingerprint: string) => [
-    `Adds a key to ${esxiKeysFile}. Whoever has the cluster key is then root on this host.`,
+    `Adds a key to ${esxiKeysFile}. Whoever is root on your Linux hosts is then root on this host.`,
     'Creates an account for the API, with four privileges: read disks, open them for random access, fetch files of VMs, and switch on changed block tracking.',
     `Pins its certificate, and its host key: ${fingerprint}.`,
     'Probes it with a VM of 32 MB, which is removed again.',
@@ -120,7 +120,7 @@ export const setUpWorkstation = (user: string): typeof setUp => ({
     `${cluster} has it already, as ${host}. Its present host key is accepted, and its folders become those below.`,
   addressHelp: 'As the Linux hosts reach it.',
   steps: (fingerprint) => [
-    `Adds a key to ${keysOf(user)}, and closes ~/.ssh to other accounts. Whoever has the cluster key can then log in as ${user}.`,
+    `Adds a key to ${keysOf(user)}, and closes ~/.ssh to other accounts. Whoever is root on your Linux hosts can then log in as ${user}.`,
     `Pins its host key: ${fingerprint}.`,
     'Creates a hidden folder .minime-… in each of these folders, which records which host has which VM.',
     'Probes it with a VM of 32 MB, which is removed again.',

@@ -10,7 +10,7 @@ export const prepare = {
   leftOut: (number: number) => `${count(number, 'VM')} cannot be moved now. The list of VMs says why.`,
   host: 'Target host',
   folder: 'Folder for their disks',
-  folderHelp: 'An existing folder of that host. On shared storage, or with replicas, they can fail over.',
+  folderHelp: 'An existing folder of that host.',
   repository: 'Copy through the repository',
   noRepository: 'A move copies the disks through a backup repository, and there is none yet.',
   toBackups: 'Open backups',
