@@ -1,5 +1,5 @@
-import { Alert, Checkbox } from '@patternfly/react-core';
-import { useId } from 'react';
+import { Alert } from '@patternfly/react-core';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { texts } from './texts/index.ts';
 
 const words = texts.foreign;
@@ -12,16 +12,14 @@ interface ForeignPointsProps {
 
 /** Asks whether to trust restore points that this cluster has not signed. */
 export function ForeignPoints({ vms, trusts, onChange }: ForeignPointsProps) {
-  const id = useId();
   return (
     <Alert variant="info" isInline component="p" title={words.title(vms)}>
       <p>{words.why}</p>
       <Checkbox
-        id={id}
         label={words.trust}
         description={words.trustMeaning}
         isChecked={trusts}
-        onChange={(_event, checked) => onChange(checked)}
+        onChange={(checked) => onChange(checked)}
       />
     </Alert>
   );

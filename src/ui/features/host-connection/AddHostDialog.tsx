@@ -1,6 +1,6 @@
-import { Checkbox } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { type AddressFields, type AddressProblems, readAddress, tidyFields } from './addressForm.ts';
@@ -29,7 +29,6 @@ export function AddHostDialog({ suggestedAddress = '', suggested, close, added }
   });
   const [isReadOnly, setReadOnly] = useState(false);
   const [problems, setProblems] = useState<AddressProblems>({});
-  const id = useId();
   const submit = async () => {
     const read = readAddress(fields);
     if ('problems' in read) {
@@ -86,11 +85,10 @@ export function AddHostDialog({ suggestedAddress = '', suggested, close, added }
         onChange={(identityFile) => change({ identityFile })}
       />
       <Checkbox
-        id={id}
         label={words.readOnly}
         description={words.readOnlyHelp}
         isChecked={isReadOnly}
-        onChange={(_event, checked) => setReadOnly(checked)}
+        onChange={setReadOnly}
       />
     </FormDialog>
   );

@@ -1,5 +1,6 @@
-import { Checkbox, Grid } from '@patternfly/react-core';
+import { Grid } from '@patternfly/react-core';
 import { smtpSecurities } from '../../../contract/cluster/notifications.ts';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { LongTextField } from '../../components/fields/LongTextField.tsx';
 import { SelectField } from '../../components/fields/SelectField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
@@ -16,11 +17,10 @@ export function EmailPanel(props: FieldsProps) {
     <Panel title={words.email}>
       <div className="mm-stack">
         <Checkbox
-          id="notify-email"
           label={words.sendEmail}
           isChecked={form.emailOn}
           isDisabled={!live}
-          onChange={(_event, emailOn) => set({ emailOn })}
+          onChange={(emailOn) => set({ emailOn })}
         />
         {form.emailOn ? (
           <>
@@ -41,12 +41,11 @@ export function EmailPanel(props: FieldsProps) {
               onChange={(from) => set({ from })}
             />
             <Checkbox
-              id="notify-smtp"
               label={words.useServer}
               description={words.useServerHint}
               isChecked={form.smtpOn}
               isDisabled={!live || isBasic(view)}
-              onChange={(_event, smtpOn) => set({ smtpOn })}
+              onChange={(smtpOn) => set({ smtpOn })}
             />
             {form.smtpOn ? <ServerFields {...props} /> : null}
           </>

@@ -1,4 +1,4 @@
-import { Checkbox } from '@patternfly/react-core';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { LongTextField } from '../../components/fields/LongTextField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
@@ -13,12 +13,11 @@ export function RoutinePanel({ form, view, problems, live, set }: FieldsProps) {
     <Panel title={texts.routine}>
       <div className="mm-stack">
         <Checkbox
-          id="notify-ping"
           label={ping.call}
           description={ping.callHint}
           isChecked={form.pingOn}
           isDisabled={!live}
-          onChange={(_event, pingOn) => set({ pingOn })}
+          onChange={(pingOn) => set({ pingOn })}
         />
         {form.pingOn ? (
           <TextField
@@ -40,12 +39,11 @@ export function RoutinePanel({ form, view, problems, live, set }: FieldsProps) {
           />
         ) : null}
         <Checkbox
-          id="notify-summary"
           label={summary.send}
           description={summary.sendHint}
           isChecked={form.summaryOn}
           isDisabled={!live}
-          onChange={(_event, summaryOn) => set({ summaryOn })}
+          onChange={(summaryOn) => set({ summaryOn })}
         />
         {form.summaryOn ? (
           <TextField

@@ -1,5 +1,6 @@
-import { Alert, Checkbox } from '@patternfly/react-core';
+import { Alert } from '@patternfly/react-core';
 import { webhookForms } from '../../../contract/cluster/notifications.ts';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { LongTextField } from '../../components/fields/LongTextField.tsx';
 import { SelectField } from '../../components/fields/SelectField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
@@ -16,12 +17,11 @@ export function WebhookPanel({ form, view, problems, live, set }: FieldsProps) {
     <Panel title={words.webhook}>
       <div className="mm-stack">
         <Checkbox
-          id="notify-webhook"
           label={words.post}
           description={words.postHint}
           isChecked={form.webhookOn}
           isDisabled={!live}
-          onChange={(_event, webhookOn) => set({ webhookOn })}
+          onChange={(webhookOn) => set({ webhookOn })}
         />
         {form.webhookOn ? (
           <>

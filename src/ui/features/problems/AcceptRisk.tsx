@@ -1,9 +1,10 @@
-import { Button, Checkbox, FormGroup } from '@patternfly/react-core';
+import { Button, FormGroup } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { problemTitle } from '../../../contract/cluster/acknowledgement.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { acceptanceId, namesOf, type RiskItem } from '../../../health/coverage/risk.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
 
@@ -67,10 +68,9 @@ function AcceptDialog({ clusterId, finding, items, close }: AcceptRiskProps & { 
           {items.map(({ key, name }, index) => (
             <Checkbox
               key={key}
-              id={`${id}-${index}`}
               label={name}
               isChecked={!left.includes(key)}
-              onChange={(_event, isChecked) =>
+              onChange={(isChecked) =>
                 setLeft(isChecked ? left.filter((one) => one !== key) : [...left, key])
               }
             />

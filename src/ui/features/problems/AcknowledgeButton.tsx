@@ -1,10 +1,10 @@
-import { FormGroup, Radio } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { problemId, problemTitle } from '../../../contract/cluster/acknowledgement.ts';
 import type { Problem } from '../../../health/problems/problems.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { Radio, RadioGroup } from '../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
@@ -48,7 +48,6 @@ interface AcknowledgeDialogProps {
 }
 
 function AcknowledgeDialog({ clusterId, problem: { finding }, close }: AcknowledgeDialogProps) {
-  const id = useId();
   const call = useCall();
   const [span, setSpan] = useState(0);
   const [note, setNote] = useState('');
@@ -71,18 +70,11 @@ function AcknowledgeDialog({ clusterId, problem: { finding }, close }: Acknowled
       close={close}
     >
       <p>{words.meaning}</p>
-      <FormGroup role="radiogroup" label={words.howLong} fieldId={id}>
+      <RadioGroup label={words.howLong}>
         {spans.map(({ text }, index) => (
-          <Radio
-            key={text}
-            id={`${id}-${index}`}
-            name={id}
-            label={text}
-            isChecked={span === index}
-            onChange={() => setSpan(index)}
-          />
+          <Radio key={text} label={text} isChecked={span === index} onChange={() => setSpan(index)} />
         ))}
-      </FormGroup>
+      </RadioGroup>
       <TextField
         label={words.note}
         value={note}

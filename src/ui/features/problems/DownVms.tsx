@@ -1,10 +1,11 @@
-import { Button, Checkbox } from '@patternfly/react-core';
+import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Finding } from '../../../contract/finding.ts';
 import { isTied } from '../../../contract/host-api/protection.ts';
 import { selectBackups } from '../../../health/site/backups.ts';
 import type { VmRow } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { routeHref } from '../../routes/routes.ts';
@@ -138,10 +139,9 @@ function LeaveOffDialog({ clusterId, vms, close }: LeaveOffDialogProps) {
         : vms.map(({ uuid, name }) => (
             <Checkbox
               key={uuid}
-              id={`leave-off-${uuid}`}
               label={name}
               isChecked={chosen.has(uuid)}
-              onChange={(_event, on) => choose(uuid, on)}
+              onChange={(on) => choose(uuid, on)}
             />
           ))}
     </ActionDialog>

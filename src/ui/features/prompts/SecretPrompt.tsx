@@ -1,7 +1,8 @@
-import { Alert, Button, Checkbox, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Alert, Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { Prompt } from '../../../contract/console-api/inventory.ts';
 import { Modal } from '../../components/dialogs/Modal.ts';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -61,11 +62,10 @@ export function SecretPrompt({ prompt, waiting }: { prompt: Secret; waiting: num
           ))}
           {prompt.canRemember ? (
             <Checkbox
-              id={`${formId}-remember`}
               label={words.remember}
               description={storage === 'memory' ? words.untilClosed : words.encrypted}
               isChecked={remember}
-              onChange={(_event, checked) => setRemember(checked)}
+              onChange={setRemember}
             />
           ) : null}
           {error === null ? null : <ErrorNotice error={error} />}

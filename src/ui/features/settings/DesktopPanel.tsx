@@ -1,5 +1,6 @@
-import { Button, Checkbox } from '@patternfly/react-core';
+import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Status } from '../../components/status/Status.tsx';
@@ -26,12 +27,11 @@ export function DesktopPanel() {
     <Panel title={words.title}>
       <div className="mm-stack">
         <Checkbox
-          id="desktop-notifications"
           label={words.label}
           description={words.hint}
           isChecked={wanted}
           isDisabled={permission === 'unsupported'}
-          onChange={(_event, on) => void run(on)}
+          onChange={(on) => void run(on)}
         />
         {wanted ? (
           <Permission permission={permission} ask={() => void askPermission().then(setPermission)} />

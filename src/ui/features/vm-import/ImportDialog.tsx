@@ -1,10 +1,10 @@
-import { Checkbox } from '@patternfly/react-core';
 import { Fragment, useId, useState } from 'react';
 import { MinimeError } from '../../../contract/errors.ts';
 import { type ImportedVm, type VmImport, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { SelectField } from '../../components/fields/SelectField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
@@ -133,11 +133,10 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
         onChange={(value) => change({ firmware: value })}
       />
       <Checkbox
-        id={id}
         label={words.asCopy}
         description={words.asCopyMeaning}
         isChecked={asCopy}
-        onChange={(_event, checked) => change({ asCopy: checked })}
+        onChange={(checked) => change({ asCopy: checked })}
       />
       <NetworkFields on={{ clusterId, node }} form={networks} isShared={false} />
       {isSeen ? <Preview vm={preview.vm} /> : null}

@@ -1,5 +1,6 @@
-import { Checkbox, FormGroup, SearchInput } from '@patternfly/react-core';
+import { FormGroup, SearchInput } from '@patternfly/react-core';
 import { useId, useState } from 'react';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { texts } from '../../components/texts.ts';
 import { type ClusterVms, type ListedVm, matches } from '../../store/useClusterVms.ts';
 
@@ -48,10 +49,9 @@ export function VmPicker({ label, vms, chosen, onChange }: VmPickerProps) {
         {shown.map((uuid) => (
           <Checkbox
             key={uuid}
-            id={`${id}-${uuid}`}
             label={vms.nameOf(uuid)}
             isChecked={chosen.includes(uuid)}
-            onChange={(_event, checked) =>
+            onChange={(checked) =>
               onChange(checked ? [...chosen, uuid] : chosen.filter((other) => other !== uuid))
             }
           />

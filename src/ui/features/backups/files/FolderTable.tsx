@@ -1,9 +1,10 @@
-import { Button, Checkbox } from '@patternfly/react-core';
+import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { format } from 'date-fns';
-import { useEffect, useId, useRef, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import type { FileEntry, Listing } from '../../../../contract/backups/pointFiles.ts';
 import { formatBytes } from '../../../../util/words.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { texts } from '../texts/index.ts';
 import { shownName } from './fileWords.ts';
 
@@ -22,7 +23,6 @@ interface FolderTableProps extends Listing {
 
 /** The files and folders of one folder, to open or select. */
 export function FolderTable({ entries, left, chosen, isDisabled, choose, open }: FolderTableProps) {
-  const id = useId();
   const [rows, setRows] = useState(rowsAtOnce);
   const table = useRef<HTMLDivElement>(null);
   // The button that led here is gone. Without this, the keyboard focus would restart at the top of the page.
@@ -42,13 +42,10 @@ export function FolderTable({ entries, left, chosen, isDisabled, choose, open }:
           <Tr>
             <Th className="mm-files-check">
               <Checkbox
-                id={`${id}-all`}
                 aria-label={words.selectAll}
                 isChecked={chosen.size > 0 && chosen.size === selectable.length}
                 isDisabled={isDisabled || selectable.length === 0}
-                onChange={(_event, isChosen) =>
-                  choose(new Set(isChosen ? selectable.map(({ name }) => name) : []))
-                }
+                onChange={(isChosen) => choose(new Set(isChosen ? selectable.map(({ name }) => name) : []))}
               />
             </Th>
             <Th width={60}>{columns.name}</Th>
@@ -61,11 +58,10 @@ export function FolderTable({ entries, left, chosen, isDisabled, choose, open }:
             <Tr key={entry.name}>
               <Td>
                 <Checkbox
-                  id={`${id}-${index}`}
                   aria-label={words.select(shownName(entry.name))}
                   isChecked={chosen.has(entry.name)}
                   isDisabled={isDisabled || !canSelect(entry)}
-                  onChange={(_event, isChosen) => toggle(entry.name, isChosen)}
+                  onChange={(isChosen) => toggle(entry.name, isChosen)}
                 />
               </Td>
               <EntryCells entry={entry} isDisabled={isDisabled} open={open} />

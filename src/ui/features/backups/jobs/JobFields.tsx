@@ -1,8 +1,10 @@
-import { Checkbox, FormGroup, FormSelect, FormSelectOption, Radio } from '@patternfly/react-core';
+import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import { useId } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
@@ -33,11 +35,10 @@ export function JobFields({ form, problems, change, vms, isToVault = false }: Jo
         <>
           <DiskFields form={form} problems={problems} change={change} vms={vms} />
           <Checkbox
-            id="freeze"
             label={words.freeze}
             description={words.freezeHelp}
             isChecked={form.freeze !== false}
-            onChange={(_event, freeze) => change({ freeze })}
+            onChange={(freeze) => change({ freeze })}
           />
         </>
       ) : null}
@@ -101,21 +102,18 @@ function VmsFields({ form, problems, change, vms }: JobFieldsProps) {
   const matched = vms.rows
     .filter((vm) => isChosen({ kind: 'named', pattern: form.pattern }, vm))
     .map(({ name }) => name);
-  const id = useId();
   return (
     <>
-      <FormGroup role="radiogroup" className="mm-kinds" label={words.which} fieldId={id}>
+      <RadioGroup className="mm-kinds" label={words.which}>
         {choices.map((choice) => (
           <Radio
             key={choice}
-            id={`${id}-${choice}`}
-            name={id}
             {...words.choices[choice]}
             isChecked={form.choice === choice}
             onChange={() => change({ choice })}
           />
         ))}
-      </FormGroup>
+      </RadioGroup>
       {form.choice === 'all' ? (
         <VmPicker
           key="except"
@@ -193,10 +191,9 @@ export function WhenFields({ form, problems, change, isToVault = false }: Omit<J
           {allDays.map((day) => (
             <Checkbox
               key={day}
-              id={`${id}-${day}`}
               label={dayName(day)}
               isChecked={days.includes(day)}
-              onChange={(_event, checked) =>
+              onChange={(checked) =>
                 change({ days: allDays.filter((each) => (each === day ? checked : days.includes(each))) })
               }
             />

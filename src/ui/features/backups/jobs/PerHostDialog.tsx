@@ -1,9 +1,10 @@
-import { Checkbox, FormGroup } from '@patternfly/react-core';
+import { FormGroup } from '@patternfly/react-core';
 import { useState } from 'react';
 import { mostPerHost } from '../../../../contract/backups/backup.ts';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
@@ -34,10 +35,9 @@ export function PerHostDialog({ clusterId, backups: now, close }: PerHostDialogP
       close={close}
     >
       <Checkbox
-        id="per-host-automatic"
         label={words.automatic}
         isChecked={perHost === undefined}
-        onChange={(_event, isOn) => setPerHost(isOn ? undefined : backupDefaults.perHost.least)}
+        onChange={(isOn) => setPerHost(isOn ? undefined : backupDefaults.perHost.least)}
       />
       {perHost === undefined ? null : (
         <FormGroup label={words.number} role="group" fieldId="per-host">

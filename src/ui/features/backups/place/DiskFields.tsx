@@ -1,8 +1,9 @@
-import { Alert, FormGroup, Radio, Spinner } from '@patternfly/react-core';
-import { useCallback, useEffect, useId, useState } from 'react';
+import { Alert, Spinner } from '@patternfly/react-core';
+import { useCallback, useEffect, useState } from 'react';
 import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import { formatBytes } from '../../../../util/words.ts';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
@@ -23,7 +24,6 @@ interface DiskFieldsProps {
 
 /** Selects the disk for backups, and asks the admin to type a word before Minime uses it. */
 export function DiskFields({ clusterId, form, problems, taken, change }: DiskFieldsProps) {
-  const id = useId();
   const { disks, error, again } = useDisks(clusterId);
   if (error !== null) return <ErrorNotice error={error} retry={{ label: words.lookAgain, run: again }} />;
   if (disks === null) return <Spinner size="lg" aria-label={words.looking} />;
@@ -33,19 +33,17 @@ export function DiskFields({ clusterId, form, problems, taken, change }: DiskFie
   const word = disk === null ? null : confirmationOf(disk);
   return (
     <>
-      <FormGroup role="radiogroup" className="mm-kinds" label={words.title} isRequired fieldId={id}>
+      <RadioGroup className="mm-kinds" label={words.title} isRequired>
         {free.map((each) => (
           <Radio
             key={each.device}
-            id={`${id}-${each.device}`}
-            name={id}
             label={`${shortName(each)}, ${formatBytes(each.size)}`}
             description={words.holds[each.holds]}
             isChecked={disk?.device === each.device}
             onChange={() => change({ disk: each, confirmed: '' })}
           />
         ))}
-      </FormGroup>
+      </RadioGroup>
       {problems.disk === undefined ? null : (
         <Alert variant="danger" isInline isPlain component="p" title={problems.disk} />
       )}

@@ -1,5 +1,4 @@
-import { FormGroup, Radio } from '@patternfly/react-core';
-import { useId } from 'react';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { splitPasted } from '../../host-connection/addressForm.ts';
 import { FolderField } from '../../kvm-place/FolderField.tsx';
@@ -30,7 +29,6 @@ const kinds: PlaceForm['kind'][] = ['folder', 'disk', 'machine'];
 /** Asks where to create a repository. */
 export function PlaceFields(props: PlaceFieldsProps) {
   const { clusterId, hostId, isRecovery, takenDisks, form, problems, isEmbedded, isAlone, change } = props;
-  const id = useId();
   const isMachine = form.kind === 'machine';
   const folder = {
     label: words.folder,
@@ -42,20 +40,18 @@ export function PlaceFields(props: PlaceFieldsProps) {
   return (
     <>
       {isEmbedded ? null : (
-        <FormGroup role="radiogroup" className="mm-kinds" label={words.where} fieldId={id}>
+        <RadioGroup className="mm-kinds" label={words.where}>
           {kinds
             .filter((kind) => !isAlone || kind !== 'disk')
             .map((kind) => (
               <Radio
                 key={kind}
-                id={`${id}-${kind}`}
-                name={id}
                 {...(isAlone && kind === 'folder' ? words.folderAlone : words.kinds[kind])}
                 isChecked={form.kind === kind}
                 onChange={() => change({ kind })}
               />
             ))}
-        </FormGroup>
+        </RadioGroup>
       )}
       {isMachine ? (
         <>

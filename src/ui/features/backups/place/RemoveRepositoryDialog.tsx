@@ -1,10 +1,10 @@
-import { Checkbox } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { isDiskPlace } from '../../../../contract/backups/backupDisk.ts';
 import { parseMachinePlace, shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { isVaultPlace, vaultNameOf } from '../../../../contract/backups/vault.ts';
 import type { ClusterBackups, Repository } from '../../../../health/site/backups.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
@@ -19,7 +19,6 @@ export interface OfRepositoryProps {
 }
 
 export function RemoveRepositoryDialog({ clusterId, backups, repository, close }: OfRepositoryProps) {
-  const id = useId();
   const call = useCall();
   const set = useSettings(clusterId, backups);
   const { name, folder } = repository;
@@ -46,11 +45,10 @@ export function RemoveRepositoryDialog({ clusterId, backups, repository, close }
       <p>{isVaultPlace(folder) ? texts.vaults.removal : words.meaning(shownPlace(folder))}</p>
       {machine === undefined ? null : (
         <Checkbox
-          id={id}
           label={words.removeKey(machine)}
           description={words.removeKeyMeaning}
           isChecked={leaves}
-          onChange={(_event, checked) => setLeaves(checked)}
+          onChange={setLeaves}
         />
       )}
     </ActionDialog>

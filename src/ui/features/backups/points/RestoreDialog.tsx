@@ -1,4 +1,4 @@
-import { Checkbox, FormGroup, Radio } from '@patternfly/react-core';
+import { FormGroup } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import {
   type DiskFormat,
@@ -8,7 +8,9 @@ import {
 } from '../../../../contract/backups/backupWork.ts';
 import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { formatSpan } from '../../../components/format.ts';
@@ -175,12 +177,10 @@ export function RestoreDialog(props: RestoreDialogProps) {
       {props.mayStartElsewhere === true ? (
         <Status tone="warning">{words.mayStartElsewhere(vm.name)}</Status>
       ) : null}
-      <FormGroup role="radiogroup" className="mm-kinds" label={words.what} fieldId={id}>
+      <RadioGroup className="mm-kinds" label={words.what}>
         {kinds.map((each) => (
           <Radio
             key={each.kind}
-            id={`${id}-${each.kind}`}
-            name={id}
             label={each.label}
             description={each.description}
             isChecked={kind === each.kind}
@@ -191,17 +191,16 @@ export function RestoreDialog(props: RestoreDialogProps) {
             }}
           />
         ))}
-      </FormGroup>
+      </RadioGroup>
       {hasDisks ? (
         <FormGroup role="group" label={words.disks} fieldId={`${id}-disks`}>
           <div className="mm-checks">
             {targets.map((target) => (
               <Checkbox
                 key={target}
-                id={`${id}-${target}`}
                 label={target}
                 isChecked={disks.includes(target)}
-                onChange={(_event, checked) =>
+                onChange={(checked) =>
                   change({
                     disks: targets.filter((each) => (each === target ? checked : disks.includes(each))),
                   })
@@ -258,11 +257,10 @@ export function RestoreDialog(props: RestoreDialogProps) {
       )}
       {isToKvm && point.disks.some(({ encrypted }) => encrypted) ? (
         <Checkbox
-          id={`${id}-decrypt`}
           label={words.decrypt}
           description={words.decryptMeaning}
           isChecked={form.decrypt === true}
-          onChange={(_event, decrypt) => change({ decrypt })}
+          onChange={(decrypt) => change({ decrypt })}
         />
       ) : null}
       {isToKvm && !isEmbedded ? otherHost.fields : null}

@@ -1,6 +1,5 @@
-import { FormGroup, Radio } from '@patternfly/react-core';
-import { useId } from 'react';
 import type { RestoreStart } from '../../../../contract/backups/backupWork.ts';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { texts } from '../texts/index.ts';
 
 const words = texts.start;
@@ -20,22 +19,19 @@ interface StartChoiceProps {
 
 /** When a restored VM starts. */
 export function StartChoice({ value, keepsRunning, besides, isFromVault, onChange }: StartChoiceProps) {
-  const id = useId();
   return (
-    <FormGroup role="radiogroup" className="mm-kinds" label={words.title} fieldId={id}>
+    <RadioGroup className="mm-kinds" label={words.title}>
       {starts
         .filter((start) => !isFromVault || start !== 'at-once')
         .map((start) => (
           <Radio
             key={start}
-            id={`${id}-${start}`}
-            name={id}
             label={words.choices[start].label}
             description={words.choices[start].description(keepsRunning, besides)}
             isChecked={value === start}
             onChange={() => onChange(start)}
           />
         ))}
-    </FormGroup>
+    </RadioGroup>
   );
 }

@@ -1,6 +1,7 @@
-import { Checkbox, FormGroup } from '@patternfly/react-core';
+import { FormGroup } from '@patternfly/react-core';
 import { type ReactNode, useId, useState } from 'react';
 import { type OfferedObject } from '../../../../contract/backups/site.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { texts } from '../texts/index.ts';
 
 /** What the admin has ticked or unticked, by key. All else is as proposed. */
@@ -32,12 +33,11 @@ export function Tick({ ticks, choice, children }: { ticks: Ticks; choice: Choice
   const isChecked = isTicked(ticks, choice);
   return (
     <Checkbox
-      id={useId()}
       label={choice.label}
       description={choice.description}
       body={isChecked ? children : undefined}
       isChecked={isChecked}
-      onChange={(_event, checked) => ticks.set(choice.key, checked)}
+      onChange={(checked) => ticks.set(choice.key, checked)}
     />
   );
 }

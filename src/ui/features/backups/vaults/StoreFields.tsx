@@ -1,8 +1,9 @@
-import { Button, Checkbox, FormGroup } from '@patternfly/react-core';
+import { Button, FormGroup } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { usbAddress, usbDisksOf } from '../../../../contract/backups/vault.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import { bucketPolicy } from '../../../../util/bucketPolicy.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
@@ -21,7 +22,6 @@ export function StoreFields({
   isKnown,
   ...fields
 }: VaultFieldsProps & { clusterId: string; isKnown: boolean }) {
-  const id = useId();
   const { form, problems, change } = fields;
   const kind = kindOfForm(form);
   const hostId = useConsole(selectClusters).find((each) => each.id === clusterId)?.viewFrom.id ?? '';
@@ -83,10 +83,9 @@ export function StoreFields({
         >
           {isKnown ? (
             <Checkbox
-              id={`${id}-clear`}
               label={words.clearNetwork}
               isChecked={form.clearsNetwork}
-              onChange={(_event, clearsNetwork) => change({ clearsNetwork })}
+              onChange={(clearsNetwork) => change({ clearsNetwork })}
             />
           ) : null}
         </AccessFields>
@@ -112,11 +111,10 @@ function UsbDisks({ clusterId, form, problems, change }: VaultFieldsProps & { cl
         return (
           <Checkbox
             key={uuid}
-            id={`${id}-${uuid}`}
             label={disk === undefined ? uuid : words.diskLabel(disk)}
             description={disk && uuid}
             isChecked={chosen.includes(uuid)}
-            onChange={(_event, isChosen) =>
+            onChange={(isChosen) =>
               set(isChosen ? [...chosen, uuid] : chosen.filter((other) => other !== uuid))
             }
           />

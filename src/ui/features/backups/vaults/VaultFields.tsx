@@ -1,7 +1,8 @@
-import { Alert, Button, Checkbox, FormGroup } from '@patternfly/react-core';
+import { Alert, Button, FormGroup } from '@patternfly/react-core';
 import { useId } from 'react';
 import { type VaultPlan } from '../../../../contract/backups/vaultWork.ts';
 import { vaultPlanText } from '../../../../util/vaultPlanText.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { LongTextField } from '../../../components/fields/LongTextField.tsx';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
@@ -56,16 +57,14 @@ export function KeepingFields({ form, change }: VaultFieldsProps) {
 
 /** The sheet of a vault that exists, and which of its points are trusted. */
 export function TrustFields({ form, problems, change, isKnown }: VaultFieldsProps & { isKnown: boolean }) {
-  const id = useId();
   return (
     <>
       {isKnown ? (
         <Checkbox
-          id={id}
           label={words.rotates}
           description={words.rotatesHelp}
           isChecked={form.usesSheet}
-          onChange={(_event, usesSheet) => change({ usesSheet })}
+          onChange={(usesSheet) => change({ usesSheet })}
         />
       ) : null}
       {form.usesSheet ? (
@@ -87,10 +86,9 @@ export function TrustFields({ form, problems, change, isKnown }: VaultFieldsProp
             onChange={(intruder) => change({ intruder })}
           />
           <Checkbox
-            id={`${id}-read`}
             label={words.readOnly}
             isChecked={form.isReadOnly}
-            onChange={(_event, isReadOnly) => change({ isReadOnly })}
+            onChange={(isReadOnly) => change({ isReadOnly })}
           />
         </>
       ) : null}

@@ -1,4 +1,3 @@
-import { Checkbox } from '@patternfly/react-core';
 import { useState } from 'react';
 import { type BackupJob } from '../../../../contract/backups/backup.ts';
 import { bucketSchema, type VaultView } from '../../../../contract/backups/vault.ts';
@@ -7,6 +6,7 @@ import { type BackupRow } from '../../../../health/site/backups.ts';
 import { bucketPolicy } from '../../../../util/bucketPolicy.ts';
 import { dayMs } from '../../../../util/units.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { AccessFields } from './AccessFields.tsx';
@@ -74,10 +74,9 @@ export function WatchDialog({ clusterId, name, vault, copies, jobs, watched, clo
       {watched?.stopped?.map(({ uuid, name: vm }) => (
         <Checkbox
           key={uuid}
-          id={`retired-${uuid}`}
           label={words.retired(vm)}
           isChecked={retired.includes(uuid)}
-          onChange={(_event, isRetired) =>
+          onChange={(isRetired) =>
             setRetired(isRetired ? [...retired, uuid] : retired.filter((other) => other !== uuid))
           }
         />

@@ -1,6 +1,6 @@
-import { Checkbox } from '@patternfly/react-core';
 import { choiceWarnings } from '../../../../contract/deployment/choiceWarnings.ts';
 import { formatBytes } from '../../../../util/words.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { useDeploy, useDeployStore } from '../DeployContext.tsx';
 import type { ErasedDevice } from '../defaults/erased.ts';
 import { useErased, useSpec } from '../defaults/useSpec.ts';
@@ -17,21 +17,17 @@ export function Consents() {
     <>
       {devices.length === 0 ? null : (
         <Checkbox
-          id="accepts-loss"
           label={texts.deploy.erase(devices.length)}
           description={<span className="mm-erased">{devices.map(describe).join(', ')}</span>}
           isChecked={isAccepted}
-          onChange={(_event, checked) =>
-            store.setState({ erasable: checked ? devices.map(({ path }) => path) : [] })
-          }
+          onChange={(checked) => store.setState({ erasable: checked ? devices.map(({ path }) => path) : [] })}
         />
       )}
       {isRisky ? (
         <Checkbox
-          id="accepts-risk"
           label={texts.deploy.acceptRisk}
           isChecked={acceptsRisk}
-          onChange={(_event, checked) => store.setState({ acceptsRisk: checked })}
+          onChange={(checked) => store.setState({ acceptsRisk: checked })}
         />
       ) : null}
     </>

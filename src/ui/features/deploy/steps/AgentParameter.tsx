@@ -1,6 +1,7 @@
-import { Checkbox, FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
+import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
 import type { FenceAgent } from '../../../../contract/deployment/deployment.ts';
 import { CellInput } from '../../../components/fields/CellInput.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { useDeploy, useEditDraft } from '../DeployContext.tsx';
 import { type DeployDraft, touch } from '../draft/draft.ts';
 import { fieldNames } from '../draft/toSpec.ts';
@@ -26,10 +27,9 @@ export function AgentParameter({
     <FormGroup label={name} isRequired={required && (parameter.default ?? '') === ''} role="group">
       {description === '' ? null : <p className="mm-dim">{description}</p>}
       <Checkbox
-        id={`differs-${name}`}
         label={words.differs}
         isChecked={differs}
-        onChange={(_event, checked) => edit((before) => setDiffers(before, name, checked))}
+        onChange={(checked) => edit((before) => setDiffers(before, name, checked))}
       />
       {differs ? (
         <table className="mm-fields-table">

@@ -1,6 +1,7 @@
-import { Button, Form, FormGroup, Radio } from '@patternfly/react-core';
+import { Button, Form, FormGroup } from '@patternfly/react-core';
 import { MinusCircleIcon, PlusCircleIcon } from '@patternfly/react-icons';
 import { CellInput } from '../../../components/fields/CellInput.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useDeploy, useEditDraft } from '../DeployContext.tsx';
 import { commonDevices } from '../defaults/devices.ts';
@@ -29,18 +30,16 @@ export function FencingStep({ problems }: { problems: Problems }) {
         {draft.hostIds.length === 2 ? (
           <WitnessFields draft={draft} problem={problems.witness} change={change} />
         ) : null}
-        <FormGroup label={words.method} role="radiogroup">
+        <RadioGroup label={words.method}>
           {methods.map((method) => (
             <Radio
               key={method}
-              id={`fencing-${method}`}
-              name="fencing"
               {...words.methods[method]}
               isChecked={draft.fencing === method}
               onChange={() => change({ fencing: method })}
             />
           ))}
-        </FormGroup>
+        </RadioGroup>
         {draft.fencing === 'sbd-disk' ? (
           <PoisonPillDisks draft={draft} problems={problems} change={change} />
         ) : null}

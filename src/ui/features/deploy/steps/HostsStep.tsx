@@ -1,9 +1,10 @@
-import { Alert, Button, Checkbox } from '@patternfly/react-core';
+import { Alert, Button } from '@patternfly/react-core';
 import { PlusCircleIcon } from '@patternfly/react-icons';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import { type HostIdentity, selectHosts } from '../../../../health/site/hosts.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { EmbeddedLabel } from '../../embedded/EmbeddedLabel.tsx';
@@ -79,12 +80,11 @@ function HostChoice({ host, isChosen, choose }: HostChoiceProps) {
     <Tr>
       <Td>
         <Checkbox
-          id={`choose-${host.id}`}
           aria-label={words.choose(host.name)}
           isChecked={isChosen}
           // A selected host can always be deselected.
           isDisabled={reason !== null && !isChosen}
-          onChange={(_event, checked) => choose(host.id, checked)}
+          onChange={(checked) => choose(host.id, checked)}
         />
       </Td>
       <Td dataLabel={columns.host}>

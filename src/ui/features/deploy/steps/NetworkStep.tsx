@@ -1,4 +1,5 @@
-import { Form, FormGroup, Radio } from '@patternfly/react-core';
+import { Form, FormGroup } from '@patternfly/react-core';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useDeploy, useEditDraft } from '../DeployContext.tsx';
 import { type DeployDraft, touch } from '../draft/draft.ts';
@@ -47,18 +48,16 @@ function Transport({ draft, problems }: { draft: DeployDraft; problems: Problems
   const edit = useEditDraft();
   return (
     <>
-      <FormGroup label={words.transport} role="radiogroup">
+      <RadioGroup label={words.transport}>
         {transports.map((transport) => (
           <Radio
             key={transport}
-            id={`transport-${transport}`}
-            name="transport"
             {...words.transports[transport]}
             isChecked={draft.transport === transport}
             onChange={() => edit((before) => ({ ...before, transport }))}
           />
         ))}
-      </FormGroup>
+      </RadioGroup>
       {draft.transport === 'udp-multicast' ? (
         <TextField
           label={words.multicastAddress}

@@ -1,6 +1,7 @@
-import { Button, Checkbox, FormGroup } from '@patternfly/react-core';
+import { Button, FormGroup } from '@patternfly/react-core';
 import { TrashIcon } from '@patternfly/react-icons';
 import { useState } from 'react';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useAction } from '../../../components/useAction.ts';
@@ -46,13 +47,10 @@ export function SerialCables() {
           {ports.map(({ hostId, port, usedBy, key }) => (
             <Checkbox
               key={key}
-              id={`port-${key.replace(/\W/g, '-')}`}
               label={words.port(draft.nodeNames[hostId] ?? hostId, port, usedBy)}
               isDisabled={usedBy !== undefined || find.pending}
               isChecked={tried.some((one) => one.key === key)}
-              onChange={(_event, on) =>
-                setSpared(on ? spared.filter((one) => one !== key) : [...spared, key])
-              }
+              onChange={(on) => setSpared(on ? spared.filter((one) => one !== key) : [...spared, key])}
             />
           ))}
         </div>

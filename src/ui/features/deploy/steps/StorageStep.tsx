@@ -1,6 +1,7 @@
-import { Button, Form, FormGroup, Radio } from '@patternfly/react-core';
+import { Button, Form, FormGroup } from '@patternfly/react-core';
 import { MinusCircleIcon, PlusCircleIcon } from '@patternfly/react-icons';
 import { CellInput } from '../../../components/fields/CellInput.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useDeploy, useEditDraft } from '../DeployContext.tsx';
 import { commonDevices } from '../defaults/devices.ts';
@@ -25,18 +26,16 @@ export function StorageStep({ problems }: { problems: Problems }) {
         <FormGroup label={words.sharedFolders} role="group">
           <SharedFolders draft={draft} problems={problems} />
         </FormGroup>
-        <FormGroup label={words.quorumDisks} role="radiogroup">
+        <RadioGroup label={words.quorumDisks}>
           {(['device', 'image', 'copies'] as const).map((kind) => (
             <Radio
               key={kind}
-              id={`quorum-${kind}`}
-              name="quorum-disks"
               {...words.kinds[kind]}
               isChecked={draft.quorumDisks === kind}
               onChange={() => edit((before) => touch({ ...before, quorumDisks: kind }, 'quorumDisks'))}
             />
           ))}
-        </FormGroup>
+        </RadioGroup>
         {draft.quorumDisks === 'device' ? (
           <QuorumDevices draft={draft} problems={problems} />
         ) : draft.quorumDisks === 'copies' ? null : (

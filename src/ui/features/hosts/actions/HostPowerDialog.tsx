@@ -1,4 +1,3 @@
-import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
 import { isTied } from '../../../../contract/host-api/protection.ts';
@@ -8,6 +7,7 @@ import { selectClusters } from '../../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { selectVmRows, vmRowsOf } from '../../../../health/site/vms.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';
@@ -75,11 +75,10 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
       )}
       {here.length === 0 ? null : (
         <Checkbox
-          id={id}
           label={own.withVms}
           description={migrates ? words.withVmsHint : words.forcedHint}
           isChecked={withVms}
-          onChange={(_event, checked) => setWithVms(checked)}
+          onChange={setWithVms}
         />
       )}
     </ActionDialog>

@@ -1,7 +1,7 @@
-import { Checkbox } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 
@@ -14,7 +14,6 @@ interface LeaveMaintenanceDialogProps {
 }
 
 export function LeaveMaintenanceDialog({ host, clusterId, close }: LeaveMaintenanceDialogProps) {
-  const id = useId();
   const call = useCall();
   const away = useConsole((state) => state.sections.failover[host.id]?.movedAway);
   const [bringHome, setBringHome] = useState(true);
@@ -36,11 +35,10 @@ export function LeaveMaintenanceDialog({ host, clusterId, close }: LeaveMaintena
         <p className="mm-dim">{words.noneAway}</p>
       ) : (
         <Checkbox
-          id={id}
           label={words.bringHome(away?.length)}
           description={words.bringHomeHint}
           isChecked={bringHome}
-          onChange={(_event, checked) => setBringHome(checked)}
+          onChange={setBringHome}
         />
       )}
     </ActionDialog>

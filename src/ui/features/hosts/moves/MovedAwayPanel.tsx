@@ -1,7 +1,8 @@
-import { Button, Checkbox } from '@patternfly/react-core';
+import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
@@ -26,7 +27,6 @@ interface MovedAwayPanelProps {
  * home live.
  */
 export function MovedAwayPanel({ host, clusterKey, clusterId }: MovedAwayPanelProps) {
-  const id = useId();
   const call = useCall();
   const away = useConsole((state) => state.sections.failover[host.id]?.movedAway) ?? [];
   const moving = useConsole((state) => {
@@ -70,12 +70,9 @@ export function MovedAwayPanel({ host, clusterKey, clusterId }: MovedAwayPanelPr
             <Tr>
               <Th className="mm-narrow">
                 <Checkbox
-                  id={`${id}-all`}
                   aria-label={words.chooseAll}
                   isChecked={chosen.length === away.length ? true : chosen.length === 0 ? false : null}
-                  onChange={(_event, isChosen) =>
-                    setLeft(new Set(isChosen ? [] : away.map(({ uuid }) => uuid)))
-                  }
+                  onChange={(isChosen) => setLeft(new Set(isChosen ? [] : away.map(({ uuid }) => uuid)))}
                 />
               </Th>
               <Th>{columns.vm}</Th>
@@ -88,10 +85,9 @@ export function MovedAwayPanel({ host, clusterKey, clusterId }: MovedAwayPanelPr
               <Tr key={uuid}>
                 <Td>
                   <Checkbox
-                    id={`${id}-${uuid}`}
                     aria-label={words.choose(name)}
                     isChecked={!left.has(uuid)}
-                    onChange={(_event, isChosen) => choose(uuid, isChosen)}
+                    onChange={(isChosen) => choose(uuid, isChosen)}
                   />
                 </Td>
                 <Td dataLabel={columns.vm}>{name}</Td>

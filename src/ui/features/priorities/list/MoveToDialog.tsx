@@ -1,7 +1,7 @@
-import { FormGroup, Radio } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Policy } from '../../../../contract/cluster/policy.ts';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { Dialog } from '../Dialog.tsx';
 import type { Change } from '../model/change.ts';
@@ -55,24 +55,10 @@ export function MoveToDialog(props: MoveToDialogProps) {
         onChange={setChosen}
       />
       {tier === undefined ? null : (
-        <FormGroup role="radiogroup" label={words.place} fieldId="move-place">
+        <RadioGroup label={words.place}>
+          <Radio label={words.first} isChecked={where === 'first'} onChange={() => setWhere('first')} />
+          <Radio label={words.last} isChecked={where === 'last'} onChange={() => setWhere('last')} />
           <Radio
-            id="move-first"
-            name="move-place"
-            label={words.first}
-            isChecked={where === 'first'}
-            onChange={() => setWhere('first')}
-          />
-          <Radio
-            id="move-last"
-            name="move-place"
-            label={words.last}
-            isChecked={where === 'last'}
-            onChange={() => setWhere('last')}
-          />
-          <Radio
-            id="move-at"
-            name="move-place"
             label={words.at}
             isChecked={where === 'place'}
             onChange={() => setWhere('place')}
@@ -88,7 +74,7 @@ export function MoveToDialog(props: MoveToDialogProps) {
               ) : null
             }
           />
-        </FormGroup>
+        </RadioGroup>
       )}
     </Dialog>
   );

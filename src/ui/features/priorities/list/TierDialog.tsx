@@ -1,7 +1,7 @@
-import { FormGroup, Radio } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Policy, ReadinessCondition, Tier } from '../../../../contract/cluster/policy.ts';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { Dialog } from '../Dialog.tsx';
 import type { Change } from '../model/change.ts';
@@ -47,17 +47,13 @@ export function TierDialog(props: TierDialogProps) {
       close={close}
     >
       <TextField label={words.name} value={name} isRequired onChange={setName} />
-      <FormGroup role="radiogroup" label={words.ready} fieldId="tier-ready">
+      <RadioGroup label={words.ready}>
         <Radio
-          id="tier-started"
-          name="tier-ready"
           label={words.started}
           isChecked={readiness.kind === 'started'}
           onChange={() => setReadiness({ kind: 'started' })}
         />
         <Radio
-          id="tier-agent"
-          name="tier-ready"
           label={words.guestAgent}
           isChecked={readiness.kind === 'guest-agent'}
           onChange={() => setReadiness({ kind: 'guest-agent', timeoutS: 120 })}
@@ -75,8 +71,6 @@ export function TierDialog(props: TierDialogProps) {
           }
         />
         <Radio
-          id="tier-delay"
-          name="tier-ready"
           label={words.delay}
           isChecked={readiness.kind === 'delay'}
           onChange={() => setReadiness({ kind: 'delay', seconds: 30 })}
@@ -93,7 +87,7 @@ export function TierDialog(props: TierDialogProps) {
             ) : null
           }
         />
-      </FormGroup>
+      </RadioGroup>
     </Dialog>
   );
 }

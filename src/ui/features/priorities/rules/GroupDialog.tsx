@@ -1,6 +1,6 @@
-import { FormGroup, Radio } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { GroupRule, Policy } from '../../../../contract/cluster/policy.ts';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { Dialog } from '../Dialog.tsx';
@@ -56,19 +56,11 @@ export function GroupDialog(props: GroupDialogProps) {
       size="medium"
     >
       <TextField label={words.name} value={name} isRequired onChange={setName} />
-      <FormGroup role="radiogroup" className="mm-kinds" label={words.itsVms} fieldId="group-kind">
+      <RadioGroup className="mm-kinds" label={words.itsVms}>
         {kinds.map((one) => (
-          <Radio
-            key={one}
-            id={`group-${one}`}
-            name="group-kind"
-            label={words.kinds[one].label}
-            description={words.kinds[one].description}
-            isChecked={kind === one}
-            onChange={() => setKind(one)}
-          />
+          <Radio key={one} {...words.kinds[one]} isChecked={kind === one} onChange={() => setKind(one)} />
         ))}
-      </FormGroup>
+      </RadioGroup>
       <VmPicker label={words.vms} vms={vms} chosen={members} onChange={setMembers} />
     </Dialog>
   );

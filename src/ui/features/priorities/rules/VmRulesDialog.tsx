@@ -1,6 +1,8 @@
-import { Checkbox, FormGroup, Radio } from '@patternfly/react-core';
+import { FormGroup } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { Policy } from '../../../../contract/cluster/policy.ts';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { Dialog } from '../Dialog.tsx';
 import type { Change } from '../model/change.ts';
 import { texts as common } from '../texts/common.ts';
@@ -76,51 +78,35 @@ export function VmRulesDialog(props: VmRulesDialogProps) {
       onSubmit={submit}
       close={close}
     >
-      <FormGroup role="radiogroup" label={words.restart} fieldId="rule-restart">
+      <RadioGroup label={words.restart}>
         {before.restart === 'mixed' ? (
           <Radio
-            id="rule-restart-mixed"
-            name="rule-restart"
             label={words.noChange}
             isChecked={restart === 'mixed'}
             onChange={() => setRestart('mixed')}
           />
         ) : null}
         <Radio
-          id="rule-restart-yes"
-          name="rule-restart"
           label={words.restartIt}
           isChecked={restart === 'restart'}
           onChange={() => setRestart('restart')}
         />
         <Radio
-          id="rule-restart-no"
-          name="rule-restart"
           label={words.leaveDown}
           isChecked={restart === 'leave-down'}
           onChange={() => setRestart('leave-down')}
         />
-      </FormGroup>
-      <FormGroup role="radiogroup" label={words.allowed} fieldId="rule-allowed">
+      </RadioGroup>
+      <RadioGroup label={words.allowed}>
         {before.allowed === 'mixed' ? (
           <Radio
-            id="rule-allowed-mixed"
-            name="rule-allowed"
             label={words.noChange}
             isChecked={limited === 'mixed'}
             onChange={() => setLimited('mixed')}
           />
         ) : null}
+        <Radio label={words.anyHost} isChecked={limited === 'any'} onChange={() => setLimited('any')} />
         <Radio
-          id="rule-allowed-any"
-          name="rule-allowed"
-          label={words.anyHost}
-          isChecked={limited === 'any'}
-          onChange={() => setLimited('any')}
-        />
-        <Radio
-          id="rule-allowed-only"
-          name="rule-allowed"
           label={words.only}
           isChecked={limited === 'only'}
           onChange={() => setLimited('only')}
@@ -130,10 +116,9 @@ export function VmRulesDialog(props: VmRulesDialogProps) {
                 {known.map((host) => (
                   <Checkbox
                     key={host}
-                    id={`rule-allowed-${host}`}
                     label={host}
                     isChecked={allowed.includes(host)}
-                    onChange={(_event, checked) =>
+                    onChange={(checked) =>
                       setAllowed(checked ? [...allowed, host] : allowed.filter((other) => other !== host))
                     }
                   />
@@ -142,7 +127,7 @@ export function VmRulesDialog(props: VmRulesDialogProps) {
             ) : null
           }
         />
-      </FormGroup>
+      </RadioGroup>
       <FormGroup label={texts.preferred.title} fieldId="rule-preferred">
         <PreferredHosts hosts={preferred} known={known} set={setPreferred} />
       </FormGroup>

@@ -1,6 +1,7 @@
-import { Form, FormGroup, Radio } from '@patternfly/react-core';
+import { Form, FormGroup } from '@patternfly/react-core';
 import type { FailoverSettings } from '../../../../contract/cluster/policy.ts';
 import { NumberField } from '../../../components/fields/NumberField.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import type { Change } from '../model/change.ts';
 import { texts } from '../texts/settings.ts';
 
@@ -48,33 +49,28 @@ export function FailoverTab({ settings, readOnly, change }: FailoverTabProps) {
           onChange={(restartsPerHour) => set({ restartsPerHour })}
         />
       </FormGroup>
-      <FormGroup role="radiogroup" label={words.hostShutdown} fieldId="host-shutdown">
+      <RadioGroup label={words.hostShutdown}>
         {(['restart-elsewhere', 'migrate', 'leave'] as const).map((way) => (
           <Radio
             key={way}
-            id={`host-shutdown-${way}`}
-            name="host-shutdown"
-            label={words.shutdownOptions[way].label}
-            description={words.shutdownOptions[way].description}
+            {...words.shutdownOptions[way]}
             isDisabled={readOnly}
             isChecked={settings.hostShutdown === way}
             onChange={() => set({ hostShutdown: way })}
           />
         ))}
-      </FormGroup>
-      <FormGroup role="radiogroup" label={words.failback} fieldId="failback">
+      </RadioGroup>
+      <RadioGroup label={words.failback}>
         {(['manual', 'automatic'] as const).map((way) => (
           <Radio
             key={way}
-            id={`failback-${way}`}
-            name="failback"
             label={words.failbackWays[way]}
             isDisabled={readOnly}
             isChecked={settings.failback === way}
             onChange={() => set({ failback: way })}
           />
         ))}
-      </FormGroup>
+      </RadioGroup>
     </Form>
   );
 }

@@ -1,8 +1,9 @@
-import { Button, Form, FormGroup, Radio, Slider } from '@patternfly/react-core';
+import { Button, Form, Slider } from '@patternfly/react-core';
 import type { OverCpu, Policy, Thresholds } from '../../../../contract/cluster/policy.ts';
 import { thresholdsOf } from '../../../../planner/figures.ts';
 import { GiB } from '../../../../util/units.ts';
 import { formatBytes } from '../../../../util/words.ts';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { formatPercent } from '../../../components/format.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { loadOf, type PolicyHost } from '../members.ts';
@@ -211,20 +212,17 @@ interface OverCpuChoiceProps {
 function OverCpuChoice({ value, readOnly, change }: OverCpuChoiceProps) {
   return (
     <Form className="mm-form" onSubmit={(event) => event.preventDefault()}>
-      <FormGroup role="radiogroup" label={words.overCpu} fieldId="over-cpu">
+      <RadioGroup label={words.overCpu}>
         {(['start', 'leave-down'] as const).map((way) => (
           <Radio
             key={way}
-            id={`over-cpu-${way}`}
-            name="over-cpu"
-            label={words.overCpuOptions[way].label}
-            description={words.overCpuOptions[way].description}
+            {...words.overCpuOptions[way]}
             isDisabled={readOnly}
             isChecked={value === way}
             onChange={() => change({ kind: 'set-over-cpu', overCpu: way })}
           />
         ))}
-      </FormGroup>
+      </RadioGroup>
     </Form>
   );
 }

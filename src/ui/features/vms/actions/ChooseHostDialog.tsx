@@ -1,6 +1,7 @@
-import { FormGroup, Radio, Spinner } from '@patternfly/react-core';
-import { type ReactNode, useId, useState } from 'react';
+import { Spinner } from '@patternfly/react-core';
+import { type ReactNode, useState } from 'react';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useOnArrival } from '../../../components/useOnArrival.ts';
@@ -32,7 +33,6 @@ interface ChooseHostDialogProps<T extends Choice> {
 /** Selects one host of the cluster. The hosts themselves report whether they are suitable. */
 export function ChooseHostDialog<T extends Choice>(props: ChooseHostDialogProps<T>) {
   const { title, description, label, action, ask, textOf, isAble, best, perform, close } = props;
-  const id = useId();
   const [targets, setTargets] = useState<readonly T[] | null>(null);
   const [chosen, setChosen] = useState<T | undefined>();
   const search = useAction(async () => {
@@ -59,12 +59,10 @@ export function ChooseHostDialog<T extends Choice>(props: ChooseHostDialogProps<
       <ErrorNotice error={search.error} retry={{ label: words.tryAgain, run: () => void search.run() }} />
       {search.pending ? <Spinner size="md" aria-label={words.asking} /> : null}
       {targets === null ? null : (
-        <FormGroup role="radiogroup" className="mm-kinds" label={label} fieldId={id}>
+        <RadioGroup className="mm-kinds" label={label}>
           {targets.map((target) => (
             <Radio
               key={target.host ?? ''}
-              id={`${id}-${target.host ?? ''}`}
-              name={id}
               label={target.host ?? words.planned}
               description={textOf(target)}
               isDisabled={!isAble(target)}
@@ -73,7 +71,7 @@ export function ChooseHostDialog<T extends Choice>(props: ChooseHostDialogProps<
             />
           ))}
           {targets.length === 0 ? words.none : null}
-        </FormGroup>
+        </RadioGroup>
       )}
     </FormDialog>
   );

@@ -1,4 +1,4 @@
-import { Alert, Button, Checkbox, FormGroup } from '@patternfly/react-core';
+import { Alert, Button, FormGroup } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
 import { useId, useMemo, useState } from 'react';
 import { type Cluster } from '../../../../health/site/clusters.ts';
@@ -6,6 +6,7 @@ import { type ClusterVmware, selectVmware, siteHostOf } from '../../../../health
 import { vcenterWarnings } from '../../../../planner/vmware/vcenter.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
@@ -66,12 +67,9 @@ export function ProtectDialog({ clusterId, vmware, close }: ProtectDialogProps) 
           {names.map((name) => (
             <Checkbox
               key={name}
-              id={`${id}-${name}`}
               label={name}
               isChecked={hosts.includes(name)}
-              onChange={(_event, on) =>
-                setWanted(on ? [...hosts, name] : hosts.filter((one) => one !== name))
-              }
+              onChange={(on) => setWanted(on ? [...hosts, name] : hosts.filter((one) => one !== name))}
             />
           ))}
         </div>

@@ -1,8 +1,8 @@
-import { Checkbox } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { ClusterVmware, EsxiVm } from '../../../../health/site/vmware.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { formatSpan } from '../../../components/format.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
@@ -21,7 +21,6 @@ interface ToKvmDialogProps {
 /** Lets a VM start on KVM if no ESXi host can take it, and says what it would lose. */
 export function ToKvmDialog({ cluster, clusterId, vmware, vm, close }: ToKvmDialogProps) {
   const call = useCall();
-  const id = useId();
   const now = useNow();
   const saved = vmware.settings.toKvm?.[vm.uuid];
   const hosts = cluster.hosts.map(({ name }) => name);
@@ -50,11 +49,10 @@ export function ToKvmDialog({ cluster, clusterId, vmware, vm, close }: ToKvmDial
       close={close}
     >
       <Checkbox
-        id={id}
         label={words.choice}
         description={words.meaning(vm.host.name, vm.host.known.board !== undefined)}
         isChecked={isOn}
-        onChange={(_event, on) => setOn(on)}
+        onChange={setOn}
       />
       {!isOn ? null : repository === undefined ? (
         <Status tone="warning">{words.noRepository}</Status>

@@ -1,8 +1,9 @@
-import { Checkbox, List, ListItem } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { List, ListItem } from '@patternfly/react-core';
+import { useState } from 'react';
 import { countedVms } from '../../../../health/site/vmCounts.ts';
 import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { remove, removeWorkstation } from '../texts/hosts.ts';
 
@@ -17,7 +18,6 @@ export function RemoveEsxiDialog({
   close: () => void;
 }) {
   const call = useCall();
-  const id = useId();
   const [force, setForce] = useState(false);
   const [hasFailed, setFailed] = useState(false);
   const { name, live, state, known } = host;
@@ -43,11 +43,10 @@ export function RemoveEsxiDialog({
       {state === undefined ? null : <p>{words.stays(countedVms(state.vms).length)}</p>}
       {live && !hasFailed && !force ? null : (
         <Checkbox
-          id={id}
           label={words.force}
           description={words.forceMeaning}
           isChecked={force}
-          onChange={(_event, checked) => setForce(checked)}
+          onChange={setForce}
         />
       )}
     </ActionDialog>

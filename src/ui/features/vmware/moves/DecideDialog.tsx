@@ -1,7 +1,8 @@
-import { Alert, Checkbox } from '@patternfly/react-core';
+import { Alert } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { type KvmMove, type MoveDecision, oldFilesText } from '../../../../contract/host-api/kvmMove.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { formatSpan } from '../../../components/format.ts';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
@@ -43,11 +44,10 @@ export function DecideDialog({
             <Alert variant="warning" isInline component="p" title={words.switch.unproved(unproved)} />
           )}
           <Checkbox
-            id={id}
             label={words.switch.force}
             description={words.switch.forceMeaning}
             isChecked={force}
-            onChange={(_event, checked) => setForce(checked)}
+            onChange={setForce}
           />
         </ActionDialog>
       );
