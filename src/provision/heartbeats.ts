@@ -19,7 +19,7 @@ export function judgeHeartbeats(
         title: `The heartbeats on the storage were not checked on ${host}.`,
         host,
         cause: 'Its host program is too old to report them.',
-        remedy: 'Update the host program from the cluster page.',
+        remedy: 'Update the host program on the Overview.',
       },
     ];
   }

@@ -178,6 +178,6 @@ function otherProtocol(label: string, hello: { version: string; protocol: number
     remedy:
       hello.protocol > HOST_PROTOCOL
         ? 'Use a newer Minime console.'
-        : 'Update the host program from the cluster page.',
+        : 'Update the host program on the Overview.',
   };
 }

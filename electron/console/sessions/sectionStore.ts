@@ -35,7 +35,7 @@ export function createSectionStore(host: string): SectionStore {
           subject: name,
           title: `What ${host} reports about ${titles[name]} cannot be understood; what is shown is older.`,
           cause: firstIssue(parsed.error),
-          remedy: 'Update the host program from the cluster page.',
+          remedy: 'Update the host program on the Overview.',
         });
         return null;
       }

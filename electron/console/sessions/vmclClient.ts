@@ -196,7 +196,7 @@ function asMinimeError(thrown: unknown, label: string, name: string): MinimeErro
       host: label,
       message: `The host program on ${label} is too old for this.`,
       cause: `It does not know the request ${name}.`,
-      remedy: 'Update the host program from the cluster page.',
+      remedy: 'Update the host program on the Overview.',
     });
   }
   if (thrown instanceof ResponseError) {
@@ -220,7 +220,7 @@ function notTheProtocol(label: string, cause: string): MinimeError {
     host: label,
     message: `What vmcl on ${label} says cannot be understood.`,
     cause,
-    remedy: 'Update the host program from the cluster page.',
+    remedy: 'Update the host program on the Overview.',
   });
 }
 

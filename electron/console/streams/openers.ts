@@ -70,7 +70,7 @@ function noScreen(host: string, vm: string, thrown: unknown): unknown {
       kind: 'protocol-mismatch',
       host,
       message: `The host program on ${host} cannot show screens yet.`,
-      remedy: 'Update it from the cluster page.',
+      remedy: 'Update it on the Overview.',
     });
   }
   return new MinimeError({

@@ -185,8 +185,11 @@ function unconfirmed(claims: readonly MemberClaim[], cluster: string): Membershi
       finding: {
         id: 'member-unconfirmed',
         severity: 'warning',
-        title: `Confirm that ${names} ${fresh.length === 1 ? 'belongs' : 'belong'} to ${cluster}`,
-        cause: 'This console did not deploy the cluster, and has only the word of these hosts.',
+        title:
+          names === cluster
+            ? `Confirm that ${names} is your host`
+            : `Confirm that ${names} ${fresh.length === 1 ? 'belongs' : 'belong'} to ${cluster}`,
+        cause: 'This console did not set these hosts up, and has only their word.',
         remedy:
           'Compare what they report with what you know of them. Until then Minime changes nothing here.',
       },

@@ -33,6 +33,12 @@ function whyUnreadable(view: RepositoryView | undefined): string | undefined {
   return view === undefined || view.id !== undefined || isUnplugged(view) ? undefined : view.error?.message;
 }
 
+/** Hosts up to 0.3.0 do not tell what is mounted at a folder. */
+const whyUnplaced = (view: RepositoryView | undefined): string | undefined =>
+  view?.folder.startsWith('/') && view.source === undefined
+    ? 'Its host does not tell which storage holds it. Update the host program, if that is offered.'
+    : undefined;
+
 /** `disks`: those that the VM has now. */
 function whyIncomplete({ last }: BackupRow, disks: readonly string[] = []): string | undefined {
   const added = disks.filter(
@@ -91,7 +97,10 @@ export const selectVmBackups = memoize(
         const storage = storageOf(row);
         const view = viewOf(row);
         const doubt =
-          whyUnreadable(view) ?? (view?.vault && atRisk.get(view.id)) ?? whyIncomplete(row, disksOf(row));
+          whyUnreadable(view) ??
+          whyUnplaced(view) ??
+          (view?.vault && atRisk.get(view.id)) ??
+          whyIncomplete(row, disksOf(row));
         const safeUntil = safeUntilOf(view?.vault, row);
         const isInVault = isVaultJob(settings, row);
         if (row.from === undefined) own.rows.push({ ...row, ...storage, doubt });

@@ -90,5 +90,5 @@ const policyUnknown = ({ name }: StateToPlan): Finding => ({
   id: 'readiness-policy-unknown',
   severity: 'warning',
   title: `No connected host of ${name} reports its policy, so the default one is assumed.`,
-  remedy: 'Update the host program from the cluster page.',
+  remedy: 'Update the host program on the Overview.',
 });

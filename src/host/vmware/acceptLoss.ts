@@ -36,7 +36,7 @@ export async function acceptLoss(
     throw new MinimeError({
       kind: 'conflict',
       message: `${from} has newer data of ${name}, and is not confirmed to be off.`,
-      remedy: `If it cannot run there, switch ${from} off, and confirm that on the Overview or with vmcl confirm-off.`,
+      remedy: `If it cannot run there, switch ${from} off, and confirm that on the Overview or with vmcl vmware confirm-off.`,
     });
   if (lossS === undefined)
     throw new MinimeError({

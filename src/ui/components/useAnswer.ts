@@ -1,4 +1,4 @@
-import { useEffect, useReducer, useRef, useState } from 'react';
+import { useCallback, useEffect, useRef, useState } from 'react';
 import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 
 /**
@@ -15,7 +15,11 @@ export function useAnswer<T>(
   });
   const [answer, setAnswer] = useState<T | null>(null);
   const [error, setError] = useState<ErrorInfo | null>(null);
-  const [tries, again] = useReducer((before: number) => before + 1, 0);
+  const [tries, setTries] = useState(0);
+  const again = useCallback(() => {
+    setError(null);
+    setTries((before) => before + 1);
+  }, []);
   useEffect(() => {
     let isCurrent = true;
     latest.current()?.then(

@@ -81,5 +81,5 @@ const tooOld = (host: string): MinimeError =>
     kind: 'protocol-mismatch',
     host,
     message: `The host program on ${host} cannot look into restore points yet.`,
-    remedy: 'Update it from the cluster page.',
+    remedy: 'Update it on the Overview.',
   });

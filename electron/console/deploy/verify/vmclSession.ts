@@ -44,6 +44,6 @@ function otherProtocol(host: string, theirs: number): MinimeError {
     host,
     message: `The host program on ${host} does not fit this console.`,
     cause: `It speaks protocol ${theirs}, this console speaks ${HOST_PROTOCOL}.`,
-    remedy: 'Update the host program from the cluster page.',
+    remedy: 'Update the host program on the Overview.',
   });
 }

@@ -341,6 +341,20 @@ describe('the backup keeper', () => {
     expect((await shown()).problems).toEqual([]);
   });
 
+  it('learns from a failed request that the repository is gone, and soon that it is back', async () => {
+    await look();
+    unmounted = new MinimeError({ kind: 'not-found', message: 'Nothing is mounted in /srv/backup.' });
+    fails = unmounted;
+    await askForBackup(fake.host, { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Main' }, 'anna');
+    await look();
+    await look();
+    expect((await shown()).repositories[0].error).toMatchObject({ kind: 'not-found' });
+    unmounted = undefined;
+    pass(61_000);
+    await look();
+    expect((await shown()).repositories[0].error).toBeUndefined();
+  });
+
   it('copies the disks of a VM that runs from its restore point, and reports a failure', async () => {
     const below = [`/srv/backup/${uuid}/2026-12-17T02-00-00Z/vda.raw`];
     const vm = fake.vms.get(uuid);

@@ -30,6 +30,7 @@ export function FreeHostsScreen() {
   const [adding, setAdding] = useState(false);
   // Stays open while the host becomes a single host, and so leaves this list.
   const [settingUp, setSettingUp] = useState<{ host: HostIdentity; isRecovery: boolean } | null>(null);
+  const canCluster = hosts.length + Number(clusters.some(({ view }) => view.alone)) > 1;
   const able = hosts.filter((host) => refusal(host, null, false) === null);
   return (
     <Screen
@@ -39,7 +40,7 @@ export function FreeHostsScreen() {
           <Button variant="secondary" icon={<PlusCircleIcon />} onClick={() => setAdding(true)}>
             {connectionTexts.add.title}
           </Button>
-          {hosts.length > 1 ? (
+          {canCluster ? (
             <Button variant="primary" component="a" href={routeHref({ screen: 'deploy' })}>
               {words.deploy}
             </Button>
@@ -103,7 +104,7 @@ export function FreeHostsScreen() {
                 {backupTexts.singleHost.restore}
               </Button>{' '}
               <Button
-                variant={hosts.length === 1 ? 'primary' : 'secondary'}
+                variant={canCluster ? 'secondary' : 'primary'}
                 size="sm"
                 onClick={() => setSettingUp({ host, isRecovery: false })}
               >

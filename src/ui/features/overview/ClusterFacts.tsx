@@ -179,7 +179,7 @@ function BackupCount({ cluster }: { cluster: Cluster }) {
   if (rows.length === 0) {
     return (
       <>
-        <Status tone="off">{words.noBackups}</Status>
+        <Status tone="off">{backups?.settings.jobs.length ? words.unreported : words.noBackups}</Status>
         <FactDetail>
           <a href={href}>{backups?.settings.jobs.length === 0 ? words.setUpBackups : words.openBackups}</a>
         </FactDetail>

@@ -68,6 +68,7 @@ const facts = {
   due: 'due now',
   within: (span: string) => `in ${span}`,
   freeIn: (repository: string) => `Free in ${repository}`,
+  unreported: 'None reported yet',
   noBackups: 'None',
   setUpBackups: 'Set up backups',
   openBackups: 'Backups',
@@ -81,19 +82,18 @@ const membership = {
   disputedWhy:
     'The problems below say which hosts contradict each other, and what to do. The cluster itself keeps protecting its VMs.',
   unconfirmed: (cluster: string) => `Confirm the hosts of ${cluster} before you change anything here`,
-  unconfirmedWhy:
-    'This console did not deploy them, or one of them has changed. The cluster itself keeps protecting its VMs.',
+  unconfirmedWhy: 'This console did not deploy them, or one of them has changed. Their own work goes on.',
   review: 'Review hosts…',
   confirmTitle: (cluster: string) => `Are these the hosts of ${cluster}?`,
   confirm: (hosts: number) => `Confirm ${count(hosts, 'host')}`,
   confirmWhy:
-    'Minime gives these hosts the keys of the cluster and trusts what they report. Confirm only machines that you know. From then on, Minime changes nothing if one of them is replaced.',
+    'Minime gives these hosts its keys and trusts what they report. Confirm only machines that you know. From then on, Minime changes nothing if one of them is replaced.',
   host: (name: string, address: string) => `${name} (${address})`,
   machineId: 'Machine ID',
   hostKey: 'SSH host key',
   hostKeyUnknown: 'unknown',
-  clusterKey: 'Cluster key',
-  notChecked: 'Not checked: no other host of the cluster could do it',
+  clusterKey: 'Signing key',
+  notChecked: 'Not checked: no other host could do it',
   proven: (by: string) => `Confirmed by ${by}`,
   notProven: (by: string) => `Not confirmed by ${by}`,
 };

@@ -1,12 +1,11 @@
 import { Alert, Spinner } from '@patternfly/react-core';
-import { useCallback, useEffect, useState } from 'react';
 import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
-import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
+import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { confirmationOf, type PlaceForm, type PlaceProblems } from './placeForm.ts';
@@ -24,10 +23,11 @@ interface DiskFieldsProps {
 
 /** Selects the disk for backups, and asks the admin to type a word before Minime uses it. */
 export function DiskFields({ clusterId, form, problems, taken, change }: DiskFieldsProps) {
-  const { disks, error, again } = useDisks(clusterId);
+  const call = useCall();
+  const { answer, error, again } = useAnswer(() => call('backups.disks', { clusterId }), clusterId);
   if (error !== null) return <ErrorNotice error={error} retry={{ label: words.lookAgain, run: again }} />;
-  if (disks === null) return <Spinner size="lg" aria-label={words.looking} />;
-  const free = disks.filter(({ name }) => name === undefined || !taken.includes(name));
+  if (answer === null) return <Spinner size="lg" aria-label={words.looking} />;
+  const free = answer.disks.filter(({ name }) => name === undefined || !taken.includes(name));
   if (free.length === 0) return <Nothing title={words.none}>{words.noneHint}</Nothing>;
   const { disk } = form;
   const word = disk === null ? null : confirmationOf(disk);
@@ -71,36 +71,3 @@ export function DiskFields({ clusterId, form, problems, taken, change }: DiskFie
 }
 
 const shortName = ({ device }: SharedDisk): string => device.split('/').at(-1) ?? device;
-
-/** Disks that all hosts see and that can hold backups. Null while the hosts are looking for them. */
-function useDisks(clusterId: string): {
-  disks: readonly SharedDisk[] | null;
-  error: ErrorInfo | null;
-  again: () => void;
-} {
-  const call = useCall();
-  const [disks, setDisks] = useState<readonly SharedDisk[] | null>(null);
-  const [error, setError] = useState<ErrorInfo | null>(null);
-  const [tries, setTries] = useState(0);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: each try looks anew.
-  useEffect(() => {
-    let isCurrent = true;
-    call('backups.disks', { clusterId }).then(
-      (found) => {
-        if (isCurrent) setDisks(found.disks);
-      },
-      (thrown: unknown) => {
-        if (isCurrent) setError(toErrorInfo(thrown));
-      },
-    );
-    return () => {
-      isCurrent = false;
-    };
-  }, [call, clusterId, tries]);
-  const again = useCallback(() => {
-    setDisks(null);
-    setError(null);
-    setTries((before) => before + 1);
-  }, []);
-  return { disks, error, again };
-}

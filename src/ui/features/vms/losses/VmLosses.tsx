@@ -1,5 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { type ReactNode, useState } from 'react';
+import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { type JudgedBackup, noVmBackups, selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
 import { type BackupRow, type ClusterBackups, selectBackups } from '../../../../health/site/backups.ts';
@@ -37,6 +38,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
   if (cluster.id === null || backups === undefined) return null;
   const site = { cluster, clusterId: cluster.id, backups, vms };
   const hasVaultCopy = copies.some(({ isInVault }) => isInVault);
+  const job = backups.settings.jobs.find((each) => each.from === undefined && isChosen(each.vms, row))?.name;
   const unused = backups.repositories.find(
     ({ name, folder }) => !isVaultPlace(folder) && !rows.some(({ repository }) => repository === name),
   )?.name;
@@ -47,7 +49,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
           <IfHostDies cluster={cluster} row={row} />
         </Fact>
         <Fact name={words.storage}>
-          {rows.length === 0 ? <Status tone="warning">{words.noJob}</Status> : null}
+          {rows.length === 0 ? <Status tone="warning">{words.noPoint(job)}</Status> : null}
           {rows.map((each) => (
             <LastPoint
               key={each.job}
@@ -59,9 +61,9 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
             </LastPoint>
           ))}
           <DialogButton
-            text={rows.length === 0 ? words.backUp : words.elsewhere}
+            text={rows.length === 0 ? words.backUp : words.elsewhere(unused)}
             size="sm"
-            isOffered={!survivesStorage && rows.every(({ isBeside }) => isBeside)}
+            isOffered={rows.length === 0 ? !job : !survivesStorage && rows.every(({ isBeside }) => isBeside)}
           >
             {(close) =>
               unused !== undefined ? (

@@ -20,7 +20,7 @@ const stored =
       Object.assign(each, {
         folder: '/backups',
         source: repository,
-        sameDisk: repository.startsWith('/') ? sameDisk : undefined,
+        sameDisk: repository?.startsWith('/') ? sameDisk : undefined,
       });
   };
 const sealed = (seal) => ofBackups(({ last }) => Object.assign(last?.seal ?? {}, seal));
@@ -55,6 +55,7 @@ it.each([
   ['without a disk', ofBackups(({ last = {} }) => Object.assign(last, { leftOut: [{ kind: 'failed' }] }))],
   ['on the server of the VMs', stored('nas:/vms', 'NAS.lan:/backups')],
   ['on the disk of the VMs', stored('/dev/sda1', '/dev/sda2')],
+  ['on storage that the host does not name', stored('/dev/sda1', undefined)],
   ['of hosts out of reach', ({ connection }) => Object.assign(connection, { state: 'failed' })],
 ])('backups that are %s', async (_case, change, sums = /Storage dies0 of/) => {
   const snapshot = structuredClone(withVaults());
