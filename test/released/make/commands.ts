@@ -67,7 +67,10 @@ export async function saveReplays(
     cpSync(join(to, 'backup/repository'), join(sample, 'repository'), { recursive: true });
     if (args.includes('/other')) await vmcl.run('backup', 'init', join(sample, 'other'), '--on-system-disk');
     const argv = args.split(' ').map((word) => word.replace(/^\/srv\/vms\/sample/, sample));
-    const output = JSON.stringify(await vmcl.json(argv, Number(code)));
+    // Only a folder on a physical disk has `sameDisk`, and tests may run in memory.
+    const output = JSON.stringify(await vmcl.json(argv, Number(code)), (key, value: unknown) =>
+      key === 'sameDisk' ? undefined : value,
+    );
     put(to, `json/${name}.json`, `${output.replaceAll(work, '')}\n`);
   }
   return lines;

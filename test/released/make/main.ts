@@ -1,4 +1,5 @@
 // Makes the folder of this version in test/released: npm run release:fixtures
+
 import { cpSync, existsSync, mkdtempSync, realpathSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +17,7 @@ import { type Facts, Release } from '../release.ts';
 import { copyClusterFiles } from './clusterFiles.ts';
 import { saveHelp, saveReplays, saveRepository } from './commands.ts';
 import { runEmbedded, webhookUrl } from './embeddedRun.ts';
+import { saveLocalSite } from './localSite.ts';
 import { put } from './output.ts';
 import { saveVmware } from './vmwareFiles.ts';
 import { saveWorkstation } from './workstationFiles.ts';
@@ -78,6 +80,7 @@ async function make(before: Release, work: string, to: string): Promise<void> {
   put(to, 'facts.json', facts);
 
   await saveVmware(join(work, 'vmware'), join(work, 'deployed.cjs'), join(to, 'vmware'));
+  await saveLocalSite(join(work, 'local'), join(work, 'deployed.cjs'), join(to, 'local'));
   await saveWorkstation(join(work, 'workstation'), join(to, 'workstation'));
 }
 

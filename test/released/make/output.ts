@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
@@ -6,4 +7,10 @@ export function put(folder: string, path: string, content: unknown): void {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
   const isPlain = typeof content === 'string' || content instanceof Buffer;
   writeFileSync(join(folder, path), isPlain ? content : `${JSON.stringify(content, null, 2)}\n`);
+}
+
+/** Without its SSH keys, which a site makes again. */
+export function packSite(dataFolder: string, archive: string): void {
+  const parts = ['hosts.json', 'embedded/site.json', 'embedded/ports.json', 'embedded/clusters'];
+  execFileSync('tar', ['--sparse', '--exclude=run', '-czf', archive, '-C', dataFolder, ...parts]);
 }

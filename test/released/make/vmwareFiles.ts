@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +20,7 @@ import {
   VmwareFixture,
 } from '../vmware/vmwareFixture.ts';
 import { clusterIn, copyHostConfig, writeCib } from './clusterFiles.ts';
-import { put } from './output.ts';
+import { packSite, put } from './output.ts';
 import { keeper, notificationSecrets, runSingleHost, runVmware } from './vmwareRun.ts';
 
 const copy = (from: string, to: string): void => cpSync(from, to, { recursive: true });
@@ -40,17 +39,7 @@ export async function saveVmware(work: string, hostProgram: string, to: string):
   const sections = await runVmware(data, hostProgram);
   const at = Math.ceil(new FixtureFolder(data).json<{ clock: number }>('embedded/ports.json').clock);
   put(to, 'site/shown.json', shownBy(sections));
-  // Not the SSH keys, which a site makes again.
-  const parts = ['hosts.json', 'embedded/site.json', 'embedded/ports.json', 'embedded/clusters'];
-  execFileSync('tar', [
-    '--sparse',
-    '--exclude=run',
-    '-czf',
-    made.path('site/data.tar.gz'),
-    '-C',
-    data,
-    ...parts,
-  ]);
+  packSite(data, made.path('site/data.tar.gz'));
 
   console.log('Running vmcl on its settings.');
   await shrink(clusterIn(data), sections, join(work, 'member'), made);

@@ -88,7 +88,7 @@ export async function runVmware(dataFolder: string, hostProgram: string): Promis
   }
 }
 
-function until(
+export function until(
   core: TestCore,
   what: string,
   holds: (sections: Sections) => boolean | undefined,
@@ -117,7 +117,7 @@ async function setNotifications(core: TestCore, clusterId: string): Promise<void
 }
 
 /** Of ESXi, accounting without its second disk and crm; of KVM, db. */
-async function backUp(core: TestCore, clusterId: string): Promise<void> {
+export async function backUp(core: TestCore, clusterId: string): Promise<void> {
   const folder = '/shared/backup';
   const vms = ['accounting', 'crm', 'db'].map((name) => ({ name, uuid: uuidOf(name) }));
   await core.call('backups.look', { clusterId, folder, make: true });

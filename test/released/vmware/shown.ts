@@ -18,3 +18,9 @@ export const shownBy = ({ policy, backups, vmware, history }: HostView['sections
   moves: vmware?.moves,
   failovers: history?.failovers.filter(({ ofVmware }) => ofVmware === true),
 });
+
+/** The same for a site with replicas. */
+export const localShownBy = (sections: HostView['sections']): object => ({
+  ...shownBy(sections),
+  replicaSettings: sections.replicas?.settings,
+});

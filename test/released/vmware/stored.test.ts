@@ -57,9 +57,9 @@ describe.each(VmwareFixture.all().map((one) => [one.facts.release, one] as const
     });
 
     test('the journal of the failover', async () => {
-      expect(
-        lost(toStored((await Journal.open(host, disk, [], undefined)).failover), signed('_failover.json')),
-      ).toEqual([]);
+      // The journal keeps its stamp to itself.
+      const { stamp: _stamp, ...state } = signed('_failover.json');
+      expect(lost(toStored((await Journal.open(host, disk, [], undefined)).failover), state)).toEqual([]);
     });
   },
 );
