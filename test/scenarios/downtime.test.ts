@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { downSince, durationOf } from '../../src/contract/cluster/failover.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { withSite } from '../esxi-disasters/withSite.ts';
 import { parseCommands } from './run/commands.ts';
 import { outcomeOf } from './run/outcome.ts';
 import { Scenario, scenarioClusterSchema } from './run/scenario.ts';
@@ -56,3 +57,15 @@ it('the downtime includes a VM that starts after its failover has ended', () =>
       expect(site.letters.map(({ text }) => text).join()).toMatch(/down for up to [4-6] min/);
     },
   ));
+
+it.each(['n1', 'n2'])('the downtime includes the time without a keeper, until %s took over', (next) =>
+  withSite({}, async ({ esxi, keepers, wait, mails }) => {
+    await wait(600);
+    esxi.cutPower('e1');
+    keepers.kill();
+    await wait(200);
+    keepers.start(next);
+    await wait(90);
+    expect(mails()).toMatch(/down for up to [4-6] min/);
+  }),
+);

@@ -20,7 +20,7 @@ export class HostWatch {
   isAsked = false;
   /** When the call began that it last answered, by `clock.elapsed`. */
   answeredAt = Number.NEGATIVE_INFINITY;
-  /** The same in Unix milliseconds. */
+  /** The same in Unix milliseconds. From an earlier keeper, it is up to `choresEveryMs` too early. */
   lastSeen: number | undefined;
   copiedAt: number | undefined;
   /** Why its files were not copied: most often, SSH is off. */
@@ -91,6 +91,8 @@ export class HostWatch {
     const { host, known } = this.reached;
     const { signal } = this.#end;
     this.state = await this.#files.lastState().catch(() => undefined);
+    const seen = await this.#files.lastSeen().catch(() => undefined);
+    this.lastSeen ??= seen;
     while (!signal.aborted) {
       const askedAt = host.clock.now();
       // A host with many VMs always takes long.
@@ -118,6 +120,7 @@ export class HostWatch {
     if (isDue) this.#choresAt = clock.elapsed();
     const results = await Promise.allSettled([
       this.#files.keepState(state),
+      isDue && this.#files.keepSeen(this.lastSeen ?? 0),
       // What has failed waits for the next full round.
       isDue || this.choreError === undefined ? this.#files.keepVmx(this.reached, state, isDue) : undefined,
       this.#leftovers.remove(state, isDue),

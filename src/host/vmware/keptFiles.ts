@@ -19,6 +19,10 @@ import { keptStateSchema, readLastState, stateFile, uuidsOf } from './hosts/last
 import { isProbeVm } from './hosts/ownThings.ts';
 import type { Reached } from './hosts/reach.ts';
 
+/** Apart from the state, which all Linux hosts copy whenever it changes. */
+const seenFile = 'seen.json';
+const seenSchema = z.object({ format: z.literal(1), at: z.number().int().nonnegative() });
+
 const copySchema = z.object({
   format: z.literal(1),
   name: z.string(),
@@ -73,6 +77,16 @@ export class KeptFiles {
     const found = await readLastState(this.#disk);
     if (found !== undefined) this.uuids = found.uuids;
     return found?.state;
+  }
+
+  /** When the host was last noted to answer, in Unix milliseconds. */
+  async lastSeen(): Promise<number | undefined> {
+    const found = await readSigned(this.#disk, seenFile, 'vmware', seenSchema);
+    return found.state === 'good' ? found.value.at : undefined;
+  }
+
+  keepSeen(at: number): Promise<void> {
+    return this.#write(seenFile, seenSchema, { format: 1, at });
   }
 
   async vmx(uuid: string): Promise<VmxCopy | undefined> {

@@ -50,7 +50,11 @@ describe.each(VmwareFixture.all().map((one) => [one.facts.release, one] as const
     test.each(['esxi-1', 'esxi-2'])('the last state and the .vmx files of %s', async (name) => {
       const files = new KeptFiles(disk, name);
       expect(lost(await files.lastState(), signed(`${name}/state.json`).state)).toEqual([]);
-      const copies = fixture.names(`${kept}/${name}`).filter((file) => file !== 'state.json');
+      const copies = fixture
+        .names(`${kept}/${name}`)
+        .filter((file) => !['state.json', 'seen.json'].includes(file));
+      if (fixture.has(`${kept}/${name}/seen.json`))
+        expect(await files.lastSeen()).toBe(signed(`${name}/seen.json`).at);
       expect(copies).not.toEqual([]);
       for (const file of copies)
         expect(lost(await files.vmx(file.replace('.json', '')), signed(`${name}/${file}`))).toEqual([]);
