@@ -66,7 +66,7 @@ export function knownCluster(
     throw new MinimeError({
       kind: 'not-found',
       message: 'No host of this cluster is known at present.',
-      remedy: 'Connect to a host of the cluster, then try again.',
+      remedy: 'Connect to one of its hosts, then try again.',
     });
   }
   return {

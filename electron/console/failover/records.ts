@@ -23,7 +23,7 @@ export async function fetchRecord(
   let problem: unknown = new MinimeError({
     kind: 'unreachable',
     message: `No host of ${cluster.name} is connected.`,
-    remedy: 'Connect to a host of the cluster, then try again.',
+    remedy: 'Connect to one of its hosts, then try again.',
   });
   for (const { session } of byKnowledge(onlineMembers(sessions, cluster), id)) {
     try {

@@ -17,11 +17,11 @@ export interface VmBackups {
   rows: (JudgedBackup & { isBeside: boolean; isUntraced: boolean })[];
   /** `safeUntil`: until when an intruder on a host cannot delete it, in Unix milliseconds. */
   copies: (JudgedBackup & { isInVault: boolean; safeUntil: number })[];
-  survivesStorage: boolean;
+  survivesStorageUntil: number;
   survivesSiteUntil: number;
 }
 
-export const noVmBackups: VmBackups = { rows: [], copies: [], survivesStorage: false, survivesSiteUntil: 0 };
+export const noVmBackups: VmBackups = { rows: [], copies: [], survivesStorageUntil: 0, survivesSiteUntil: 0 };
 
 /** USB disks have no lock: they are safe because they are carried away. */
 function safeUntilOf(vault: RepositoryView['vault'], { last }: BackupRow): number {
@@ -52,7 +52,7 @@ const selectVmwareDisks = memoize(
   (sites) => new Map(Object.values(sites).flatMap(({ vms }) => vms.map(({ uuid, disks }) => [uuid, disks]))),
 );
 
-/** By cluster key, then by UUID. What a host that is out of touch has last said does not count as recent. */
+/** By cluster key, then by UUID. What a host that is out of touch has last said counts until the next backup is due. */
 export const selectVmBackups = memoize(
   [
     selectBackups,
@@ -105,13 +105,11 @@ export const selectVmBackups = memoize(
         const isInVault = isVaultJob(settings, row);
         if (row.from === undefined) own.rows.push({ ...row, ...storage, doubt });
         else own.copies.push({ ...row, isInVault, safeUntil, doubt });
-        const isGood =
-          row.host.freshness === 'live' &&
-          isUpToDate(row) &&
-          doubt === undefined &&
-          !row.last?.leftOut?.some(isGap);
-        own.survivesStorage ||= isGood && !storage.isBeside;
-        if (isGood) own.survivesSiteUntil = Math.max(own.survivesSiteUntil, safeUntil);
+        if (!isUpToDate(row) || doubt !== undefined || row.last?.leftOut?.some(isGap)) continue;
+        const until =
+          row.host.freshness === 'live' ? Number.POSITIVE_INFINITY : (row.last?.at ?? 0) + row.interval;
+        if (!storage.isBeside) own.survivesStorageUntil = Math.max(own.survivesStorageUntil, until);
+        own.survivesSiteUntil = Math.max(own.survivesSiteUntil, Math.min(until, safeUntil));
       }
       return found;
     };

@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { EmbeddedSite } from '../../../contract/console-api/embedded.ts';
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 
 import { Status } from '../../components/status/Status.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -32,7 +33,6 @@ export function EmbeddedBar({ clusterKey, startOpen }: EmbeddedBarProps) {
 function Bar(props: { site: EmbeddedSite | null; clusterId: string; startOpen: boolean }) {
   const { site, clusterId, startOpen } = props;
   const [open, setOpen] = useState(startOpen);
-  const [removing, setRemoving] = useState(false);
   const running = site?.state === 'running';
   return (
     <div className="mm-embedded-bar">
@@ -54,15 +54,12 @@ function Bar(props: { site: EmbeddedSite | null; clusterId: string; startOpen: b
               {open ? words.hide : texts.breaking.label}
             </Button>
           ) : null}
-          {site === null ? null : (
-            <Button variant="link" isInline onClick={() => setRemoving(true)}>
-              {texts.remove.action}
-            </Button>
-          )}
+          <DialogButton text={texts.remove.action} variant="link" isInline isOffered={site !== null}>
+            {(close) => <RemoveEmbeddedDialog close={close} />}
+          </DialogButton>
         </span>
       </div>
       {open && running ? <BreakPanel site={site} clusterId={clusterId} isDeployed /> : null}
-      {removing ? <RemoveEmbeddedDialog close={() => setRemoving(false)} /> : null}
     </div>
   );
 }

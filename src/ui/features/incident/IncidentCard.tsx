@@ -6,6 +6,7 @@ import type { Incident } from '../../../health/problems/incidents.ts';
 import type { Problem } from '../../../health/problems/problems.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { UnfencedHost } from '../../../health/site/failovers.ts';
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useNow } from '../../components/time/clock.ts';
@@ -79,36 +80,17 @@ export function IncidentCard({ cluster, shown, isHidden }: IncidentCardProps) {
 }
 
 /** Offered only while it could help: VMs are down, and the host is not known to be off. */
-function ConfirmEsxiOff({
-  cluster,
-  incident: { absent, failover, vms },
-}: {
-  cluster: Cluster;
-  incident: Incident;
-}) {
-  const [confirming, setConfirming] = useState(false);
+function ConfirmEsxiOff({ cluster: { id }, incident }: { cluster: Cluster; incident: Incident }) {
+  const { absent, failover, vms } = incident;
   const [host] = absent;
-  if (host === undefined || cluster.id === null) return null;
+  if (host === undefined || id === null) return null;
   const helps = failover?.details?.times.fenced === undefined && vms.some(({ state }) => state === 'down');
   return (
-    <>
-      {helps ? (
-        <div>
-          <Button variant="danger" size="sm" onClick={() => setConfirming(true)}>
-            {confirmOff.open(host)}
-          </Button>
-        </div>
-      ) : null}
-      {confirming ? (
-        <ConfirmOffDialog
-          clusterId={cluster.id}
-          host={host}
-          blocksAllVms={false}
-          isEsxi
-          close={() => setConfirming(false)}
-        />
-      ) : null}
-    </>
+    <div hidden={!helps}>
+      <DialogButton text={confirmOff.open(host)} variant="danger" size="sm" isOffered={helps}>
+        {(close) => <ConfirmOffDialog clusterId={id} host={host} blocksAllVms={false} isEsxi close={close} />}
+      </DialogButton>
+    </div>
   );
 }
 

@@ -1,7 +1,7 @@
-import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import { selectBackups } from '../../../health/site/backups.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { ViewDialog } from '../../components/dialogs/ViewDialog.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { TasksPanel } from '../backups/TasksPanel.tsx';
@@ -10,21 +10,15 @@ import { texts } from './texts.ts';
 
 /** Leads through an import, and shows its progress. Embedded hosts have no files to import. */
 export function ImportButton({ cluster }: { cluster: Cluster }) {
-  const [isOpen, setOpen] = useState(false);
   const [started, setStarted] = useState<StartedImport | null>(null);
   if (cluster.id === null || cluster.viewFrom.embedded) return null;
   const of = { cluster, clusterId: cluster.id };
   return (
     <>
-      <Button
-        variant="secondary"
-        isDisabled={cluster.viewFrom.freshness !== 'live'}
-        onClick={() => setOpen(true)}
-      >
-        {texts.open}
-      </Button>
-      {isOpen ? <ImportDialog {...of} started={setStarted} close={() => setOpen(false)} /> : null}
-      {started === null || isOpen ? null : <Progress {...of} {...started} close={() => setStarted(null)} />}
+      <DialogButton text={texts.open} isDisabled={cluster.viewFrom.freshness !== 'live'}>
+        {(close) => <ImportDialog {...of} started={setStarted} close={close} />}
+      </DialogButton>
+      {started === null ? null : <Progress {...of} {...started} close={() => setStarted(null)} />}
     </>
   );
 }

@@ -7,7 +7,7 @@ import { useNow } from '../../../components/time/clock.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { useInventory, vmRoute } from '../rows/inventory.ts';
-import { awaitsAdmin, type InventoryVm, isTwin } from '../rows/inventoryVm.ts';
+import { awaitsAdmin, type InventoryVm, isTwin, planFor } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -22,11 +22,7 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
   const readiness = useConsole((state) => state.readiness[id ?? '']);
   const now = useNow(60_000);
   if (id === null || rows.length === 0) return null;
-  const withoutRoom = new Set(
-    readiness?.hosts.flatMap(
-      ({ plan }) => plan?.vms.flatMap((vm) => (vm.outcome === 'start' ? [] : vm.uuid)) ?? [],
-    ),
-  );
+  const plans = new Map(readiness?.hosts.flatMap(({ plan }) => plan?.vms.map((vm) => [vm.uuid, vm]) ?? []));
   const sum = (what: string, all: InventoryVm[], isGood: (row: InventoryVm) => boolean | undefined) => {
     const bad = all.filter((row) => isTwin(row) || !isGood(row));
     return (
@@ -49,17 +45,23 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
   const isBlocked = readiness?.problems.some(({ severity }) => severity === 'error');
   const active = rows.filter(({ runningOn }) => runningOn.length > 0);
   return (
-    <Panel title={words.all}>
+    <Panel
+      title={words.all}
+      summary={
+        cluster.viewFrom.freshness !== 'live' && <a href={routeHref({ screen: 'hosts' })}>{words.ifLost}</a>
+      }
+    >
       <div className="mm-losses">
         <Fact name={words.ofAll.host}>
           {sum(
             words.sums.host(active.filter((row) => awaitsAdmin(row, cluster)).length),
             active,
-            (row) => !isBlocked && row.failsOver && (row.leavesPlatform || !withoutRoom.has(row.uuid)),
+            (row) =>
+              !isBlocked && row.failsOver && planFor(row, plans.get(row.uuid))?.outcome !== 'stays-down',
           )}
         </Fact>
         <Fact name={words.ofAll.storage}>
-          {sum(words.sums.storage, rows, ({ uuid }) => backups?.get(uuid)?.survivesStorage)}
+          {sum(words.sums.storage, rows, ({ uuid }) => (backups?.get(uuid)?.survivesStorageUntil ?? 0) > now)}
         </Fact>
         <Fact name={words.site}>
           {sum(words.sums.site, rows, ({ uuid }) => (backups?.get(uuid)?.survivesSiteUntil ?? 0) > now)}

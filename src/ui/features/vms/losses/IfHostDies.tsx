@@ -21,7 +21,7 @@ import { ProtectDialog } from '../../vmware/failover/ProtectDialog.tsx';
 import { offeredActions } from '../actions/targets.ts';
 import { actionLabel, useAct } from '../actions/VmActions.tsx';
 import { Protection } from '../details/Protection.tsx';
-import { awaitsAdmin, type InventoryVm } from '../rows/inventoryVm.ts';
+import { awaitsAdmin, type InventoryVm, planFor } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -37,9 +37,11 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
   const vmware = useConsole(selectVmware)[key];
   const readiness = useConsole((state) => state.readiness[clusterId]);
   const blocking = readiness?.problems.find(({ severity }) => severity === 'error');
-  const planned = readiness?.hosts
-    .find(({ host }) => host === failed[0])
-    ?.plan?.vms.find(({ uuid }) => uuid === row.uuid);
+  const plan = readiness?.hosts.find(({ host }) => host === failed[0])?.plan;
+  const planned = planFor(
+    row,
+    plan?.vms.find(({ uuid }) => uuid === row.uuid),
+  );
   const { answer } = useAnswer(
     async () => planned && policy && (await call('policy.forecast', { clusterId, policy, failed })),
     [failed, policy?.revision, planned?.outcome === 'start' && planned.position].join(),
@@ -68,12 +70,11 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
         {fromReplica}
       </>
     );
-  const waits = awaitsAdmin(row, cluster);
+  const waits = awaitsAdmin(row, cluster) && planned?.outcome !== 'stays-down';
   const remedies = offeredActions([row], new Map()).filter(
     ({ action }) => action === 'replicate' || action === 'kvm-fallback',
   );
-  const isPlanned =
-    planned !== undefined && !row.leavesPlatform && !row.views.unprotected && blocking === undefined;
+  const isPlanned = planned !== undefined && !row.views.unprotected && blocking === undefined;
   return (
     <>
       {blocking && <Status tone="error">{blocking.title}</Status>}
@@ -82,14 +83,14 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
         <Planned planned={planned} afterS={waits ? undefined : answer?.startedAtS[row.uuid]} />
       ) : null}
       <div>
-        <Protection row={row} hasWord={!isPlanned || row.protection.tone !== 'ok'} />
+        <Protection row={row} hasWord={!isPlanned || !['ok', 'info'].includes(row.protection.tone)} />
       </div>
       {planned?.outcome === 'start' && row.failsOver && !row.isReplicated ? (
         <p className="mm-dim">{words.noLoss}</p>
       ) : null}
       {waits ? <Status tone="warning">{words.awaitsAdmin}</Status> : null}
       {fromReplica}
-      {row.failsOver && !row.leavesPlatform && planned?.outcome === 'stays-down' ? (
+      {row.failsOver && planned?.outcome === 'stays-down' ? (
         <a href={routeHref({ screen: 'cluster', key, tab: 'priorities' })}>{words.priorities}</a>
       ) : null}
       <DialogButton

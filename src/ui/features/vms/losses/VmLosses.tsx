@@ -32,7 +32,7 @@ const words = texts.losses;
 export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm }) {
   const vms = useBackupVms(cluster);
   const backups = useConsole(selectBackups)[cluster.key];
-  const { rows, copies, survivesStorage } =
+  const { rows, copies, survivesStorageUntil } =
     useConsole(selectVmBackups)[cluster.key]?.get(row.uuid) ?? noVmBackups;
   const now = useNow(60_000);
   if (cluster.id === null || backups === undefined) return null;
@@ -63,7 +63,9 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
           <DialogButton
             text={rows.length === 0 ? words.backUp : words.elsewhere(unused)}
             size="sm"
-            isOffered={rows.length === 0 ? !job : !survivesStorage && rows.every(({ isBeside }) => isBeside)}
+            isOffered={
+              rows.length === 0 ? !job : survivesStorageUntil < now && rows.every(({ isBeside }) => isBeside)
+            }
           >
             {(close) =>
               unused !== undefined ? (

@@ -1,7 +1,9 @@
 // @vitest-environment happy-dom
+
 import { act, cleanup } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
 import { withVaults } from '../../../testing/fixtures/vaults.ts';
+import { vmwareProtected } from '../../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { AllLosses } from './AllLosses.tsx';
 
@@ -36,6 +38,10 @@ const atRisk = (host) => {
   for (const { name } of repositories)
     problems.push({ id: 'vault-at-risk', severity: 'error', subject: name, title: 'No' });
 };
+const lostWith = (at) => (host) => {
+  host.connection.state = 'failed';
+  ofBackups(({ last = {} }) => Object.assign(last, { at }))(host);
+};
 it.each([
   ['good', sealed({ until: 9e12 }), /Storage dies[1-9].*over[1-9]/],
   ['not locked', sealed({ until: 9e12, isLocked: false }), /over0 of/],
@@ -56,10 +62,20 @@ it.each([
   ['on the server of the VMs', stored('nas:/vms', 'NAS.lan:/backups')],
   ['on the disk of the VMs', stored('/dev/sda1', '/dev/sda2')],
   ['on storage that the host does not name', stored('/dev/sda1', undefined)],
-  ['of hosts out of reach', ({ connection }) => Object.assign(connection, { state: 'failed' })],
+  ['old, of hosts out of reach', lostWith(1)],
+  ['recent, of hosts out of reach', lostWith(Date.now()), /last reported.*Storage dies[1-9]/],
 ])('backups that are %s', async (_case, change, sums = /Storage dies0 of/) => {
   const snapshot = structuredClone(withVaults());
   for (const host of snapshot.hosts) change(host);
   await act(() => renderConsole((cluster) => <AllLosses cluster={cluster} />, snapshot));
   expect(document.body.textContent).toMatch(sums);
+});
+
+it.each(['rule', 'no-host'])('a VM that would fail over to KVM, and stays down for %s', async (cause) => {
+  const snapshot = structuredClone(vmwareProtected());
+  for (const { state } of snapshot.hosts[0].sections.vmware.keeper.hosts) state.networks = [];
+  snapshot.readiness[0].hosts[0].plan.vms = [{ uuid: 'uuid-accounting', outcome: 'stays-down', cause }];
+  snapshot.readiness[0].hosts.length = 1;
+  await act(() => renderConsole((cluster) => <AllLosses cluster={cluster} />, snapshot));
+  expect(/accounting.*Storage dies/.test(document.body.textContent)).toBe(cause === 'rule');
 });

@@ -1,3 +1,4 @@
+import { type Plan } from '../../../../contract/cluster/plan.ts';
 import { type Vm } from '../../../../contract/host-api/hostState.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { type VmRow } from '../../../../health/site/vms.ts';
@@ -52,3 +53,9 @@ export const isTwin = ({ findings }: InventoryVm): boolean =>
 
 export const awaitsAdmin = (row: InventoryVm, { view }: Cluster): boolean =>
   row.failsOver && (row.awaitsAdmin ?? view.fencing.method === 'none');
+
+/** Of a plan that leaves its platform out, only a rule holds. */
+export const planFor = (row: InventoryVm, planned: Plan['vms'][number] | undefined): typeof planned =>
+  !row.leavesPlatform || (planned?.outcome === 'stays-down' && planned.cause === 'rule')
+    ? planned
+    : undefined;

@@ -68,7 +68,7 @@ export function vmwareRows(
       awaitsAdmin: host.known.board === undefined && (vm.replica !== undefined || places.hosts.length === 0),
       views: {
         running: runsNow(vm) && !isOutdated(vm),
-        down: down !== undefined,
+        down: down !== undefined && down.tone !== 'off',
         unprotected: protection.tone === 'warning' && down === undefined,
       },
       ability: (action) => abilityOf(vm, site, action),
@@ -90,6 +90,7 @@ function statusOf({ valid, host, power, findings }: EsxiVm): VmStatus {
 function downStatus(told: IncidentVm | undefined): VmStatus | undefined {
   if (told?.state === 'starting' || told?.state === 'waiting')
     return { tone: 'waiting', word: texts.waiting };
+  if (told?.state === 'ruled') return { tone: 'off', word: texts.byRule };
   return told?.state === 'down'
     ? { tone: 'error', word: texts.down, because: told.why?.cause ?? told.reasons[0] }
     : undefined;

@@ -92,6 +92,7 @@ const losses = {
   awaitsAdmin: 'It waits until you confirm that its host is off.',
   isDown: 'It is down now.',
   toIncident: 'Decide on the Overview',
+  ifLost: 'As last reported. If all is lost, restore on a new host',
   older: ' (an older point)',
   noLoss: 'It loses nothing that it has written to its disks.',
   addHost: 'Add a second host',

@@ -68,7 +68,7 @@ export const texts = {
   byRule: 'left down by its rule',
   unprotected: 'unprotected',
   protected: 'protected',
-  alone: 'Restarts after a crash',
+  alone: 'Restarts if the VM crashes',
   wasProtected: 'was protected',
   protectionUnknown: 'unknown',
   protectedOlder: 'protected (older definition)',

@@ -36,7 +36,7 @@ export const places = {
   kvm: (host: string) => `${host} (KVM)`,
   elseKvm: (host: string) => `Else on ${host} (KVM)`,
   point: (when: string) => `From its restore point of ${when}`,
-  noPoint: 'It has no restore point yet.',
+  noPoint: 'This copy has no restore point yet.',
 };
 
 export const ofHost = {
