@@ -15,6 +15,7 @@ const markAt = (block: number): number => block * 65_536 + 8192;
 export class ReplicaLoss {
   /** By an admin, beyond the limit. */
   acceptedS = 0;
+  #wasCutOffAtStart = false;
   #hasGoneDown = (): boolean => false;
   readonly #vm: { uuid: string; name: string };
   readonly #scene: Scene;
@@ -31,12 +32,18 @@ export class ReplicaLoss {
 
   /** Its host has gone down since its last write, or is fenced. */
   get isCutOff(): boolean {
-    return this.#hasGoneDown();
+    return this.#wasCutOffAtStart || this.#hasGoneDown();
+  }
+
+  /** A start is judged when it ends. A fenced host may have joined again by then. */
+  beginsStart(): void {
+    this.#wasCutOffAtStart = this.#hasGoneDown();
   }
 
   /** `data`: of the disk, after a write. `before`: the state that the VM had. */
   wrote(host: string, data: readonly number[], before: number): void {
     const { cluster, esxi } = this.#scene.site;
+    this.#wasCutOffAtStart = false;
     this.#writtenAt.set(data.at(-1) ?? 0, this.#scene.now);
     if (isEsxi(host)) {
       const { life } = esxi.host(host);

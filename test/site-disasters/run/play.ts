@@ -36,6 +36,7 @@ export async function play(traits: readonly string[], script: Script, isVerbose 
       ...describeSite(traits),
       onEvent: ({ host, text }) => {
         note(host, text);
+        game?.judge.vms.find(({ name }) => text === `start ${name}`)?.replica?.beginsStart();
         if (text === (isEsxi(host) ? 'loses its power' : 'is reset')) game?.judge.noticeFencing(host);
       },
       onLog: ({ host, level, fields, message }) => {
