@@ -45,7 +45,11 @@ test('the report of a host is stored once, and again when it changes', async () 
   const { id } = await inventory.add({ address: 'a' });
   let sections: HostView['sections'] = { system, cluster: cluster({}) };
   const events = createEventHub(false);
-  const sessions = { get: () => ({ view: () => view(sections) }) } as unknown as Sessions;
+  const shown = [];
+  const sessions = {
+    setEntry: ({ lastKnown }) => shown.push(lastKnown),
+    get: () => ({ view: () => view(sections) }),
+  } as unknown as Sessions;
   const logger = { warn: () => undefined } as unknown as Parameters<typeof rememberHosts>[0]['logger'];
   const end = rememberHosts({ inventory, sessions, events, logger });
   const tell = (section: 'cluster' | 'load') =>
@@ -67,6 +71,7 @@ test('the report of a host is stored once, and again when it changes', async () 
   const bare = { state: 'bare' as const, since: 0 };
   events.emit('host.connection', { hostId: id, connection: bare, lastHeardAt: null });
   expect(inventory.find(id)?.lastKnown).toEqual({ nodeName: 'n1' });
+  expect(shown).toEqual([{ nodeName: 'n1' }]);
   end();
   sections = { system, cluster: cluster({}) };
   tell('cluster');

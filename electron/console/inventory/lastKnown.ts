@@ -31,7 +31,11 @@ export function rememberHosts({ inventory, sessions, events, logger }: RememberO
   return events.onEvent((event) => {
     if (event.name === 'host.connection' && event.data.connection.state === 'bare') {
       const known = inventory.find(event.data.hostId)?.lastKnown;
-      if (known !== undefined) remember(event.data.hostId, { nodeName: known.nodeName });
+      if (known?.cluster === undefined) return;
+      remember(event.data.hostId, { nodeName: known.nodeName });
+      // Otherwise the page shows that cluster again as soon as the host is off.
+      const entry = inventory.find(event.data.hostId);
+      if (entry !== undefined) sessions.setEntry({ ...entry, lastKnown: { nodeName: known.nodeName } });
     }
     if (event.name !== 'host.section') return;
     const { hostId, section } = event.data;
