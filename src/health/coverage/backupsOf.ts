@@ -5,7 +5,7 @@ import { storeKindOf } from '../../contract/backups/vault.ts';
 import { type BackupRow, type ClusterBackups, isUpToDate, selectBackups } from '../site/backups.ts';
 import { memoize } from '../site/memoize.ts';
 import { type SiteState } from '../site/state.ts';
-import { selectVmware } from '../site/vmware.ts';
+import { type EsxiVm, selectVmware } from '../site/vmware.ts';
 import { sharesStorage } from './besideVms.ts';
 
 /** `doubt`: why its last point may not bring the VM back, although the job is up to date. */
@@ -39,6 +39,18 @@ const whyUnplaced = (view: RepositoryView | undefined): string | undefined =>
     ? 'Its host does not tell which storage holds it. Update the host program, if that is offered.'
     : undefined;
 
+/** Workstation may run on the Linux host itself, which traces only the disks of libvirt's VMs. */
+const whySameMachine = (
+  { host }: BackupRow,
+  view: RepositoryView | undefined,
+  vm: EsxiVm | undefined,
+): string | undefined =>
+  vm?.host.known.address === host.address &&
+  vm.host.known.workstation !== undefined &&
+  view?.sameDisk !== undefined
+    ? 'It is on the same machine as the VM, perhaps on the same disk.'
+    : undefined;
+
 /** `disks`: those that the VM has now. */
 function whyIncomplete({ last }: BackupRow, disks: readonly string[] = []): string | undefined {
   const added = disks.filter(
@@ -47,9 +59,9 @@ function whyIncomplete({ last }: BackupRow, disks: readonly string[] = []): stri
   return added.length === 0 ? undefined : `It lacks what was added since: ${added.join(', ')}.`;
 }
 
-const selectVmwareDisks = memoize(
+const selectOnVmware = memoize(
   [selectVmware] as const,
-  (sites) => new Map(Object.values(sites).flatMap(({ vms }) => vms.map(({ uuid, disks }) => [uuid, disks]))),
+  (sites) => new Map(Object.values(sites).flatMap(({ vms }) => vms.map((vm) => [vm.uuid, vm]))),
 );
 
 /** By cluster key, then by UUID. What a host that is out of touch has last said counts until the next backup is due. */
@@ -58,7 +70,7 @@ export const selectVmBackups = memoize(
     selectBackups,
     (state: SiteState) => state.sections.vms,
     (state: SiteState) => state.sections.backups,
-    selectVmwareDisks,
+    selectOnVmware,
   ] as const,
   (all, vms, sections, onVmware): Record<string, ReadonlyMap<string, VmBackups>> => {
     const viewOf = ({ host, repository }: BackupRow): RepositoryView | undefined =>
@@ -75,7 +87,7 @@ export const selectVmBackups = memoize(
       };
     };
     const disksOf = ({ host, uuid }: BackupRow): readonly string[] | undefined =>
-      onVmware.get(uuid) ??
+      onVmware.get(uuid)?.disks ??
       vms[host.id]?.vms
         .find((vm) => vm.uuid === uuid)
         ?.disks.flatMap(({ target, source }) =>
@@ -99,6 +111,7 @@ export const selectVmBackups = memoize(
         const doubt =
           whyUnreadable(view) ??
           whyUnplaced(view) ??
+          whySameMachine(row, view, onVmware.get(row.uuid)) ??
           (view?.vault && atRisk.get(view.id)) ??
           whyIncomplete(row, disksOf(row));
         const safeUntil = safeUntilOf(view?.vault, row);

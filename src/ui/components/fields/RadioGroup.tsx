@@ -7,7 +7,7 @@ export function RadioGroup(props: ComponentProps<typeof FormGroup>) {
   const id = useId();
   return (
     <GroupName value={id}>
-      <FormGroup role="radiogroup" fieldId={id} {...props} />
+      <FormGroup role="radiogroup" className="mm-kinds" fieldId={id} {...props} />
     </GroupName>
   );
 }

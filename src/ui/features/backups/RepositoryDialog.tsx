@@ -28,6 +28,7 @@ import {
 } from './place/placeForm.ts';
 import { SeenPlaces } from './SeenPlaces.tsx';
 import { texts } from './texts/index.ts';
+import { VaultDialog } from './vaults/VaultDialog.tsx';
 
 const words = texts.newRepository;
 
@@ -156,11 +157,26 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     install?.done(clusterId);
     return true;
   };
+  const [vaultOn, setVaultOn] = useState<string>();
   const toVault = useAction(async () => {
     if (install === undefined || !(await install.confirm())) return;
-    install.done(await install.run());
-    close();
+    setVaultOn(await install.run());
   });
+  if (vaultOn !== undefined) {
+    const done = () => {
+      install?.done(vaultOn);
+      close();
+    };
+    return (
+      <VaultDialog
+        clusterId={vaultOn}
+        settings={backups.settings}
+        purpose="open"
+        isEmbedded={false}
+        close={done}
+      />
+    );
+  }
   const title =
     install?.title ?? (isRecovery ? texts.singleHost.restore : isFirst ? words.first : words.another);
   const jobFields = {

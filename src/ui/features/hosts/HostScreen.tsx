@@ -45,7 +45,7 @@ function HostState({ host, cluster, row }: HostWithCluster) {
           {links === undefined ? null : <HostLinksPanel links={links} live={host.freshness === 'live'} />}
           {cluster === null || isAlone ? null : <HostQuorumDisks host={host} />}
           <SystemPanel host={host} />
-          <UpdatesPanel host={host} cluster={cluster} />
+          <UpdatesPanel key={host.id} host={host} cluster={cluster} />
         </div>
       </div>
     </>

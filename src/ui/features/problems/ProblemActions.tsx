@@ -5,6 +5,7 @@ import type { Problem } from '../../../health/problems/problems.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { PausedOnHost } from '../../../health/site/vmProblem.ts';
 import { Command } from '../../components/Command.tsx';
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
@@ -57,7 +58,6 @@ interface ActionProps {
 
 function Action({ cluster, clusterId, action }: ActionProps) {
   const call = useCall();
-  const [isFencing, setFencing] = useState(false);
   const { run, pending, error } = useAction(async () => {
     if (action.kind === 'sync') await call('hosts.sync', { hostId: action.hostId });
     if (action.kind === 'connect') await call('hosts.connect', { hostId: action.hostId });
@@ -71,25 +71,15 @@ function Action({ cluster, clusterId, action }: ActionProps) {
       return <Command text={action.command} />;
     case 'test-fencing':
       return (
-        <>
-          <Button variant="secondary" size="sm" onClick={() => setFencing(true)}>
-            {words.testFencing}
-          </Button>
-          {isFencing ? (
-            <FenceTestDialog cluster={cluster} clusterId={clusterId} close={() => setFencing(false)} />
-          ) : null}
-        </>
+        <DialogButton text={words.testFencing} size="sm">
+          {(close) => <FenceTestDialog cluster={cluster} clusterId={clusterId} close={close} />}
+        </DialogButton>
       );
     case 'fence':
       return (
-        <>
-          <Button variant="danger" size="sm" onClick={() => setFencing(true)}>
-            {words.fence(action.host)}
-          </Button>
-          {isFencing ? (
-            <FenceHostDialog clusterId={clusterId} host={action.host} close={() => setFencing(false)} />
-          ) : null}
-        </>
+        <DialogButton text={words.fence(action.host)} variant="danger" size="sm">
+          {(close) => <FenceHostDialog clusterId={clusterId} host={action.host} close={close} />}
+        </DialogButton>
       );
     case 'sync':
     case 'connect':

@@ -1,4 +1,4 @@
-import { Fragment, useId, useState } from 'react';
+import { Fragment, useState } from 'react';
 import { MinimeError } from '../../../contract/errors.ts';
 import { type ImportedVm, type VmImport, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
@@ -48,7 +48,6 @@ const follows = (vm: ImportedVm, { firmware = vm.firmware, unconnected = [] }: V
 /** Imports only what the admin has seen in a preview: after any change, the button previews again. */
 export function ImportDialog({ cluster, clusterId, started, close }: ImportDialogProps) {
   const call = useCall();
-  const id = useId();
   const hosts = cluster.hosts.filter(({ host }) => host?.freshness === 'live').map(({ name }) => name);
   const [fields, setFields] = useState<Fields>({ node: cluster.viewFrom.name, path: '', asCopy: false });
   const [problems, setProblems] = useState<Partial<Record<PropertyKey, string>>>({});

@@ -35,7 +35,7 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
       bridge.emit('settings.changed', settings);
       return settings;
     },
-    'hosts.places': () => ({ folders: [], networks: [] }),
+    'hosts.places': () => ({ folders: [{ path: '/srv/vms', kind: 'disks', free: 3e12 }], networks: [] }),
     'embedded.act': () => ({}),
     'hosts.updates': () => ({
       updates: {

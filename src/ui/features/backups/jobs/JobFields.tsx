@@ -1,4 +1,4 @@
-import { FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
+import { FormGroup } from '@patternfly/react-core';
 import { useId } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
@@ -24,7 +24,7 @@ interface JobFieldsProps {
   isToVault?: boolean;
 }
 
-const rhythms = Object.entries(words.rhythms).map(([perDay, label]) => ({ perDay: Number(perDay), label }));
+const rhythms = Object.entries(words.rhythms).map(([perDay, label]) => [Number(perDay), label] as const);
 
 /** Which VMs are backed up, when, and how long their restore points are kept. */
 export function JobFields({ form, problems, change, vms, isToVault = false }: JobFieldsProps) {
@@ -104,7 +104,7 @@ function VmsFields({ form, problems, change, vms }: JobFieldsProps) {
     .map(({ name }) => name);
   return (
     <>
-      <RadioGroup className="mm-kinds" label={words.which}>
+      <RadioGroup label={words.which}>
         {choices.map((choice) => (
           <Radio
             key={choice}
@@ -153,22 +153,15 @@ function VmsFields({ form, problems, change, vms }: JobFieldsProps) {
 export function WhenFields({ form, problems, change, isToVault = false }: Omit<JobFieldsProps, 'vms'>) {
   const id = useId();
   const { perDay, times, days } = form;
+  const own = [perDay ?? 0, scheduleWord({ days, times })] as const;
   return (
     <>
-      <FormGroup label={words.howOften} fieldId={id}>
-        <FormSelect
-          id={id}
-          value={perDay ?? 0}
-          onChange={(_event, value) => change({ perDay: Number(value) || null })}
-        >
-          {rhythms.map((rhythm) => (
-            <FormSelectOption key={rhythm.perDay} value={rhythm.perDay} label={rhythm.label} />
-          ))}
-          {perDay === null || !rhythms.some((rhythm) => rhythm.perDay === perDay) ? (
-            <FormSelectOption value={perDay ?? 0} label={scheduleWord({ days, times })} />
-          ) : null}
-        </FormSelect>
-      </FormGroup>
+      <SelectField
+        label={words.howOften}
+        value={perDay ?? 0}
+        options={rhythms.some(([each]) => each === perDay) ? rhythms : [...rhythms, own]}
+        onChange={(value) => change({ perDay: value || null })}
+      />
       {perDay === null ? null : (
         <TextField
           label={perDay === 1 ? words.at : words.startingAt}

@@ -33,7 +33,7 @@ export function DiskFields({ clusterId, form, problems, taken, change }: DiskFie
   const word = disk === null ? null : confirmationOf(disk);
   return (
     <>
-      <RadioGroup className="mm-kinds" label={words.title} isRequired>
+      <RadioGroup label={words.title} isRequired>
         {free.map((each) => (
           <Radio
             key={each.device}

@@ -40,7 +40,7 @@ export function PlaceFields(props: PlaceFieldsProps) {
   return (
     <>
       {isEmbedded ? null : (
-        <RadioGroup className="mm-kinds" label={words.where}>
+        <RadioGroup label={words.where}>
           {kinds
             .filter((kind) => !isAlone || kind !== 'disk')
             .map((kind) => (

@@ -177,7 +177,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
       {props.mayStartElsewhere === true ? (
         <Status tone="warning">{words.mayStartElsewhere(vm.name)}</Status>
       ) : null}
-      <RadioGroup className="mm-kinds" label={words.what}>
+      <RadioGroup label={words.what}>
         {kinds.map((each) => (
           <Radio
             key={each.kind}

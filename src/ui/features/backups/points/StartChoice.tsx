@@ -20,7 +20,7 @@ interface StartChoiceProps {
 /** When a restored VM starts. */
 export function StartChoice({ value, keepsRunning, besides, isFromVault, onChange }: StartChoiceProps) {
   return (
-    <RadioGroup className="mm-kinds" label={words.title}>
+    <RadioGroup label={words.title}>
       {starts
         .filter((start) => !isFromVault || start !== 'at-once')
         .map((start) => (

@@ -10,7 +10,7 @@ export const page = {
   notConnected: 'No host can be reached',
   notConnectedHint: 'Its backups are shown as soon as one responds.',
   none: 'No VMs are backed up',
-  why: 'High availability protects against host failures, not against lost disks, broken guests or mistakes. Minime backs up running VMs, copies only what changed, and keeps each restore point as a plain disk image.',
+  why: 'Only backups help against lost disks, broken guests and mistakes. Minime backs up running VMs, copies only what changed, and keeps each restore point as a plain disk image.',
   setUp: 'Set up backups',
 };
 

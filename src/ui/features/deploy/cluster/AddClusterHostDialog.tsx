@@ -1,10 +1,11 @@
-import { Button, FormGroup, FormSelect, FormSelectOption } from '@patternfly/react-core';
+import { Button } from '@patternfly/react-core';
 import { PlusCircleIcon } from '@patternfly/react-icons';
-import { useId, useRef, useState } from 'react';
+import { useRef, useState } from 'react';
 import type { HostFacts } from '../../../../contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { type Cluster, selectFreeHosts } from '../../../../health/site/clusters.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
+import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { navigate } from '../../../routes/useRoute.ts';
@@ -29,7 +30,6 @@ interface AddClusterHostDialogProps {
  * parameters.
  */
 export function AddClusterHostDialog({ cluster, clusterId, close }: AddClusterHostDialogProps) {
-  const id = useId();
   const { store, call } = useConsoleClient();
   const [hostId, setHostId] = useState('');
   // The selected host stays while its connection is interrupted: the field would show another one.
@@ -88,18 +88,15 @@ export function AddClusterHostDialog({ cluster, clusterId, close }: AddClusterHo
       submit={submit}
       close={close}
     >
-      <FormGroup label={words.host} fieldId={id} isRequired>
-        <FormSelect id={id} value={hostId} onChange={(_event, chosen) => void choose.run(chosen)}>
-          <FormSelectOption
-            value=""
-            isPlaceholder
-            label={candidates.length === 0 ? words.noneFree : words.choose}
-          />
-          {candidates.map((host) => (
-            <FormSelectOption key={host.id} value={host.id} label={host.name} />
-          ))}
-        </FormSelect>
-      </FormGroup>
+      <SelectField
+        label={words.host}
+        value={hostId}
+        options={[
+          ['', candidates.length === 0 ? words.noneFree : words.choose],
+          ...candidates.map((host) => [host.id, host.name] as const),
+        ]}
+        onChange={(chosen) => void choose.run(chosen)}
+      />
       <div>
         <Button variant="link" isInline icon={<PlusCircleIcon />} onClick={() => setAddingToConsole(true)}>
           {words.connectAnother}

@@ -1,9 +1,9 @@
-import { Alert, Button } from '@patternfly/react-core';
+import { Alert } from '@patternfly/react-core';
 import { PlusCircleIcon } from '@patternfly/react-icons';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
-import { useState } from 'react';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import { type HostIdentity, selectHosts } from '../../../../health/site/hosts.ts';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
@@ -23,7 +23,6 @@ export function HostsStep({ problems: { hosts: problem } }: { problems: Record<s
   const hosts = Object.values(useConsole(selectHosts));
   const chosen = useDeploy((state) => state.draft.hostIds);
   const edit = useEditDraft();
-  const [adding, setAdding] = useState(false);
   const choose = (id: string, yes: boolean) =>
     edit((draft) => {
       const others = draft.hostIds.filter((known) => known !== id);
@@ -54,11 +53,10 @@ export function HostsStep({ problems: { hosts: problem } }: { problems: Record<s
         </div>
       )}
       <div>
-        <Button variant="secondary" icon={<PlusCircleIcon />} onClick={() => setAdding(true)}>
-          {words.add}
-        </Button>
+        <DialogButton text={words.add} icon={<PlusCircleIcon />}>
+          {(close) => <AddHostDialog close={close} added={(id) => choose(id, true)} />}
+        </DialogButton>
       </div>
-      {adding ? <AddHostDialog close={() => setAdding(false)} added={(id) => choose(id, true)} /> : null}
     </StepFrame>
   );
 }

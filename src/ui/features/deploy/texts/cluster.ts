@@ -89,7 +89,7 @@ export const removal = {
   esxiSilentHint: 'Key and account then stay there, until you remove them yourself.',
   esxiProtected: 'Switch off the failover of VMware hosts first, under Hosts.',
   hostTitle: (host: string, cluster: string) => `Remove ${host} from ${cluster}?`,
-  hostName: 'the name of the host',
+  hostName: 'its name in Minime',
   hostAction: 'Remove host',
   host: (host: string) =>
     `${host} leaves the cluster: its heartbeat stops, its quorum disk is released, and everything that deployment installed on it is removed. Its VMs keep running.`,

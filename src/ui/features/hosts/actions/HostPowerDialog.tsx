@@ -1,4 +1,4 @@
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
 import { isTied } from '../../../../contract/host-api/protection.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
@@ -25,7 +25,6 @@ interface HostPowerDialogProps {
 
 /** Explains what happens to the VMs and the cluster before a host goes down. */
 export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: HostPowerDialogProps) {
-  const id = useId();
   const call = useCall();
   const [withVms, setWithVms] = useState(false);
   const { name } = host;

@@ -1,9 +1,8 @@
-import { Button } from '@patternfly/react-core';
-import { useState } from 'react';
 import type { HostUpdates } from '../../../../contract/host-api/hostUpdates.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { Command } from '../../../components/Command.tsx';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -22,33 +21,24 @@ interface UpdatesPanelProps {
 
 /** Pending updates of a host, and how to install them. Empty if Minime cannot find out. */
 export function UpdatesPanel({ host, cluster }: UpdatesPanelProps) {
-  const [rebooting, setRebooting] = useState(false);
-  // An open dialog keeps what the admin has entered, also if the link to the host drops for a moment.
-  if (host.embedded || (host.freshness !== 'live' && !rebooting)) return null;
-  return <Updates key={host.id} {...{ host, cluster, rebooting, setRebooting }} />;
-}
-
-interface UpdatesProps extends UpdatesPanelProps {
-  rebooting: boolean;
-  setRebooting: (rebooting: boolean) => void;
-}
-
-function Updates(props: UpdatesProps) {
-  const { host } = props;
   const call = useCall();
+  const isLive = !host.embedded && host.freshness === 'live';
   const bootedAt = useConsole((state) => state.sections.system[host.id]?.bootedAt);
-  const { answer, error } = useAnswer(() => call('hosts.updates', { hostId: host.id }), String(bootedAt));
+  const { answer, error } = useAnswer(
+    () => (isLive ? call('hosts.updates', { hostId: host.id }) : undefined),
+    `${bootedAt} ${isLive}`,
+  );
   const updates = answer?.updates ?? null;
   if (updates === null && error === null) return null;
   return (
     <Panel title={words.title}>
       {error === null ? null : <ErrorNotice error={error} />}
-      {updates === null ? null : <Found updates={updates} {...props} />}
+      {updates === null ? null : <Found updates={updates} host={host} cluster={cluster} />}
     </Panel>
   );
 }
 
-function Found({ updates, host, cluster, rebooting, setRebooting }: UpdatesProps & { updates: HostUpdates }) {
+function Found({ updates, host, cluster }: UpdatesPanelProps & { updates: HostUpdates }) {
   const { packages, security, listedAt, needsReboot, command } = updates;
   const clusterId = cluster?.id ?? null;
   return (
@@ -65,27 +55,27 @@ function Found({ updates, host, cluster, rebooting, setRebooting }: UpdatesProps
       </div>
       {packages === 0 ? null : (
         <div>
-          {clusterId === null ? words.install : words.installInCluster(host.name)} <Command text={command} />
+          {(cluster?.hosts.length ?? 0) < 2 ? words.install : words.installInCluster(host.name)}{' '}
+          <Command text={command} />
         </div>
       )}
       {needsReboot ? (
         <div className="mm-bar">
           <Status tone="warning">{words.needsReboot}</Status>
-          {clusterId === null ? null : (
-            <Button variant="secondary" size="sm" onClick={() => setRebooting(true)}>
-              {words.reboot}
-            </Button>
+          {cluster && clusterId && (
+            <DialogButton text={words.reboot} size="sm" isOffered={host.freshness === 'live'}>
+              {(close) => (
+                <HostPowerDialog
+                  host={host}
+                  clusterKey={cluster.key}
+                  clusterId={clusterId}
+                  action="reboot"
+                  close={close}
+                />
+              )}
+            </DialogButton>
           )}
         </div>
-      ) : null}
-      {rebooting && cluster !== null && clusterId !== null ? (
-        <HostPowerDialog
-          host={host}
-          clusterKey={cluster.key}
-          clusterId={clusterId}
-          action="reboot"
-          close={() => setRebooting(false)}
-        />
       ) : null}
     </div>
   );

@@ -5,7 +5,8 @@ export const problems = { title: 'What is wrong right now' };
 
 export const load = {
   title: 'Load',
-  afterDeployment: 'Available after deployment.',
+  now: (cpu: string, free: string) => `CPU ${cpu}, ${free} of memory free. Charts begin once it is set up.`,
+  unknown: 'It is not known yet.',
   notConnected: (host: string) => `${host} records its own load. Connect to it to see the charts.`,
 };
 

@@ -56,7 +56,7 @@ export function GroupDialog(props: GroupDialogProps) {
       size="medium"
     >
       <TextField label={words.name} value={name} isRequired onChange={setName} />
-      <RadioGroup className="mm-kinds" label={words.itsVms}>
+      <RadioGroup label={words.itsVms}>
         {kinds.map((one) => (
           <Radio key={one} {...words.kinds[one]} isChecked={kind === one} onChange={() => setKind(one)} />
         ))}

@@ -59,7 +59,7 @@ export function ChooseHostDialog<T extends Choice>(props: ChooseHostDialogProps<
       <ErrorNotice error={search.error} retry={{ label: words.tryAgain, run: () => void search.run() }} />
       {search.pending ? <Spinner size="md" aria-label={words.asking} /> : null}
       {targets === null ? null : (
-        <RadioGroup className="mm-kinds" label={label}>
+        <RadioGroup label={label}>
           {targets.map((target) => (
             <Radio
               key={target.host ?? ''}

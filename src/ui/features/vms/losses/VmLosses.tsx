@@ -22,6 +22,7 @@ import { JobDialog } from '../../backups/jobs/JobDialog.tsx';
 import { usePoints } from '../../backups/points/usePoints.ts';
 import { RepositoryDialog } from '../../backups/RepositoryDialog.tsx';
 import { VaultDialog } from '../../backups/vaults/VaultDialog.tsx';
+import { useStored } from '../../backups/vms/useStored.ts';
 import { type InventoryVm } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 import { IfHostDies } from './IfHostDies.tsx';
@@ -35,6 +36,23 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
   const { rows, copies, survivesStorageUntil } =
     useConsole(selectVmBackups)[cluster.key]?.get(row.uuid) ?? noVmBackups;
   const now = useNow(60_000);
+  const withoutJob = backups?.repositories.filter(
+    ({ name }) => ![...rows, ...copies].some(({ repository }) => repository === name),
+  );
+  const kept = useStored(cluster.id ?? '', withoutJob ?? []).filter(({ uuid }) => uuid === row.uuid);
+  const keptIn = (isVault: boolean) =>
+    kept.map(
+      ({ uuid, repository, last }) =>
+        last &&
+        Boolean(last.seal) === isVault && (
+          <a
+            key={repository}
+            href={routeHref({ screen: 'restore-points', key: cluster.key, repository, uuid })}
+          >
+            {words.kept(repository, formatAge(last.at, now))}
+          </a>
+        ),
+    );
   if (cluster.id === null || backups === undefined) return null;
   const site = { cluster, clusterId: cluster.id, backups, vms };
   const hasVaultCopy = copies.some(({ isInVault }) => isInVault);
@@ -50,6 +68,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
         </Fact>
         <Fact name={words.storage}>
           {rows.length === 0 ? <Status tone="warning">{words.noPoint(job)}</Status> : null}
+          {keptIn(false)}
           {rows.map((each) => (
             <LastPoint
               key={each.job}
@@ -61,7 +80,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
             </LastPoint>
           ))}
           <DialogButton
-            text={rows.length === 0 ? words.backUp : words.elsewhere(unused)}
+            text={words.backUp(unused, backups.repositories.length === 0)}
             size="sm"
             isOffered={
               rows.length === 0 ? !job : survivesStorageUntil < now && rows.every(({ isBeside }) => isBeside)
@@ -88,6 +107,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
         </Fact>
         <Fact name={words.site}>
           {hasVaultCopy ? null : <Status tone="warning">{words.noVault}</Status>}
+          {keptIn(true)}
           {copies.map((each) => (
             <LastPoint
               key={each.job}

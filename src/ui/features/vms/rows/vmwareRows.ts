@@ -23,14 +23,13 @@ import { type Ability, type InventoryVm } from './inventoryVm.ts';
 const states = { on: 'running', off: 'shut-off', suspended: 'suspended' } as const;
 
 export function vmwareRows(
-  { key: clusterKey, view }: Cluster,
+  { key: clusterKey, hosts: linux }: Cluster,
   site: ClusterVmware,
   incidents: readonly Incident[],
 ): InventoryVm[] {
   const href = routeHref({ screen: 'cluster', key: clusterKey, tab: 'hosts' });
   const failed = new Map(incidents.flatMap(({ vms }) => vms.map((vm) => [vm.uuid, vm])));
   const all = site.hosts.map(siteHostOf);
-  const online = view.members.flatMap((member) => (member.online ? member.name : []));
   // Most VMs of a host need the same, and this runs at each poll.
   const known = new Map<string, VmPlaces>();
   return site.listed.map((vm) => {
@@ -41,7 +40,7 @@ export function vmwareRows(
     const needs = JSON.stringify([host.name, vm.needs, vm.networks, vm.replica]);
     const places = known.get(needs) ?? vmPlaces(vm, all);
     known.set(needs, places);
-    const protection = protectionOf(vm, site, places, online);
+    const protection = protectionOf(vm, site, places, linux);
     const down = runsNow(vm) ? undefined : downStatus(failed.get(uuid));
     const { cores = 0, mhz = 0 } = host.state?.cpu ?? {};
     return {
@@ -100,14 +99,17 @@ function protectionOf(
   { uuid, name, host, replica }: EsxiVm,
   site: ClusterVmware,
   { hosts, reasons }: VmPlaces,
-  online: readonly string[],
+  linux: Cluster['hosts'],
 ): VmStatus {
   const unprotected = (because: string): VmStatus => ({ tone: 'warning', word: texts.unprotected, because });
   const { canStart } = texts.trials;
-  const onKvm = (to: string, tone: VmStatus['tone']): VmStatus =>
-    online.includes(to)
+  const onKvm = (to: string, tone: VmStatus['tone']): VmStatus => {
+    const there = linux.find((each) => each.name === to);
+    if (there?.host?.address === host.known.address) return unprotected(words.sameMachine(to));
+    return there?.member?.online
       ? { tone, word: canStart(words.kvm(to)) }
       : { tone: 'warning', word: canStart(words.onceBack([words.kvm(to)])) };
+  };
   if (host.known.protected !== true) return unprotected(words.off(host.name));
   if (host.known.stopped !== undefined) return unprotected(words.inStop(host.name));
   const noRoom = site.problems.find(({ id, subject }) => id === 'vmware-no-room' && subject === name);
@@ -125,7 +127,7 @@ function protectionOf(
   const at = site.points[uuid];
   return at === undefined
     ? unprotected(words.noPoint)
-    : { ...onKvm(kvm.to, 'info'), because: words.point(momentWord(at, Date.now())) };
+    : { because: words.point(momentWord(at, Date.now())), ...onKvm(kvm.to, 'info') };
 }
 
 function abilityOf(vm: EsxiVm, site: ClusterVmware, action: VmAction): Ability | undefined {

@@ -100,14 +100,15 @@ const losses = {
   priorities: 'Change priorities and limits',
   noPoint: (job?: string) =>
     job ? `It is in ${job}, but no host reports its backups now` : 'No job backs it up',
-  backUp: 'Back it up…',
+  backUp: (to: string | undefined, isFirst: boolean) =>
+    to ? `Back it up to ${to}…` : isFirst ? 'Back it up…' : 'Add a repository for it…',
   inRepository: (repository: string) => `Restore points in ${repository}`,
   beside: 'They lie on the same storage, and would be lost with it.',
   untraced: 'Its host cannot tell whether they share a physical disk with it.',
-  elsewhere: (to?: string) => (to ? `Back it up to ${to}…` : 'Add a repository elsewhere…'),
   verify: { passed: 'Verified', other: 'Found damaged', never: 'Never verified', button: 'Verify now' },
   'test-boot': { passed: 'Booted', other: 'Not seen to boot', never: 'Never booted', button: 'Test boot' },
-  noVault: 'No vault has a copy',
+  noVault: 'No job copies it to a vault',
+  kept: (repository: string, age: string) => `${repository} has a point of ${age}`,
   deletable: 'Whoever takes over a host can delete this copy.',
   toVault: 'Copy it to a vault…',
 };

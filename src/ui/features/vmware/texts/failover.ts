@@ -34,6 +34,7 @@ export const places = {
   notOn: (hosts: readonly string[], reason: string) => `Not on ${firstOf(hosts, 4)}: ${reason}.`,
   alone: 'no other host is protected',
   kvm: (host: string) => `${host} (KVM)`,
+  sameMachine: (host: string) => `${host} is the same machine.`,
   elseKvm: (host: string) => `Else on ${host} (KVM)`,
   point: (when: string) => `From its restore point of ${when}`,
   noPoint: 'This copy has no restore point yet.',
