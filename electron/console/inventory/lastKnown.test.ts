@@ -20,6 +20,10 @@ const view = (sections: HostView['sections']): HostView => ({
 test.each([
   [{}, null],
   [{ system }, null],
+  [
+    { system, cluster: cluster({ alone: true }) },
+    { nodeName: 'n1', cluster: { id: 'c1', name: 'demo', alone: true } },
+  ],
   [{ cluster: cluster({}) }, null],
   [
     { system, cluster: cluster({}) },

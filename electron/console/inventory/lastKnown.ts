@@ -13,7 +13,10 @@ export function lastKnownOf({ sections: { system, cluster } }: HostView): LastKn
   if (system === undefined || cluster === undefined) return null;
   const { nodeName } = system;
   if (cluster.engine === 'none' || cluster.id === undefined) return { nodeName };
-  return { nodeName, cluster: { id: cluster.id, name: cluster.name ?? cluster.id } };
+  return {
+    nodeName,
+    cluster: { id: cluster.id, name: cluster.name ?? cluster.id, ...(cluster.alone && { alone: true }) },
+  };
 }
 
 export interface RememberOptions {

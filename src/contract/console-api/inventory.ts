@@ -31,7 +31,7 @@ export const hostAddressSchema = z.object({
 export const lastKnownSchema = z.object({
   nodeName: z.string(),
   /** Absent if it did not belong to a cluster that Minime deployed. */
-  cluster: z.object({ id: z.string(), name: z.string() }).optional(),
+  cluster: z.object({ id: z.string(), name: z.string(), alone: z.literal(true).optional() }).optional(),
 });
 export type LastKnown = z.infer<typeof lastKnownSchema>;
 

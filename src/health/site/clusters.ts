@@ -43,7 +43,10 @@ export const selectClusters = memoize(
       const remembered = view === null && !isBare ? entries[host.id]?.lastKnown?.cluster : undefined;
       const key = remembered?.id ?? clusterKey(view ?? undefined);
       if (key === null) continue;
-      groups.set(key, [...(groups.get(key) ?? []), { host, view, name: remembered?.name ?? view?.name }]);
+      groups.set(key, [
+        ...(groups.get(key) ?? []),
+        { host, view, name: remembered?.name ?? view?.name, alone: remembered?.alone },
+      ]);
     }
     return [...groups]
       .flatMap(([key, told]) => assemble(key, told, hosts) ?? [])
@@ -56,6 +59,7 @@ interface Told {
   host: HostIdentity;
   view: ClusterSection | null;
   name: string | undefined;
+  alone: true | undefined;
 }
 
 /** Hosts that belong to no cluster, as far as the console knows. */
@@ -93,7 +97,7 @@ function compareTrust(a: number[], b: number[]): number {
 
 function assemble(key: string, told: Told[], hosts: Record<string, HostIdentity>): Cluster | null {
   const best = told
-    .map(({ host, view, name }) => ({ host, name, view: view ?? emptyView(key, name) }))
+    .map(({ host, view, name, alone }) => ({ host, name, view: view ?? { ...emptyView(key, name), alone } }))
     .sort(
       (a, b) =>
         compareTrust(trust(b.view, b.host), trust(a.view, a.host)) || a.host.name.localeCompare(b.host.name),

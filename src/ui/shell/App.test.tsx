@@ -95,7 +95,7 @@ describe('the console', () => {
         host.sections = {};
       }
       await open(snapshot, at);
-      expect(screen.queryByText(/^No problems/)).toBeNull();
+      expect(screen.queryByText(/^No problems|no quorum disks|0 VMs/)).toBeNull();
       expect(screen.getAllByText(/^Not up to date/).length).toBeGreaterThan(0);
     },
   );

@@ -1,6 +1,7 @@
 import { Button, Spinner } from '@patternfly/react-core';
-import { useEffect, useState } from 'react';
+import { useEffect } from 'react';
 import type { EmbeddedSite } from '../../../contract/console-api/embedded.ts';
+import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 
 import { Nothing } from '../../components/layout/Nothing.tsx';
@@ -34,13 +35,10 @@ export function EmbeddedScreen() {
       navigate({ screen: 'cluster', key: cluster, tab: 'overview' });
     }
   }, [cluster, state]);
-  const [removing, setRemoving] = useState(false);
   const bare = site?.bare === true && state === 'running';
   const actions = (
     <>
-      <Button variant="secondary" onClick={() => setRemoving(true)}>
-        {words.removeHosts}
-      </Button>
+      <DialogButton text={words.removeHosts}>{removal}</DialogButton>
       <Button variant="primary" component="a" href={routeHref({ screen: 'deploy' })}>
         {words.deploy}
       </Button>
@@ -63,7 +61,6 @@ export function EmbeddedScreen() {
       ) : (
         <Progress site={site} />
       )}
-      {removing ? <RemoveEmbeddedDialog close={() => setRemoving(false)} /> : null}
     </Screen>
   );
 }
@@ -108,18 +105,18 @@ function Progress({ site }: { site: EmbeddedSite }) {
 
 function Failed({ site }: { site: EmbeddedSite }) {
   const call = useCall();
-  const [removing, setRemoving] = useState(false);
   const again = useAction(() => call('embedded.start', {}));
   const error = again.error ?? site.error ?? null;
   return (
     <>
       <ErrorNotice error={error} retry={{ label: words.startAgain, run: () => void again.run() }} />
       <p>
-        <Button variant="secondary" isDanger onClick={() => setRemoving(true)}>
-          {texts.remove.action}
-        </Button>
+        <DialogButton text={texts.remove.action} isDanger>
+          {removal}
+        </DialogButton>
       </p>
-      {removing ? <RemoveEmbeddedDialog close={() => setRemoving(false)} /> : null}
     </>
   );
 }
+
+const removal = (close: () => void) => <RemoveEmbeddedDialog close={close} />;

@@ -3,6 +3,7 @@ import { type ShownIncident, selectConcerns } from '../../../health/problems/con
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
+import { routeHref } from '../../routes/routes.ts';
 import { kindOf } from '../../routes/site.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
@@ -32,6 +33,15 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
   // dialogs that are open in them.
   const [lastKnown, setLastKnown] = useState(incidents);
   if (isLive && incidents !== lastKnown) setLastKnown(incidents);
+  // No host has reported since the console started. Empty panels would say that there is nothing.
+  if (cluster.viewFrom.freshness === 'none')
+    return (
+      <Screen title={cluster.name} context={kindOf(cluster)} actions={<ClusterActions cluster={cluster} />}>
+        <ProblemsPanel cluster={cluster} />
+        <HostsPanel cluster={cluster} />
+        <a href={routeHref({ screen: 'hosts' })}>{texts.problems.ifLost}</a>
+      </Screen>
+    );
   const failed = lastKnown.filter(({ word }) => word === null);
   return (
     <Screen

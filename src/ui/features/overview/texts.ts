@@ -107,7 +107,8 @@ const problems = {
   none: 'No problems. All hosts, links, quorum disks and VM definitions are healthy.',
   noneBeside: 'No other problems.',
   noneNew: 'No new problems. Admins know of these:',
-  unknown: 'Minime is not connected to any host of this cluster, so its state is unknown.',
+  unknown: 'Minime is not connected to any host here, so the state is unknown.',
+  ifLost: 'If all is lost, add a new host and restore the VMs there',
   openHost: 'Open host',
 };
 

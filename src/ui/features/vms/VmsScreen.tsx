@@ -96,7 +96,9 @@ export function VmsScreen({ cluster }: { cluster: Cluster }) {
             {shown.length === rows.length ? '' : texts.shown(shown.length, rows.length)}
           </span>
         </div>
-        {rows.length === 0 ? (
+        {cluster.viewFrom.freshness === 'none' ? (
+          <p>{texts.unknown}</p>
+        ) : rows.length === 0 ? (
           <Nothing title={texts.none} icon={VirtualMachineIcon}>
             {texts.noneBody}
           </Nothing>

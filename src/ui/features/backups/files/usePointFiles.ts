@@ -2,6 +2,7 @@ import { useCallback, useEffect, useState } from 'react';
 import type { FilePlace, Listing, Volume } from '../../../../contract/backups/pointFiles.ts';
 import type { CallInput } from '../../../../contract/console-api/consoleApi.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
+import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 
 export type PointToOpen = Omit<CallInput<'files.open'>, 'id'>;
@@ -53,20 +54,6 @@ export function usePointFiles({ clusterId, node, folder, vm, point }: PointToOpe
  */
 export function useListing(id: string, place: FilePlace): Answer<Listing> {
   const call = useCall();
-  const [answer, setAnswer] = useState<Answer<Listing>>(waiting);
-  useEffect(() => {
-    let isCurrent = true;
-    call('files.list', { id, ...place }).then(
-      (value) => {
-        if (isCurrent) setAnswer({ value, error: null });
-      },
-      (thrown: unknown) => {
-        if (isCurrent) setAnswer({ value: null, error: toErrorInfo(thrown) });
-      },
-    );
-    return () => {
-      isCurrent = false;
-    };
-  }, [call, id, place]);
-  return answer;
+  const { answer: value, error } = useAnswer(() => call('files.list', { id, ...place }), id);
+  return { value, error };
 }

@@ -1,9 +1,8 @@
-import { Button } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
-import { useState } from 'react';
 import type { ClusterBackups } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
+import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { useNow } from '../../../components/time/clock.ts';
@@ -29,8 +28,8 @@ interface LostVmsPanelProps {
 }
 
 /** VMs that exist only in the repositories: they were deleted, or lost together with their hosts. */
-export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostVmsPanelProps) {
-  const [isRestoring, setRestoring] = useState(false);
+export function LostVmsPanel({ vms, stored, ...site }: LostVmsPanelProps) {
+  const { cluster, backups } = site;
   const now = useNow();
   // A host that does not answer may still have the VM.
   const hasEsxiTold = useConsole(
@@ -50,19 +49,19 @@ export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostV
     ({ uuid }) => !kvm.has(uuid) && !outdated.some((copy) => copy.uuid === uuid),
   );
   if (lost.length === 0) return null;
+  const found = { stored, lost: withoutCopy, present: vms.rows };
   return (
     <Panel
       title={isKnown ? words.title : words.strandedTitle}
       actions={
-        withoutCopy.length === 0 ? null : (
-          <Button
-            variant={vms.rows.length === 0 ? 'primary' : 'secondary'}
-            size="sm"
-            onClick={() => setRestoring(true)}
-          >
-            {texts.recovery.all}
-          </Button>
-        )
+        <DialogButton
+          text={texts.recovery.all}
+          variant={vms.rows.length === 0 ? 'primary' : 'secondary'}
+          size="sm"
+          isOffered={withoutCopy.length > 0}
+        >
+          {(close) => <RestoreAllDialog {...site} found={found} close={close} />}
+        </DialogButton>
       }
       summary={
         <span className="mm-dim">
@@ -103,15 +102,6 @@ export function LostVmsPanel({ cluster, clusterId, backups, vms, stored }: LostV
           </Tr>
         ))}
       </DataTable>
-      {isRestoring ? (
-        <RestoreAllDialog
-          clusterId={clusterId}
-          backups={backups}
-          cluster={cluster}
-          found={{ stored, lost: withoutCopy, present: vms.rows }}
-          close={() => setRestoring(false)}
-        />
-      ) : null}
     </Panel>
   );
 }

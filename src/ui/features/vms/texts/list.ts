@@ -76,6 +76,7 @@ export const texts = {
   show: 'Show',
   view: (view: VmView, vms: number) => `${views[view]} (${vms})`,
   shown: (shown: number, all: number) => `${shown} of ${all} shown`,
+  unknown: 'The VMs are not known until a host answers.',
   none: 'No virtual machines',
   noneBody: 'Create one with the tools of your hypervisor, or import one. It appears here within seconds.',
   noMatch: 'No VMs match the filter',
