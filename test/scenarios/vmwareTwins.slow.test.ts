@@ -139,6 +139,6 @@ test.each([
     await site.wait(afterS);
     await site.order('n1', 'vmware.act', { host: 'e2', uuids: [uuid], action });
     await site.wait(400);
-    expect([site.esxi.runsOn('web'), site.esxi.runsOn('shop')], site.mails.join()).toEqual([['e2'], []]);
+    expect([site.esxi.runsOn('web'), site.esxi.runsOn('shop')]).toEqual([['e2'], []]);
   }),
 );

@@ -100,3 +100,5 @@ try {
 } finally {
   for (const path of [work, unfinished]) rmSync(path, { recursive: true, force: true });
 }
+// Embedded hosts expect to end with their process, and may have left timers in this one.
+process.exit(0);

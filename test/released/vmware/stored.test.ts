@@ -53,8 +53,8 @@ describe.each(VmwareFixture.all().map((one) => [one.facts.release, one] as const
       const copies = fixture
         .names(`${kept}/${name}`)
         .filter((file) => !['state.json', 'seen.json'].includes(file));
-      if (fixture.has(`${kept}/${name}/seen.json`))
-        expect(await files.lastSeen()).toBe(signed(`${name}/seen.json`).at);
+      const seen = `${name}/seen.json`;
+      expect(await files.lastSeen()).toBe(fixture.has(`${kept}/${seen}`) ? signed(seen).at : undefined);
       expect(copies).not.toEqual([]);
       for (const file of copies)
         expect(lost(await files.vmx(file.replace('.json', '')), signed(`${name}/${file}`))).toEqual([]);

@@ -65,7 +65,7 @@ function AcceptDialog({ clusterId, finding, items, close }: AcceptRiskProps & { 
       <p>{words.meaning}</p>
       {items.length === 1 ? null : (
         <FormGroup role="group" label={words.which} fieldId={id}>
-          {items.map(({ key, name }, index) => (
+          {items.map(({ key, name }) => (
             <Checkbox
               key={key}
               label={name}

@@ -54,7 +54,7 @@ export function FolderTable({ entries, left, chosen, isDisabled, choose, open }:
           </Tr>
         </Thead>
         <Tbody>
-          {entries.slice(0, rows).map((entry, index) => (
+          {entries.slice(0, rows).map((entry) => (
             <Tr key={entry.name}>
               <Td>
                 <Checkbox

@@ -1,5 +1,5 @@
 import { Alert } from '@patternfly/react-core';
-import { useId, useState } from 'react';
+import { useState } from 'react';
 import { type KvmMove, type MoveDecision, oldFilesText } from '../../../../contract/host-api/kvmMove.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
@@ -23,7 +23,7 @@ export function DecideDialog({
   close,
 }: Decision & { clusterId: string; close: () => void }) {
   const call = useCall();
-  const [id, now] = [useId(), useNow()];
+  const now = useNow();
   const [force, setForce] = useState(false);
   const [move] = moves;
   if (move === undefined) return null;
