@@ -199,6 +199,7 @@ export class EmbeddedCluster {
       if (boot.life.over) return;
     }
     await this.engine.leave(boot);
+    this.heartbeats.disarms(boot);
     const isToStart = this.#afterStop.get(boot) === 'start';
     this.#afterStop.delete(boot);
     if (isToStart && !boot.life.over) this.startEngine(boot);

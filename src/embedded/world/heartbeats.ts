@@ -42,6 +42,12 @@ export class Heartbeats {
     if (last !== undefined) last.since -= stoppedAfterMs;
   }
 
+  /** `heartbeat disarm`, in the stop of SBD, writes a beat even if the service has stopped. */
+  disarms(boot: Boot): void {
+    if (boot.life.over || this.#cutOff.has(boot.host) || boot.instances.size === 0) return;
+    this.#last.set(boot.host, { beat: this.#beat(boot), since: this.#options.clock.elapsed() });
+  }
+
   /** Its file is deleted. */
   forget(host: string): void {
     this.#last.delete(host);
