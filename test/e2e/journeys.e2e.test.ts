@@ -89,6 +89,14 @@ test('back up one host, which has no word of clusters, and reboot it', async () 
   await setUpBackups('folder');
   await atStep('Say who hears of a failure');
   await press('Hide these steps');
+  await follow('Overview');
+  await seen('1 of 1 have a recent backup on other storage');
+  await shell('n1', 'touch /mnt/usb/shop.ova');
+  await follow('Virtual machines');
+  await press('Import a VM…');
+  await page.getByRole('radio', { name: '/mnt/usb/shop.ova' }).waitFor();
+  await look('import');
+  await press('Cancel');
   for (const link of [
     'Backups',
     'Overview',
@@ -107,12 +115,18 @@ test('back up one host, which has no word of clusters, and reboot it', async () 
       .toBeNull();
   }
   expect
-    .soft((await shell('n1', 'vmcl --help; vmcl status')).match(/.*(cluster|quorum|fail.?over).*/gi))
+    .soft(
+      (await shell('n1', 'vmcl --help; vmcl backup --help; vmcl status')).match(
+        /.*(cluster|quorum|fail.?over).*/gi,
+      ),
+    )
     .toBeNull();
 
   const pid = () => shell('n1', 'cat /run/libvirt/qemu/ledger.pid /run/minime/rejoined').catch(() => '');
   const before = await pid();
   await press('Host');
+  // The menu takes the focus a moment later, and Tab would close it.
+  await page.locator('[role=menuitem]:focus').waitFor();
   await pressOn(page.getByRole('menuitem', { name: 'Reboot' }));
   await look('reboot');
   await press('Reboot n1');

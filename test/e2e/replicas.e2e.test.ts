@@ -31,7 +31,8 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
     await page.getByLabel('Interval in seconds').fill('20');
     await click('Replicate');
     await page.getByRole('link', { name: 'erp', exact: true }).click();
-    await see(/It starts from its replica/);
+    await see(/^On embedded-\d: would lose/);
+    await see(/^Restarts on embedded-\d/);
   });
 
   test('records what a failover has lost', async () => {

@@ -134,7 +134,7 @@ export function leavingVmware(): void {
       await rowOf('Hosts of embedded', 'esxi-1').getByText('Online').waitFor();
       await press('Actions for esxi-2');
       await page.getByRole('menuitem', { name: 'Management board…' }).click();
-      await page.getByLabel('Address').fill('esxi-2-board.invalid');
+      await page.getByRole('dialog').getByLabel('Address').fill('esxi-2-board.invalid');
       await confirm('Test');
       await page.getByText('The board answers: the power is on.').waitFor();
       await confirm('Save');

@@ -17,14 +17,13 @@ export async function runVmcl(
 ): Promise<void> {
   const program = vmclProgram(host, finish, terminal, options);
   await addMore?.(program);
-  const wantsHelp = argv.every((word) => ['backup', 'help', '--help', '-h'].includes(word));
+  const wantsHelp = argv.every((word) => ['help', '--help', '-h'].includes(word));
   // Only root may read the configuration.
   if (wantsHelp && (await configIfGood(host).then(isAlone, () => false)))
-    for (const parent of [program, ...program.commands])
-      parent.configureHelp({
-        visibleCommands: (command) =>
-          new Help().visibleCommands(command).filter((each) => !ofClusters.includes(each.name())),
-      });
+    program.configureHelp({
+      visibleCommands: (command) =>
+        new Help().visibleCommands(command).filter((each) => !ofClusters.includes(each.name())),
+    });
   await runProgram(program, argv, { host, terminal, finish });
 }
 
@@ -36,9 +35,6 @@ const ofClusters = [
   'shutdown',
   'autostart',
   'disk',
-  'disks',
-  'add-disk',
-  'remove-disk',
   'fence',
   'confirm-off',
   'replica',

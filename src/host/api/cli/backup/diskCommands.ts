@@ -36,9 +36,7 @@ export function addBackupDiskCommands(backup: Command, context: HostContext): vo
 
   backup
     .command('add-disk <name> <device>')
-    .description(
-      'make the repository disk://NAME on a disk of the cluster, which is formatted if it is empty',
-    )
+    .description('make the repository disk://NAME on a shared disk, which is formatted if it is empty')
     .option('--yes', 'do it; without this it is only shown')
     .option(...jsonOption)
     .action(async (wanted: string, device: string, flags: JsonFlag & { yes?: boolean }) => {
@@ -58,7 +56,7 @@ export function addBackupDiskCommands(backup: Command, context: HostContext): vo
 
   backup
     .command('remove-disk <name>')
-    .description('make the cluster release a backup disk; what is on it stays')
+    .description('release a shared backup disk; what is on it stays')
     .option('--yes', 'do it; without this it is only shown')
     .option(...jsonOption)
     .action(async (wanted: string, flags: JsonFlag & { yes?: boolean }) => {
