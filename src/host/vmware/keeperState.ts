@@ -87,13 +87,13 @@ export async function answerKeeperState(
   return { isKeeper: acting !== undefined, version, signed };
 }
 
-/** A copy is some seconds old, so any host may have been told to start a VM since. */
+/** A copy is some seconds old, so any host may have been told to start a VM since, also one that was being shut down. */
 function copyIn(signed: string, key: Buffer, names: string[]): KeeperState {
   const opened = unseal('vmware', signed, key);
   if (opened.state !== 'good') throw new Error(`The keeper's state is not trusted. ${opened.cause}`);
   const { journal, lastStates } = keeperStateSchema.parse(opened.body);
   return {
-    journal: journal && { ...journal, unheard: names },
+    journal: journal && { ...journal, unheard: names, stopping: [] },
     lastStates: lastStates.filter(([name]) => names.includes(name)),
   };
 }
