@@ -136,12 +136,19 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
       !(await Promise.all(set.disks.map(({ file }) => isInUse(host, file)))).includes(true);
     if (set.isSeed && (await isReplicated(host, uuid))) {
       if (isLeaving || !(isOver || (await hasRoomForSeed(platform, set)))) return;
-      await adoptImages(platform, old, set.disks, async ({ file }, to) => {
-        await removeFile(images, to);
-        await (isOver
-          ? replication.strip(file).then(() => moveFile(images, file, to))
-          : replication.copyImage(file, to, signal));
-      }).catch((error: unknown) => {
+      // An admin may have deleted one, to make room.
+      const areThere = await Promise.all(set.disks.map(({ file }) => hasFile(images, file)));
+      await adoptImages(
+        platform,
+        old,
+        set.disks.filter((_, index) => areThere[index]),
+        async ({ file }, to) => {
+          await removeFile(images, to);
+          await (isOver
+            ? replication.strip(file).then(() => moveFile(images, file, to))
+            : replication.copyImage(file, to, signal));
+        },
+      ).catch((error: unknown) => {
         signal.throwIfAborted();
         host.log.warn({ error, vm: old.name }, 'cannot seed a replica from the old disks; all of it is sent');
       });
