@@ -50,11 +50,12 @@ export const mayRunThere = (
     remedy: `Bring ${host} back. Or switch it off, and confirm that in Minime.`,
   });
 
+/** Never of a kind that says that nothing was done. */
 export const switchInDoubt = (name: string, { cause }: CopyOrder, why: ErrorInfo): MinimeError =>
   new MinimeError({
-    kind: why.kind,
+    kind: 'unreachable',
     message: `The ${cause} of ${name} was interrupted in its last step, so the new copy may be the VM.`,
-    cause: `${why.message} ${why.cause ?? ''}`.trim(),
+    cause: why.kind === 'conflict' ? (why.cause ?? why.message) : `${why.message} ${why.cause ?? ''}`.trim(),
     remedy:
       'Bring the other Linux hosts back. The Overview and "vmcl copies list" then show which copy counts.',
   });
