@@ -122,7 +122,7 @@ export const kvmMoveSchema = moveTargetSchema.extend({
     .optional(),
   /** Set if *Go back* has switched its autostart on KVM off. */
   kvmAutostart: z.literal(true).optional(),
-  /** Set if it has failed while `from` did not answer, and the VM may still be unregistered. */
+  /** Set if it has failed to return to `from`, and the VM may still be unregistered. */
   toRegister: z.literal(true).optional(),
   /** Why it has failed. */
   error: errorInfoSchema.optional(),

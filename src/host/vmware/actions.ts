@@ -56,7 +56,7 @@ export async function actOnVmware(
   const results = await withHost(host, name, async (reached) => {
     const state = await reached.vmware.state();
     // Before the command, so that no other host starts them if this one dies a second later. One that is dead keeps its failover.
-    if (stops) await dropRestarts(host, current);
+    if (stops) await dropRestarts(host, current, ({ vmx }) => twins.includes(vmx));
     if (isProtected && stops) await giveOrder(host, { kind: 'leave-off', uuids: current, twins });
     const record = await knownCopies(host);
     const act = async (uuid: string): Promise<VmResult> => {
@@ -162,7 +162,7 @@ async function start(reached: Reached, vm: VmwareVm): Promise<void> {
   await mustBeStartable(reached, vm);
   if (vm.power === 'on') return;
   await startOnVmware(reached, vm, { thorough: true });
-  await dropRestarts(reached.host, [vm.uuid]);
+  await dropRestarts(reached.host, [vm.uuid], ({ vmx }) => vmx !== vm.vmx);
   await mustBeSeenRunning(reached, vm);
 }
 

@@ -64,7 +64,12 @@ export class VmwareKeeper {
       pendingRestarts.read(this.#host.engine),
     ]);
     const isFailingOver = (name: string, vmx: string): boolean => this.#failover?.handles(name, vmx) === true;
-    this.#departures.reconcile(moves, watches, record);
+    this.#departures.reconcile(
+      moves,
+      watches,
+      record,
+      ({ uuid, from, vmx }) => restarts.some((each) => each.uuid === uuid) || isFailingOver(from, vmx),
+    );
     this.#surveyKvm(moves);
     const probing = this.#prober.current?.name;
     const view = () =>

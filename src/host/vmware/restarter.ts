@@ -94,7 +94,7 @@ export class Restarter {
 
   /** `why`: set if it has not been restarted. */
   async #drop({ uuid, name, since }: PendingRestart, why?: string): Promise<void> {
-    await dropRestarts(this.#host, [uuid], since);
+    await dropRestarts(this.#host, [uuid], (later) => later.since !== since);
     if (why === undefined) return;
     const title = `Minime no longer waits to restart ${name}. Check whether it runs.`;
     notifyInBackground(this.#host, { kind: 'vmware', title, lines: [why] });

@@ -71,12 +71,13 @@ export async function updateRestart(
   return restarts.some(isIt);
 }
 
-/** `since`: only the restart that was recorded then, and no later one. */
-export async function dropRestarts(host: Host, uuids: readonly string[], since?: number): Promise<void> {
+export async function dropRestarts(
+  host: Host,
+  uuids: readonly string[],
+  stays: (restart: PendingRestart) => boolean = () => false,
+): Promise<void> {
   await pendingRestarts.change(host.engine, (all) => {
-    const restarts = all.restarts.filter(
-      (each) => !uuids.includes(each.uuid) || (since !== undefined && each.since !== since),
-    );
+    const restarts = all.restarts.filter((each) => !uuids.includes(each.uuid) || stays(each));
     return restarts.length === all.restarts.length ? all : { restarts };
   });
 }

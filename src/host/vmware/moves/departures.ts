@@ -23,7 +23,13 @@ export class Departures {
     this.#lanes = { copying: lane(), switching: lane(), comparing: lane(), rest: new Lanes(host, wake) };
   }
 
-  reconcile(moves: readonly KvmMove[], watches: readonly HostWatch[], record: CopyRecord): void {
+  /** `isToStart`: by a pending restart or a failover, which register the VM themselves. */
+  reconcile(
+    moves: readonly KvmMove[],
+    watches: readonly HostWatch[],
+    record: CopyRecord,
+    isToStart: (move: KvmMove) => boolean,
+  ): void {
     const { copying, switching, comparing, rest } = this.#lanes;
     const watchOf = ({ from }: KvmMove): HostWatch | undefined =>
       watches.find(({ reached }) => reached.known.name === from);
@@ -62,7 +68,7 @@ export class Departures {
         (move) =>
           isInTransit(move) ||
           isBackOnVmware(move, record) ||
-          (move.toRegister && watchOf(move)?.live !== undefined),
+          (move.toRegister && !isToStart(move) && watchOf(move)?.live !== undefined),
       ),
       shown(continueMove),
     );

@@ -176,7 +176,8 @@ export async function leaveToRestart({ host, move, watch }: Step, why: ErrorInfo
   if (isToRun(move) && !(await keepRestart()) && watch !== undefined && lastSeen !== undefined)
     await recordRestart(watch.reached, lastSeen, watch.state);
   const isRestarted = await keepRestart();
-  const toRegister = (!isRestarted && isTransient(why)) || undefined;
+  // Also beside a pending restart, which an admin may drop.
+  const toRegister = isRestarted || isTransient(why) || undefined;
   const otherwise = toRegister
     ? `Minime registers it as soon as ${from} answers, while its move is listed. Start it if it should run.`
     : `Register ${vmx} if no host has it, and start it if it should run.`;
@@ -198,7 +199,7 @@ export async function leaveToRestart({ host, move, watch }: Step, why: ErrorInfo
   tell(host, `The move of ${name} has ended. It may be down.`, error);
 }
 
-/** Once the host answers that has not taken back a VM that was off. */
+/** Once the host answers that has not taken a VM back, and nothing is left to start it. */
 export async function registerAgain({ host, move }: Step): Promise<void> {
   const { copies } = await locateCopies(host, move.uuid);
   const { id } = oldCopyOf(move);
