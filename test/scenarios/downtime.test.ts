@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { downSince, durationOf } from '../../src/contract/cluster/failover.ts';
+import { setDiskFault } from '../../src/embedded/breakage.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { withSite } from '../esxi-disasters/withSite.ts';
 import { parseCommands } from './run/commands.ts';
@@ -69,3 +70,20 @@ it.each(['n1', 'n2'])('the downtime includes the time without a keeper, until %s
     expect(mails()).toMatch(/down for up to [4-6] min/);
   }),
 );
+
+it('the downtime survives the loss of the quorum disk that the keeper had', () =>
+  VmwareSite.run(
+    { linux: {}, hosts: [{ name: 'e1' }, { name: 'e2' }], vms: [{ name: 'web', host: 'e1' }] },
+    async (site) => {
+      await site.order('n1', 'vmware.protect', { hosts: ['e1', 'e2'] });
+      await site.wait(600);
+      setDiskFault(site.cluster, 'n1', 'gone');
+      await site.until(({ problems }) => problems.some(({ id }) => id === 'vmware-no-keeper'), 'n3');
+      const cutAt = site.clock.now();
+      site.esxi.cutPower('e1');
+      await site.wait(200);
+      const { history } = (await site.order('n2', 'status', {})).sections;
+      const since = downSince(history.failovers.find(({ ofVmware }) => ofVmware));
+      expect([since <= cutAt, since > cutAt - 360_000]).toEqual([true, true]);
+    },
+  ));

@@ -262,8 +262,14 @@ export const dispatchCalls = {
   },
   /** The state of the keeper of VMware hosts, or this host's copy of it. No `signed` if its version is `known`. */
   'vmware.keeperState': {
-    params: z.object({ known: z.string().max(64) }),
-    result: z.object({ isKeeper: z.boolean(), version: z.string().max(64), signed: z.string().optional() }),
+    params: z.object({ known: z.string().max(64), withSeen: z.boolean().optional() }),
+    result: z.object({
+      isKeeper: z.boolean(),
+      version: z.string().max(64),
+      signed: z.string().optional(),
+      /** When each VMware host last answered, in Unix milliseconds. No part of `version`, which would never hold. */
+      seen: z.array(z.tuple([z.string().max(63), z.number().int().nonnegative()])).optional(),
+    }),
   },
   /** Whether an ESXi host of the cluster answers this host. */
   'vmware.life': {

@@ -20,7 +20,7 @@ export class HostWatch {
   isAsked = false;
   /** When the call began that it last answered, by `clock.elapsed`. */
   answeredAt = Number.NEGATIVE_INFINITY;
-  /** The same in Unix milliseconds. From an earlier keeper, it is up to `choresEveryMs` too early. */
+  /** The same in Unix milliseconds. From an earlier keeper, it is up to three minutes too early. */
   lastSeen: number | undefined;
   copiedAt: number | undefined;
   /** Why its files were not copied: most often, SSH is off. */
@@ -91,7 +91,12 @@ export class HostWatch {
     const { host, known } = this.reached;
     const { signal } = this.#end;
     this.state = await this.#files.lastState().catch(() => undefined);
-    const seen = await this.#files.lastSeen().catch(() => undefined);
+    const seen = await this.#files
+      .lastSeen()
+      .catch(
+        (error: unknown) =>
+          void host.log.warn({ error, host: known.name }, 'cannot read when a VMware host last answered'),
+      );
     this.lastSeen ??= seen;
     while (!signal.aborted) {
       const askedAt = host.clock.now();

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
+import type { DispatchCallParams, DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import { vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
 import { poll } from '../copies/poll.ts';
@@ -78,13 +78,37 @@ async function versionOf({ folder }: DiskKey, names: readonly string[]): Promise
 
 export async function answerKeeperState(
   host: Host,
-  known: string,
+  { known, withSeen }: DispatchCallParams<'vmware.keeperState'>,
 ): Promise<DispatchCallResult<'vmware.keeperState'>> {
   const [acting, names] = await Promise.all([journalDisk(host), hostNames(host)]);
   const disk = acting ?? (await localCopy(host));
   const version = await versionOf(disk, names);
   const signed = version === known ? undefined : seal('vmware', await readKeeperState(disk, names), disk.key);
-  return { isKeeper: acting !== undefined, version, signed };
+  return {
+    isKeeper: acting !== undefined,
+    version,
+    signed,
+    seen: withSeen === true ? await readSeen(disk, names) : undefined,
+  };
+}
+
+type Seen = [name: string, at: number][];
+
+async function readSeen(disk: DiskKey, names: readonly string[]): Promise<Seen> {
+  const seen: Seen = [];
+  for (const name of names) {
+    const at = await new KeptFiles(disk, name).lastSeen();
+    if (at !== undefined) seen.push([name, at]);
+  }
+  return seen;
+}
+
+/** Keeps the later of two signs of life, of known hosts only. */
+export async function mergeSeen(host: Host, disk: DiskKey, seen: Seen): Promise<void> {
+  const names = await hostNames(host);
+  const kept = new Map(await readSeen(disk, names));
+  for (const [name, at] of new Map(seen))
+    if (names.includes(name) && at > (kept.get(name) ?? 0)) await new KeptFiles(disk, name).keepSeen(at);
 }
 
 /** A copy is some seconds old, so any host may have been told to start a VM since, also one that was being shut down. */
@@ -134,6 +158,11 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
       return [];
     }
   };
+  await readSeen(await localCopy(host), names)
+    .then((seen) => mergeSeen(host, disk, seen))
+    .catch((error: unknown) =>
+      host.log.warn({ error }, 'cannot take over when the VMware hosts last answered'),
+    );
   const own = await readKeeperState(disk, names);
   const copies = await Promise.all(members.filter(({ online }) => online).map(({ name }) => copyOf(name)));
   const [newest] = copies.flat().sort(newestFirst);

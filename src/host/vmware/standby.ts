@@ -10,9 +10,9 @@ import type { StatusFile } from '../run-files/statusFile.ts';
 import { standbyStatusFile, type VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
 import { agentDown, notePoll, whatToWatch } from './agentDown.ts';
-import { localCopyFolder } from './hosts/lastState.ts';
+import { localCopy, localCopyFolder } from './hosts/lastState.ts';
 import { keeperHome, vmwareSettings } from './hosts/settings.ts';
-import { keepLocalCopy } from './keeperState.ts';
+import { keepLocalCopy, mergeSeen } from './keeperState.ts';
 
 /** By then, Pacemaker has replaced a keeper whose host has failed. */
 const reportAfterMs = 90_000;
@@ -32,6 +32,8 @@ export class KeeperStandby {
 
   #hasHosts = false;
   #notedAt = 0;
+  /** By `clock.elapsed`. */
+  #seenCopiedAt = Number.NEGATIVE_INFINITY;
 
   constructor(host: Host, self: string, withoutAgent: (state: EngineState) => ReadonlySet<string>) {
     this.#host = host;
@@ -107,22 +109,25 @@ export class KeeperStandby {
 
   /** Undefined if there is one, whose state is then copied. */
   async #whyNoKeeper(state: EngineState, home: string): Promise<string | undefined> {
-    const { peers, log } = this.#host;
+    const { peers, log, clock } = this.#host;
     const holder = holderOf(state, home);
     if (!state.quorate)
       return `${this.#self} has no quorum. If the hosts that it cannot reach have, one of them still does.`;
     if (holder === undefined) return `No host can mount the quorum disk of ${home}, which holds their state.`;
     if (!this.#working(state).includes(holder))
       return `${holder} has the quorum disk of ${home}, but is offline or has no agent.`;
+    const withSeen = state.alone !== true && clock.elapsed() - this.#seenCopiedAt >= minuteMs;
+    if (withSeen) this.#seenCopiedAt = clock.elapsed();
     // Pacemaker vouches for a host that only this one cannot ask, or that is not updated yet.
     const answer = await peers
-      .call(holder, 'vmware.keeperState', { known: this.#version ?? '' }, { timeoutMs: 10_000 })
+      .call(holder, 'vmware.keeperState', { known: this.#version ?? '', withSeen }, { timeoutMs: 10_000 })
       .catch(() => undefined);
     if (answer === undefined) return undefined;
     if (!answer.isKeeper) return `The agent of ${holder} cannot do it. Its log says why.`;
     try {
       if (answer.signed !== undefined && state.alone !== true) await keepLocalCopy(this.#host, answer.signed);
       this.#version = answer.version;
+      if (answer.seen !== undefined) await mergeSeen(this.#host, await localCopy(this.#host), answer.seen);
     } catch (error) {
       log.warn({ error }, 'cannot keep a copy of the state of the VMware hosts');
     }

@@ -133,7 +133,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
       working: await isOrderedHere(host, uuid),
       poweringOn: await isPoweringOn(host, uuid),
     }),
-    'vmware.keeperState': ({ known }) => answerKeeperState(host, known),
+    'vmware.keeperState': (params) => answerKeeperState(host, params),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
     'diskCopy.store': (copy) => storeDiskCopy(host, copy),
     'diskCopy.file': async ({ home, name }) => ({
