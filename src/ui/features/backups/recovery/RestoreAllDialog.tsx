@@ -58,7 +58,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
   const [problem, setProblem] = useState<string>();
   const read = folderSchema.safeParse(folder);
   const chosen = vms.filter((vm) => isTicked(ticks, vmChoice(vm, now)));
-  const { isSettled, hostOf, withoutRoom, field } = usePlacement(props, chosen);
+  const { isSettled, hostOf, withoutRoom, diskBytesOn, field } = usePlacement(props, chosen);
   const hosts = isSettled ? [...new Set(chosen.map(({ uuid }) => hostOf(uuid)))].sort() : [];
   const objects = objectsOf(chosen);
   const starting = chosen.flatMap((vm) => (vm.autostart ? vm.name : []));
@@ -157,6 +157,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
       {field}
       <FolderField
         on={{ clusterId, node: hosts[0] ?? backups.from.name }}
+        needed={diskBytesOn(hosts[0])}
         label={words.folder}
         isRequired
         value={folder}

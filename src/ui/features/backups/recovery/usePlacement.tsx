@@ -1,4 +1,5 @@
 import { type ReactNode, useEffect, useState } from 'react';
+import { type PointView } from '../../../../contract/backups/backupWork.ts';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
@@ -14,6 +15,7 @@ interface Placement {
   hostOf: (uuid: string) => string;
   /** Names of VMs. */
   withoutRoom: string[];
+  diskBytesOn: (host: string | undefined) => number;
   field: ReactNode;
 }
 
@@ -40,15 +42,23 @@ export function usePlacement(site: NewSite, vms: readonly ProposedVm[]): Placeme
     return able.length > 0 ? able.map(({ name }) => name) : [(through ?? backups.from).name];
   };
   const running = vms.filter(({ wasOff }) => !wasOff);
-  const memory = useMemorySizes(site, running);
+  const points = useLastPoints(site, [...running, ...vms]);
   const { hostOf, withoutRoom } = placeVms(
-    vms.map((vm) => ({ ...vm, memory: memory.get(vm.uuid) ?? 0, hosts: hostsFor(vm) })),
+    vms.map((vm) => ({
+      ...vm,
+      memory: vm.wasOff ? 0 : (points.get(vm.uuid)?.needs?.memory ?? 0),
+      hosts: hostsFor(vm),
+    })),
     new Map(free),
   );
   return {
-    isSettled: running.every((vm) => memory.has(vm.uuid) || hostsFor(vm).length === 1),
+    isSettled: running.every((vm) => points.has(vm.uuid) || hostsFor(vm).length === 1),
     hostOf: (uuid) => hostOf.get(uuid) ?? backups.from.name,
     withoutRoom,
+    diskBytesOn: (host) =>
+      vms
+        .flatMap(({ uuid }) => (hostOf.get(uuid) === host && points.get(uuid)?.disks) || [])
+        .reduce((sum, { size }) => sum + size, 0),
     field:
       cluster.hosts.length < 2 ? null : (
         <HostSelect
@@ -62,23 +72,20 @@ export function usePlacement(site: NewSite, vms: readonly ProposedVm[]): Placeme
   };
 }
 
-/** Bytes by UUID, read one VM at a time. 0 if a point cannot be read: its preview says why. */
-function useMemorySizes(
-  { clusterId, backups }: NewSite,
-  vms: readonly ProposedVm[],
-): ReadonlyMap<string, number> {
+/** By UUID, read one VM at a time. Undefined if a point cannot be read: its preview says why. */
+function useLastPoints({ clusterId, backups }: NewSite, vms: readonly ProposedVm[]) {
   const call = useCall();
-  const [sizes, setSizes] = useState<ReadonlyMap<string, number>>(new Map());
-  const next = vms.find(({ uuid }) => !sizes.has(uuid));
+  const [read, setRead] = useState<ReadonlyMap<string, PointView | undefined>>(new Map());
+  const next = vms.find(({ uuid }) => !read.has(uuid));
   const { folder = '', through } = backups.repositories.find(({ name }) => name === next?.repository) ?? {};
   const [node, vm, point] = [(through ?? backups.from).name, next?.uuid, next?.last?.name];
   useEffect(() => {
     if (vm === undefined) return;
-    const note = (bytes = 0): void => setSizes((before) => new Map(before).set(vm, bytes));
+    const note = (found?: PointView): void => setRead((before) => new Map(before).set(vm, found));
     call('backups.points', { clusterId, node, folder, vm }).then(
-      ({ points }) => note(points.find(({ name }) => name === point)?.needs?.memory),
+      ({ points }) => note(points.find(({ name }) => name === point)),
       () => note(),
     );
   }, [call, clusterId, node, folder, vm, point]);
-  return sizes;
+  return read;
 }
