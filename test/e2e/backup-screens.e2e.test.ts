@@ -69,3 +69,31 @@ describe('the screens about backups', () => {
     },
   );
 });
+
+test('a folder that is typed just as the host proposes one stays as it is typed', async () => {
+  const page = await openPage(browser);
+  await harness.open(page, { scenario: 'bare', hash: '#/hosts' });
+  await page.evaluate(() => {
+    const { call } = window.scripted;
+    // A real host answers when the dialog has come to rest.
+    window.scripted.call = async (name, input) => {
+      if (name === 'hosts.places') await new Promise((resolve) => setTimeout(resolve, 800));
+      return await call(name, input);
+    };
+    const watch = new MutationObserver(async () => {
+      const labels = [...document.querySelectorAll('label')];
+      const field = labels.find(({ textContent }) => textContent.startsWith('Folder'))?.control;
+      field?.focus();
+      if (!labels.some(({ textContent }) => textContent.startsWith('/srv/vms'))) return;
+      watch.disconnect();
+      // No keystroke comes before the microtasks of a rendering.
+      await Promise.resolve();
+      document.execCommand('insertText', false, '/mnt/typed');
+    });
+    watch.observe(document.body, { childList: true, subtree: true });
+  });
+  await page.getByRole('button', { name: 'Back up this host' }).first().click();
+  await page.getByRole('radio', { name: /minime-backups/ }).waitFor();
+  expect(await page.getByLabel(/^Folder/).inputValue()).toBe('/mnt/typed');
+  await page.close();
+});

@@ -1,5 +1,5 @@
 import { Radio } from '@patternfly/react-core';
-import { type ComponentProps, useEffect, useEffectEvent, useId } from 'react';
+import { type ComponentProps, useEffectEvent, useId, useLayoutEffect, useRef } from 'react';
 import { type CallInput } from '../../../contract/console-api/consoleApi.ts';
 import { type FolderUse, foldersFor } from '../../../planner/folders.ts';
 import { formatBytes } from '../../../util/words.ts';
@@ -35,12 +35,17 @@ export function FolderField({ on, use = 'disks', needed: given, proposes, ...fie
   const { places, error } = usePlaces(on);
   const needed = given ?? (use === 'backups' ? places?.vmBytes : undefined) ?? 0;
   const { offered, best } = foldersFor(use, places?.folders ?? [], needed);
-  const propose = useEffectEvent(
-    (path: string) => (proposes ?? field.isRequired) && field.value === '' && field.onChange(path),
-  );
-  useEffect(() => void (best && propose(best)), [best]);
+  const box = useRef<HTMLDivElement>(null);
+  const propose = useEffectEvent((path: string) => {
+    if (!(proposes ?? field.isRequired) || field.value !== '') return;
+    field.onChange(path);
+    // The admin may be about to type.
+    queueMicrotask(() => box.current?.querySelector<HTMLInputElement>('input:focus')?.select());
+  });
+  // A passive effect can run after the next keystroke, and would overwrite it.
+  useLayoutEffect(() => void (best && propose(best)), [best]);
   return (
-    <div>
+    <div ref={box}>
       <TextField {...field} />
       <p className="mm-because" role="status">
         {places === null

@@ -35,7 +35,10 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
       bridge.emit('settings.changed', settings);
       return settings;
     },
-    'hosts.places': () => ({ folders: [{ path: '/srv/vms', kind: 'disks', free: 3e12 }], networks: [] }),
+    'hosts.places': () => ({
+      folders: (['disks', 'mount'] as const).map((kind) => ({ path: '/srv/vms', kind, free: 3e12 })),
+      networks: [],
+    }),
     'embedded.act': () => ({}),
     'hosts.updates': () => ({
       updates: {
