@@ -13,42 +13,27 @@ interface FailoverTabProps {
   change: (change: Change) => void;
 }
 
+const numbers = [
+  { name: 'startsPerHost', title: words.startsPerHost, min: 1, max: 32 },
+  { name: 'startTimeoutS', title: words.startTimeout, min: 5, max: 3600, unit: words.seconds },
+  { name: 'restartsPerHour', title: words.restarts, min: 0, max: 10, unit: words.times },
+] as const;
+
 export function FailoverTab({ settings, readOnly, change }: FailoverTabProps) {
   const set = (part: Partial<FailoverSettings>) => change({ kind: 'set-failover', settings: part });
   return (
     <Form className="mm-prio-tab mm-form" isHorizontal={false} onSubmit={(event) => event.preventDefault()}>
-      <FormGroup label={words.startsPerHost} fieldId="starts-per-host">
-        <NumberField
-          label={words.startsPerHost}
-          value={settings.startsPerHost}
-          min={1}
-          max={32}
-          isDisabled={readOnly}
-          onChange={(startsPerHost) => set({ startsPerHost })}
-        />
-      </FormGroup>
-      <FormGroup label={words.startTimeout} fieldId="start-timeout">
-        <NumberField
-          label={words.startTimeoutS}
-          value={settings.startTimeoutS}
-          min={5}
-          max={3600}
-          unit={words.seconds}
-          isDisabled={readOnly}
-          onChange={(startTimeoutS) => set({ startTimeoutS })}
-        />
-      </FormGroup>
-      <FormGroup label={words.restarts} fieldId="restarts-per-hour">
-        <NumberField
-          label={words.restartsPerHour}
-          value={settings.restartsPerHour}
-          min={0}
-          max={10}
-          unit={words.times}
-          isDisabled={readOnly}
-          onChange={(restartsPerHour) => set({ restartsPerHour })}
-        />
-      </FormGroup>
+      {numbers.map(({ name, title, ...range }) => (
+        <FormGroup key={name} label={title} fieldId={name}>
+          <NumberField
+            {...range}
+            label={words[name]}
+            value={settings[name]}
+            isDisabled={readOnly}
+            onChange={(value) => set({ [name]: value })}
+          />
+        </FormGroup>
+      ))}
       <RadioGroup label={words.hostShutdown}>
         {(['restart-elsewhere', 'migrate', 'leave'] as const).map((way) => (
           <Radio
