@@ -152,6 +152,8 @@ test('after a boot libvirt starts what it always did, and the unplugged disk is 
   await seen(/cannot use the backup repository/, 150_000);
   expect(await running('n1')).toEqual(['auto']);
   expect(await shell('n1', `ls -A ${usb}`)).toBe('');
+  await openTab(page, 'History');
+  await seen('ledger: off since n1 has booted', 240_000);
 });
 
 test('when it is lost, a new host gets its VMs and its job from the disk', async () => {

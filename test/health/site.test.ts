@@ -154,6 +154,36 @@ it('reports a VM that libvirt fails to start when a single host boots', () =>
     },
   ));
 
+it.each([
+  ['a power cut', async () => undefined, ['db']],
+  ['two in a row', (site) => site.cluster.reset('n1'), ['db']],
+  ['one, if an admin starts it', (site) => site.outcome(site.host().hypervisor.start(uuidOf('db'))), []],
+])('tells once of the VMs that a single host leaves off after %s', (_, meanwhile, names) =>
+  VmwareSite.run(
+    {
+      hosts: [],
+      vms: [],
+      linux: {
+        single: true,
+        hosts: ['n1'],
+        vms: [
+          { name: 'db', host: 'n1' },
+          { name: 'auto', host: 'n1', autostart: true },
+          { name: 'cold', host: 'n1', running: false },
+        ],
+      },
+    },
+    async (site) => {
+      await site.wait(30);
+      site.cluster.reset('n1');
+      await site.wait(60);
+      await meanwhile(site);
+      await site.wait(600);
+      expect(site.mails.flatMap((mail) => /\] (.*): off since n1/.exec(mail)?.[1] ?? [])).toEqual(names);
+    },
+  ),
+);
+
 it('counts no VM as protected that the other hosts never get to try, and warns of it', () =>
   VmwareSite.run({ linux, hosts: [], vms: [] }, async (site) => {
     const others = ['n1', 'n3'].map((name) => site.cluster.host(name));

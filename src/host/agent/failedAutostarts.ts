@@ -7,9 +7,9 @@ import { notifyInBackground } from '../notify/send.ts';
 import { readAutostarts, writeAutostarts } from '../run-files/autostarts.ts';
 
 /** libvirt starts one VM after the other. */
-const patienceMs = 3 * minuteMs;
+export const patienceMs = 3 * minuteMs;
 /** An agent that begins later was not started by the boot, and cannot know what has run. */
-const bootMs = 10 * minuteMs;
+export const bootMs = 10 * minuteMs;
 
 /** On a single host, only libvirt starts VMs at boot, and it only logs a failure. */
 export async function reportFailedAutostarts(host: Host, self: string): Promise<void> {

@@ -14,6 +14,7 @@ import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
 import { UnattendedNotifier } from './unattended.ts';
 import { reportUntriedVms, untriedLookMs } from './untriedVms.ts';
+import { vmsLeftOffReport } from './vmsLeftOff.ts';
 
 export interface WatchOptions {
   /** May answer from its last known state. */
@@ -83,6 +84,11 @@ export function beginWatches(
     every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
     every(10_000, 'check that libvirt has started its VMs', () =>
       reportFailedAutostarts({ ...host, hypervisor: shown.hypervisor }, self),
+    ),
+    every(
+      10_000,
+      'look for VMs that a boot has left off',
+      vmsLeftOffReport({ ...host, hypervisor: shown.hypervisor }, self),
     ),
     every(10_000, 'check whether restored VMs have started', () =>
       forgetStarted({ ...host, hypervisor: shown.hypervisor }),

@@ -1,0 +1,67 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import { isAlone } from '../../contract/host-api/manifest.ts';
+import { isSameJson } from '../../contract/stored/unknownFields.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import { namesOf } from '../../health/coverage/risk.ts';
+import { noteEvent } from '../history/note.ts';
+import type { Host } from '../host.ts';
+import { notifyInBackground } from '../notify/send.ts';
+import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { writeStored } from '../util/storedFile.ts';
+import { bootMs, patienceMs } from './failedAutostarts.ts';
+
+/** UUIDs. `missed`: ran before this boot, and have neither run nor been reported since. */
+const schema = z.object({
+  format: z.literal(1),
+  bootId: z.string(),
+  running: z.array(z.string()),
+  missed: z.array(z.string()),
+});
+
+/**
+ * Nothing starts the VMs without autostart when a single host has lost its power. It is no lasting problem, since they
+ * may be meant to stay off.
+ */
+export function vmsLeftOffReport(host: Host, self: string): () => Promise<void> {
+  const path = join(host.paths.state, 'last-running.json');
+  const since = host.clock.elapsed();
+  let saved: z.infer<typeof schema> | undefined;
+  const atStart = async (): Promise<z.infer<typeof schema>> => {
+    const { bootId, bootedAt } = await host.machine.identity();
+    const before = await readJsonIfExists(path, schema);
+    if (before?.bootId === bootId) return before;
+    const isBoot = before !== undefined && host.clock.now() - bootedAt < bootMs;
+    const first = {
+      format: 1 as const,
+      bootId,
+      running: [],
+      missed: isBoot ? [...before.running, ...before.missed] : [],
+    };
+    await writeStored(path, schema, first);
+    return first;
+  };
+  return async () => {
+    if (!isAlone(await host.config())) return;
+    saved ??= await atStart();
+    const { missed } = saved;
+    const vms = await host.hypervisor.vms();
+    const off = vms.filter((vm) => missed.includes(vm.uuid) && !vm.autostart && !isActive(vm.state));
+    const isDue = off.length > 0 && host.clock.elapsed() - since >= patienceMs;
+    const next = {
+      ...saved,
+      running: vms.flatMap(({ uuid, state }) => (isActive(state) ? uuid : [])).sort(),
+      missed: isDue ? [] : off.map(({ uuid }) => uuid).sort(),
+    };
+    if (isSameJson(next, saved)) return;
+    // Before the write, so that a full disk does not repeat the report.
+    saved = next;
+    if (isDue) {
+      const title = `${namesOf(off)}: off since ${self} has booted, but running before.`;
+      const remedy = 'Start each that should run. To have one start at every boot, run virsh autostart VM.';
+      notifyInBackground(host, { kind: 'vms-down', title, lines: [remedy] });
+      await noteEvent(host, { kind: 'vm-power', severity: 'warning', host: self, text: title });
+    }
+    await writeStored(path, schema, next);
+  };
+}
