@@ -9,7 +9,7 @@ import { readAutostarts, writeAutostarts } from '../run-files/autostarts.ts';
 /** libvirt starts one VM after the other. */
 export const patienceMs = 3 * minuteMs;
 /** An agent that begins later was not started by the boot, and cannot know what has run. */
-export const bootMs = 10 * minuteMs;
+const bootMs = 10 * minuteMs;
 
 /** On a single host, only libvirt starts VMs at boot, and it only logs a failure. */
 export async function reportFailedAutostarts(host: Host, self: string): Promise<void> {

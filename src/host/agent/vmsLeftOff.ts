@@ -7,9 +7,10 @@ import { namesOf } from '../../health/coverage/risk.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
+import { rm } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
-import { bootMs, patienceMs } from './failedAutostarts.ts';
+import { patienceMs } from './failedAutostarts.ts';
 
 /** UUIDs. `missed`: ran before this boot, and have neither run nor been reported since. */
 const schema = z.object({
@@ -28,21 +29,24 @@ export function vmsLeftOffReport(host: Host, self: string): () => Promise<void> 
   const since = host.clock.elapsed();
   let saved: z.infer<typeof schema> | undefined;
   const atStart = async (): Promise<z.infer<typeof schema>> => {
-    const { bootId, bootedAt } = await host.machine.identity();
+    const { bootId } = await host.machine.identity();
     const before = await readJsonIfExists(path, schema);
     if (before?.bootId === bootId) return before;
-    const isBoot = before !== undefined && host.clock.now() - bootedAt < bootMs;
-    const first = {
-      format: 1 as const,
+    return {
+      format: 1,
       bootId,
       running: [],
-      missed: isBoot ? [...before.running, ...before.missed] : [],
+      missed: [...(before?.running ?? []), ...(before?.missed ?? [])],
     };
-    await writeStored(path, schema, first);
-    return first;
   };
+  let isCleared = false;
   return async () => {
-    if (!isAlone(await host.config())) return;
+    if (!isAlone(await host.config())) {
+      // It would be outdated when the cluster shrinks again.
+      if (!isCleared) await rm(path, { force: true });
+      isCleared = true;
+      return;
+    }
     saved ??= await atStart();
     const { missed } = saved;
     const vms = await host.hypervisor.vms();
