@@ -157,7 +157,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
       {field}
       <FolderField
         on={{ clusterId, node: hosts[0] ?? backups.from.name }}
-        needed={diskBytesOn(hosts[0])}
+        needed={diskBytesOn(warning === undefined ? hosts : hosts.slice(0, 1))}
         label={words.folder}
         isRequired
         value={folder}

@@ -15,7 +15,7 @@ interface Placement {
   hostOf: (uuid: string) => string;
   /** Names of VMs. */
   withoutRoom: string[];
-  diskBytesOn: (host: string | undefined) => number;
+  diskBytesOn: (hosts: readonly string[]) => number;
   field: ReactNode;
 }
 
@@ -55,9 +55,9 @@ export function usePlacement(site: NewSite, vms: readonly ProposedVm[]): Placeme
     isSettled: running.every((vm) => points.has(vm.uuid) || hostsFor(vm).length === 1),
     hostOf: (uuid) => hostOf.get(uuid) ?? backups.from.name,
     withoutRoom,
-    diskBytesOn: (host) =>
+    diskBytesOn: (hosts) =>
       vms
-        .flatMap(({ uuid }) => (hostOf.get(uuid) === host && points.get(uuid)?.disks) || [])
+        .flatMap(({ uuid }) => (hosts.includes(hostOf.get(uuid) ?? '') && points.get(uuid)?.disks) || [])
         .reduce((sum, { size }) => sum + size, 0),
     field:
       cluster.hosts.length < 2 ? null : (
