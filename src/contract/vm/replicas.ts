@@ -68,11 +68,24 @@ export const usualLossS = (intervalS: number): number => Math.max(300, 3 * inter
 /** The loss counts until the fencing is confirmed, which may take a minute. */
 export const leastLossS = (intervalS: number): number => intervalS + 60;
 
+export const mostClones = 50;
+
+/** Which of the ESXi VMs with one UUID is replicated. */
+export const replicaOriginSchema = z.object({
+  /** Path of its `.vmx`. */
+  vmx: z.string(),
+  /** Those of the VMs that were registered beside it. */
+  clones: z.array(z.string()).max(mostClones),
+});
+export type ReplicaOrigin = z.infer<typeof replicaOriginSchema>;
+
 export const replicaSettingsSchema = z.object({
   /** The replicated VMs, by UUID. */
   vms: z.record(vmUuidSchema, replicaWishSchema),
   /** The same for VMs on ESXi. An entry rests while its VM is on KVM. */
   vmware: z.record(vmUuidSchema, vmwareWishSchema).optional(),
+  /** By UUID, as the keeper has found them. */
+  origins: z.record(vmUuidSchema, replicaOriginSchema).optional(),
   /** MiB per second that each host may send. 0 means no limit. */
   limit: z.number().int().min(0).max(100_000),
 });
@@ -135,6 +148,8 @@ export const heldReplicaSchema = named.extend({
   from: host,
   /** Set if that is an ESXi host. */
   ofVmware: z.literal(true).optional(),
+  /** Path of the `.vmx` there. */
+  vmx: z.string().optional(),
   /** Seconds of writes that a start from it would lose, at most. Absent if it cannot start. */
   lossS: z.number().optional(),
   /** Why no failover starts it, to follow a colon. */

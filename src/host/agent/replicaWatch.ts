@@ -5,10 +5,11 @@ import { count } from '../../util/words.ts';
 import { kvmCopyId, type NamedVm, standingOf, vmxOfCopy } from '../copies/entry.ts';
 import { vmwareSightings } from '../copies/locate.ts';
 import { knownCopies } from '../copies/store.ts';
-import { configOf, type Host, nodeNameOf } from '../host.ts';
+import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { localDisksOf } from '../replicas/localDisks.ts';
-import { replicasFolder } from '../replicas/records.ts';
+import { isClone, noteOrigins } from '../replicas/origins.ts';
+import { heldReplicas, replicasFolder } from '../replicas/records.ts';
 import { fetchReplicaSettings, replicaSettings } from '../replicas/settings.ts';
 import { readSending, replicaTrouble, replicaTroublesName, replicatedOnEsxi } from '../replicas/status.ts';
 import { activityWriter } from '../run-files/activity.ts';
@@ -34,7 +35,7 @@ const unused = (name: string, host: string): Finding => ({
   host,
   subject: name,
   title: `${name} has no local disks on ${host} any more, so its replica is not renewed.`,
-  remedy: 'If it was deleted or is on shared storage now, end its replication with "vmcl replica remove".',
+  remedy: `If it was deleted on purpose or is on shared storage now, run "vmcl replica remove". If it is lost, switch ${host} off, and start the VM from its replica.`,
 });
 
 /** Keeps the sender of this host running while there are replicas, and reports those that would not start. */
@@ -63,6 +64,9 @@ export class ReplicaWatch {
     const host = this.#host;
     // The copy on this host does meanwhile.
     await fetchReplicaSettings(host).catch(() => undefined);
+    await noteOrigins(host).catch((error: unknown) =>
+      host.log.info({ error }, 'cannot record which ESXi VMs are clones; retrying'),
+    );
     const { vms, vmware = {} } = await replicaSettings(host);
     const replicated = Object.keys(vms).join();
     if (replicated !== this.#replicated) this.#onSettings();
@@ -88,7 +92,7 @@ export class ReplicaWatch {
     const [self, now, before] = [await nodeNameOf(host), host.clock.elapsed(), this.#troubled];
     const { found, gone } = await this.#judge(wishes, self);
     found.push(...(await this.#judgeOnEsxi(ofVmware)));
-    gone.push(...(await goneFromEsxi(host, ofVmware)));
+    gone.push(...(await goneFromEsxi(host, ofVmware)), ...(await goneWithHost(host, wishes, self)));
     const [problems, news, ended]: [Finding[], Finding[], string[]] = [[], [], []];
     this.#troubled = new Map();
     for (const { uuid, name, trouble, from = self } of found) {
@@ -181,7 +185,8 @@ export class ReplicaWatch {
 async function goneFromEsxi(host: Host, wishes: ReplicaSettings['vms']): Promise<Finding[]> {
   const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
   if (keeper === undefined || keeper.hosts.some(({ state }) => state === undefined)) return [];
-  const [self, record, seen] = await Promise.all([
+  const [settings, self, record, seen] = await Promise.all([
+    replicaSettings(host),
     nodeNameOf(host),
     knownCopies(host),
     vmwareSightings(host),
@@ -190,12 +195,31 @@ async function goneFromEsxi(host: Host, wishes: ReplicaSettings['vms']): Promise
     const { current, order } = record.get(uuid) ?? {};
     const isOnKvm =
       order !== undefined || (current !== undefined && vmxOfCopy(current.copy.id) === undefined);
-    return isOnKvm || seen.some((vm) => vm.uuid === uuid)
+    return isOnKvm ||
+      seen.some((vm) => vm.uuid === uuid && !isClone(settings, { uuid, vmx: vmxOfCopy(vm.id) }))
       ? []
       : {
           ...unused(name, self),
           title: `No ESXi host has ${name} any more, so its replica is not renewed.`,
-          remedy: `If it is lost, start it from its replica: "vmcl replica start". If you have deleted it, run "vmcl replica remove".`,
+          remedy: `If it is lost, start it from its replica: "vmcl replica start". If you have deleted it, or a clone has replaced it, run "vmcl replica remove".`,
         };
   });
+}
+
+/** No other host reports a VM whose own host has left the cluster. */
+async function goneWithHost(host: Host, wishes: ReplicaSettings['vms'], self: string): Promise<Finding[]> {
+  const [record, cluster] = await Promise.all([knownCopies(host), clusterHosts(host)]);
+  const found: Finding[] = [];
+  for (const [uuid, { name }] of Object.entries(wishes)) {
+    const { id, copy } = record.get(uuid)?.current ?? {};
+    if (copy === undefined || cluster?.hosts.includes(copy.host) !== false) continue;
+    const held = await heldReplicas.read(host, uuid);
+    if (held?.isReady === true && held.vmware === undefined && held.generation === id)
+      found.push({
+        ...unused(name, self),
+        title: `${copy.host} has left the cluster with ${name}, and ${self} still has its replica.`,
+        remedy: `If the VM is lost, run "vmcl replica start" on ${self}. Otherwise run "vmcl replica remove".`,
+      });
+  }
+  return found;
 }

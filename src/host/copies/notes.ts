@@ -1,12 +1,13 @@
 import type { CopyEntry } from '../../contract/vm/copies.ts';
 import { lossInWords } from '../../contract/vm/replicas.ts';
 import type { Host } from '../host.ts';
+import { hasLeftVmware } from '../replicas/generation.ts';
+import { replicaSettings } from '../replicas/settings.ts';
 import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import type { NamedVm } from './entry.ts';
 import { isPointOf } from './entry.ts';
 import type { Located } from './locate.ts';
 import { poll } from './poll.ts';
-import { knownCopies } from './store.ts';
 import { lastSeenVms, listedHosts } from './vmLists.ts';
 import { generationText } from './words.ts';
 /** What the preview of a restore says about other copies. */
@@ -28,8 +29,6 @@ export async function oldHostNotes(
     return 'It is kept, and does not start unless libvirt still has its autostart.';
   };
   const notes = [
-    ...(off.length === 0 ? [] : await replicaNotes(host, { uuid, name }, off)),
-    ...(silentVmware.length === 0 ? [] : await esxiReplicaNotes(host, { uuid, name })),
     ...off.map(
       (other) =>
         `${other} is off. If it has ${name}, that copy becomes outdated, even if its data is newer. ${fateOn(other)}`,
@@ -48,28 +47,28 @@ export async function oldHostNotes(
 const replicaNote = (holder: string, name: string, lossS: number): string =>
   `${holder} has a replica of ${name} that lacks at most ${lossInWords(lossS)}, and is given up with this. To keep that data, start the VM from its replica instead.`;
 
-async function esxiReplicaNotes(host: Host, { uuid, name }: NamedVm): Promise<string[]> {
+/** A replica that is no longer renewed may be all that is left of the VM's last data. */
+export async function replicaNotes(host: Host, { uuid, name }: NamedVm): Promise<string[]> {
+  const { vms, vmware = {} } = await replicaSettings(host);
+  if (!(uuid in vms || uuid in vmware)) return [];
   const { answers } = await poll(host, 'members', (other) =>
     host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
   );
-  return [...answers.values()].flatMap(({ onEsxi = {} }) => {
-    const { host: holder = '', lossS } = onEsxi[uuid] ?? {};
-    return lossS === undefined ? [] : replicaNote(holder, name, lossS);
-  });
-}
-
-async function replicaNotes(host: Host, { uuid, name }: NamedVm, off: readonly string[]): Promise<string[]> {
-  if (!(await knownCopies(host)).has(uuid)) return [];
-  const { answers } = await poll(host, 'members', (other) =>
-    host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
-  );
-  return [...answers].flatMap(([other, { held }]) =>
-    held.flatMap(({ lossS, ...replica }) =>
-      replica.uuid === uuid && lossS !== undefined && off.includes(replica.from)
-        ? replicaNote(other, name, lossS)
-        : [],
-    ),
-  );
+  const sent = [...answers.values()].flatMap((each) => each.sent).filter((each) => each.uuid === uuid);
+  if (sent.some(({ from, error }) => from === undefined && (error?.kind ?? 'busy') === 'busy')) return [];
+  const losses = new Map<string, number>();
+  for (const [other, { held, onEsxi = {} }] of answers)
+    for (const { host: holder = other, lossS } of [
+      onEsxi[uuid] ?? [],
+      held.filter((each) => each.uuid === uuid).map((each) => ({ ...each, host: other })),
+    ].flat())
+      if (lossS !== undefined) losses.set(holder, lossS);
+  // Only a start looks on the datastores for that of a VM which no host lists.
+  if (losses.size === 0 && uuid in vmware && !(await hasLeftVmware(host, uuid)))
+    return [
+      `${name} may have a replica with newer data, which is given up with this. "vmcl replica start" shows its age.`,
+    ];
+  return [...losses].map(([holder, lossS]) => replicaNote(holder, name, lossS));
 }
 
 /** For a VM that comes to another Linux host. */

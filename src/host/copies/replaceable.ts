@@ -5,7 +5,7 @@ import { withHost } from '../vmware/hosts/reach.ts';
 import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
 import { type Located, locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
-import { discardedPointNotes, oldHostNotes } from './notes.ts';
+import { discardedPointNotes, oldHostNotes, replicaNotes } from './notes.ts';
 import { mustNotHaveLeftSince } from './order.ts';
 import { lastSeenVms } from './vmLists.ts';
 import { mayRunThere } from './words.ts';
@@ -94,6 +94,7 @@ export async function mustBeReplaceable(
       .map(
         (copy) => `Its copy on ${copy.host} becomes outdated. It is kept, and Minime no longer starts it.`,
       ),
+    ...(await replicaNotes(host, vm)),
     ...(isDefinedHere ? [] : await oldHostNotes(host, vm, found, wasOnVmware)),
     ...discardedPointNotes(entry, point),
     ...(await leftWithHostNotes(host, vm, entry, found)),

@@ -4,7 +4,6 @@ import {
   type DispatchCallParams,
   type DispatchCallResult,
 } from '../../contract/host-api/dispatchProtocol.ts';
-import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import { pause } from '../../util/time.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { copyIdOf, kvmCopyId, type NamedVm } from '../copies/entry.ts';
@@ -13,7 +12,7 @@ import { withOrder } from '../copies/order.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type MigrationOptions, type VmRecord } from '../ports/hypervisor.ts';
 import { openDefinition, signedDefinition } from '../replicas/definition.ts';
-import { localDisksOf } from '../replicas/localDisks.ts';
+import { localDisksOf, overlayOf } from '../replicas/localDisks.ts';
 import { disksInUse, disksLock, goingFirst, replicaInUse, replicaLock } from '../replicas/locks.ts';
 import { replicasRunPath } from '../replicas/loss.ts';
 import { type Held, heldReplicas, type LocalDiskFile, replicaSources } from '../replicas/records.ts';
@@ -56,16 +55,15 @@ async function mustHaveNoSnapshots(host: Host, uuid: string): Promise<void> {
     });
 }
 
-const targetsOf = (disks: readonly LocalDiskFile[]): string[] => disks.map(({ target }) => target);
-
 /** libvirt would move the definition of a disk that has no replica, and leave its file behind. */
 async function mustHaveDisks(host: Host, uuid: string, covered: readonly LocalDiskFile[]): Promise<void> {
   const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
   if (vm === undefined) return;
   const { disks, obstacle } = localDisksOf(vm.spec, () => false);
   if (obstacle !== undefined) throw new MinimeError(obstacle);
-  // Not by path: those are the overlays' by now.
-  if (!isSameJson(targetsOf(disks), targetsOf(covered)))
+  const isCovered = ({ target, path }: LocalDiskFile): boolean =>
+    covered.some((disk) => disk.target === target && [disk.path, overlayOf(disk.path)].includes(path));
+  if (disks.length !== covered.length || !disks.every(isCovered))
     throw new MinimeError({
       kind: 'conflict',
       message: 'Its disks were changed during the move.',
@@ -113,7 +111,7 @@ export async function moveWithReplica(
         const move = { ...source.move, mark: await untilPlaced(host, uuid, to, receiving, options.signal) };
         await replicaSources.write(host, { ...source, move });
         await mustHaveDisks(host, uuid, source.disks);
-        await migrate({ overlays: { mark: move.mark, targets: targetsOf(source.disks) } });
+        await migrate({ overlays: { mark: move.mark, targets: source.disks.map(({ target }) => target) } });
         void host.peers.call(to, 'replica.migrated', { uuid, pass }, answering).catch(() => undefined);
         const definition = await signedDefinition(host, vm, {
           ...(await host.hypervisor.content(uuid)),

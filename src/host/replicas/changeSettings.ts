@@ -8,6 +8,7 @@ import {
 } from '../../contract/vm/replicas.ts';
 import { siteHosts } from '../../planner/vmware/planInput.ts';
 import { lacksStorage, whyNoReplica } from '../../planner/vmware/replicaPeers.ts';
+import { type NamedVm } from '../copies/entry.ts';
 import { poll } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
@@ -18,6 +19,7 @@ import { onlineMembers } from '../survey/members.ts';
 import { keptVms } from '../vmware/hosts/keptVms.ts';
 import { mustKeepVmware, readVmwareSettings } from '../vmware/hosts/settings.ts';
 import { hasLeftVmware } from './generation.ts';
+import { isClone } from './origins.ts';
 import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settings.ts';
 
 export async function changeReplicaSettings(
@@ -34,21 +36,15 @@ export async function changeReplicaSettings(
   await mustHaveQuorum(host, 'change replicas');
   if (all.length > 0) await mustAllKnowReplicas(host, hosts);
   const before = await replicaDocument.read(host.engine);
-  const [record, online] = await Promise.all([knownCopies(host), onlineMembers(host.engine)]);
-  for (const uuid of Object.keys(vms).filter((each) => vms[each] === null)) {
-    const holder = record.get(uuid)?.current?.copy.host ?? '';
-    if (hosts.includes(holder) && !online.includes(holder))
-      throw new MinimeError({
-        kind: 'conflict',
-        message: `${holder} is not online, so the replica may be all that is left of ${before.vms[uuid]?.name ?? uuid}.`,
-        remedy:
-          'First start the VM from its replica, bring that host back, or remove that host from the cluster.',
-      });
-  }
+  for (const uuid of Object.keys(vms).filter((each) => vms[each] === null))
+    await mustBeDeletable(host, { uuid, name: before.vms[uuid]?.name ?? uuid }, hosts);
   await replicaDocument.change(host.engine, (now) => ({
     limit: limit ?? now.limit,
     vms: withoutNulls({ ...now.vms, ...vms }),
     vmware: withoutNulls({ ...now.vmware, ...vmware }),
+    origins:
+      now.origins &&
+      Object.fromEntries(Object.entries(now.origins).filter(([uuid]) => vmware[uuid] !== null)),
   }));
   await fetchReplicaSettings(host);
   const lines = Object.entries({ ...vms, ...vmware }).map(([uuid, wish]) =>
@@ -68,6 +64,28 @@ export async function changeReplicaSettings(
     });
 }
 
+/** For a VM on KVM. */
+async function mustBeDeletable(host: Host, { uuid, name }: NamedVm, hosts: readonly string[]): Promise<void> {
+  const source = (await knownCopies(host)).get(uuid)?.current?.copy.host ?? '';
+  if (!hosts.includes(source)) return;
+  if (!(await onlineMembers(host.engine)).includes(source))
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${source} is not online, so the replica may be all that is left of ${name}.`,
+      remedy:
+        'First start the VM from its replica, bring that host back, or remove that host from the cluster.',
+    });
+  const { sent } = await host.peers.call(source, 'replica.list', {}, { timeoutMs: 10_000 });
+  const { error } = sent.find((each) => each.uuid === uuid) ?? {};
+  if (error?.kind === 'not-found' && error.host === source)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `The replica may be all that is left of ${name}.`,
+      cause: error.message,
+      remedy: error.remedy,
+    });
+}
+
 const withoutNulls = <T>(all: Record<string, T | null>): Record<string, T> =>
   Object.fromEntries(Object.entries(all).flatMap(([uuid, wish]) => (wish === null ? [] : [[uuid, wish]])));
 
@@ -84,7 +102,8 @@ async function mustSuitVmware(
   if (wish === null && (settings.hosts.length === 0 || (await hasLeftVmware(host, uuid)))) return;
   await mustKeepVmware(host);
   const all = siteHosts({ settings, keeper: (await readVmwareStatus(host)).keeper });
-  const vm = (await keptVms(host)).find((each) => each.uuid === uuid);
+  const replicas = await replicaSettings(host);
+  const vm = (await keptVms(host, replicas.origins)).find((each) => each.uuid === uuid);
   if (wish === null) {
     const home = all.find((each) =>
       each.state?.vms.some(
@@ -100,8 +119,13 @@ async function mustSuitVmware(
       'First start the VM from its replica, repair that host, or remove that host from Minime.',
     );
   }
+  if (vm !== undefined && isClone(replicas, vm))
+    throw refused(
+      `${wish.name} is a clone of a VM that still has a replica.`,
+      'Give it a UUID of its own, or first delete that replica with "vmcl replica remove".',
+    );
   if (vm === undefined) throw refused(`No VMware host has ${wish.name}.`, 'It may be on KVM already.');
-  if (wish.peer === vm.host && (await replicaSettings(host)).vmware?.[uuid]?.peer !== vm.host)
+  if (wish.peer === vm.host && replicas.vmware?.[uuid]?.peer !== vm.host)
     throw refused(`${vm.name} is on ${vm.host} itself.`, 'Choose another host.');
   const obstacle = whyNoReplica(vm, wish, { ...settings, all, linux });
   if (obstacle !== undefined) throw new MinimeError(obstacle);

@@ -63,3 +63,6 @@ export function mustBeReplicable(xml: string, disks: readonly LocalDiskFile[], f
       );
   }
 }
+
+/** Takes the writes to a disk during a move. */
+export const overlayOf = (path: string): string => `${path}.minime-move`;

@@ -105,7 +105,7 @@ export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Pro
 function judged({ renewals, copies, settings, now }: Grounds, held: Held, fate?: HostFate): HeldReplica {
   const { uuid, name, vmware } = held;
   const from = vmware?.host ?? held.from;
-  const of = { uuid, name, from, ofVmware: vmware && (true as const) };
+  const of = { uuid, name, from, ofVmware: vmware && (true as const), vmx: vmware?.vmx };
   if (!held.isReady) return { ...of, obstacle: 'its replica there is not complete' };
   if (generationIn(copies.get(uuid)) !== held.generation)
     return {

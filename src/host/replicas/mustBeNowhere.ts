@@ -1,18 +1,22 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { type NamedVm, standingOf } from '../copies/entry.ts';
+import { type NamedVm, standingOf, vmxOfCopy } from '../copies/entry.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { readEntry } from '../copies/majority.ts';
 import { type Host } from '../host.ts';
+import { isClone } from './origins.ts';
+import { replicaSettings } from './settings.ts';
 
 /** Before a replica starts without a fencing: its ESXi host `from` was removed, or answers and no longer has the VM. */
 export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Promise<void> {
-  const [entry, { copies, silentVmware }] = await Promise.all([
+  const [settings, entry, { copies, silentVmware }] = await Promise.all([
+    replicaSettings(host),
     readEntry(host, vm),
     locateCopies(host, vm.uuid, { everyVmwareHost: true }),
   ]);
   const holder =
-    copies.find(({ id }) => standingOf(entry, id) === 'current')?.host ??
-    silentVmware.find((name) => name === from);
+    copies.find(
+      ({ id }) => standingOf(entry, id) === 'current' && !isClone(settings, { ...vm, vmx: vmxOfCopy(id) }),
+    )?.host ?? silentVmware.find((name) => name === from);
   if (holder !== undefined)
     throw new MinimeError({
       kind: 'conflict',

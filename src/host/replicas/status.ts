@@ -140,17 +140,18 @@ export async function replicaTroubles(
 /** Empty unless this host is the keeper. Also those that their host calls invalid, as after the loss of a datastore. */
 export async function replicatedOnEsxi(
   host: Host,
-): Promise<(NamedVm & { from: string; isSilent: boolean; replica: VmwareReplica })[]> {
+): Promise<(NamedVm & { from: string; vmx: string; isSilent: boolean; replica: VmwareReplica })[]> {
   const { vmware: wishes = {} } = await replicaSettings(host);
   const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
   return (keeper?.hosts ?? []).flatMap(({ name: from, state, silent }) =>
-    (state?.vms ?? []).flatMap(({ uuid, lastUuid, name, replica }) =>
+    (state?.vms ?? []).flatMap(({ uuid, lastUuid, name, vmx, replica }) =>
       replica === undefined
         ? []
         : {
             uuid: lastUuid ?? uuid,
             name: wishes[lastUuid ?? '']?.name ?? name,
             from,
+            vmx,
             isSilent: silent !== undefined,
             replica,
           },

@@ -81,7 +81,7 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
     return move.phase === 'moved' ? move.to : undefined;
   };
   const replicaOf = (uuid: string, vmx: string): VmwareReplica | undefined =>
-    isOutdatedOnVmware(record, { uuid, vmx }) ? undefined : situation.replicas?.get(uuid);
+    isOutdatedOnVmware(record, { uuid, vmx }) ? undefined : situation.replicas?.get(vmx);
   const problems: Finding[] = [];
   const hosts = watches.map((watch): VmwareHostView => {
     const { reached, state, live, silent, copiedAt } = watch;

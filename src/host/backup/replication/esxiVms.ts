@@ -11,6 +11,7 @@ import { knownCopies } from '../../copies/store.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { generationIn } from '../../replicas/generation.ts';
+import { isClone } from '../../replicas/origins.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { type KeptVm, keptVms } from '../../vmware/hosts/keptVms.ts';
 import { reach } from '../../vmware/hosts/reach.ts';
@@ -50,7 +51,7 @@ export class EsxiVms implements ReplicatedVms {
   }
 
   async sight(
-    { vmware: wishes = {} }: ReplicaSettings,
+    { vmware: wishes = {}, origins }: ReplicaSettings,
     senders: ReadonlyMap<string, VmSender>,
   ): Promise<Sighted[]> {
     const { host } = this.#platform;
@@ -59,7 +60,7 @@ export class EsxiVms implements ReplicatedVms {
     if (this.#keeperSince === undefined) return [];
     const isNew = host.clock.elapsed() - this.#keeperSince < graceMs;
     const [kept, settings, copies, cluster] = await Promise.all([
-      keptVms(host),
+      keptVms(host, origins),
       readVmwareSettings(host),
       knownCopies(host),
       clusterHosts(host),
@@ -67,7 +68,7 @@ export class EsxiVms implements ReplicatedVms {
     const [all, linux] = [siteHosts({ settings, keeper }), cluster?.hosts ?? []];
     return kept.flatMap((vm): Sighted | [] => {
       const [wish, sender] = [wishes[vm.uuid], senders.get(vm.uuid)];
-      if (wish === undefined) return [];
+      if (wish === undefined || isClone({ origins }, vm)) return [];
       const fit = all.filter((peer) => peer.name !== vm.host && whyNoPeer(vm, peer, all) === undefined);
       const wanted = wish.peer === vm.host ? undefined : wish.peer;
       // The VMs of one host fail over together.
@@ -103,7 +104,8 @@ export class EsxiVms implements ReplicatedVms {
         vm,
         from: vm.host,
         wish,
-        generation,
+        // The replica of other files does not start either.
+        generation: `${generation} ${vm.vmx}`,
         wanted,
         restMs: 1000 * (shortestVmwareIntervalS - shortestIntervalS / 2),
         obstacle:

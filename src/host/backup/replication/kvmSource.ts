@@ -5,7 +5,7 @@ import { type Host, nodeNameOf } from '../../host.ts';
 import { type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
 import { definitionDigest, signedDefinition } from '../../replicas/definition.ts';
 import { generationToSend } from '../../replicas/generation.ts';
-import { mustBeReplicable } from '../../replicas/localDisks.ts';
+import { mustBeReplicable, overlayOf } from '../../replicas/localDisks.ts';
 import { type LocalDiskFile, type PassBase } from '../../replicas/records.ts';
 import { stat } from '../../util/files.ts';
 import { type Images } from '../images/images.ts';
@@ -13,7 +13,7 @@ import { changeDefinition } from '../restore/kvm/definition.ts';
 import { stampPrefix } from '../sources/diskStamp.ts';
 import { type DiskSnapshot } from '../sources/source.ts';
 import { type FrozenVm, type PassSource } from './pass.ts';
-import { overlayOf, type Replicating } from './ports.ts';
+import { type Replicating } from './ports.ts';
 
 interface KvmVm {
   vm: VmRecord;

@@ -8,16 +8,17 @@ import { kvmCopyId, standingOf } from '../../copies/entry.ts';
 import { knownCopies } from '../../copies/store.ts';
 import { configOf, type Host } from '../../host.ts';
 import { type VmRecord } from '../../ports/hypervisor.ts';
-import { localDisksOf } from '../../replicas/localDisks.ts';
+import { localDisksOf, overlayOf } from '../../replicas/localDisks.ts';
 import { disksInUse } from '../../replicas/locks.ts';
 import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
 import { wishedPeers } from '../../replicas/status.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { isSharedPath } from '../../util/sharedPaths.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
+import { hasFile } from '../targets/replica/replicaFiles.ts';
 import { choosePeer, plannedHosts, viewOfPeers } from './choosePeer.ts';
 import { kvmSource, offStamp } from './kvmSource.ts';
-import { overlayOf, type Replicating } from './ports.ts';
+import { type Replicating } from './ports.ts';
 import { assignedIn, type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
 
 const askPeersEveryMs = 10 * minuteMs;
@@ -74,7 +75,10 @@ export class KvmVms implements ReplicatedVms {
         wish,
         run,
         generation,
-        obstacle: obstacle ?? whyNotNow(vm, run),
+        obstacle:
+          obstacle ??
+          whyNotNow(vm, run) ??
+          (writes === '' ? await lostDisk(platform, disks, nodeName) : undefined),
         mark: [generation, vm.definitionHash, run, writes].join(),
         wanted: [wished.get(vm.uuid), wish.peer].find(
           (name) => name !== nodeName && dispatch?.hosts[name ?? ''] !== undefined,
@@ -107,6 +111,23 @@ export class KvmVms implements ReplicatedVms {
           peer.trials?.find((trial) => trial.uuid === uuid)?.failure !== undefined);
     }
   }
+}
+
+/** Its kind and host keep the replica from being deleted. */
+async function lostDisk(
+  { images }: Replicating,
+  disks: readonly LocalDiskFile[],
+  self: string,
+): Promise<ErrorInfo | undefined> {
+  for (const { path } of disks)
+    if (!(await hasFile(images, path).catch(() => false)))
+      return {
+        kind: 'not-found',
+        host: self,
+        message: `${self} cannot find its disk ${path}.`,
+        remedy: `If that is lost, switch ${self} off, and start the VM from its replica. If you no longer need the VM, undefine it.`,
+      };
+  return undefined;
 }
 
 /** It holds until the next round. */

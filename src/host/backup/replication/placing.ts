@@ -4,6 +4,7 @@ import { mustBeTheVm, resumeOnKvm } from '../../copies/gate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { nodeNameOf } from '../../host.ts';
 import { openDefinition } from '../../replicas/definition.ts';
+import { overlayOf } from '../../replicas/localDisks.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
 import { heldReplicas, replicaSources } from '../../replicas/records.ts';
 import { withLogApplied } from '../targets/replica/openReplica.ts';
@@ -16,7 +17,7 @@ import {
   removeFile,
 } from '../targets/replica/replicaFiles.ts';
 import { localStore } from '../targets/replica/store.ts';
-import { overlayOf, type Replicating } from './ports.ts';
+import { type Replicating } from './ports.ts';
 
 /* A replica becomes the VM's disks. The caller holds `replicaLock`. */
 

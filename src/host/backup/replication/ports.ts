@@ -35,5 +35,3 @@ export interface Replicating extends ReplicaStorage {
   source: BackupSource;
   replication: Replication;
 }
-
-export const overlayOf = (path: string): string => `${path}.minime-move`;

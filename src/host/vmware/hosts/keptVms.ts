@@ -13,9 +13,12 @@ export interface KeptVm extends VmwareVmView {
 
 /**
  * The VMware VMs that this host looks after, as the keeper last saw them, each UUID once. Asks no VMware host. Those of a
- * silent host are among them, so that their backups fail aloud.
+ * silent host are among them, so that their backups fail aloud. `preferred`: by UUID, if several VMs have it.
  */
-export async function keptVms(host: Host): Promise<KeptVm[]> {
+export async function keptVms(
+  host: Host,
+  preferred: Readonly<Record<string, { vmx: string }>> = {},
+): Promise<KeptVm[]> {
   const { keeper } = await readVmwareStatus(host);
   if (keeper === undefined) return [];
   const moves = new Map((await kvmMoves.read(host.engine)).moves.map((move) => [move.uuid, move]));
@@ -24,7 +27,10 @@ export async function keptVms(host: Host): Promise<KeptVm[]> {
       const move = moves.get(vm.uuid);
       if (!vm.valid || vm.uuid === '' || vm.outdated === true || (move !== undefined && isOnKvm(move)))
         return [];
-      const rank = (silent === undefined ? 2 : 0) + (vm.power === 'on' ? 1 : 0);
+      const rank =
+        (preferred[vm.uuid]?.vmx === vm.vmx ? 4 : 0) +
+        (silent === undefined ? 2 : 0) +
+        (vm.power === 'on' ? 1 : 0);
       return { rank, vm: { ...vm, host: name, isSwitching: move?.phase === 'switching' } };
     }),
   );

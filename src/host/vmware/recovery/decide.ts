@@ -181,7 +181,7 @@ function lastResort(
     reasons,
   } as const;
   const replica = replicaFor(observation, vm);
-  const holder = observation.replicas.get(vm.uuid)?.host;
+  const holder = observation.replicas.get(vm.vmx)?.host;
   if (replica === undefined && holder !== undefined)
     return {
       ...stays,
@@ -199,7 +199,7 @@ function lastResort(
       },
     };
   if (
-    kvmTargetOf(observation, vm.uuid) === undefined ||
+    kvmTargetOf(observation, vm) === undefined ||
     planned.cause === 'rule' ||
     statuses.get(vm.from)?.live !== undefined
   )

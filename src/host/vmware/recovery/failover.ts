@@ -126,6 +126,7 @@ export class EsxiFailover {
       statuses,
       restarts,
       replicas: this.outlook.replicas,
+      origins: this.outlook.origins,
       copies,
       log: host.log,
       busy: this.#steps.busy,
@@ -140,7 +141,7 @@ export class EsxiFailover {
     const { plan, verdicts = new Map() } =
       hasHeard && failover.down.length > 0 ? decide(failover, observation, views()) : {};
     // It is not reported as down before its replica was looked for.
-    for (const vm of failover.down) if (this.outlook.isSought(vm.uuid)) verdicts.delete(vm);
+    for (const vm of failover.down) if (this.outlook.isSought(vm.vmx)) verdicts.delete(vm);
     this.#starter.reconcile(observation, verdicts, byName);
     const runsOn = [...statuses].find(([, { state }]) =>
       state?.vms.some(({ uuid, power }) => uuid === this.#ownUuid && power === 'on'),

@@ -47,10 +47,10 @@ export function failoverFindings(
         `A stop of ${host} is planned, so its VMs do not fail over.`,
         'It ends when the host is back and out of maintenance mode, or when you end it.',
       );
-    for (const { uuid, name } of wanted)
+    for (const { uuid, vmx, name } of wanted)
       if (
         points !== undefined &&
-        !observation.replicas.has(uuid) &&
+        !observation.replicas.has(vmx) &&
         settings.toKvm?.[uuid] !== undefined &&
         points[uuid] === undefined
       )
@@ -61,8 +61,8 @@ export function failoverFindings(
           `Back it up to ${settings.toKvm[uuid].repository}.`,
           name,
         );
-    for (const { uuid, name } of wanted)
-      if (kvmTargetOf(observation, uuid) !== undefined && noRoom.has(uuid))
+    for (const { uuid, vmx, name } of wanted)
+      if (kvmTargetOf(observation, { uuid, vmx }) !== undefined && noRoom.has(uuid))
         found.push({
           id: 'vmware-no-room',
           severity: 'warning',

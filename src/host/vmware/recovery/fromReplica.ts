@@ -12,9 +12,9 @@ import { entryOf, type FailoverState, type PendingVm, recordEntryOf } from './st
 /** With the loss that an admin has accepted as its limit. A host that answers has newer data. */
 export function replicaFor(
   { replicas, statuses }: Observation,
-  { uuid, from, acceptedS = 0 }: PendingVm,
+  { vmx, from, acceptedS = 0 }: PendingVm,
 ): VmwareReplica | undefined {
-  const replica = statuses.get(from)?.live === undefined ? replicas.get(uuid) : undefined;
+  const replica = statuses.get(from)?.live === undefined ? replicas.get(vmx) : undefined;
   return replica && { ...replica, mostLossS: Math.max(replica.mostLossS, acceptedS) };
 }
 
@@ -31,11 +31,11 @@ export function leaveFor(
 
 /** Where a VM goes on KVM. No restore point stands in for a replica, whose host may only be booting. */
 export function kvmTargetOf(
-  { replicas, settings }: Pick<Observation, 'replicas' | 'settings'>,
-  uuid: string,
+  { replicas, settings, origins }: Pick<Observation, 'replicas' | 'settings' | 'origins'>,
+  { uuid, vmx }: Pick<PendingVm, 'uuid' | 'vmx'>,
 ): (KvmFallback & { isReplica?: true }) | undefined {
-  const { host = '', onKvm } = replicas.get(uuid) ?? {};
-  if (!replicas.has(uuid)) return settings.toKvm?.[uuid];
+  const { host = '', onKvm } = replicas.get(vmx) ?? {};
+  if (!replicas.has(vmx)) return origins?.[uuid] === undefined ? settings.toKvm?.[uuid] : undefined;
   // Every move has these. The replica knows its own paths.
   return onKvm && { to: host, folder: libvirtPaths.images, repository: '', isReplica: true };
 }

@@ -26,7 +26,7 @@ export class KvmOutlook {
     const host = this.#host;
     const { toKvm = {} } = observation.settings;
     const groups = failover.hosts.map(({ wanted }) =>
-      wanted.filter(({ uuid }) => kvmTargetOf(observation, uuid) !== undefined),
+      wanted.filter((vm) => kvmTargetOf(observation, vm) !== undefined),
     );
     const vms = groups
       .flat()

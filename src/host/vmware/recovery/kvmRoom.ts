@@ -49,7 +49,7 @@ export async function surveyLinux(host: Host): Promise<LinuxHost[]> {
  */
 export function placeOnKvm(
   linux: readonly LinuxHost[],
-  { policy, now, ...known }: Pick<Observation, 'policy' | 'settings' | 'replicas' | 'now'>,
+  { policy, now, ...known }: Pick<Observation, 'policy' | 'settings' | 'replicas' | 'origins' | 'now'>,
   vms: readonly (Facts & Partial<Pick<PendingVm, 'failedOn'>>)[],
   arriving: readonly Arriving[] = [],
 ): Map<string, { host: string } | { whyNot: string }> {
@@ -72,7 +72,7 @@ export function placeOnKvm(
     if (!all.has(vm.uuid) && isLinux(vm.to))
       all.set(vm.uuid, { ...figures(vm), host: vm.to, starting: true });
   for (const vm of vms) {
-    const { to = '', repository = '', isReplica } = kvmTargetOf(known, vm.uuid) ?? {};
+    const { to = '', repository = '', isReplica } = kvmTargetOf(known, vm) ?? {};
     const excludedHosts = [
       ...linux.flatMap(({ name }) =>
         isReplica && name !== to ? { host: name, reason: 'it has no replica there' } : [],

@@ -11,7 +11,7 @@ export function mustBeHeld(
   const { settings, statuses } = observation;
   if (home.known.protected !== true || vm.uuid === keeperUuid) return false;
   const isUnlocked = vm.disks.some(({ shared }) => shared) || home.unlocked.get(vm.vmx);
-  if (settings.toKvm?.[vm.uuid] !== undefined || observation.replicas.has(vm.uuid) || isUnlocked === true)
+  if (settings.toKvm?.[vm.uuid] !== undefined || observation.replicas.has(vm.vmx) || isUnlocked === true)
     return true;
   const all = [...statuses.values()];
   const isUnasked = ({ state, silentSince }: HostStatus): boolean =>

@@ -1,6 +1,6 @@
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
-import { type VmwareReplica } from '../../../contract/vm/replicas.ts';
+import { type ReplicaSettings, type VmwareReplica } from '../../../contract/vm/replicas.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { type CopyRecord, isOutdatedOnVmware } from '../../copies/entry.ts';
@@ -38,8 +38,9 @@ export interface Observation {
   statuses: ReadonlyMap<string, HostStatus>;
   restarts: readonly PendingRestart[];
   copies: CopyRecord;
-  /** By UUID. */
+  /** By `.vmx`. */
   replicas: ReadonlyMap<string, VmwareReplica>;
+  origins?: ReplicaSettings['origins'];
   /** The keys of the steps that are in progress. */
   busy: ReadonlySet<string>;
   /** By UUID: the Linux host that ran it a short while ago. */

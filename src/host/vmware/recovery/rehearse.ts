@@ -39,7 +39,7 @@ export async function rehearseLoss(
     const staysDown = (reasons: string[]): RehearsedVm => ({ uuid, name, outcome: 'stays-down', reasons });
     if (verdict.kind === 'start') return { ...byPlan, outcome: 'starts', host: verdict.host };
     if (verdict.kind === 'down') return staysDown(verdict.reasons ?? [verdict.why.cause]);
-    const { lossS } = observation.replicas.get(vm.uuid) ?? {};
+    const { lossS } = observation.replicas.get(vm.vmx) ?? {};
     if (verdict.kind === 'fence' && !verdict.forKvm)
       return lossS === undefined
         ? staysDown([verdict.why.cause])
@@ -101,7 +101,7 @@ async function afterLoss(
     copies,
     statuses: new Map(statuses),
     busy: new Set(),
-    replicas: new Map((await replicatedOnEsxi(host)).map(({ uuid, replica }) => [uuid, replica])),
+    replicas: new Map((await replicatedOnEsxi(host)).map(({ vmx, replica }) => [vmx, replica])),
     runningOnKvm: new Map(),
     newId: randomUUID,
     log: noLog,

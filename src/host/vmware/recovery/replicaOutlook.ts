@@ -1,4 +1,4 @@
-import { type VmwareReplica } from '../../../contract/vm/replicas.ts';
+import { type ReplicaSettings, type VmwareReplica } from '../../../contract/vm/replicas.ts';
 import { type CopyRecord, isOutdatedOnVmware } from '../../copies/entry.ts';
 import { poll } from '../../copies/poll.ts';
 import { knownCopies } from '../../copies/store.ts';
@@ -6,6 +6,7 @@ import { type Host } from '../../host.ts';
 import { generationIn } from '../../replicas/generation.ts';
 import { lossUntil, momentNow } from '../../replicas/loss.ts';
 import { findOnDatastores } from '../../replicas/onDatastore.ts';
+import { isClone } from '../../replicas/origins.ts';
 import { type Moment } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
 import { readSending } from '../../replicas/status.ts';
@@ -23,8 +24,9 @@ const shownStepS = 30;
 
 /** The replicas of the VMs on ESXi. While a VM's host answers, its sender tells. Then the replicas themselves do. */
 export class ReplicaOutlook {
-  /** By UUID. */
+  /** By `.vmx`, as are the searches. */
   replicas: ReadonlyMap<string, VmwareReplica> = new Map();
+  origins: ReplicaSettings['origins'];
   readonly #host: Host;
   readonly #searches = new Map<string, { at: number; isDone?: true; found?: Found | undefined }>();
 
@@ -33,13 +35,14 @@ export class ReplicaOutlook {
   }
 
   /** True until it is known whether this VM of a silent host has a replica. */
-  isSought(uuid: string): boolean {
-    return this.#searches.has(uuid) && this.#searches.get(uuid)?.isDone !== true;
+  isSought(vmx: string): boolean {
+    return this.#searches.has(vmx) && this.#searches.get(vmx)?.isDone !== true;
   }
 
   async read(failover: FailoverState, watches: readonly HostWatch[], copies: CopyRecord): Promise<void> {
     const host = this.#host;
-    const { vmware: wishes = {} } = await replicaSettings(host);
+    const { vmware: wishes = {}, origins } = await replicaSettings(host);
+    this.origins = origins;
     const replicas = new Map<string, VmwareReplica>();
     if (Object.keys(wishes).length === 0) {
       this.replicas = replicas;
@@ -55,16 +58,17 @@ export class ReplicaOutlook {
       for (const { vmx, uuid: own } of state?.vms ?? []) {
         const uuid = own || (uuids.get(vmx) ?? '');
         const wish = wishes[uuid];
-        if (wish === undefined || isOutdatedOnVmware(copies, { uuid, vmx })) continue;
+        if (wish === undefined || isOutdatedOnVmware(copies, { uuid, vmx }) || isClone(this, { uuid, vmx }))
+          continue;
         const { peer, at } = sending.find((each) => each.uuid === uuid && each.from === known.name) ?? {};
         const isSent = live !== undefined && own !== '';
-        if (isSent) this.#searches.delete(uuid);
+        if (isSent) this.#searches.delete(vmx);
         const sent =
           peer === undefined || at === undefined ? undefined : { host: peer, moment: { ...now, at } };
-        const found = isSent ? sent : this.#search(uuid, watches);
+        const found = isSent ? sent : this.#search(uuid, vmx, watches);
         const off = entryOf(failover, known.name)?.off;
         const step = off === undefined ? shownStepS : 1;
-        replicas.set(uuid, {
+        replicas.set(vmx, {
           mostLossS: wish.mostLossS,
           isFenced: off && true,
           ...(found && {
@@ -77,13 +81,13 @@ export class ReplicaOutlook {
     this.replicas = replicas;
   }
 
-  #search(uuid: string, watches: readonly HostWatch[]): Found | undefined {
+  #search(uuid: string, vmx: string, watches: readonly HostWatch[]): Found | undefined {
     const { clock, log } = this.#host;
-    const search = this.#searches.get(uuid) ?? { at: Number.NEGATIVE_INFINITY };
-    this.#searches.set(uuid, search);
+    const search = this.#searches.get(vmx) ?? { at: Number.NEGATIVE_INFINITY };
+    this.#searches.set(vmx, search);
     if (clock.elapsed() - search.at > searchEveryMs && watches.every(({ isAsked }) => isAsked)) {
       search.at = Number.POSITIVE_INFINITY;
-      void newestReplica(this.#host, uuid, watches)
+      void newestReplica(this.#host, uuid, vmx, watches)
         .catch((error: unknown) => log.warn({ error, uuid }, 'cannot look for a replica'))
         .then((found) => Object.assign(search, { found, isDone: true, at: clock.elapsed() }));
     }
@@ -94,6 +98,7 @@ export class ReplicaOutlook {
 async function newestReplica(
   host: Host,
   uuid: string,
+  vmx: string,
   watches: readonly HostWatch[],
 ): Promise<Found | undefined> {
   const [now, copies] = await Promise.all([momentNow(host), knownCopies(host)]);
@@ -102,7 +107,9 @@ async function newestReplica(
       (await findOnDatastores(reached, uuid).catch((error: unknown) =>
         host.log.warn({ error, uuid }, `cannot look for a replica on ${reached.known.name}`),
       )) ?? {};
-    return held?.isReady === true && held.generation === generationIn(copies.get(uuid))
+    return held?.isReady === true &&
+      held.vmware?.vmx === vmx &&
+      held.generation === generationIn(copies.get(uuid))
       ? { host: reached.known.name, moment: held.moment }
       : [];
   };
@@ -114,7 +121,7 @@ async function newestReplica(
   ]);
   const linux = [...answers].flatMap(([name, { held }]) =>
     held.flatMap((each) =>
-      each.uuid === uuid && each.lossS !== undefined
+      each.uuid === uuid && each.vmx === vmx && each.lossS !== undefined
         ? { host: name, moment: { ...now, at: now.at - 1000 * each.lossS } }
         : [],
     ),

@@ -2,6 +2,7 @@ import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { Generation } from '../../../contract/vm/copies.ts';
 import { isOutdatedOnVmware, vmxOfCopy } from '../../copies/entry.ts';
 import { generationText } from '../../copies/words.ts';
+import { isClone } from '../../replicas/origins.ts';
 import { continueAs, noteLoss } from './fromReplica.ts';
 import { entryIn, hostsRunning, isMoving, kvmTurn, type Observation } from './observation.ts';
 import { close, reportDown, setPhase } from './phase.ts';
@@ -19,6 +20,10 @@ export function settle(failover: FailoverState, observation: Observation, vm: Pe
   const { moves, copies } = observation;
   const move = moves.find(({ uuid }) => uuid === vm.uuid);
   const current = copies.get(vm.uuid)?.current;
+  if (isClone(observation, vm) && (isMoving(observation, vm) || isOutdatedOnVmware(copies, vm))) {
+    settleClone(failover, observation, vm);
+    return;
+  }
   if (move?.failover === true && isMoving(observation, vm))
     setPhase(observation, vm, 'to-kvm', 'it is in the list of moves');
   if (vm.phase === 'to-kvm') settleOnKvm(failover, observation, vm, move);
@@ -26,6 +31,15 @@ export function settle(failover: FailoverState, observation: Observation, vm: Pe
   else if (current !== undefined && isOutdatedOnVmware(copies, vm))
     settleReplaced(failover, observation, vm, current);
   else settleOnVmware(failover, observation, vm);
+}
+
+/** What has become of the VM with its UUID says nothing about it. */
+function settleClone(failover: FailoverState, observation: Observation, vm: PendingVm): void {
+  const reasons = [
+    'It is a clone with the UUID of a replicated VM. Give it its own in VMware, and start it.',
+  ];
+  if (hostsRunning(observation, vm).length > 0) settleOnVmware(failover, observation, vm);
+  else close(failover, observation, vm, 'given-up', { reasons });
 }
 
 /** An admin decides when a restored copy starts. One that this failover has made on KVM is down until it runs. */

@@ -192,7 +192,7 @@ export class Starter {
   #toKvm(observation: Observation, vm: PendingVm): void {
     const { moves, now } = observation;
     const { failover } = this.#journal;
-    const found = kvmTargetOf(observation, vm.uuid);
+    const found = kvmTargetOf(observation, vm);
     // The entry of its last try must be gone, or that would count as the failure of this one.
     if (found === undefined || moves.some((move) => move.uuid === vm.uuid && move.failover)) return;
     const { isReplica, ...place } = found;

@@ -36,7 +36,7 @@ export const texts = {
   end: {
     button: 'Delete replica…',
     title: (vm: string) => `Delete the replica of ${vm}?`,
-    meaning: 'The VM itself is not touched. If its host fails, it stays down.',
+    meaning: 'The VM is not touched, but stays down if its host fails. Check that its own disks work.',
     action: 'Delete replica',
   },
   start: {

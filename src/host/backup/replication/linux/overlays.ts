@@ -19,12 +19,12 @@ import { type Disk, disksIn, pathOf } from '../../../linux/libvirt/definitions/d
 import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
 import { type Runner } from '../../../ports/runner.ts';
+import { overlayOf } from '../../../replicas/localDisks.ts';
 import { type LocalDiskFile } from '../../../replicas/records.ts';
 import { backingOptions, createImage } from '../../images/makeImage.ts';
 import { Checkpoints } from '../../sources/libvirt/checkpoints.ts';
 import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
 import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
-import { overlayOf } from '../ports.ts';
 
 export const wholeImageMs = dayMs;
 
