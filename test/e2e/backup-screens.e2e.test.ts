@@ -80,15 +80,14 @@ test('a folder that is typed just as the host proposes one stays as it is typed'
       if (name === 'hosts.places') await new Promise((resolve) => setTimeout(resolve, 800));
       return await call(name, input);
     };
-    const watch = new MutationObserver(async () => {
+    const watch = new MutationObserver(() => {
       const labels = [...document.querySelectorAll('label')];
       const field = labels.find(({ textContent }) => textContent.startsWith('Folder'))?.control;
       field?.focus();
       if (!labels.some(({ textContent }) => textContent.startsWith('/srv/vms'))) return;
       watch.disconnect();
       // No keystroke comes before the microtasks of a rendering.
-      await Promise.resolve();
-      document.execCommand('insertText', false, '/mnt/typed');
+      queueMicrotask(() => document.execCommand('insertText', false, '/mnt/typed'));
     });
     watch.observe(document.body, { childList: true, subtree: true });
   });

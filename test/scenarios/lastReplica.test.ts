@@ -111,7 +111,7 @@ describe.each([{ peer: 'e2' }, { peer: 'n2', folder: vmFolder }])('of a VM on ES
   it.each([
     [coldOnE2, 'all its VMs are running'],
     [{ host: 'e1', datastore: 'ssd' }, '1 of 2 VMs is down'],
-  ])('it fails over beside the clone %j', (where, mail) =>
+  ])('the VM fails over beside the clone %j', (where, mail) =>
     withSite(async (site) => {
       clone(site, where);
       await site.wait(30);

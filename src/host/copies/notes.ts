@@ -1,11 +1,9 @@
 import type { CopyEntry } from '../../contract/vm/copies.ts';
 import { lossInWords } from '../../contract/vm/replicas.ts';
 import type { Host } from '../host.ts';
-import { hasLeftVmware } from '../replicas/generation.ts';
-import { replicaSettings } from '../replicas/settings.ts';
 import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import type { NamedVm } from './entry.ts';
-import { isPointOf } from './entry.ts';
+import { isPointOf, vmxOfCopy } from './entry.ts';
 import type { Located } from './locate.ts';
 import { poll } from './poll.ts';
 import { lastSeenVms, listedHosts } from './vmLists.ts';
@@ -48,9 +46,14 @@ const replicaNote = (holder: string, name: string, lossS: number): string =>
   `${holder} has a replica of ${name} that lacks at most ${lossInWords(lossS)}, and is given up with this. To keep that data, start the VM from its replica instead.`;
 
 /** A replica that is no longer renewed may be all that is left of the VM's last data. */
-export async function replicaNotes(host: Host, { uuid, name }: NamedVm): Promise<string[]> {
-  const { vms, vmware = {} } = await replicaSettings(host);
-  if (!(uuid in vms || uuid in vmware)) return [];
+export async function replicaNotes(
+  host: Host,
+  { uuid, name }: NamedVm,
+  entry: CopyEntry | undefined,
+  wasOnVmware: boolean,
+): Promise<string[]> {
+  // The first pass from KVM makes an entry.
+  if (entry === undefined && !wasOnVmware) return [];
   const { answers } = await poll(host, 'members', (other) =>
     host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
   );
@@ -63,8 +66,13 @@ export async function replicaNotes(host: Host, { uuid, name }: NamedVm): Promise
       held.filter((each) => each.uuid === uuid).map((each) => ({ ...each, host: other })),
     ].flat())
       if (lossS !== undefined) losses.set(holder, lossS);
+  const isOnKvm = entry?.current !== undefined && vmxOfCopy(entry.current.copy.id) === undefined;
   // Only a start looks on the datastores for that of a VM which no host lists.
-  if (losses.size === 0 && uuid in vmware && !(await hasLeftVmware(host, uuid)))
+  if (
+    losses.size === 0 &&
+    !isOnKvm &&
+    [...answers.values()].some(({ settings }) => settings.vmware?.[uuid] !== undefined)
+  )
     return [
       `${name} may have a replica with newer data, which is given up with this. "vmcl replica start" shows its age.`,
     ];

@@ -94,7 +94,7 @@ export async function mustBeReplaceable(
       .map(
         (copy) => `Its copy on ${copy.host} becomes outdated. It is kept, and Minime no longer starts it.`,
       ),
-    ...(await replicaNotes(host, vm)),
+    ...(await replicaNotes(host, vm, entry, wasOnVmware)),
     ...(isDefinedHere ? [] : await oldHostNotes(host, vm, found, wasOnVmware)),
     ...discardedPointNotes(entry, point),
     ...(await leftWithHostNotes(host, vm, entry, found)),

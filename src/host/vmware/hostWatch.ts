@@ -91,13 +91,12 @@ export class HostWatch {
     const { host, known } = this.reached;
     const { signal } = this.#end;
     this.state = await this.#files.lastState().catch(() => undefined);
-    const seen = await this.#files
-      .lastSeen()
-      .catch(
-        (error: unknown) =>
-          void host.log.warn({ error, host: known.name }, 'cannot read when a VMware host last answered'),
-      );
-    this.lastSeen ??= seen;
+    try {
+      const seen = await this.#files.lastSeen();
+      this.lastSeen ??= seen;
+    } catch (error) {
+      host.log.warn({ error, host: known.name }, 'cannot read when a VMware host last answered');
+    }
     while (!signal.aborted) {
       const askedAt = host.clock.now();
       // A host with many VMs always takes long.
