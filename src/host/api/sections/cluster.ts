@@ -2,6 +2,8 @@ import type { ClusterSection, Member } from '../../../contract/cluster/clusterSt
 import { type Heard, heartbeatSchema } from '../../../contract/cluster/heartbeats.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
+import { firstOf } from '../../../util/words.ts';
+import { missingVms } from '../../copies/vmLists.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
 import { readFolderLocks } from '../../run-files/folderLocks.ts';
@@ -32,7 +34,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     virtualIps: state.virtualIps,
     backupDisks: state.backupDisks,
     problems: [
-      ...clusterProblems(state, self),
+      ...(await Promise.all(clusterProblems(state, self).map((problem) => withVms(host, state, problem)))),
       ...(config === undefined || state.alone
         ? []
         : heartbeatProblems(heard, state, self, config.sharedFolders?.length !== 0)),
@@ -45,6 +47,18 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     witness: state.witness,
     sharesNothing: (config?.sharedFolders?.length === 0 && !isAlone(config)) || undefined,
     timing: state.timing,
+  };
+}
+
+/** No failover begins without the fencing, so nothing else names these VMs for as long as that lasts. */
+async function withVms(host: Host, { members }: EngineState, problem: Finding): Promise<Finding> {
+  if (problem.id !== 'fencing-failed' || members.some(({ name, online }) => online && name === problem.host))
+    return problem;
+  const names = (await missingVms(host)).flatMap((vm) => (vm.host === problem.host ? vm.name : []));
+  if (names.length === 0) return problem;
+  return {
+    ...problem,
+    cause: `${problem.cause ?? ''} Its VMs may be down: ${firstOf(names.sort(), 20)}.`.trim(),
   };
 }
 
