@@ -198,7 +198,11 @@ export class VmWatch {
 
   /** A failover has made a replica the only defined copy, and its start was cut off. That loss must be on record too. */
   #followTakenReplica(state: number): void {
-    const [only, other] = this.copies.filter(({ definedOn }) => definedOn.length > 0);
+    const defined = this.copies.filter(({ definedOn }) => definedOn.length > 0);
+    // The host that has failed keeps its definition while it is off.
+    const [only, other] = defined.filter(
+      ({ definedOn }) => defined.length === 1 || definedOn.some((host) => this.#scene.isUp(host)),
+    );
     if (only === undefined || other !== undefined || stateOf(only) !== state) return;
     const writes = this.#lostBy(only);
     if (writes.length === 0) return;
