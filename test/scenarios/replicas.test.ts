@@ -1,4 +1,5 @@
 import { beforeAll, expect, it } from 'vitest';
+import { setStartFault } from '../../src/embedded/breakage.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { lossesIfOff } from '../../src/health/site/replicaLosses.ts';
@@ -203,3 +204,22 @@ it('an earlier failure of a host is not reported again with the next', () =>
       (await site.health('n1')).problems.filter(({ title }) => title.startsWith('n2 failed')),
     ).toHaveLength(1);
   }));
+
+it.each(['n1', 'n2'])(
+  'no mail says that all VMs run while a replica that %s has taken fails to start',
+  (peer) =>
+    withReplica(async (site) => {
+      await site.order('n1', 'replica.set', {
+        vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 90, peer } },
+      });
+      await site.wait(60);
+      const allClear = () => site.mails.filter((mail) => mail.includes('are running'));
+      setStartFault(site.cluster, 'web', peer, { kind: 'fails' });
+      site.cluster.kill('n3');
+      await site.wait(150);
+      expect([running(site), allClear()]).toEqual([[], []]);
+      setStartFault(site.cluster, 'web', peer, undefined);
+      await site.wait(400);
+      expect([running(site), allClear().length]).toEqual([[[peer, [1]]], 1]);
+    }),
+);

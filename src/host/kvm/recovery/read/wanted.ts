@@ -102,7 +102,7 @@ function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
     const crashedAt = view.crashed?.get(uuid);
     const judged =
       figures === undefined && isLeftOff(view, journaled)
-        ? { phase: 'not-wanted' as const, reason: 'It was shut down or removed since.' }
+        ? { phase: 'not-wanted' as const, reason: 'It was shut down, removed or taken over since.' }
         : judge(figures !== undefined, definition, journaled);
     const lastHost = leaving.get(uuid) ?? view.lastKnown?.get(uuid);
     const mayRun = judged.phase === 'to-plan' && lastHost !== undefined && lastHost !== view.home;

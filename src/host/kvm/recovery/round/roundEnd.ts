@@ -3,6 +3,7 @@ import { endDrill } from '../../../history/drillMark.ts';
 import { runAgainMessage } from '../../../notify/message.ts';
 import { endAlarm, raiseAlarm } from '../../../recovery/alarm.ts';
 import { outcomeMessage } from '../../../recovery/report.ts';
+import { survey } from '../../../survey/survey.ts';
 import { isWaiting } from '../model/again.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, isDown, type RoundState, recordNow } from '../model/roundState.ts';
@@ -133,6 +134,21 @@ class EndNotifier {
     }
     this.#told = new Set();
     const over = await Promise.all(record.failed.map((home) => endAlarm(world, home)));
-    if (message === undefined && over.includes(true)) world.notify(runAgainMessage(record));
+    if (message !== undefined || !over.includes(true)) return;
+    const heirs = await heirsWithVmsDown(state, record);
+    for (const heir of heirs) await raiseAlarm(world, heir);
+    if (heirs.length === 0) world.notify(runAgainMessage(record));
   }
+}
+
+/** A VM leaves the run record once another host has taken its replica, even if it fails to start. That host reports it then. */
+async function heirsWithVmsDown({ vms, world }: RoundState, { failed }: FailoverRecord): Promise<string[]> {
+  const withdrawn = new Set(vms.flatMap(({ uuid, phase }) => (phase === 'not-wanted' ? uuid : [])));
+  if (withdrawn.size === 0) return [];
+  const taken = (await world.missingVms()).filter(
+    ({ uuid, host }) => withdrawn.has(uuid) && !failed.includes(host),
+  );
+  const { surveys } = await survey(world.peers, world.clock, [...new Set(taken.map(({ host }) => host))]);
+  const running = new Set(surveys.flatMap((each) => each.running.map(({ uuid }) => uuid)));
+  return [...new Set(taken.flatMap(({ uuid, host }) => (running.has(uuid) ? [] : host)))];
 }

@@ -150,7 +150,7 @@ async function withdraw(state: RoundState): Promise<boolean> {
   const over = down.filter(({ uuid }) => !wanted.has(uuid));
   for (const vm of over) {
     setPhase(state.world.log, vm, 'not-wanted', 'it is no longer in the run record');
-    vm.reasons = ['It was shut down or removed since.'];
+    vm.reasons = ['It was shut down, removed or taken over since.'];
     delete vm.retry;
     changed(state);
   }
