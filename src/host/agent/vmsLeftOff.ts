@@ -7,7 +7,6 @@ import { namesOf } from '../../health/coverage/risk.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
-import { rm } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
 import { patienceMs } from './failedAutostarts.ts';
@@ -39,16 +38,10 @@ export function vmsLeftOffReport(host: Host, self: string): () => Promise<void> 
       missed: [...(before?.running ?? []), ...(before?.missed ?? [])],
     };
   };
-  let isCleared = false;
   return async () => {
-    if (!isAlone(await host.config())) {
-      // It would be outdated when the cluster shrinks again.
-      if (!isCleared) await rm(path, { force: true });
-      isCleared = true;
-      return;
-    }
     saved ??= await atStart();
-    const { missed } = saved;
+    // A cluster restarts them. Its hosts keep the list all the same, since it may shrink just before a boot.
+    const missed = isAlone(await host.config()) ? saved.missed : [];
     const vms = await host.hypervisor.vms();
     const off = vms.filter((vm) => missed.includes(vm.uuid) && !vm.autostart && !isActive(vm.state));
     const isDue = off.length > 0 && host.clock.elapsed() - since >= patienceMs;
