@@ -121,11 +121,14 @@ export class Membership {
       .map((name) => bootOf(cluster, name).host)
       .filter((name) => installations.of(name) !== undefined);
     const hasQuorum = (name: string): boolean => engine.hasQuorum(bootOf(cluster, name));
+    const silent = (await this.#vmcl(keep, 'keep-copies').catch(() => '')).split('\n');
     if (
       !hasQuorum(keep) &&
-      hosts.some((name) => installations.of(name)?.hasUnits === true && hasQuorum(name))
+      hosts.some(
+        (name) => installations.of(name)?.hasUnits === true && (silent.includes(name) || hasQuorum(name)),
+      )
     )
-      throw refusal(`${keep} has no quorum, and other hosts have.`);
+      throw refusal(`${keep} has no quorum, and other hosts have, or do not answer it.`);
     await this.#vmcl(keep, 'keep-vmware-state').catch(() => undefined);
     engine.isQuiesced = true;
     const stops = await Promise.allSettled(hosts.map((name) => this.#stopUnits(name, name === keep)));
@@ -190,7 +193,7 @@ export class Membership {
     });
   }
 
-  async #vmcl(name: string, ...argv: string[]): Promise<void> {
+  async #vmcl(name: string, ...argv: string[]): Promise<string> {
     const output = new PassThrough({ encoding: 'utf8' });
     const terminal = { input: new PassThrough(), output, error: output };
     const code = await onHost(
@@ -205,6 +208,7 @@ export class Membership {
         host: name,
         message: `vmcl ${argv.join(' ')}: ${String(output.read())}`,
       });
+    return String(output.read() ?? '');
   }
 
   async #until(what: string, isSo: () => boolean): Promise<void> {

@@ -92,14 +92,14 @@ export const hasMissedPartner = async (
 ): Promise<boolean> =>
   members.length > 0 && answers.size === 1 && silent.size === 1 && (await hasFlag(host, 'copies-unchecked'));
 
-/** Fetches what this host has missed. True if it is current now. */
-export async function catchUp(host: Host): Promise<boolean> {
+/** Fetches the entries that this host has missed. An answer is true if that host is current. */
+export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
   const self = await nodeNameOf(host);
   await saveUnsaved(host).catch((error: unknown) =>
     host.log.warn({ error }, 'cannot write the record of copies'),
   );
   const digest = digestOf((await ownRecord(host, { fresh: true })).entries);
-  const asked = await poll(host, 'members', async (other) => {
+  return await poll(host, 'members', async (other) => {
     if (other === self) return false;
     const answer = await host.peers.call(other, 'copies.list', { digest }, reading);
     for (const signed of answer.signed) {
@@ -108,6 +108,12 @@ export async function catchUp(host: Host): Promise<boolean> {
     }
     return answer.isCurrent;
   });
+}
+
+/** Fetches what this host has missed. True if it is current now. */
+export async function catchUp(host: Host): Promise<boolean> {
+  const self = await nodeNameOf(host);
+  const asked = await fetchMissed(host);
   const { members, silent, answers } = asked;
   if (silent.size === 0 || answers.size > 1) await clearFlag(host, 'copies-unchecked');
   if (await hasMissedPartner(host, asked)) return false;

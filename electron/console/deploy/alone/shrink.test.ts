@@ -7,7 +7,7 @@ import { shrink } from './shrink.ts';
 async function shrinkToN1(
   quorate: string[],
   agent = 'active',
-  { code = 0, finding = vi.fn<() => void>() } = {},
+  { code = 0, silent = '', finding = vi.fn<() => void>() } = {},
 ) {
   const { design, hosts } = deployedCluster(specOf(3));
   const abort = new AbortController();
@@ -19,6 +19,7 @@ async function shrinkToN1(
           : { code: 2, stdout: 'Nodes: 1\nQuorate:          No\n' };
       if (argv.join(' ') === 'systemctl is-active minime-agent.service') return { stdout: `${agent}\n` };
       if (argv[1] === 'keep-vmware-state') return { code };
+      if (argv[1] === 'keep-copies') return { stdout: silent };
       abort.abort();
       return undefined;
     };
@@ -33,6 +34,12 @@ async function shrinkToN1(
 
 it('refuses to keep a host that is cut off from the others', async () => {
   expect(await shrinkToN1(['n2', 'n3'])).toBe('n1 cannot continue alone: it has no quorum, and n2 has.');
+});
+
+it('without any quorum, keeps only a host that has heard from all others', async () => {
+  expect(await shrinkToN1([], 'active', { silent: 'n3\n' })).toContain('n3 does not answer it');
+  expect(await shrinkToN1([])).toBe('it began');
+  expect(await shrinkToN1([], 'inactive', { silent: 'n2\nn3\n' })).toBe('it began');
 });
 
 it('keeps a host with quorum, and continues an attempt that was cut short', async () => {

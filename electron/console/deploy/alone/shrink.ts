@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { type ClusterRef, type DeployContext, type Node, nodesOf } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
 import { allAre } from '../plan/step.ts';
@@ -33,6 +34,8 @@ export async function shrink(
  * earlier attempt has stopped Minime's units on all hosts before the first engine, so it may go on.
  */
 async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: AbortSignal): Promise<void> {
+  // A host program without this command has no record of copies either.
+  const { stdout } = await probeOf(keep.remote, signal).exec(hostPaths.command, 'keep-copies');
   if (await hasQuorum(keep, signal)) return;
   for (const other of nodes) {
     const hasAgent = await allAre(
@@ -41,12 +44,13 @@ async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: Abort
       ['minime-agent.service'],
       'active',
     );
-    if (!hasAgent || !(await hasQuorum(other, signal))) continue;
+    const isSilent = stdout.split('\n').includes(other.name);
+    if (!hasAgent || !(isSilent || (await hasQuorum(other, signal)))) continue;
     throw new MinimeError({
       kind: 'conflict',
-      message: `${keep.name} cannot continue alone: it has no quorum, and ${other.name} has.`,
-      cause: 'It may have missed restores and changes of settings.',
-      remedy: `Nothing was changed. Bring ${keep.name} back into the cluster, or keep ${other.name}.`,
+      message: `${keep.name} cannot continue alone: it has no quorum, and ${other.name} ${isSilent ? 'does not answer it' : 'has'}.`,
+      cause: 'It may have missed failovers, restores and changes of settings.',
+      remedy: `Nothing was changed. Bring ${keep.name} back into the cluster, or keep a host that has quorum.`,
     });
   }
 }

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { sectionNames } from '../../../contract/host-api/hostState.ts';
 import { printable } from '../../../contract/printable.ts';
 import { regularSync } from '../../agent/regularSync.ts';
+import { fetchMissed } from '../../copies/majority.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
 import { readHealth } from '../../health/readHealth.ts';
 import { noteEvent } from '../../history/note.ts';
@@ -223,6 +224,16 @@ export function vmclProgram(
     .description('save the settings of the cluster for when this host is alone; run by the console')
     .action(async () => {
       await keepDocuments(host);
+      finish(exitCodes.done);
+    });
+
+  program
+    .command('keep-copies', { hidden: true })
+    .description(
+      'fetch the record of copies before other hosts leave, and name those that do not answer; run by the console',
+    )
+    .action(async () => {
+      for (const name of (await fetchMissed(host)).silent.keys()) print(name);
       finish(exitCodes.done);
     });
 
