@@ -125,11 +125,18 @@ export class TestCore {
 
   /** Everything that left the core or was saved: results, events, log and data folder. */
   async everythingOutside(): Promise<string> {
-    const files = await readdir(this.#dataFolder, { recursive: true, withFileTypes: true });
-    const texts = await Promise.all(
-      files.filter((file) => file.isFile()).map((file) => readFile(join(file.parentPath, file.name), 'utf8')),
-    );
+    const texts = await this.#savedTexts();
     return [JSON.stringify(this.events), JSON.stringify(this.results), this.log, ...texts].join('\n');
+  }
+
+  /** An atomic write may rename a listed file. To skip it would leave its content unchecked, so this begins again. */
+  async #savedTexts(): Promise<string[]> {
+    const files = await readdir(this.#dataFolder, { recursive: true, withFileTypes: true });
+    return await Promise.all(
+      files.filter((file) => file.isFile()).map((file) => readFile(join(file.parentPath, file.name), 'utf8')),
+    ).catch((error: NodeJS.ErrnoException) =>
+      error.code === 'ENOENT' ? this.#savedTexts() : Promise.reject(error),
+    );
   }
 
   #asked(): Prompt[] {
