@@ -5,7 +5,7 @@ import { dayMs } from '../../../util/units.ts';
 import { kvmCopyId, type NamedVm, standingOf } from '../../copies/entry.ts';
 import { locateCopies } from '../../copies/locate.ts';
 import { readEntry } from '../../copies/majority.ts';
-import { saveDefinition } from '../../copies/saveDefinition.ts';
+import { removeOutdated } from '../../copies/removeOutdated.ts';
 import { noteEvent } from '../../history/note.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
@@ -68,8 +68,7 @@ export async function retireCopy({ host, images, replication }: Replicating, uui
       )
     )
       return;
-    await saveDefinition(host, vm);
-    await host.hypervisor.undefine(uuid);
+    if (!(await removeOutdated(host, source, source.copyId))) return;
   }
   // In the same folder, so that a relative name of its base image still holds.
   const stamp = new Date(former.until).toISOString().slice(0, 19).replace(/[-:]/g, '');

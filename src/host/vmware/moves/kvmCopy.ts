@@ -5,7 +5,7 @@ import type { PowerAction } from '../../../contract/vm/vmPower.ts';
 import { kvmCopyId, standingOf } from '../../copies/entry.ts';
 import { autostartOnKvm } from '../../copies/gate.ts';
 import { readEntry } from '../../copies/majority.ts';
-import { saveDefinition } from '../../copies/saveDefinition.ts';
+import { removeOutdated } from '../../copies/removeOutdated.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { powerVms } from '../../vm-actions/power.ts';
@@ -57,10 +57,8 @@ export async function leaveHere(host: Host, move: KvmMove, signal: AbortSignal):
     await advance(host, move, { kvmAutostart: true });
     await host.hypervisor.setAutostart(uuid, false);
   }
-  if (back.step === 'remove' && standing === 'outdated' && isOff(vm.state)) {
-    await saveDefinition(host, vm);
-    await host.hypervisor.undefine(uuid);
-  }
+  if (back.step === 'remove' && standing === 'outdated' && isOff(vm.state))
+    await removeOutdated(host, move, id);
   if (back.step === 'stop' && !isOff(vm.state)) {
     const problem =
       (await power(host, move, 'shut-down', signal)) && (await power(host, move, 'force-off', signal));

@@ -1,0 +1,24 @@
+import { isOff } from '../../contract/vm/vm.ts';
+import type { Host } from '../host.ts';
+import { kvmCopyId, type NamedVm, standingOf } from './entry.ts';
+import { readEntry } from './majority.ts';
+import { saveDefinition } from './saveDefinition.ts';
+
+/**
+ * Saves and removes this host's definition of a copy, if that is still outdated and off. Only an order of this host can
+ * make it the VM again, so this takes their lock, and looks afterwards. Rejects with `busy` during one.
+ */
+export const removeOutdated = (host: Host, named: NamedVm, copyId: string): Promise<boolean> =>
+  host.exclusively(
+    `order-${named.uuid}`,
+    async () => {
+      const entry = await readEntry(host, named);
+      if (standingOf(entry, copyId) !== 'outdated' || entry?.order?.next !== undefined) return false;
+      const vm = (await host.hypervisor.vms()).find(({ uuid }) => uuid === named.uuid);
+      if (vm === undefined || kvmCopyId(vm.spec.copyMark) !== copyId || !isOff(vm.state)) return false;
+      await saveDefinition(host, vm);
+      await host.hypervisor.undefine(vm.uuid);
+      return true;
+    },
+    2,
+  );
