@@ -121,7 +121,7 @@ export class Membership {
       .map((name) => bootOf(cluster, name).host)
       .filter((name) => installations.of(name) !== undefined);
     const hasQuorum = (name: string): boolean => engine.hasQuorum(bootOf(cluster, name));
-    const silent = (await this.#vmcl(keep, 'keep-copies').catch(() => '')).split('\n');
+    const silent = (await this.#vmcl(keep, 'keep-copies').catch(() => hosts.join('\n'))).split('\n');
     if (
       !hasQuorum(keep) &&
       hosts.some(

@@ -7,7 +7,7 @@ import { shrink } from './shrink.ts';
 async function shrinkToN1(
   quorate: string[],
   agent = 'active',
-  { code = 0, silent = '', finding = vi.fn<() => void>() } = {},
+  { code = 0, copiesCode = 0, silent = '', finding = vi.fn<() => void>() } = {},
 ) {
   const { design, hosts } = deployedCluster(specOf(3));
   const abort = new AbortController();
@@ -19,7 +19,7 @@ async function shrinkToN1(
           : { code: 2, stdout: 'Nodes: 1\nQuorate:          No\n' };
       if (argv.join(' ') === 'systemctl is-active minime-agent.service') return { stdout: `${agent}\n` };
       if (argv[1] === 'keep-vmware-state') return { code };
-      if (argv[1] === 'keep-copies') return { stdout: silent };
+      if (argv[1] === 'keep-copies') return { code: copiesCode, stdout: silent };
       abort.abort();
       return undefined;
     };
@@ -41,6 +41,18 @@ it('without any quorum, keeps only a host that has heard from all others', async
   expect(await shrinkToN1([])).toBe('it began');
   expect(await shrinkToN1([], 'inactive', { silent: 'n2\nn3\n' })).toBe('it began');
 });
+
+it.each([
+  [1, 'active', 'could not fetch'],
+  [5, 'active', 'could not fetch'],
+  [2, 'active', 'it began'],
+  [1, 'inactive', 'it began'],
+])(
+  'if fetching the record of copies ends with %i, and the other agents are %s: %s',
+  async (copiesCode, agent, end) => {
+    expect(await shrinkToN1([], agent, { copiesCode })).toContain(end);
+  },
+);
 
 it('keeps a host with quorum, and continues an attempt that was cut short', async () => {
   expect(await shrinkToN1(['n1', 'n2', 'n3'])).toBe('it began');

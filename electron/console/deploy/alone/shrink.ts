@@ -3,7 +3,7 @@ import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { type ClusterRef, type DeployContext, type Node, nodesOf } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
 import { allAre } from '../plan/step.ts';
-import { hasQuorum, keepVmwareState } from '../removal/keepVmwareState.ts';
+import { hasQuorum, keepVmwareState, usageCode } from '../removal/keepVmwareState.ts';
 import { removeCluster } from '../removal/removeCluster.ts';
 import { setUpAlone } from './setUpAlone.ts';
 
@@ -35,7 +35,8 @@ export async function shrink(
  */
 async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: AbortSignal): Promise<void> {
   // A host program without this command has no record of copies either.
-  const { stdout } = await probeOf(keep.remote, signal).exec(hostPaths.command, 'keep-copies');
+  const { code, stdout, stderr } = await probeOf(keep.remote, signal).exec(hostPaths.command, 'keep-copies');
+  const hasFailed = code !== 0 && code !== usageCode;
   if (await hasQuorum(keep, signal)) return;
   for (const other of nodes) {
     const hasAgent = await allAre(
@@ -44,6 +45,13 @@ async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: Abort
       ['minime-agent.service'],
       'active',
     );
+    if (hasAgent && hasFailed)
+      throw new MinimeError({
+        kind: 'tool-failed',
+        message: `${keep.name} cannot continue alone: it has no quorum, and could not fetch the record of copies.`,
+        cause: stderr.trim().slice(0, 1000),
+        remedy: `Nothing was changed. Bring ${keep.name} back into the cluster, or keep another host.`,
+      });
     const isSilent = stdout.split('\n').includes(other.name);
     if (!hasAgent || !(isSilent || (await hasQuorum(other, signal)))) continue;
     throw new MinimeError({

@@ -6,7 +6,7 @@ export const hasQuorum = async ({ remote }: Node, signal: AbortSignal): Promise<
   /^Quorate:\s+Yes/m.test((await probeOf(remote, signal).exec('corosync-quorumtool', '-s')).stdout);
 
 /** Of `vmcl`, also for a command that its release lacks. */
-const usageCode = 2;
+export const usageCode = 2;
 
 /** A failure does not stop the change: the host has its regular copy, which is some seconds old as a rule. */
 export async function keepVmwareState(node: Node, { signal, reporter }: DeployContext): Promise<void> {
