@@ -27,6 +27,7 @@ export function vmsLeftOffReport(host: Host, self: string): () => Promise<void> 
   const path = join(host.paths.state, 'last-running.json');
   const since = host.clock.elapsed();
   let saved: z.infer<typeof schema> | undefined;
+  let isWritten = true;
   const atStart = async (): Promise<z.infer<typeof schema>> => {
     const { bootId } = await host.machine.identity();
     const before = await readJsonIfExists(path, schema);
@@ -50,9 +51,9 @@ export function vmsLeftOffReport(host: Host, self: string): () => Promise<void> 
       running: vms.flatMap(({ uuid, state }) => (isActive(state) ? uuid : [])).sort(),
       missed: isDue ? [] : off.map(({ uuid }) => uuid).sort(),
     };
-    if (isSameJson(next, saved)) return;
+    if (isWritten && isSameJson(next, saved)) return;
     // Before the write, so that a full disk does not repeat the report.
-    saved = next;
+    [saved, isWritten] = [next, false];
     if (isDue) {
       const title = `${namesOf(off)}: off since ${self} has booted, but running before.`;
       const remedy = 'Start each that should run. To have one start at every boot, run virsh autostart VM.';
@@ -60,5 +61,6 @@ export function vmsLeftOffReport(host: Host, self: string): () => Promise<void> 
       await noteEvent(host, { kind: 'vm-power', severity: 'warning', host: self, text: title });
     }
     await writeStored(path, schema, next);
+    isWritten = true;
   };
 }
