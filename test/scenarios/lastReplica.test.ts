@@ -55,6 +55,16 @@ describe('of a VM on KVM', () => {
       await remove(site);
     }));
 
+  it('whose holder is off: a restore warns', () =>
+    withSite(async (site) => {
+      site.cluster.kill('n1');
+      await site.wait(50);
+      expect(await notesOn(site, 'n3')).not.toContain('replica');
+      await site.outcome(site.host('n3').hypervisor.undefine(uuid));
+      await site.wait(30);
+      expect(await notesOn(site, 'n3')).toContain('n1 may have a replica of web');
+    }));
+
   it('whose dead host is removed: it is reported, a restore warns, and it starts', () =>
     withSite(async (site) => {
       site.cluster.kill('n3');
@@ -131,6 +141,17 @@ describe.each([{ peer: 'e2' }, { peer: 'n2', folder: vmFolder }])('of a VM on ES
       await site.order(wish.folder ? 'n2' : 'n1', 'replica.start', { uuid, acceptedS: 999 });
       expect(running(site)).toEqual([[wish.peer, [1]]]);
     }));
+
+  it.each(['e2', 'shared'])('nor does an old copy that is registered on %s after the loss', (datastore) =>
+    withSite(async (site) => {
+      await loseHost(site);
+      clone(site, { ...coldOnE2, datastore });
+      await site.wait(400);
+      expect(await problems(site)).toContain('No ESXi host has web');
+      await site.order(wish.folder ? 'n2' : 'n1', 'replica.start', { uuid, acceptedS: 9999 });
+      expect(running(site)).toEqual([[wish.peer, [1]]]);
+    }),
+  );
 
   it('a restore warns of it after its host is removed', () =>
     withSite(async (site) => {

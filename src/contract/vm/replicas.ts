@@ -74,7 +74,7 @@ export const mostClones = 50;
 export const replicaOriginSchema = z.object({
   /** Path of its `.vmx`. */
   vmx: z.string(),
-  /** Those of the VMs that were registered beside it. */
+  /** Those of the VMs that were registered beside it, or while its datastore was lost. */
   clones: z.array(z.string()).max(mostClones),
 });
 export type ReplicaOrigin = z.infer<typeof replicaOriginSchema>;

@@ -54,7 +54,7 @@ export async function replicaNotes(
 ): Promise<string[]> {
   // The first pass from KVM makes an entry.
   if (entry === undefined && !wasOnVmware) return [];
-  const { answers } = await poll(host, 'members', (other) =>
+  const { answers, silent } = await poll(host, 'members', (other) =>
     host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
   );
   const sent = [...answers.values()].flatMap((each) => each.sent).filter((each) => each.uuid === uuid);
@@ -75,6 +75,18 @@ export async function replicaNotes(
   )
     return [
       `${name} may have a replica with newer data, which is given up with this. "vmcl replica start" shows its age.`,
+    ];
+  const unasked = [...silent.keys()].filter((other) => other !== entry?.current?.copy.host);
+  // While its host has its disks, those are newer than any replica.
+  const hasDisks = sent.some(({ error }) => error?.kind !== 'not-found');
+  if (
+    losses.size === 0 &&
+    unasked.length > 0 &&
+    !hasDisks &&
+    [...answers.values()].some(({ settings }) => uuid in settings.vms)
+  )
+    return [
+      `${unasked.join(' or ')} may have a replica of ${name} with newer data, which is given up with this. Bring it back first, if you can.`,
     ];
   return [...losses].map(([holder, lossS]) => replicaNote(holder, name, lossS));
 }

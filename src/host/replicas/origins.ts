@@ -1,13 +1,15 @@
+import { type VmwareSection } from '../../contract/host-api/vmwareSection.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import { type CopyEntry } from '../../contract/vm/copies.ts';
 import { mostClones, type ReplicaOrigin, type ReplicaSettings } from '../../contract/vm/replicas.ts';
+import { datastoreOf } from '../../contract/vmware/vmwareState.ts';
 import { vmxOfCopy } from '../copies/entry.ts';
 import { knownCopies } from '../copies/store.ts';
 import type { Host } from '../host.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settings.ts';
 
-/* A copied VM keeps its UUID, and a moved one changes its path. Only a clone is ever registered beside the original. */
+/* A copied VM keeps its UUID, and a moved one changes its path. Only a clone is registered beside the original, or while that is lost. */
 
 /** A clone neither gets the replica of the VM with its UUID, nor overwrites it. */
 export const isClone = (
@@ -20,6 +22,7 @@ function originOf(
   before: ReplicaOrigin | undefined,
   paths: readonly string[],
   entry: CopyEntry | undefined,
+  isLost: (vmx: string) => boolean,
 ): ReplicaOrigin | undefined {
   if (entry?.order !== undefined) return before;
   const { clones = [] } = before ?? {};
@@ -28,10 +31,29 @@ function originOf(
     const vmx = vmxOfCopy(entry.current.copy.id);
     return vmx === undefined ? before : { vmx, clones: clones.filter((path) => path !== vmx) };
   }
-  if (before !== undefined && paths.includes(before.vmx))
+  if (before !== undefined && (paths.includes(before.vmx) || isLost(before.vmx)))
     return { vmx: before.vmx, clones: paths.filter((path) => path !== before.vmx).slice(0, mostClones) };
   const [vmx, other] = paths.filter((path) => !clones.includes(path));
   return vmx === undefined || other !== undefined ? before : { vmx, clones };
+}
+
+/** The origins as they are by now. Pure. */
+export function originsIn(
+  { vmware = {}, origins }: Pick<ReplicaSettings, 'vmware' | 'origins'>,
+  hosts: NonNullable<VmwareSection['keeper']>['hosts'],
+  record: ReadonlyMap<string, CopyEntry>,
+): Record<string, ReplicaOrigin> {
+  const states = hosts.flatMap(({ state }) => state ?? []);
+  const paths = new Map(Object.keys(vmware).map((uuid) => [uuid, new Set<string>()]));
+  for (const vm of states.flatMap(({ vms }) => vms)) paths.get(vm.lastUuid ?? vm.uuid)?.add(vm.vmx);
+  const isLost = (vmx: string): boolean =>
+    !states.some((state) => datastoreOf(state, vmx)?.accessible === true);
+  return Object.fromEntries(
+    [...paths].flatMap(([uuid, own]) => {
+      const origin = originOf(origins?.[uuid], [...own].sort(), record.get(uuid), isLost);
+      return origin === undefined ? [] : [[uuid, origin]];
+    }),
+  );
 }
 
 /** Does nothing unless this host is the keeper, and knows the VMs of all VMware hosts. */
@@ -41,16 +63,9 @@ export async function noteOrigins(host: Host): Promise<void> {
   const { keeper } = await readVmwareStatus(host);
   if (keeper === undefined || keeper.hosts.some(({ state }) => state === undefined)) return;
   const record = await knownCopies(host);
-  const vms = keeper.hosts.flatMap(({ state }) => state?.vms ?? []);
   const noted = (settings: ReplicaSettings): ReplicaSettings => ({
     ...settings,
-    origins: Object.fromEntries(
-      Object.keys(settings.vmware ?? {}).flatMap((uuid) => {
-        const paths = new Set(vms.filter((vm) => (vm.lastUuid ?? vm.uuid) === uuid).map(({ vmx }) => vmx));
-        const origin = originOf(settings.origins?.[uuid], [...paths].sort(), record.get(uuid));
-        return origin === undefined ? [] : [[uuid, origin]];
-      }),
-    ),
+    origins: originsIn(settings, keeper.hosts, record),
   });
   if (isSameJson(noted(known), known)) return;
   await replicaDocument.change(host.engine, noted);

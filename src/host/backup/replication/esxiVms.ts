@@ -11,7 +11,7 @@ import { knownCopies } from '../../copies/store.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { generationIn } from '../../replicas/generation.ts';
-import { isClone } from '../../replicas/origins.ts';
+import { isClone, originsIn } from '../../replicas/origins.ts';
 import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import { type KeptVm, keptVms } from '../../vmware/hosts/keptVms.ts';
 import { reach } from '../../vmware/hosts/reach.ts';
@@ -66,9 +66,11 @@ export class EsxiVms implements ReplicatedVms {
       clusterHosts(host),
     ]);
     const [all, linux] = [siteHosts({ settings, keeper }), cluster?.hosts ?? []];
+    // The agent may not have recorded a new clone yet.
+    const latest = originsIn({ vmware: wishes, origins }, keeper?.hosts ?? [], copies);
     return kept.flatMap((vm): Sighted | [] => {
       const [wish, sender] = [wishes[vm.uuid], senders.get(vm.uuid)];
-      if (wish === undefined || isClone({ origins }, vm)) return [];
+      if (wish === undefined || isClone({ origins: latest }, vm)) return [];
       const fit = all.filter((peer) => peer.name !== vm.host && whyNoPeer(vm, peer, all) === undefined);
       const wanted = wish.peer === vm.host ? undefined : wish.peer;
       // The VMs of one host fail over together.

@@ -1,5 +1,5 @@
 import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
-import { type ErrorInfo } from '../../../contract/errors.ts';
+import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
 import { type ReplicaSettings, type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
@@ -119,14 +119,17 @@ async function lostDisk(
   disks: readonly LocalDiskFile[],
   self: string,
 ): Promise<ErrorInfo | undefined> {
-  for (const { path } of disks)
-    if (!(await hasFile(images, path).catch(() => false)))
+  for (const { path } of disks) {
+    const found = await hasFile(images, path).catch(toErrorInfo);
+    if (found !== true)
       return {
         kind: 'not-found',
         host: self,
         message: `${self} cannot find its disk ${path}.`,
+        cause: found === false ? undefined : found.message,
         remedy: `If that is lost, switch ${self} off, and start the VM from its replica. If you no longer need the VM, undefine it.`,
       };
+  }
   return undefined;
 }
 
