@@ -7,7 +7,7 @@ import {
   HelperTextItem,
   TextInput,
 } from '@patternfly/react-core';
-import { Fragment, useId } from 'react';
+import { Fragment, useEffect, useId } from 'react';
 import { Bounded } from '../../components/lists/Bounded.tsx';
 import { type OnHost, usePlaces } from './FolderField.tsx';
 import { texts } from './texts.ts';
@@ -18,8 +18,14 @@ export function NetworkFields({ form, on, isShared }: { form: NetworksForm; on: 
   const known = new Map(usePlaces(on).places?.networks.map((each) => [texts.known(each), each]));
   const id = useId();
   const { rows, isRequired, change } = form;
+  // Of several port groups, each may be a network of its own.
+  const [row] = isRequired && rows.length === 1 && form.edits.length === 0 ? rows : [];
+  const [bridge, other] = [...known.values()].filter(({ kind }) => kind === 'bridge');
+  useEffect(() => {
+    if (row?.name === '' && bridge !== undefined && other === undefined) change(row.group, bridge);
+  });
   if (rows.length === 0) return null;
-  const problem = rows.find((row) => row.problem !== undefined)?.problem;
+  const problem = rows.find((each) => each.problem !== undefined)?.problem;
   const help = [
     texts.help,
     ...(isShared ? [isRequired ? '' : texts.optional, texts.shared] : [texts.own]),

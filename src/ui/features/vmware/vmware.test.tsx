@@ -30,13 +30,12 @@ const both = (cluster) => (
 
 const done = () => ({});
 const handlers: Handlers = {
-  ...{
-    'vmware.add': done,
-    'vmware.dismiss': done,
-    'vmware.move': done,
-    'vmware.networks': done,
-    'vmware.remove': done,
-  },
+  'vmware.add': done,
+  'vmware.dismiss': done,
+  'vmware.move': done,
+  'vmware.networks': done,
+  'vmware.remove': done,
+  'hosts.places': () => ({ folders: [], networks: [{ kind: 'bridge', name: 'br7' }] }),
   'vm.power': () => ({ operationId: 'x' }),
   'vmware.previewImport': () => fixtures.importPreview,
   'backups.ask': () => ({ id: 'task' }),
@@ -105,6 +104,12 @@ it('begins a move only once each port group has a network, and saves those first
       },
     },
   ]);
+});
+
+it('proposes the only bridge for the only port group', async () => {
+  await show(JSON.parse(JSON.stringify(fixtures.vmware()).replaceAll('"VM Network",', '')), vms);
+  await choose('phones', 'Move to KVM…');
+  expect(await dialog().findByDisplayValue('br7')).toBeTruthy();
 });
 
 it('switches without force unless the admin allows it, and says what going back loses', async () => {
