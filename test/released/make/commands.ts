@@ -1,15 +1,18 @@
-import { cpSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { root } from '../../../scripts/build/targets.ts';
 import { helpOf, offeredBy } from '../help.ts';
 import type { Program } from '../program.ts';
 import type { Release } from '../release.ts';
 import { put } from './output.ts';
 
-/** Saves the help of all commands: those that a help lists, and the hidden ones of `before`. Returns their number. */
+/** Saves the help of all commands: those that a help lists, and the hidden ones of `before` and of the reference. Returns their number. */
 export async function saveHelp(vmcl: Program, before: Release, to: string): Promise<number> {
   const commands = new Set(
     before.names('help').map((name) => offeredBy(before.text(`help/${name}`)).command),
   );
+  const reference = readFileSync(join(root, 'docs/reference/vmcl.md'), 'utf8');
+  for (const command of reference.match(/(?<=^### )vmcl .+/gm) ?? []) commands.add(command);
   for (const command of commands) {
     const help = await helpOf(vmcl, command);
     put(to, `help/${command.replaceAll(' ', '_')}.txt`, help);

@@ -14,6 +14,7 @@ import { postOf } from '../../../src/host/notify/webhookForms.ts';
 import { csvExports } from '../csvExports.ts';
 import { Program } from '../program.ts';
 import { type Facts, Release } from '../release.ts';
+import { addedVariables } from './added.ts';
 import { copyClusterFiles } from './clusterFiles.ts';
 import { saveHelp, saveReplays, saveRepository } from './commands.ts';
 import { runEmbedded, webhookUrl } from './embeddedRun.ts';
@@ -75,7 +76,7 @@ async function make(before: Release, work: string, to: string): Promise<void> {
     restoredDisks: before.facts.restoredDisks,
     jsonSamples: commands.length,
     helpTexts: await saveHelp(vmcl, before, to),
-    namedInSources: before.facts.namedInSources,
+    namedInSources: [...new Set([...before.facts.namedInSources, ...addedVariables])],
   };
   put(to, 'facts.json', facts);
 

@@ -19,6 +19,7 @@ import {
   type VmwareFacts,
   VmwareFixture,
 } from '../vmware/vmwareFixture.ts';
+import { addedCommands } from './added.ts';
 import { clusterIn, copyHostConfig, writeCib } from './clusterFiles.ts';
 import { packSite, put } from './output.ts';
 import { keeper, notificationSecrets, runSingleHost, runVmware } from './vmwareRun.ts';
@@ -44,7 +45,9 @@ export async function saveVmware(work: string, hostProgram: string, to: string):
   console.log('Running vmcl on its settings.');
   await shrink(clusterIn(data), sections, join(work, 'member'), made);
   await leaveOrders(made, at);
-  for (const path of ['single/import', 'single/commands.tsv']) copy(before.path(path), made.path(path));
+  copy(before.path('single/import'), made.path('single/import'));
+  const commands = new Set([...before.lines('single/commands.tsv'), ...addedCommands]);
+  put(to, 'single/commands.tsv', `${[...commands].join('\n')}\n`);
   const boardInput = await saveOutput(made, at);
   const hostKey = sections.vmware?.settings.hosts[0]?.hostKey ?? '';
   const metrics = metricsOf(judgedAlone({ at, sections, errors: [] }, sections.system?.nodeName));
