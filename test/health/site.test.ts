@@ -231,3 +231,21 @@ it.each([true, false])('is not well while a restored VM does not start; on a sin
     },
   ),
 );
+
+it('counts a VM as unprotected while the host of its replica is in maintenance', async () => {
+  await import('../../src/host/backup/worker/replicaWorkers.ts');
+  const local = { sharesNothing: true, vms: [{ name: 'web', host: 'n3', local: true }] };
+  await VmwareSite.run({ hosts: [], datastores: [], linux: local }, async (site) => {
+    const after = async (host, call, params) => {
+      await site.order(host, call, params);
+      await site.wait(120);
+      return /^minime_vm_protected.*web.* (\d)$/m.exec(metricsOf(await site.health('n3')))?.[1];
+    };
+    const wish = { name: 'web', intervalS: 10, mostLossS: 300, peer: 'n1' };
+    expect(await after('n1', 'replica.set', { vms: { [uuidOf('web')]: wish } })).toBe('1');
+    expect(await after('n2', 'maintenance.enter', {})).toBe('1');
+    expect(await after('n2', 'maintenance.leave', { bringHome: false })).toBe('1');
+    expect(await after('n1', 'maintenance.enter', {})).toBe('0');
+    expect(await after('n1', 'maintenance.leave', { bringHome: false })).toBe('1');
+  });
+});

@@ -27,6 +27,19 @@ export function allTrialsFailed(tried: readonly TriedOn[]): Finding | null {
   };
 }
 
+export function replicaInMaintenance(
+  holder: string | undefined,
+  inMaintenance: readonly string[],
+): Finding | null {
+  if (holder === undefined || !inMaintenance.includes(holder)) return null;
+  return {
+    id: 'vm-replica-missing',
+    severity: 'warning',
+    title: `Its replica is on ${holder}, which is in maintenance and starts no VMs.`,
+    remedy: 'End the maintenance, or choose another host for the replica.',
+  };
+}
+
 /** The VM's own host leaves these to the trials. */
 const leftToTrials: readonly Finding['id'][] = ['vm-disk-unknown', 'vm-host-thing', 'vm-host-device'];
 

@@ -12,6 +12,7 @@ import {
   allTrialsFailed,
   notProvedByTrials,
   notRestarted,
+  replicaInMaintenance,
   type SyncState,
   storedObstacle,
   type TriedOn,
@@ -108,11 +109,13 @@ export const selectListedVmRows = memoize(
     selectMovedVms,
     selectTrials,
     selectStrandedVms,
+    (state: SiteState) => state.sections.policy,
   ] as const,
-  (hosts, vmSections, clusters, stored, moved, trials, left): VmRow[] => {
+  (hosts, vmSections, clusters, stored, moved, trials, left, policies): VmRow[] => {
     const told = new Map<string, [HostIdentity, readonly Vm[]]>();
     for (const host of Object.values(hosts)) told.set(host.id, [host, vmSections[host.id]?.vms ?? []]);
     const members = new Map<string | null, string[]>();
+    const resting = new Map<string | null, string[]>();
     const heard = new Set(
       Object.values(hosts).flatMap(({ id, freshness }) =>
         freshness === 'live' ? [clusterKey(clusters[id])] : [],
@@ -123,6 +126,7 @@ export const selectListedVmRows = memoize(
       // What a dead host could have started protects nothing.
       if (freshness !== 'live' && heard.has(key)) continue;
       members.set(key, [...(members.get(key) ?? []), name]);
+      if (policies[id] !== undefined) resting.set(key, Object.keys(policies[id].maintenance));
     }
     const groups = new Map<string, Parameters<typeof mergeVm>>();
     for (const [hostId, instances] of instancesOf(told)) {
@@ -145,6 +149,7 @@ export const selectListedVmRows = memoize(
             tried.by,
             tried.members,
             alone,
+            resting.get(key),
           ]);
         } else group[1].push(instance);
       }
@@ -258,6 +263,7 @@ function mergeVm(
   trials: readonly TriedOn[],
   members: readonly string[],
   stranded: StrandedVm | undefined,
+  inMaintenance: readonly string[] = [],
 ): VmRow | null {
   const { instances, alone } = countedCopies(copies, stranded);
   const living = instances.filter(({ host }) => host.freshness === 'live');
@@ -288,6 +294,7 @@ function mergeVm(
       ? null
       : (notRestarted(left) ??
         storedObstacle(sync, storedAt, shown.vm.name) ??
+        replicaInMaintenance(protection.replicaOn, inMaintenance) ??
         (untried.length === 0 ? allTrialsFailed(tried) : null) ??
         (protection.protected && isActive(shown.vm.state)
           ? notProvedByTrials(protection.findings, tried)
