@@ -167,6 +167,9 @@ describe.each([{ peer: 'e2' }, { peer: 'n2', folder: vmFolder }])('of a VM on ES
     withSite(async (site) => {
       await moveStorage(site, datastore);
       expect(await startable(site)).toEqual(names);
+      await site.wait(300);
+      expect(site.mails.join()).not.toContain('would not restart');
+      expect((await problems(site)).includes('needs no replica')).toBe(datastore === 'shared');
     }),
   );
 });

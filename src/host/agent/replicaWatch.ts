@@ -38,6 +38,12 @@ const unused = (name: string, host: string): Finding => ({
   remedy: `If it was deleted on purpose or is on shared storage now, run "vmcl replica remove". If it is lost, switch ${host} off, and start the VM from its replica.`,
 });
 
+const needless = (name: string, host: string): Finding => ({
+  ...unused(name, host),
+  title: `${name} is on shared datastores now, so it needs no replica.`,
+  remedy: 'Delete its replica, which is no longer renewed.',
+});
+
 /** Keeps the sender of this host running while there are replicas, and reports those that would not start. */
 export class ReplicaWatch {
   readonly #host: Host;
@@ -91,7 +97,14 @@ export class ReplicaWatch {
     const host = this.#host;
     const [self, now, before] = [await nodeNameOf(host), host.clock.elapsed(), this.#troubled];
     const { found, gone } = await this.#judge(wishes, self);
-    found.push(...(await this.#judgeOnEsxi(ofVmware)));
+    const onEsxi = await replicatedOnEsxi(host);
+    found.push(
+      ...(await this.#judgeOnEsxi(
+        ofVmware,
+        onEsxi.filter(({ isShared }) => !isShared),
+      )),
+    );
+    gone.push(...onEsxi.flatMap(({ name, from, isShared }) => (isShared ? needless(name, from) : [])));
     gone.push(...(await goneFromEsxi(host, ofVmware)), ...(await goneWithHost(host, wishes, self)));
     const [problems, news, ended]: [Finding[], Finding[], string[]] = [[], [], []];
     this.#troubled = new Map();
@@ -129,8 +142,10 @@ export class ReplicaWatch {
   }
 
   /** The failover reports the VMs of a silent host. */
-  async #judgeOnEsxi(wishes: ReplicaSettings['vms']): Promise<Judged[]> {
-    const vms = await replicatedOnEsxi(this.#host);
+  async #judgeOnEsxi(
+    wishes: ReplicaSettings['vms'],
+    vms: Awaited<ReturnType<typeof replicatedOnEsxi>>,
+  ): Promise<Judged[]> {
     const sending = vms.length === 0 ? [] : await readSending(this.#host);
     return vms.flatMap(({ uuid, name, from, isSilent }) => {
       const [wish, sent] = [wishes[uuid], sending.find((each) => each.uuid === uuid)];

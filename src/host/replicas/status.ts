@@ -8,6 +8,7 @@ import {
   type VmwareReplica,
   wishFor,
 } from '../../contract/vm/replicas.ts';
+import { localStoreOf } from '../../planner/vmware/places.ts';
 import { minuteMs } from '../../util/units.ts';
 import { type NamedVm } from '../copies/entry.ts';
 import { type Host, nodeNameOf } from '../host.ts';
@@ -140,11 +141,14 @@ export async function replicaTroubles(
 /** Empty unless this host is the keeper. Also those that their host calls invalid, as after the loss of a datastore. */
 export async function replicatedOnEsxi(
   host: Host,
-): Promise<(NamedVm & { from: string; vmx: string; isSilent: boolean; replica: VmwareReplica })[]> {
+): Promise<
+  (NamedVm & { from: string; vmx: string; isSilent: boolean; isShared: boolean; replica: VmwareReplica })[]
+> {
   const { vmware: wishes = {} } = await replicaSettings(host);
   const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
-  return (keeper?.hosts ?? []).flatMap(({ name: from, state, silent }) =>
-    (state?.vms ?? []).flatMap(({ uuid, lastUuid, name, vmx, replica }) =>
+  const hosts = keeper?.hosts ?? [];
+  return hosts.flatMap(({ name: from, state, silent }) =>
+    (state?.vms ?? []).flatMap(({ uuid, lastUuid, name, vmx, replica, needs, networks }) =>
       replica === undefined
         ? []
         : {
@@ -153,6 +157,13 @@ export async function replicatedOnEsxi(
             from,
             vmx,
             isSilent: silent !== undefined,
+            isShared:
+              needs !== undefined &&
+              needs.datastores.length > 0 &&
+              localStoreOf(
+                { needs, networks },
+                hosts.filter((each) => each.name !== from),
+              ) === undefined,
             replica,
           },
     ),

@@ -72,7 +72,10 @@ export function placesOf(vm: Needing, home: SiteHost, all: readonly SiteHost[], 
 }
 
 /** ID of a datastore of the VM that none of the `others` has. */
-export const localStoreOf = ({ needs }: Needing, others: readonly SiteHost[]): string | undefined =>
+export const localStoreOf = (
+  { needs }: Needing,
+  others: readonly Pick<SiteHost, 'state'>[],
+): string | undefined =>
   needs?.datastores.find((id) => others.every((host) => storeOn(host, id) === undefined));
 
 /** Apart from its files. */
@@ -86,7 +89,8 @@ export function lackToRun({ needs, networks }: Needing, { state }: SiteHost): st
   return undefined;
 }
 
-const storeOn = ({ state }: SiteHost, id: string) => state?.datastores.find((store) => store.id === id);
+const storeOn = ({ state }: Pick<SiteHost, 'state'>, id: string) =>
+  state?.datastores.find((store) => store.id === id);
 
 /** The name of the first of these datastores whose locks the host has not proved. */
 function unprovedOn(host: SiteHost, ids: readonly string[]): string | undefined {
