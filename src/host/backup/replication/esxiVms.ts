@@ -8,7 +8,7 @@ import { type SiteHost } from '../../../planner/vmware/places.ts';
 import { planHost, siteHosts } from '../../../planner/vmware/planInput.ts';
 import { whyNoPeer, whyNoReplica } from '../../../planner/vmware/replicaPeers.ts';
 import { knownCopies } from '../../copies/store.ts';
-import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { clusterHosts, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { generationIn } from '../../replicas/generation.ts';
 import { isClone, originsIn } from '../../replicas/origins.ts';
@@ -59,11 +59,12 @@ export class EsxiVms implements ReplicatedVms {
     this.#keeperSince = keeper && (this.#keeperSince ?? host.clock.elapsed());
     if (this.#keeperSince === undefined) return [];
     const isNew = host.clock.elapsed() - this.#keeperSince < graceMs;
-    const [kept, settings, copies, cluster] = await Promise.all([
+    const [kept, settings, copies, cluster, { policy }] = await Promise.all([
       keptVms(host, origins),
       readVmwareSettings(host),
       knownCopies(host),
       clusterHosts(host),
+      policyForFailover(host),
     ]);
     const [all, linux] = [siteHosts({ settings, keeper }), cluster?.hosts ?? []];
     // The agent may not have recorded a new clone yet.
@@ -71,7 +72,13 @@ export class EsxiVms implements ReplicatedVms {
     return kept.flatMap((vm): Sighted | [] => {
       const [wish, sender] = [wishes[vm.uuid], senders.get(vm.uuid)];
       if (wish === undefined || isClone({ origins: latest }, vm)) return [];
-      const fit = all.filter((peer) => peer.name !== vm.host && whyNoPeer(vm, peer, all) === undefined);
+      const { allowedHosts } = policy.rules.vms[vm.uuid] ?? {};
+      const fit = all.filter(
+        (peer) =>
+          allowedHosts?.includes(peer.name) !== false &&
+          peer.name !== vm.host &&
+          whyNoPeer(vm, peer, all) === undefined,
+      );
       const wanted = wish.peer === vm.host ? undefined : wish.peer;
       // The VMs of one host fail over together.
       const spareOn = (peer: SiteHost): number =>
@@ -119,7 +126,6 @@ export class EsxiVms implements ReplicatedVms {
         mark: String(host.clock.elapsed()),
         choosePeer: (links, { except }) =>
           chooseEsxi(
-            host,
             links,
             vm,
             fit
@@ -134,19 +140,17 @@ export class EsxiVms implements ReplicatedVms {
 
 /** In this order: it has memory for the VM, its data, room for its disks at their full size, and the most memory to `spare`. */
 async function chooseEsxi(
-  host: Host,
   links: PeerLinks,
   vm: KeptVm,
   peers: readonly { name: string; spare: number }[],
 ): Promise<string> {
-  const { allowedHosts } = (await policyForFailover(host)).policy.rules.vms[vm.uuid] ?? {};
   const ranked = [];
   let refusal: unknown = new MinimeError({
     kind: 'unreachable',
     message: 'No other ESXi host that may run it answers.',
     remedy: 'Bring one back, or choose a Linux host.',
   });
-  for (const peer of peers.filter(({ name }) => allowedHosts?.includes(name) !== false)) {
+  for (const peer of peers) {
     try {
       const { free, has } = await links.to(peer.name).ask('room', { uuid: vm.uuid, paths: [vm.vmx] });
       if (free < 0 && !has) throw noRoomForReplica(peer.name);
