@@ -25,7 +25,9 @@ export function tiedToReplica(vm: PlanVm, hosts: readonly Holder[]): PlanVm {
   );
   const excluded = hosts.flatMap(({ host, replicas, defined }) => {
     const own = replicas?.find(({ uuid }) => uuid === vm.uuid);
-    if (defined?.includes(vm.uuid) === true && own?.lossS === undefined) return [];
+    // On any other host than the replica's source, a definition is an export of unknown age.
+    const hasDisks = defined?.includes(vm.uuid) === true && (best?.from ?? host) === host;
+    if (hasDisks && own?.lossS === undefined) return [];
     const newer = source?.host ?? (best?.host === host ? undefined : best?.host);
     const reason =
       own === undefined ? 'it has no replica there' : (own.obstacle ?? (newer && `${newer} has newer data`));

@@ -137,7 +137,7 @@ describe.each([{ peer: 'e2' }, { peer: 'n2', folder: vmFolder }])('of a VM on ES
     withSite(async (site) => {
       clone(site, coldOnE2);
       await loseHost(site);
-      expect(await problems(site)).toContain('No ESXi host has web');
+      expect(await problems(site)).toContain('other files than those on e2');
       await site.order(wish.folder ? 'n2' : 'n1', 'replica.start', { uuid, acceptedS: 999 });
       expect(running(site)).toEqual([[wish.peer, [1]]]);
     }));
@@ -147,7 +147,7 @@ describe.each([{ peer: 'e2' }, { peer: 'n2', folder: vmFolder }])('of a VM on ES
       await loseHost(site);
       clone(site, { ...coldOnE2, datastore });
       await site.wait(400);
-      expect(await problems(site)).toContain('No ESXi host has web');
+      expect(await problems(site)).toContain('other files than those on e2');
       await site.order(wish.folder ? 'n2' : 'n1', 'replica.start', { uuid, acceptedS: 9999 });
       expect(running(site)).toEqual([[wish.peer, [1]]]);
     }),

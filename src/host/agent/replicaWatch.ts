@@ -2,47 +2,24 @@ import { type Finding, inSentences } from '../../contract/finding.ts';
 import { type ReplicaSettings } from '../../contract/vm/replicas.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { count } from '../../util/words.ts';
-import { kvmCopyId, type NamedVm, standingOf, vmxOfCopy } from '../copies/entry.ts';
-import { vmwareSightings } from '../copies/locate.ts';
+import { kvmCopyId, standingOf } from '../copies/entry.ts';
 import { knownCopies } from '../copies/store.ts';
-import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
+import { configOf, type Host, nodeNameOf } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { localDisksOf } from '../replicas/localDisks.ts';
-import { isClone, noteOrigins } from '../replicas/origins.ts';
-import { heldReplicas, replicasFolder } from '../replicas/records.ts';
+import { noteOrigins } from '../replicas/origins.ts';
+import { replicasFolder } from '../replicas/records.ts';
 import { fetchReplicaSettings, replicaSettings } from '../replicas/settings.ts';
 import { readSending, replicaTrouble, replicaTroublesName, replicatedOnEsxi } from '../replicas/status.ts';
 import { activityWriter } from '../run-files/activity.ts';
 import { StatusFile } from '../run-files/statusFile.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { namesIn } from '../util/filesIfThere.ts';
 import { isSharedPath } from '../util/sharedPaths.ts';
 import { RetryLoop } from './retryLoop.ts';
+import { goneFromEsxi, goneWithHost, type Judged, needless, unused } from './unusedReplicas.ts';
 
 /** A peer that reboots, or a first pass, is no reason for a mail. */
 const patienceMs = { 'vm-replica-old': 0, 'vm-replica-missing': 2 * minuteMs, 'vm-replica-copying': dayMs };
-
-interface Judged extends NamedVm {
-  /** Its ESXi host. */
-  from?: string;
-  peer: string | undefined;
-  trouble: Finding | undefined;
-}
-
-const unused = (name: string, host: string): Finding => ({
-  id: 'replica-unused',
-  severity: 'warning',
-  host,
-  subject: name,
-  title: `${name} has no local disks on ${host} any more, so its replica is not renewed.`,
-  remedy: `If it was deleted on purpose or is on shared storage now, run "vmcl replica remove". If it is lost, switch ${host} off, and start the VM from its replica.`,
-});
-
-const needless = (name: string, host: string): Finding => ({
-  ...unused(name, host),
-  title: `${name} is on shared datastores now, so it needs no replica.`,
-  remedy: 'Delete its replica, which is no longer renewed.',
-});
 
 /** Keeps the sender of this host running while there are replicas, and reports those that would not start. */
 export class ReplicaWatch {
@@ -105,7 +82,9 @@ export class ReplicaWatch {
       )),
     );
     gone.push(...onEsxi.flatMap(({ name, from, isShared }) => (isShared ? needless(name, from) : [])));
-    gone.push(...(await goneFromEsxi(host, ofVmware)), ...(await goneWithHost(host, wishes, self)));
+    const left = await goneFromEsxi(host, ofVmware);
+    found.push(...left.found);
+    gone.push(...left.gone, ...(await goneWithHost(host, wishes, self)));
     const [problems, news, ended]: [Finding[], Finding[], string[]] = [[], [], []];
     this.#troubled = new Map();
     for (const { uuid, name, trouble, from = self } of found) {
@@ -195,46 +174,4 @@ export class ReplicaWatch {
     }
     return { found, gone };
   }
-}
-
-async function goneFromEsxi(host: Host, wishes: ReplicaSettings['vms']): Promise<Finding[]> {
-  const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
-  if (keeper === undefined || keeper.hosts.some(({ state }) => state === undefined)) return [];
-  const [settings, self, record, seen] = await Promise.all([
-    replicaSettings(host),
-    nodeNameOf(host),
-    knownCopies(host),
-    vmwareSightings(host),
-  ]);
-  return Object.entries(wishes).flatMap(([uuid, { name }]) => {
-    const { current, order } = record.get(uuid) ?? {};
-    const isOnKvm =
-      order !== undefined || (current !== undefined && vmxOfCopy(current.copy.id) === undefined);
-    return isOnKvm ||
-      seen.some((vm) => vm.uuid === uuid && !isClone(settings, { uuid, vmx: vmxOfCopy(vm.id) }))
-      ? []
-      : {
-          ...unused(name, self),
-          title: `No ESXi host has ${name} any more, so its replica is not renewed.`,
-          remedy: `If it is lost, start it from its replica: "vmcl replica start". If you have deleted it, or a clone has replaced it, run "vmcl replica remove".`,
-        };
-  });
-}
-
-/** No other host reports a VM whose own host has left the cluster. */
-async function goneWithHost(host: Host, wishes: ReplicaSettings['vms'], self: string): Promise<Finding[]> {
-  const [record, cluster] = await Promise.all([knownCopies(host), clusterHosts(host)]);
-  const found: Finding[] = [];
-  for (const [uuid, { name }] of Object.entries(wishes)) {
-    const { id, copy } = record.get(uuid)?.current ?? {};
-    if (copy === undefined || cluster?.hosts.includes(copy.host) !== false) continue;
-    const held = await heldReplicas.read(host, uuid);
-    if (held?.isReady === true && held.vmware === undefined && held.generation === id)
-      found.push({
-        ...unused(name, self),
-        title: `${copy.host} has left the cluster with ${name}, and ${self} still has its replica.`,
-        remedy: `If the VM is lost, run "vmcl replica start" on ${self}. Otherwise run "vmcl replica remove".`,
-      });
-  }
-  return found;
 }

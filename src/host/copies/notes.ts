@@ -5,7 +5,7 @@ import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import type { NamedVm } from './entry.ts';
 import { isPointOf, vmxOfCopy } from './entry.ts';
 import type { Located } from './locate.ts';
-import { poll } from './poll.ts';
+import { pollReplicas } from './poll.ts';
 import { lastSeenVms, listedHosts } from './vmLists.ts';
 import { generationText } from './words.ts';
 /** What the preview of a restore says about other copies. */
@@ -54,9 +54,7 @@ export async function replicaNotes(
 ): Promise<string[]> {
   // The first pass from KVM makes an entry.
   if (entry === undefined && !wasOnVmware) return [];
-  const { answers, silent } = await poll(host, 'members', (other) =>
-    host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
-  );
+  const { answers, silent } = await pollReplicas(host);
   const sent = [...answers.values()].flatMap((each) => each.sent).filter((each) => each.uuid === uuid);
   if (sent.some(({ from, error }) => from === undefined && (error?.kind ?? 'busy') === 'busy')) return [];
   const losses = new Map<string, number>();

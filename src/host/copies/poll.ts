@@ -1,4 +1,5 @@
 import { toErrorInfo } from '../../contract/errors.ts';
+import { type ReplicasSection } from '../../contract/vm/replicas.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { mayRunVms } from '../survey/fates.ts';
 /** The answers of the Linux hosts to one question. */
@@ -61,3 +62,6 @@ export function isMajority(
 /** Silent hosts that may run VMs. */
 export const unconfirmed = ({ silent, off }: Poll<unknown> & { off: string[] }): string[] =>
   [...silent.keys()].filter((name) => !off.includes(name)).sort();
+
+export const pollReplicas = (host: Host): Promise<Poll<ReplicasSection>> =>
+  poll(host, 'members', (other) => host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }));

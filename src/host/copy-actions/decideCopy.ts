@@ -4,6 +4,7 @@ import type { CopyDecision, CopyEntry, CopyPreview, NamedCopy, Sighting } from '
 import { headsOf, kvmCopyId, outdatedSince, standingOf, vmxOfCopy } from '../copies/entry.ts';
 import { type Located, locateCopies } from '../copies/locate.ts';
 import { readEntry } from '../copies/majority.ts';
+import { replicaNotes } from '../copies/notes.ts';
 import { withOrder } from '../copies/order.ts';
 import { beingPoweredOn, mustNotBePoweringOn } from '../copies/poweringOn.ts';
 import { leftWithHostNotes, mustAllBeOff, silentVmwareNotes } from '../copies/replaceable.ts';
@@ -40,6 +41,7 @@ export async function previewCopyDecision(host: Host, { copy, what }: CopyDecisi
         standingOf(entry, copy.id) === 'outdated' ? (outdatedSince(entry, copy.id) ?? head.at) : head.at;
       return `${copy.name} loses all that it has written elsewhere since ${utcTime(since)}. The copy on ${where} becomes outdated, and its disks are kept.`;
     }),
+    ...(await replicaNotes(host, copy, entry, false)),
     ...(await leftWithHostNotes(host, copy, entry, found)),
     ...(await mustBeAlone(host, copy, found)),
     'Backups continue with this copy, and their retention deletes the restore points of the other in time.',

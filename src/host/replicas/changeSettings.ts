@@ -9,7 +9,7 @@ import {
 import { siteHosts } from '../../planner/vmware/planInput.ts';
 import { lacksStorage, whyNoReplica } from '../../planner/vmware/replicaPeers.ts';
 import { type NamedVm } from '../copies/entry.ts';
-import { poll } from '../copies/poll.ts';
+import { pollReplicas } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import { clusterHosts, type Host } from '../host.ts';
@@ -21,6 +21,7 @@ import { mustKeepVmware, readVmwareSettings } from '../vmware/hosts/settings.ts'
 import { hasLeftVmware } from './generation.ts';
 import { isClone } from './origins.ts';
 import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settings.ts';
+import { mustHaveOwnDisks } from './status.ts';
 
 export async function changeReplicaSettings(
   host: Host,
@@ -76,14 +77,7 @@ async function mustBeDeletable(host: Host, { uuid, name }: NamedVm, hosts: reado
         'First start the VM from its replica, bring that host back, or remove that host from the cluster.',
     });
   const { sent } = await host.peers.call(source, 'replica.list', {}, { timeoutMs: 10_000 });
-  const { error } = sent.find((each) => each.uuid === uuid) ?? {};
-  if (error?.kind === 'not-found' && error.host === source)
-    throw new MinimeError({
-      kind: 'conflict',
-      message: `The replica may be all that is left of ${name}.`,
-      cause: error.message,
-      remedy: error.remedy,
-    });
+  mustHaveOwnDisks({ uuid, name }, source, sent);
 }
 
 const withoutNulls = <T>(all: Record<string, T | null>): Record<string, T> =>
@@ -148,9 +142,7 @@ function mustAllowLoss({ intervalS, mostLossS }: ReplicaWish): void {
 
 /** An older one would start the VM from whatever file has the path of its disk. */
 async function mustAllKnowReplicas(host: Host, hosts: readonly string[]): Promise<void> {
-  const { answers, silent } = await poll(host, 'members', (other) =>
-    host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
-  );
+  const { answers, silent } = await pollReplicas(host);
   const older = hosts.filter((name) => !answers.has(name) && !silent.has(name));
   if (older.length > 0)
     throw new MinimeError({

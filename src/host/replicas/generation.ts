@@ -1,19 +1,56 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
+import { type Copy, type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
 import { kvmCopyId, vmxOfCopy } from '../copies/entry.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { withOrder } from '../copies/order.ts';
+import { pollReplicas } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
-import { type Host, nodeNameOf } from '../host.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { type VmRecord } from '../ports/hypervisor.ts';
 
 /** Begins a new generation of the same copy, so that no earlier replica starts. */
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {
   const to = { id: kvmCopyId(vm.spec.copyMark), host: await nodeNameOf(host) };
-  const generation = (await mustBeTheVm(host, vm, to, 'replicated'))?.current?.id ?? '';
+  const { current } = (await mustBeTheVm(host, vm, to, 'replicated')) ?? {};
+  if (current?.copy.host !== to.host) await mustBeOnlyCopy(host, vm, to, current?.copy.host);
+  const generation = current?.id ?? '';
   await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
     order.switchTo({ to, make: async () => undefined }),
+  );
+}
+
+/** An export has the ID of its original, so only the host tells them apart. `last`: the one that the record names. */
+async function mustBeOnlyCopy(host: Host, { uuid, name }: VmRecord, own: Copy, last?: string): Promise<void> {
+  const refusal = (message: string, remedy: string): MinimeError =>
+    new MinimeError({ kind: 'conflict', message, remedy });
+  const { copies, silent, off } = await locateCopies(host, uuid);
+  const rival = copies.find((copy) => copy.host !== own.host && copy.id === own.id);
+  if (rival !== undefined)
+    throw refusal(
+      `${name} is defined on ${rival.host} too.`,
+      'Undefine it on the host whose data you do not need.',
+    );
+  if (last === undefined) return;
+  const isMember = (await clusterHosts(host))?.hosts.includes(last) === true;
+  if (
+    isMember
+      ? off.includes(last) || silent.some((each) => each.host === last)
+      : await mayHaveReplica(host, uuid)
+  )
+    throw refusal(
+      `${name} was last on ${last}, so its disks on ${own.host} may be older than its replica.`,
+      `Bring ${last} back, or undefine the VM on ${own.host} and start its replica. To keep these disks instead, remove ${last} from the cluster, delete the replica, and add a new one.`,
+    );
+}
+
+async function mayHaveReplica(host: Host, uuid: string): Promise<boolean> {
+  const { answers, silent } = await pollReplicas(host);
+  return (
+    silent.size > 0 ||
+    [...answers.values()].some(({ held }) =>
+      held.some((each) => each.uuid === uuid && each.lossS !== undefined),
+    )
   );
 }
 
@@ -23,18 +60,7 @@ export async function generationToSend(host: Host, vm: VmRecord): Promise<string
   const current = async (): Promise<Generation | undefined> =>
     (await knownCopies(host)).get(vm.uuid)?.current;
   await mustBeWorthBackingUp(host, { ...vm, copyId });
-  if ((await current())?.copy.host !== self) {
-    const rival = (await locateCopies(host, vm.uuid)).copies.find(
-      (copy) => copy.host !== self && copy.id === copyId,
-    );
-    if (rival !== undefined)
-      throw new MinimeError({
-        kind: 'conflict',
-        message: `${vm.name} is defined on ${rival.host} too.`,
-        remedy: 'Undefine it on the host whose data you do not need.',
-      });
-    await renewGeneration(host, vm, 'replication');
-  }
+  if ((await current())?.copy.host !== self) await renewGeneration(host, vm, 'replication');
   return (await current())?.id ?? '';
 }
 

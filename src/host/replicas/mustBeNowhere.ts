@@ -6,8 +6,8 @@ import { type Host } from '../host.ts';
 import { isClone } from './origins.ts';
 import { replicaSettings } from './settings.ts';
 
-/** Before a replica starts without a fencing: its ESXi host `from` was removed, or answers and no longer has the VM. */
-export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Promise<void> {
+/** Before a replica starts without a fencing: its ESXi host `from` was removed, or answers and no longer has the VM. Resolves with the hosts of its clones. */
+export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Promise<string[]> {
   const [settings, entry, { copies, silentVmware }] = await Promise.all([
     replicaSettings(host),
     readEntry(host, vm),
@@ -24,4 +24,13 @@ export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Prom
       remedy:
         'Start it there. If that host has failed, start the replica in the console, or on the host that looks after VMware.',
     });
+  const clones = copies.filter(({ id }) => standingOf(entry, id) === 'current');
+  const running = clones.find(({ power, silent }) => power === 'on' && silent !== true);
+  if (running !== undefined)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `Another copy of ${vm.name} runs on ${running.host}.`,
+      remedy: 'It may have newer data than the replica. If it has not, shut it down first.',
+    });
+  return clones.map((each) => each.host);
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MinimeError } from '../../contract/errors.ts';
 import { type Finding } from '../../contract/finding.ts';
 import {
   type ReplicasSection,
@@ -100,6 +101,22 @@ export function replicaTrouble(
             remedy: 'Wait until that has ended.',
           })),
   };
+}
+
+/** Before a replica is given up. `sent`: by the VM's host `source`. */
+export function mustHaveOwnDisks(
+  { uuid, name }: NamedVm,
+  source: string,
+  sent: readonly SentReplica[],
+): void {
+  const { error } = sent.find((each) => each.uuid === uuid) ?? {};
+  if (error?.kind === 'not-found' && error.host === source)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `The replica may be all that is left of ${name}.`,
+      cause: error.message,
+      remedy: error.remedy,
+    });
 }
 
 /** The usual time until a fencing is confirmed, which counts as lost too. */

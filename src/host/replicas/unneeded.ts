@@ -1,6 +1,6 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
-import { poll } from '../copies/poll.ts';
+import { pollReplicas } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
 import { type Host } from '../host.ts';
 import { momentOf } from './loss.ts';
@@ -23,9 +23,7 @@ export async function isReplaced(host: Host, held: Held, holder: string): Promis
     ageMs > keptMs
   )
     return true;
-  const { answers } = await poll(host, 'members', (other) =>
-    host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
-  );
+  const { answers } = await pollReplicas(host);
   return [...answers.values()]
     .flatMap(({ sent }) => sent)
     .some(

@@ -4,11 +4,12 @@ import type { SnapshotChange } from '../../contract/vm/vmSnapshot.ts';
 import { mustBeStartable } from '../copies/gate.ts';
 import { mustHaveNoOrder } from '../copies/order.ts';
 import { noteEvent } from '../history/note.ts';
-import type { Host } from '../host.ts';
+import { type Host, nodeNameOf } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { renewGeneration } from '../replicas/generation.ts';
 import { disksInUse, disksLock, goingFirst } from '../replicas/locks.ts';
 import { isReplicated } from '../replicas/settings.ts';
+import { mustHaveOwnDisks, readSending } from '../replicas/status.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { beingMigrated, notOurs } from './obstacles.ts';
 import { start } from './start.ts';
@@ -64,8 +65,10 @@ async function betweenPasses(host: Host, vm: VmRecord, change: SnapshotChange): 
     if (
       change.what === 'revert' &&
       (await host.hypervisor.snapshots.list(vm.uuid)).some(({ name }) => name === change.name)
-    )
+    ) {
+      mustHaveOwnDisks(vm, await nodeNameOf(host), await readSending(host));
       await renewGeneration(host, vm, 'return to a snapshot');
+    }
     await work();
     await keepMark(host, vm);
   });

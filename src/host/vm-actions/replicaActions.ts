@@ -28,8 +28,8 @@ export async function startReplica(
   if (newer !== undefined)
     throw new MinimeError({
       kind: 'conflict',
-      message: `${vm.name} is on ${newer.host} now, and its replica is from before that.`,
-      remedy: 'Start it there.',
+      message: `${vm.name} is on ${newer.host} now, and its replica may be from before that.`,
+      remedy: 'Start it there. If that is an older export, undefine it, and try again.',
     });
   const hasLeft = (await clusterHosts(host))?.hosts.includes(from) === false;
   if (acceptedS === undefined)

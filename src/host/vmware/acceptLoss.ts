@@ -84,12 +84,15 @@ async function startOrphan(
       remedy:
         'Run this on the Linux host that keeps it. For one on ESXi, run it on the host that looks after VMware.',
     });
-  await mustBeNowhere(host, held, held.vmware.host);
+  const [other] = await mustBeNowhere(host, held, held.vmware.host);
   const lossS = lossUntil(held.moment, await momentNow(host));
   if (acceptedS === undefined)
     return {
       lossS,
-      warning: `None of Minime's hosts has ${held.name}. If ${held.vmware.host} or another host still has its files, keep it off there: otherwise it runs twice.`,
+      warning:
+        other !== undefined
+          ? `${other} has another copy of ${held.name}, which becomes outdated. If you have moved the VM there, its data is newer than the replica.`
+          : `None of Minime's hosts has ${held.name}. If ${held.vmware.host} or another host still has its files, keep it off there: otherwise it runs twice.`,
     };
   await host.backupWork.do('take-vmware-replica', {
     vm: uuid,

@@ -14,7 +14,7 @@ import {
   wishFor,
 } from '../../../contract/vm/replicas.ts';
 import { type NamedVm } from '../../copies/entry.ts';
-import { poll } from '../../copies/poll.ts';
+import { pollReplicas } from '../../copies/poll.ts';
 import { utcTime } from '../../copies/words.ts';
 import { allTold } from '../../history/note.ts';
 import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
@@ -72,9 +72,7 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     .description('the replicated VMs of all hosts, and what each would lose')
     .option(...jsonOption)
     .action(async (flags: JsonFlag) => {
-      const { answers, silent } = await poll(host, 'members', (other) =>
-        host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }),
-      );
+      const { answers, silent } = await pollReplicas(host);
       const hosts = [...answers.values()].sort((one, other) => one.host.localeCompare(other.host));
       const { vms, vmware } = await replicaSettings(host);
       const lines = [

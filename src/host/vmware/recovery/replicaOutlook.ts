@@ -1,6 +1,6 @@
 import { type ReplicaSettings, type VmwareReplica } from '../../../contract/vm/replicas.ts';
 import { type CopyRecord, isOutdatedOnVmware } from '../../copies/entry.ts';
-import { poll } from '../../copies/poll.ts';
+import { pollReplicas } from '../../copies/poll.ts';
 import { knownCopies } from '../../copies/store.ts';
 import { type Host } from '../../host.ts';
 import { generationIn } from '../../replicas/generation.ts';
@@ -60,8 +60,10 @@ export class ReplicaOutlook {
         const wish = wishes[uuid];
         if (wish === undefined || isOutdatedOnVmware(copies, { uuid, vmx }) || isClone(this, { uuid, vmx }))
           continue;
-        const { peer, at } = sending.find((each) => each.uuid === uuid && each.from === known.name) ?? {};
-        const isSent = live !== undefined && own !== '';
+        const { peer, at, error } =
+          sending.find((each) => each.uuid === uuid && each.from === known.name) ?? {};
+        const isSent =
+          live !== undefined && own !== '' && !(error !== undefined && lacksDatastore(watches, peer));
         if (isSent) this.#searches.delete(vmx);
         const sent =
           peer === undefined || at === undefined ? undefined : { host: peer, moment: { ...now, at } };
@@ -95,6 +97,13 @@ export class ReplicaOutlook {
   }
 }
 
+/** The replica may lie on that one. */
+const lacksDatastore = (watches: readonly HostWatch[], name: string | undefined): boolean =>
+  watches.some(
+    ({ reached, state }) =>
+      reached.known.name === name && state?.datastores.some(({ accessible }) => !accessible),
+  );
+
 async function newestReplica(
   host: Host,
   uuid: string,
@@ -114,7 +123,7 @@ async function newestReplica(
       : [];
   };
   const [{ answers }, ...esxi] = await Promise.all([
-    poll(host, 'members', (other) => host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 })),
+    pollReplicas(host),
     ...watches
       .filter(({ live, reached }) => live !== undefined && reached.known.workstation === undefined)
       .map(onEsxi),
