@@ -46,6 +46,11 @@ export function AddHostDialog({ suggestedAddress = '', suggested, close, added }
     setFields({ ...fields, ...more });
     setProblems({});
   };
+  const bind = (key: keyof AddressFields) => ({
+    value: fields[key],
+    problem: problems[key],
+    onChange: (text: string) => change({ [key]: text }),
+  });
   return (
     <FormDialog
       title={words.title}
@@ -57,33 +62,13 @@ export function AddHostDialog({ suggestedAddress = '', suggested, close, added }
       <TextField
         label={words.address}
         isRequired
-        value={fields.address}
-        problem={problems.address}
+        {...bind('address')}
         help={words.addressHelp}
-        onChange={(address) => change({ address })}
         onBlur={() => setFields(tidyFields(fields))}
       />
-      <TextField
-        label={words.user}
-        value={fields.user}
-        problem={problems.user}
-        help={words.userHelp}
-        onChange={(user) => change({ user })}
-      />
-      <TextField
-        label={words.port}
-        value={fields.port}
-        problem={problems.port}
-        help={words.portHelp}
-        onChange={(port) => change({ port })}
-      />
-      <TextField
-        label={words.key}
-        value={fields.identityFile}
-        problem={problems.identityFile}
-        help={words.keyHelp}
-        onChange={(identityFile) => change({ identityFile })}
-      />
+      <TextField label={words.user} {...bind('user')} help={words.userHelp} />
+      <TextField label={words.port} {...bind('port')} help={words.portHelp} />
+      <TextField label={words.key} {...bind('identityFile')} help={words.keyHelp} />
       <Checkbox
         label={words.readOnly}
         description={words.readOnlyHelp}

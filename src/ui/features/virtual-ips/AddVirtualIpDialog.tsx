@@ -38,6 +38,11 @@ export function AddVirtualIpDialog({ clusterId, hosts, close }: AddVirtualIpDial
     setFields({ ...fields, ...more });
     setProblems({});
   };
+  const bind = (key: keyof VirtualIpFields) => ({
+    value: fields[key],
+    problem: problems[key],
+    onChange: (text: string) => change({ [key]: text }),
+  });
   return (
     <FormDialog
       title={words.title}
@@ -46,22 +51,8 @@ export function AddVirtualIpDialog({ clusterId, hosts, close }: AddVirtualIpDial
       submit={submit}
       close={close}
     >
-      <TextField
-        label={words.name}
-        isRequired
-        value={fields.name}
-        problem={problems.name}
-        help={words.nameHelp}
-        onChange={(name) => change({ name })}
-      />
-      <TextField
-        label={words.address}
-        isRequired
-        value={fields.address}
-        problem={problems.address}
-        help={words.addressHelp}
-        onChange={(address) => change({ address })}
-      />
+      <TextField label={words.name} isRequired {...bind('name')} help={words.nameHelp} />
+      <TextField label={words.address} isRequired {...bind('address')} help={words.addressHelp} />
       <HostSelect
         label={words.preferredHost}
         value={fields.preferredHost}
@@ -71,11 +62,9 @@ export function AddVirtualIpDialog({ clusterId, hosts, close }: AddVirtualIpDial
       />
       <TextField
         label={words.card}
-        value={fields.networkCard}
-        problem={problems.networkCard}
+        {...bind('networkCard')}
         help={words.cardHelp}
         suggestions={places?.cards}
-        onChange={(networkCard) => change({ networkCard })}
       />
     </FormDialog>
   );
