@@ -187,3 +187,14 @@ it('offers the jobs of the lost site although its VMs are back already', async (
   fireEvent.click(screen.getByRole('button', { name: 'Restore settings' }));
   await waitFor(() => expect(saved).toEqual(backups?.jobs.map(({ name }) => name)));
 });
+
+it('leaves out a VM whose replica could start', async () => {
+  const snapshot = afterLoss();
+  const { uuid, name } = storedIn('').vms.find((each) => each.name === 'ledger');
+  const held = [{ uuid, name, from: 'gone', lossS: 9 }];
+  snapshot.hosts[0].sections.replicas = { host: 'kvm1', settings: { vms: {} }, sent: [], held, old: [] };
+  await act(() => renderConsole(content, snapshot, { 'backups.stored': ({ folder }) => storedIn(folder) }));
+  fireEvent.click(await screen.findByText('Restore all…'));
+  const names = screen.getAllByText(/, as of /).map(({ textContent }) => textContent?.split(',')[0]);
+  expect(names).toEqual(['crm', 'shop', 'archive', 'old-crm']);
+});

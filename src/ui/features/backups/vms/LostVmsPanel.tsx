@@ -12,6 +12,7 @@ import { useConsole } from '../../../store/ConsoleContext.tsx';
 import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';
+import { useReplicas } from '../../replicas/useReplicas.ts';
 import { RestoreAllDialog } from '../recovery/RestoreAllDialog.tsx';
 import { texts } from '../texts/index.ts';
 import type { StoredVm } from './useStored.ts';
@@ -38,6 +39,9 @@ export function LostVmsPanel({ vms, stored, ...site }: LostVmsPanelProps) {
   const isKnown = hasEsxiTold && cluster.hosts.every(({ host }) => host?.freshness === 'live');
   const kvm = useClusterVms(cluster).byUuid;
   const outdated = useOutdatedCopies(cluster.key);
+  const replicas = useReplicas(cluster.key).flatMap(({ held }) =>
+    held.filter(({ lossS }) => lossS !== undefined),
+  );
   // Only its host reports the backups of a VM, and this console may never have seen that host.
   const isStranded = (uuid: string): boolean =>
     (kvm.get(uuid)?.left ?? null) !== null && !backups.rows.some((row) => row.uuid === uuid);
@@ -46,7 +50,7 @@ export function LostVmsPanel({ vms, stored, ...site }: LostVmsPanelProps) {
   );
   // A VM that still has a copy is restored by itself, with a preview.
   const withoutCopy = lost.filter(
-    ({ uuid }) => !kvm.has(uuid) && !outdated.some((copy) => copy.uuid === uuid),
+    ({ uuid }) => !kvm.has(uuid) && ![...outdated, ...replicas].some((copy) => copy.uuid === uuid),
   );
   if (lost.length === 0) return null;
   const found = { stored, lost: withoutCopy, present: vms.rows };
