@@ -33,6 +33,8 @@ function startProblem(host: EmbeddedHost, domain: Domain): string | undefined {
       message: `The hypervisor of ${host.name} does not answer.`,
     });
   }
+  if ([...host.domains.values()].some(({ name, uuid }) => name === domain.name && uuid !== domain.uuid))
+    return `another VM is called ${domain.name} there`;
   const isBroken = host.startFaults.get(domain.name)?.kind === 'fails';
   return bridgeProblem(host, domain) ?? (isBroken ? `${domain.name} cannot be started here.` : undefined);
 }

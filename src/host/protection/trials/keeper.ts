@@ -62,8 +62,14 @@ export class TrialKeeper {
     );
     // Tried again now: until then, a failover would not use this host.
     const { vms: wishes } = await replicaSettings(host);
+    const uuids = new Map((await host.hypervisor.vms()).map(({ name, uuid }) => [name, uuid]));
+    const hasLostName = ({ uuid, name, obstacles }: KeptTrial): boolean =>
+      obstacles.length === 0 && (uuids.get(name) ?? uuid) !== uuid;
     const trials = known.filter(
-      ({ uuid, replicated = false }, index) => repaired[index] !== true && replicated === uuid in wishes,
+      (trial, index) =>
+        repaired[index] !== true &&
+        (trial.replicated ?? false) === trial.uuid in wishes &&
+        !hasLostName(trial),
     );
     const view = { candidates, hostFingerprint: await hostFingerprintOf(host), now: host.clock.now() };
     const askAt = host.clock.elapsed() + askEveryMs;
