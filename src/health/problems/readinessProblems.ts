@@ -32,7 +32,8 @@ function outOfRoom({ hosts, toKvm = [] }: ClusterReadiness): Finding[] {
       severity: 'warning',
       title: `Not every VM could be restarted if ${orOf(hostNames)} failed now`,
       cause: `The other hosts have no room for ${firstOf(names, NAMED)}.`,
-      remedy: 'See “If a host failed now” for the reasons. Free memory or CPU, or lower a threshold.',
+      remedy:
+        'See “If a host failed now” for the reasons. Free memory or CPU, end a maintenance, or change a threshold or rule.',
     },
   ];
 }

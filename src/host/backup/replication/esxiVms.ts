@@ -1,3 +1,4 @@
+import { type GroupRule } from '../../../contract/cluster/policy.ts';
 import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
 import {
   type ReplicaSettings,
@@ -80,20 +81,8 @@ export class EsxiVms implements ReplicatedVms {
           whyNoPeer(vm, peer, all) === undefined,
       );
       const wanted = wish.peer === vm.host ? undefined : wish.peer;
-      // The VMs of one host fail over together.
       const spareOn = (peer: SiteHost): number =>
-        kept
-          .filter(
-            (each) =>
-              each === vm ||
-              (each.host === vm.host &&
-                each.power === 'on' &&
-                senders.get(each.uuid)?.peers.at(-1) === peer.name),
-          )
-          .reduce(
-            (left, { memory }) => left - memory,
-            planHost(peer).memoryFree - 0.1 * planHost(peer).memoryTotal,
-          );
+        spareMemory(vm, peer, { kept, senders, groups: policy.rules.groups });
       const roomy = fit.filter((peer) => spareOn(peer) >= 0);
       if (sender?.status.peer !== undefined && wanted === undefined)
         sender.isPeerUnfit = !(roomy.length > 0 ? roomy : fit).some(
@@ -136,6 +125,33 @@ export class EsxiVms implements ReplicatedVms {
       };
     });
   }
+}
+
+/** What the peer has left if the VM's host fails, with all its VMs. Negative also if a rule keeps the VM off it. Pure. */
+function spareMemory(
+  vm: KeptVm,
+  peer: SiteHost,
+  {
+    kept,
+    senders,
+    groups,
+  }: { kept: readonly KeptVm[]; senders: ReadonlyMap<string, VmSender>; groups: readonly GroupRule[] },
+): number {
+  const others = kept.filter((each) => each !== vm && each.power === 'on');
+  const coming = others.filter(
+    ({ host, uuid }) => host === vm.host && senders.get(uuid)?.peers.at(-1) === peer.name,
+  );
+  const apart = groups.flatMap(({ kind, vms }) =>
+    kind === 'keep-apart' && vms.includes(vm.uuid) ? vms : [],
+  );
+  // Of two replicas on one peer, only one must leave.
+  const met = [
+    ...others.filter(({ host }) => host === peer.name),
+    ...coming.filter(({ uuid }) => uuid < vm.uuid),
+  ];
+  if (met.some(({ uuid }) => apart.includes(uuid))) return -Number.MAX_SAFE_INTEGER;
+  const { memoryFree, memoryTotal } = planHost(peer);
+  return [vm, ...coming].reduce((left, { memory }) => left - memory, memoryFree - 0.1 * memoryTotal);
 }
 
 /** In this order: it has memory for the VM, its data, room for its disks at their full size, and the most memory to `spare`. */
