@@ -1,11 +1,13 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { initialPolicy } from '../../src/contract/cluster/policy.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { unregister } from '../../src/embedded/esxi/registry.ts';
 import { protectHosts } from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { redefine, restoreToShared, vmcl } from './run/admin.ts';
+import { backUp } from './run/web.ts';
 
 /* Older data must not take the place of a replica unless an admin knows. */
 
@@ -33,8 +35,8 @@ describe('on KVM', () => {
     vms: [{ name: 'web', host: 'n3', local: true }],
   };
   /** `defineExport`: puts the VM on n2 as it was before its write, as with scp and virsh define. */
-  const withSite = (test) =>
-    VmwareSite.run({ hosts: [], datastores: [], linux }, async (site) => {
+  const withSite = (test, more = {}) =>
+    VmwareSite.run({ hosts: [], datastores: [], linux: { ...linux, ...more } }, async (site) => {
       const { cluster } = site;
       await site.order('n1', 'replica.set', {
         vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 300, peer: 'n1' } },
@@ -120,6 +122,51 @@ describe('on KVM', () => {
       expect(running(site)).toEqual([['n1', [1]]]);
     }));
 
+  it('one that has come to shared storage reverts after a failover', () =>
+    withSite(
+      async (site) => {
+        await backUp(site, 'n3');
+        await restoreToShared(site, 'n3');
+        await site.wait(40);
+        await kill(site, 'n3');
+        const [[host], revert] = [site.runsOn('web'), vi.fn<() => void>()];
+        site.cluster.host(host).reverts = new Map([[uuid, revert]]);
+        await site.order(host, 'vm.changeSnapshot', { uuid, change: { what: 'revert', name: 'before' } });
+        expect(revert).toHaveBeenCalled();
+      },
+      { sharesNothing: false },
+    ));
+
+  it('a VM of the same name beside the replica is reported', () =>
+    withSite(
+      async (site) => {
+        await site.wait(200);
+        const tried = async () =>
+          (await site.order('n1', 'status', {})).sections.trials.trials.find((each) => each.uuid === uuid)
+            .obstacles;
+        expect(await tried()).toEqual([]);
+        const { content } = site.cluster.host('n3').domains.get(uuid);
+        const xml = content.xml.replaceAll(uuid, uuidOf('other'));
+        await site.outcome(site.host('n1').hypervisor.define(uuidOf('other'), { ...content, xml }));
+        await site.wait(260);
+        expect(JSON.stringify(await tried())).toContain('is called web');
+      },
+      { hosts: ['n1', 'n2', 'n3'] },
+    ));
+
+  it('a replica is not deleted under the former name of its VM', () =>
+    withSite(async (site) => {
+      await forceOff(site, 'n3');
+      redefine(site, 'n3', (xml) => xml.replace('<name>web<', '<name>www<'));
+      await site.wait(30);
+      expect(JSON.stringify(await vmcl(site, 'n2', 'replica remove web --yes'))).toContain(
+        'no replicated VM web',
+      );
+      expect(JSON.stringify(await vmcl(site, 'n2', 'replica remove www --yes'))).toContain(
+        'www is no longer',
+      );
+    }));
+
   it('the choice of an outdated copy names the replica', () =>
     withSite(async (site) => {
       await kill(site, 'n3');
@@ -192,11 +239,15 @@ describe('on ESXi', () => {
       expect(await rehearsed(site)).not.toBe('e2');
     }));
 
-  it('a replica leaves a host that a rule excludes', () =>
+  it.each([
+    { vms: { [uuid]: { allowedHosts: ['e1', 'e3'] } }, groups: [] },
+    { vms: {}, groups: [{ name: 'pair', kind: 'keep-apart', vms: [uuid, uuidOf('db')] }] },
+  ])('a replica leaves a host that a rule excludes (%#)', (rules) =>
     withSite(async (site) => {
-      const rules = { ...initialPolicy.rules, vms: { [uuid]: { allowedHosts: ['e1', 'e3'] } } };
+      site.esxi.add({ vms: [{ name: 'db', host: 'e2', datastore: 'shared' }] });
       await site.order('n1', 'policy.set', { policy: { ...initialPolicy, rules }, editedBy: 'admin' });
       await site.wait(700);
       expect(await rehearsed(site)).toBe('e3');
-    }));
+    }),
+  );
 });

@@ -6,18 +6,26 @@ import { locateCopies } from '../copies/locate.ts';
 import { withOrder } from '../copies/order.ts';
 import { pollReplicas } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
-import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
 import { type VmRecord } from '../ports/hypervisor.ts';
+import { isSharedPath } from '../util/sharedPaths.ts';
+import { localDisksOf } from './localDisks.ts';
 
 /** Begins a new generation of the same copy, so that no earlier replica starts. */
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {
   const to = { id: kvmCopyId(vm.spec.copyMark), host: await nodeNameOf(host) };
   const { current } = (await mustBeTheVm(host, vm, to, 'replicated')) ?? {};
-  if (current?.copy.host !== to.host) await mustBeOnlyCopy(host, vm, to, current?.copy.host);
+  if (current?.copy.host !== to.host && (await hasLocalDisks(host, vm)))
+    await mustBeOnlyCopy(host, vm, to, current?.copy.host);
   const generation = current?.id ?? '';
   await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
     order.switchTo({ to, make: async () => undefined }),
   );
+}
+
+async function hasLocalDisks(host: Host, { spec }: VmRecord): Promise<boolean> {
+  const [mounts, { sharedFolders = [] }] = await Promise.all([host.machine.mounts(), configOf(host)]);
+  return localDisksOf(spec, (path) => isSharedPath(path, { mounts, sharedFolders })).disks.length > 0;
 }
 
 /** An export has the ID of its original, so only the host tells them apart. `last`: the one that the record names. */

@@ -21,7 +21,7 @@ import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
 import { hasLeftVmware } from '../../replicas/generation.ts';
 import { heldReplicas, oldDisks } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
-import { readSending, replicaTrouble, replicatedOnEsxi } from '../../replicas/status.ts';
+import { replicaTrouble, replicatedOnEsxi } from '../../replicas/status.ts';
 import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
 import { acceptLoss } from '../../vmware/acceptLoss.ts';
 import { keptVms } from '../../vmware/hosts/keptVms.ts';
@@ -160,11 +160,13 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     .option(...yes)
     .action(async (given: string, flags: { yes?: boolean }) => {
       const { vms, vmware } = await replicaSettings(host);
+      // The settings keep the name from before a renaming, which another VM may have now.
+      const sent = [...(await pollReplicas(host)).answers.values()].flatMap((each) => each.sent);
       const wishes = Object.entries({ ...vmware, ...vms }).map(([uuid, wish]) => ({
         uuid,
-        name: wish.name,
+        name: sent.find((each) => each.uuid === uuid)?.name ?? wish.name,
       }));
-      const { uuid, name } = named(given, [...wishes, ...(await readSending(host))], 'replicated VM');
+      const { uuid, name } = named(given, wishes, 'replicated VM');
       if (flags.yes !== true)
         return say(
           `The replica of ${name} would be deleted, and the VM would stay down if its host fails.`,
