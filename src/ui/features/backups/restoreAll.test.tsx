@@ -190,7 +190,9 @@ it('offers the jobs of the lost site although its VMs are back already', async (
 
 it('leaves out a VM whose replica could start', async () => {
   const snapshot = afterLoss();
-  const { uuid, name } = storedIn('').vms.find((each) => each.name === 'ledger');
+  const { uuid, name } = storedIn(
+    snapshot.hosts[0].sections.backups.settings.repositories[0].folder,
+  ).vms.find((each) => each.name === 'ledger');
   const held = [{ uuid, name, from: 'gone', lossS: 9 }];
   snapshot.hosts[0].sections.replicas = { host: 'kvm1', settings: { vms: {} }, sent: [], held, old: [] };
   await act(() => renderConsole(content, snapshot, { 'backups.stored': ({ folder }) => storedIn(folder) }));
