@@ -78,6 +78,16 @@ describe('on KVM', () => {
     }),
   );
 
+  it('nor that of a host whose libvirt does not answer', () =>
+    withSite(async (site, defineExport) => {
+      await forceOff(site, 'n3');
+      site.cluster.host('n3').hypervisorAnswers = false;
+      await defineExport();
+      expect((await site.order('n1', 'status', {})).sections.replicas.held).toMatchObject([
+        { from: 'n3', lossS: expect.any(Number) },
+      ]);
+    }));
+
   it('an export becomes the VM once the admin has deleted that replica', () =>
     withSite(async (site, defineExport) => {
       await forceOff(site, 'n3');

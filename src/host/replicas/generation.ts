@@ -32,7 +32,7 @@ async function hasLocalDisks(host: Host, { spec }: VmRecord): Promise<boolean> {
 async function mustBeOnlyCopy(host: Host, { uuid, name }: VmRecord, own: Copy, last?: string): Promise<void> {
   const refusal = (message: string, remedy: string): MinimeError =>
     new MinimeError({ kind: 'conflict', message, remedy });
-  const { copies, silent, off } = await locateCopies(host, uuid);
+  const { copies } = await locateCopies(host, uuid);
   const rival = copies.find((copy) => copy.host !== own.host && copy.id === own.id);
   if (rival !== undefined)
     throw refusal(
@@ -41,16 +41,19 @@ async function mustBeOnlyCopy(host: Host, { uuid, name }: VmRecord, own: Copy, l
     );
   if (last === undefined) return;
   const isMember = (await clusterHosts(host))?.hosts.includes(last) === true;
-  if (
-    isMember
-      ? off.includes(last) || silent.some((each) => each.host === last)
-      : await mayHaveReplica(host, uuid)
-  )
+  if (await (isMember ? mayHaveVm(host, last, uuid) : mayHaveReplica(host, uuid)))
     throw refusal(
       `${name} was last on ${last}, so its disks on ${own.host} may be older than its replica.`,
       `Bring ${last} back, or undefine the VM on ${own.host} and start its replica. To keep these disks instead, remove ${last} from the cluster, delete the replica, and add a new one.`,
     );
 }
+
+/** Also if only its libvirt does not answer. */
+const mayHaveVm = ({ peers }: Host, other: string, uuid: string): Promise<boolean> =>
+  peers.call(other, 'survey', {}, { timeoutMs: 10_000 }).then(
+    ({ defined }) => defined?.includes(uuid) !== false,
+    () => true,
+  );
 
 async function mayHaveReplica(host: Host, uuid: string): Promise<boolean> {
   const { answers, silent } = await pollReplicas(host);
