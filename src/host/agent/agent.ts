@@ -296,7 +296,7 @@ export class Agent {
   #beginTrials(): void {
     const { host, die } = this.#options;
     if (this.#ending) return;
-    const keeper = new TrialKeeper(host);
+    const keeper = new TrialKeeper(host, this.#options.shown);
     const loop = new PeriodicLoop({
       clock: host.clock,
       run: () => keeper.look(),

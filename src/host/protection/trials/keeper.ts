@@ -28,6 +28,7 @@ const longestLookMs = 5 * 60_000;
 /** Tries the VMs that a failover could start here, one at a time. This host's survey reports the results. */
 export class TrialKeeper {
   readonly #host: Host;
+  readonly #shown: Host;
   readonly #end = new AbortController();
   #trial: Promise<unknown> = Promise.resolve();
   /** False if an agent that died, or a trial that failed, may have left something behind. */
@@ -35,7 +36,9 @@ export class TrialKeeper {
   /** When to ask the other hosts again. Stays in the past if more urgent work has interrupted the trials. */
   #askAt = Number.NEGATIVE_INFINITY;
 
-  constructor(host: Host) {
+  /** `shown`: may answer from its last known state. */
+  constructor(host: Host, shown: Host = host) {
+    this.#shown = shown;
     this.#host = host;
   }
 
@@ -62,7 +65,7 @@ export class TrialKeeper {
     );
     // Tried again now: until then, a failover would not use this host.
     const { vms: wishes } = await replicaSettings(host);
-    const uuids = new Map((await host.hypervisor.vms()).map(({ name, uuid }) => [name, uuid]));
+    const uuids = new Map((await this.#shown.hypervisor.vms()).map(({ name, uuid }) => [name, uuid]));
     const hasLostName = ({ uuid, name, obstacles }: KeptTrial): boolean =>
       obstacles.length === 0 && (uuids.get(name) ?? uuid) !== uuid;
     const trials = known.filter(
