@@ -80,6 +80,7 @@ export class Agent {
   #lookouts: PeriodicLoop[] = [];
   #questions: Watch | undefined;
   #hypervisorLost = false;
+  #vmEvents = 0;
   #ending = false;
   #leaving = false;
   readonly #look = coalesce(() => this.#lookAtHomes());
@@ -96,7 +97,8 @@ export class Agent {
     this.#sync = new PeriodicLoop({
       clock: host.clock,
       run: async () => {
-        // The folder watch normally triggers this. Here it makes up for a lost event.
+        // The watches normally do this. Here it makes up for a lost event.
+        this.#vmEvents++;
         await this.#look();
         // To find that nothing has changed must not start several tools. While libvirt sends no events, its
         // last known state is worth nothing.
@@ -140,6 +142,7 @@ export class Agent {
       standby: this.#standby,
       replicas: this.#replicas,
       selfTests: this.#selfTests,
+      vmEvents: () => this.#vmEvents,
       isHypervisorLost: () => this.#hypervisorLost,
       startOwnVms: () => void this.startOwnVms(),
       requestSync: () => this.#sync.request(),
@@ -160,6 +163,7 @@ export class Agent {
         () => die(`${folder} can no longer be watched`),
       ),
       watch(({ kind }) => {
+        this.#vmEvents++;
         if (kind !== 'changed') this.#hypervisorLost = kind === 'lost';
         this.#sync.request();
       }),

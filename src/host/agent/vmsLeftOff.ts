@@ -23,11 +23,12 @@ const schema = z.object({
  * Nothing starts the VMs without autostart when a single host has lost its power. It is no lasting problem, since they
  * may be meant to stay off.
  */
-export function vmsLeftOffReport(host: Host, self: string): () => Promise<void> {
+export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => number): () => Promise<void> {
   const path = join(host.paths.state, 'last-running.json');
   const since = host.clock.elapsed();
   let saved: z.infer<typeof schema> | undefined;
   let isWritten = true;
+  let listedAfter: number | undefined;
   const atStart = async (): Promise<z.infer<typeof schema>> => {
     const { bootId } = await host.machine.identity();
     const before = await readJsonIfExists(path, schema);
@@ -41,9 +42,12 @@ export function vmsLeftOffReport(host: Host, self: string): () => Promise<void> 
   };
   return async () => {
     saved ??= await atStart();
+    const events = vmEvents();
+    if (events === listedAfter && isWritten && saved.missed.length === 0) return;
     // A cluster restarts them. Its hosts keep the list all the same, since it may shrink just before a boot.
     const missed = isAlone(await host.config()) ? saved.missed : [];
     const vms = await host.hypervisor.vms();
+    listedAfter = events;
     const off = vms.filter((vm) => missed.includes(vm.uuid) && !vm.autostart && !isActive(vm.state));
     const isDue = off.length > 0 && host.clock.elapsed() - since >= patienceMs;
     const next = {

@@ -23,6 +23,8 @@ export interface WatchOptions {
   standby: KeeperStandby;
   replicas: ReplicaWatch;
   selfTests: SelfTestSchedule | undefined;
+  /** Grows whenever the VMs may have changed. */
+  vmEvents: () => number;
   isHypervisorLost: () => boolean;
   startOwnVms: () => void;
   requestSync: () => void;
@@ -40,6 +42,7 @@ export function beginWatches(
     standby,
     replicas,
     selfTests,
+    vmEvents,
     isHypervisorLost,
     startOwnVms,
     requestSync,
@@ -88,7 +91,7 @@ export function beginWatches(
     every(
       10_000,
       'look for VMs that a boot has left off',
-      vmsLeftOffReport({ ...host, hypervisor: shown.hypervisor }, self),
+      vmsLeftOffReport({ ...host, hypervisor: shown.hypervisor }, self, vmEvents),
     ),
     every(10_000, 'check whether restored VMs have started', () =>
       forgetStarted({ ...host, hypervisor: shown.hypervisor }),

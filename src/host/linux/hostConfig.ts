@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { readFileSync, type Stats, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { MinimeError } from '../../contract/errors.ts';
 import { type HostConfig, hostConfigSchema } from '../../contract/host-api/manifest.ts';
 import { hostPaths } from '../../contract/hostPaths.ts';
@@ -11,7 +11,7 @@ import { newerText } from '../util/storedFile.ts';
  */
 export async function readHostConfig(path: string = hostPaths.hostConfig): Promise<HostConfig | undefined> {
   const now = Date.now();
-  const found = await stat(path).catch(() => undefined);
+  const found = cachedStat(path);
   const stamp = [path, found?.ino, found?.ctimeMs].join();
   if (known?.stamp === stamp) return structuredClone(known.config);
   const config = await readAnew(path);
@@ -22,6 +22,18 @@ export async function readHostConfig(path: string = hostPaths.hostConfig): Promi
 
 /** The agent asks several times a second. */
 let known: { stamp: string; config: HostConfig | undefined } | undefined;
+
+/**
+ * For a local file that is looked at so often that the kernel answers from memory. The way through the thread pool costs
+ * several times as much. Undefined after any error.
+ */
+function cachedStat(path: string): Stats | undefined {
+  try {
+    return statSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined;
+  }
+}
 
 async function readAnew(path: string): Promise<HostConfig | undefined> {
   let text: string;

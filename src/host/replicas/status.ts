@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { MinimeError } from '../../contract/errors.ts';
 import { type Finding } from '../../contract/finding.ts';
 import {
+  noReplicas,
   type ReplicasSection,
   type ReplicaWish,
   type SentReplica,
@@ -19,7 +20,7 @@ import { writeUntilReboot } from '../util/atomicFile.ts';
 import { rm } from '../util/files.ts';
 import { namesIn, readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';
 import { judgeReplicas, replicasRunPath } from './loss.ts';
-import { oldDisks } from './records.ts';
+import { oldDisks, replicasFolder } from './records.ts';
 import { replicaSettings } from './settings.ts';
 
 /** `at`: the replica has all that was written before. */
@@ -42,8 +43,12 @@ export async function readSending(host: Host): Promise<(SentReplica & SendingSta
 }
 
 export async function readReplicasSection(host: Host): Promise<ReplicasSection> {
+  const self = await nodeNameOf(host);
+  // Consoles ask every few seconds, also where nothing was ever replicated.
+  if ((await namesIn(replicasFolder(host)).catch(() => undefined))?.length === 0)
+    return { host: self, settings: noReplicas, sent: [], held: [], onEsxi: {}, old: [] };
   return {
-    host: await nodeNameOf(host),
+    host: self,
     settings: await replicaSettings(host),
     sent: (await readSending(host)).map(({ at: _at, ...sent }) => sent),
     held: await judgeReplicas(host),

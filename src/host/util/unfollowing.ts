@@ -1,4 +1,4 @@
-import { constants } from 'node:fs';
+import { closeSync, constants, openSync, readFileSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
 import { MinimeError } from '../../contract/errors.ts';
 import { localFiles } from '../../files/localFiles.ts';
@@ -66,9 +66,23 @@ function readFile(path: string): Promise<Buffer>;
 function readFile(path: string, encoding: 'utf8'): Promise<string>;
 async function readFile(path: string, encoding?: 'utf8'): Promise<Buffer | string> {
   const flag = withoutLinks('r');
+  if (runFile.test(path)) return readAtOnce(path, flag, encoding);
   return encoding === undefined
     ? await localFiles.readFile(path, { flag })
     : await localFiles.readFile(path, { flag, encoding });
+}
+
+/** Small, in memory, and read every few seconds. Storage may be mounted in the folders beside them. */
+const runFile = /^\/run\/minime\/[^/]+$/;
+
+/** Saves four trips through the thread pool. */
+function readAtOnce(path: string, flag: number, encoding: 'utf8' | undefined): Buffer | string {
+  const file = openSync(path, flag);
+  try {
+    return readFileSync(file, encoding);
+  } finally {
+    closeSync(file);
+  }
 }
 
 async function mustBeNoLink(call: string, path: string): Promise<void> {

@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { readFile, stat } from 'node:fs/promises';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { hostname, networkInterfaces, release } from 'node:os';
 import { z } from 'zod';
 import type { NfsMount } from '../../../contract/cluster/storageLocks.ts';
@@ -86,7 +86,7 @@ export class LinuxMachine implements Machine {
   }
 
   async identity(): Promise<MachineIdentity> {
-    const [lasting, cameUp] = await Promise.all([this.#lasting.get(), timeOf(this.#bootedFile)]);
+    const [lasting, cameUp] = [await this.#lasting.get(), timeOf(this.#bootedFile)];
     const kernel = readProc('stat');
     const init = readProc('1/stat');
     // In a container the kernel booted long before the host, so we add the start time of init.
@@ -261,13 +261,9 @@ export class LinuxMachine implements Machine {
  * Time of the last write in Unix milliseconds. 0 if the file does not exist, as on a host that belongs to no
  * cluster yet.
  */
-async function timeOf(path: string): Promise<number> {
-  try {
-    return Math.floor((await stat(path)).mtimeMs);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0;
-    throw error;
-  }
+function timeOf(path: string): number {
+  // /run is in memory.
+  return Math.floor(statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0);
 }
 
 async function readLastingIdentity(): Promise<
