@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { MinimeError } from '../../contract/errors.ts';
 import type { Board } from '../../contract/vmware/board.ts';
 import { ownFile, ownPrefix, type VmwareAddress } from '../../contract/vmware/vmwareAddress.ts';
-import type { VmwareHost, VmwareHosts, VmwareLogin } from '../../host/ports/vmware.ts';
+import { otherTaskMs, type VmwareHost, type VmwareHosts, type VmwareLogin } from '../../host/ports/vmware.ts';
 import { sleepOn } from '../time/worldClock.ts';
 import { type Caller, Connection } from './connection.ts';
 import { mustBeNew } from './files.ts';
@@ -61,7 +61,7 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
     },
     reload: (id) => vimCmd(id, (vm) => (vm.run === undefined ? reload(esxi, vm) : undefined)),
     start: (id) => start(esxi, connection, id),
-    shutdown: (id) => vimCmd(id, (vm) => shutDownGuest(esxi, vm)),
+    shutdown: (id) => afterOtherTask(esxi, connection, id, (vm) => shutDownGuest(esxi, vm)),
     // A VM that waits for its locks looks as if it were off, and starts all the same.
     powerOff: (id) =>
       vimCmd(id, (vm) => (vm.run?.phase === 'locking' ? undefined : stop(esxi, vm, 'is powered off'))),
@@ -169,9 +169,25 @@ const filesOf = (
   removeOwnFolder: (path) => connection.change('ssh', (host) => removeOwnFolder(esxi, host, path, prefix)),
 });
 
+/** As in the real adapter. */
+async function afterOtherTask<T>(
+  { clock }: Esxi,
+  connection: Connection,
+  id: string,
+  work: (vm: Vm) => T,
+): Promise<T> {
+  for (const end = clock.elapsed() + otherTaskMs; ; await connection.sleep(1000)) {
+    const done = await connection.change('vim-cmd', (host) => {
+      const vm = vmOf(host, id);
+      return vm.hasTask && clock.elapsed() <= end ? undefined : { result: work(vm) };
+    });
+    if (done !== undefined) return done.result;
+  }
+}
+
 /** The host goes on with the start whatever becomes of the caller, but only the caller answers its question. */
 async function start(esxi: Esxi, connection: Connection, id: string): Promise<void> {
-  const run = await connection.change('vim-cmd', (host) => powerOn(esxi, vmOf(host, id), 'port'));
+  const run = await afterOtherTask(esxi, connection, id, (vm) => powerOn(esxi, vm, 'port'));
   const { vm } = run;
   const { host, name } = vm;
   const limit = new AbortController();

@@ -162,3 +162,6 @@ export interface VmwareHosts {
   /** Rejects if the board does not say. */
   powerStatus(board: Board): Promise<'on' | 'off'>;
 }
+
+/** How long `start` and `shutdown` wait for another task of the VM. Each pass of a replica takes and removes a snapshot. */
+export const otherTaskMs = 60_000;

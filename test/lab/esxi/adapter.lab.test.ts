@@ -528,6 +528,18 @@ describe('with faults', () => {
     await expect.poll(() => vmOn(one, vm.id)).toMatchObject({ snapshots: [], needsConsolidation: true });
   });
 
+  test.each(['start', 'shutdown'])('a %s waits for the removal of a snapshot', async (action) => {
+    const vm = await addVm({ name: `busy at ${action}` });
+    await (action === 'start' ? one.powerOff(vm.id) : one.start(vm.id));
+    const { id } = await freeze(vm, 'a');
+    await e1.set({ consolidationMs: 8000 });
+    await one.removeSnapshot(vm.id, id);
+    await one[action](vm.id);
+    await expect
+      .poll(() => vmOn(one, vm.id))
+      .toMatchObject({ snapshots: [], power: action === 'start' ? 'on' : 'off' });
+  });
+
   test('the process of the agent answers for it, starts again after its death, and ends when idle', async () => {
     const program = join(folder, 'program', 'vmcl.cjs');
     mkdirSync(dirname(program));

@@ -77,3 +77,7 @@ export function troubleIn(said: string, fault = faultIn(said)): Trouble {
 /** `what`: such as `start web`. */
 export const cannot = (host: string, what: string, said: string, trouble = troubleIn(said)): MinimeError =>
   failure(trouble, `${host} cannot ${what}.`, remedies[trouble], said);
+
+/** ESXi runs one task for each VM at a time, and refuses others. */
+export const metOtherTask = ({ info }: MinimeError): boolean =>
+  /\bTaskInProgress\b|Another task is already in progress/.test(info.cause ?? '');

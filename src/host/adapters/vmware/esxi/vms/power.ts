@@ -2,11 +2,12 @@ import { posix } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { datastoreOf, type VmwareVm } from '../../../../../contract/vmware/vmwareState.ts';
 import { systemClock } from '../../../../ports/clock.ts';
+import { otherTaskMs } from '../../../../ports/vmware.ts';
 import { commandOf } from '../../ssh/shell.ts';
 import { failure } from '../../wire/failures.ts';
 import { until } from '../../wire/until.ts';
 import { must, pathWord } from '../shell/files.ts';
-import { cannot, worldsOf } from '../shell/output.ts';
+import { cannot, metOtherTask, worldsOf } from '../shell/output.ts';
 import { outcomeOf, vimCmd } from '../shell/tools.ts';
 import { argument, type Context, change, findVm, notInTime, order, showsMs, vmOf } from './context.ts';
 import { runTask } from './task.ts';
@@ -59,6 +60,16 @@ async function mustBeValid(context: Context, { id, vmx }: VmwareVm): Promise<voi
   throw cannot(context.name, what, 'Another host has locked it, or it is damaged.', 'busy');
 }
 
+async function afterOtherTask(work: () => Promise<void>): Promise<void> {
+  for (const end = performance.now() + otherTaskMs; ; await systemClock.sleep(retryMs)) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof MinimeError && metOtherTask(error)) || performance.now() > end) throw error;
+    }
+  }
+}
+
 async function tryToStart(context: Context, id: string): Promise<void> {
   const before = await vmOf(context, id);
   if (!before.valid) await mustBeValid(context, before);
@@ -99,7 +110,7 @@ export async function start(context: Context, id: string): Promise<void> {
   for (;;) {
     const tried = performance.now();
     try {
-      return await tryToStart(context, id);
+      return await afterOtherTask(() => tryToStart(context, id));
     } catch (error) {
       const isLocked = error instanceof MinimeError && error.kind === 'busy';
       const leftMs = isLocked ? began + (await lapseMsOf(context, id)) - tried : 0;
@@ -114,7 +125,7 @@ export async function shutdown(context: Context, id: string): Promise<void> {
   if (valid && power === 'off') return;
   const what = `shut ${name} down`;
   if (!hasTools) throw cannot(context.name, what, 'VMware Tools do not run in it.', 'unsupported');
-  await order(context, what, vimCmd('vmsvc/power.shutdown', argument(id)));
+  await afterOtherTask(() => order(context, what, vimCmd('vmsvc/power.shutdown', argument(id))));
 }
 
 /** For a VM that hostd cannot stop, or cannot even read. False if it has no process. */
