@@ -199,4 +199,5 @@ it('leaves out a VM whose replica could start', async () => {
   fireEvent.click(await screen.findByText('Restore all…'));
   const names = screen.getAllByText(/, as of /).map(({ textContent }) => textContent?.split(',')[0]);
   expect(names).toEqual(['crm', 'shop', 'archive', 'old-crm']);
+  await screen.findByText(/^Left out, .*: ledger/);
 });

@@ -28,7 +28,7 @@ import { type NewSite, useSiteSettings } from './useSiteSettings.tsx';
 const words = texts.recovery;
 
 interface RestoreAllDialogProps extends NewSite {
-  found: Pick<Parameters<typeof propose>[0], 'stored' | 'lost' | 'present'>;
+  found: Pick<Parameters<typeof propose>[0], 'stored' | 'lost' | 'present'> & { withCopy: string[] };
   close: () => void;
 }
 
@@ -101,6 +101,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
   };
   const warnings = [
     withoutRoom.length === 0 ? [] : words.withoutRoom(withoutRoom),
+    found.withCopy.length === 0 ? [] : words.withCopy(found.withCopy),
     warning ?? [],
     settings.lacksSecrets ? words.lacksSecrets : [],
   ].flat();

@@ -108,6 +108,8 @@ export const recovery = {
   ended: (days: number) =>
     `Its backups ended ${count(days, 'day')} before the latest one. It may have been deleted on purpose.`,
   otherSite: (site: string) => `It belonged to ${site}, and may still run there.`,
+  withCopy: (names: string[]) =>
+    `Left out, since a replica or other copy may be newer: ${firstOf(names, 8)}.`,
   withoutBackup: (names: readonly string[]) => `These repositories have no backup of ${firstOf(names, 20)}.`,
   autostart: (names: readonly string[]) => `Start with the host, as before: ${firstOf(names, 8)}`,
   checked: (hosts: readonly string[], done: number, all: number, refused: readonly string[]) =>

@@ -53,7 +53,8 @@ export function LostVmsPanel({ vms, stored, ...site }: LostVmsPanelProps) {
     ({ uuid }) => !kvm.has(uuid) && ![...outdated, ...replicas].some((copy) => copy.uuid === uuid),
   );
   if (lost.length === 0) return null;
-  const found = { stored, lost: withoutCopy, present: vms.rows };
+  const withCopy = [...new Set(lost.flatMap((vm) => (withoutCopy.includes(vm) ? [] : vm.name)))];
+  const found = { stored, lost: withoutCopy, present: vms.rows, withCopy };
   return (
     <Panel
       title={isKnown ? words.title : words.strandedTitle}
