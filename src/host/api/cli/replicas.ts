@@ -215,7 +215,7 @@ export function addReplicaCommands(program: Command, context: HostContext): void
       });
       await allTold(host);
       say(
-        `${name} ${onEsxi === undefined ? 'runs, and has lost' : 'starts if its host has room, and loses'} up to ${lossInWords(lossS)}.`,
+        `${name} ${onEsxi === undefined ? 'runs, and has lost' : 'starts if its host has room and no rule forbids that, and loses'} up to ${lossInWords(lossS)}.`,
       );
     });
   replica

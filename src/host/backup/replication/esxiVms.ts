@@ -81,9 +81,9 @@ export class EsxiVms implements ReplicatedVms {
           whyNoPeer(vm, peer, all) === undefined,
       );
       const wanted = wish.peer === vm.host ? undefined : wish.peer;
-      const spareOn = (peer: SiteHost): number =>
-        spareMemory(vm, peer, { kept, senders, groups: policy.rules.groups });
-      const roomy = fit.filter((peer) => spareOn(peer) >= 0);
+      const roomOn = (peer: SiteHost): Room =>
+        roomAfterFailure(vm, peer, { kept, senders, groups: policy.rules.groups });
+      const roomy = fit.filter((peer) => fits(roomOn(peer)));
       if (sender?.status.peer !== undefined && wanted === undefined)
         sender.isPeerUnfit = !(roomy.length > 0 ? roomy : fit).some(
           ({ name }) => name === sender.status.peer,
@@ -119,7 +119,7 @@ export class EsxiVms implements ReplicatedVms {
             vm,
             fit
               .filter(({ name, silent }) => name !== except && silent === undefined)
-              .map((peer) => ({ name: peer.name, spare: spareOn(peer) })),
+              .map((peer) => ({ name: peer.name, ...roomOn(peer) })),
           ),
         source: async (to) => await esxiSource(host, vm, wish.folder, linux.includes(to)),
       };
@@ -127,8 +127,17 @@ export class EsxiVms implements ReplicatedVms {
   }
 }
 
-/** What the peer has left if the VM's host fails, with all its VMs. Negative also if a rule keeps the VM off it. Pure. */
-function spareMemory(
+interface Room {
+  /** Bytes of memory; negative if it has too few. */
+  spare: number;
+  /** A rule keeps the VM away from another one there. */
+  isKeptApart: boolean;
+}
+
+const fits = ({ spare, isKeptApart }: Room): boolean => spare >= 0 && !isKeptApart;
+
+/** What the peer has left if the VM's host fails, with all its VMs. Pure. */
+function roomAfterFailure(
   vm: KeptVm,
   peer: SiteHost,
   {
@@ -136,7 +145,7 @@ function spareMemory(
     senders,
     groups,
   }: { kept: readonly KeptVm[]; senders: ReadonlyMap<string, VmSender>; groups: readonly GroupRule[] },
-): number {
+): Room {
   const others = kept.filter((each) => each !== vm && each.power === 'on');
   const coming = others.filter(
     ({ host, uuid }) => host === vm.host && senders.get(uuid)?.peers.at(-1) === peer.name,
@@ -149,16 +158,18 @@ function spareMemory(
     ...others.filter(({ host }) => host === peer.name),
     ...coming.filter(({ uuid }) => uuid < vm.uuid),
   ];
-  if (met.some(({ uuid }) => apart.includes(uuid))) return -Number.MAX_SAFE_INTEGER;
   const { memoryFree, memoryTotal } = planHost(peer);
-  return [vm, ...coming].reduce((left, { memory }) => left - memory, memoryFree - 0.1 * memoryTotal);
+  return {
+    spare: [vm, ...coming].reduce((left, { memory }) => left - memory, memoryFree - 0.1 * memoryTotal),
+    isKeptApart: met.some(({ uuid }) => apart.includes(uuid)),
+  };
 }
 
-/** In this order: it has memory for the VM, its data, room for its disks at their full size, and the most memory to `spare`. */
+/** In this order: the VM fits, it has its data, room for its disks at their full size, and the most memory to `spare`. */
 async function chooseEsxi(
   links: PeerLinks,
   vm: KeptVm,
-  peers: readonly { name: string; spare: number }[],
+  peers: readonly (Room & { name: string })[],
 ): Promise<string> {
   const ranked = [];
   let refusal: unknown = new MinimeError({
@@ -170,7 +181,7 @@ async function chooseEsxi(
     try {
       const { free, has } = await links.to(peer.name).ask('room', { uuid: vm.uuid, paths: [vm.vmx] });
       if (free < 0 && !has) throw noRoomForReplica(peer.name);
-      ranked.push({ ...peer, rank: 4 * Number(peer.spare >= 0) + 2 * Number(has) + Number(free > vm.size) });
+      ranked.push({ ...peer, rank: 4 * Number(fits(peer)) + 2 * Number(has) + Number(free > vm.size) });
     } catch (error) {
       refusal = error;
     }
