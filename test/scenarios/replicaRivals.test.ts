@@ -7,7 +7,7 @@ import { unregister } from '../../src/embedded/esxi/registry.ts';
 import { protectHosts } from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { redefine, restoreToShared, vmcl } from './run/admin.ts';
-import { backUp } from './run/web.ts';
+import { backUp, power } from './run/web.ts';
 
 /* Older data must not take the place of a replica unless an admin knows. */
 
@@ -78,7 +78,45 @@ describe('on KVM', () => {
     }),
   );
 
-  it('nor that of a host whose libvirt does not answer', () =>
+  it.each(['alive', 'dead', 'removed'])(
+    'an export is neither started nor backed up while the host is %s',
+    (fate) =>
+      withSite(
+        async (site, defineExport) => {
+          await forceOff(site, 'n3');
+          if (fate !== 'alive') await kill(site, 'n3');
+          if (fate === 'removed') await site.outcome(site.membership.remove('n3'));
+          await defineExport();
+          const reason = fate === 'alive' ? 'defined on n3 too' : 'older than its replica';
+          expect(JSON.stringify(await backUp(site, 'n2'))).toContain(reason);
+          expect(JSON.stringify(await power(site, 'n2', 'start'))).toContain(reason);
+          expect(running(site)).toEqual([]);
+        },
+        { sharesNothing: false },
+      ),
+  );
+
+  it('a VM that was moved by hand starts', () =>
+    withSite(async (site, defineExport) => {
+      await forceOff(site, 'n3');
+      await site.outcome(site.host('n3').hypervisor.undefine(uuid));
+      await defineExport();
+      await power(site, 'n2', 'start');
+      expect(site.runsOn('web')).toEqual(['n2']);
+    }));
+
+  it('an export starts once the admin has removed the dead host and the replica', () =>
+    withSite(async (site, defineExport) => {
+      await forceOff(site, 'n3');
+      await kill(site, 'n3');
+      await defineExport();
+      await site.outcome(site.membership.remove('n3'));
+      await site.order('n1', 'replica.set', { vms: { [uuid]: null } });
+      await power(site, 'n2', 'start');
+      expect(site.runsOn('web')).toEqual(['n2']);
+    }));
+
+  it('an export does not replace the replica of a host whose libvirt does not answer', () =>
     withSite(async (site, defineExport) => {
       await forceOff(site, 'n3');
       site.cluster.host('n3').hypervisorAnswers = false;

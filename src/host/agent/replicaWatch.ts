@@ -14,7 +14,7 @@ import { readSending, replicaTrouble, replicaTroublesName, replicatedOnEsxi } fr
 import { activityWriter } from '../run-files/activity.ts';
 import { StatusFile } from '../run-files/statusFile.ts';
 import { namesIn } from '../util/filesIfThere.ts';
-import { isSharedPath } from '../util/sharedPaths.ts';
+import { hasLocalDisks } from '../util/sharedPaths.ts';
 import { RetryLoop } from './retryLoop.ts';
 import { goneFromEsxi, goneWithHost, type Judged, needless, unused } from './unusedReplicas.ts';
 
@@ -161,7 +161,7 @@ export class ReplicaWatch {
         vm === undefined
           ? vms === undefined && sent !== undefined
           : standingOf(entry, kvmCopyId(vm.spec.copyMark)) === 'current' &&
-            localDisksOf(vm.spec, (path) => isSharedPath(path, { mounts, sharedFolders })).disks.length > 0;
+            hasLocalDisks(vm.spec, { mounts, sharedFolders });
       if (isDue)
         found.push({
           uuid,

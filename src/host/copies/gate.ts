@@ -17,6 +17,7 @@ import {
   vmwareCopyId,
   vmxOfCopy,
 } from './entry.ts';
+import { mustBeNoExport } from './exports.ts';
 import { locateCopies } from './locate.ts';
 import { readEntry } from './majority.ts';
 import { changeOrder, isInProgress, isOrderedHere, mustHaveNoOrder, noteStart } from './order.ts';
@@ -76,7 +77,7 @@ async function mustRunNowhereElse(host: Host, { uuid, name }: NamedVm, copy: Cop
 }
 
 export interface StartOptions {
-  /** For an admin's start: also looks for other copies of a VM without an entry, which no failover waits for. */
+  /** For an admin's start: also looks for exports, and for other copies of a VM without an entry, which no failover waits for. */
   thorough?: boolean;
 }
 
@@ -96,8 +97,9 @@ export async function mustBeStartable(
   if (entry === undefined && !(thorough && (await readVmwareSettings(host)).hosts.length > 0))
     return undefined;
   const copy = await copyDefinedHere(host, vm.uuid);
-  await judged(host, entry, copy, 'started');
+  const { current } = (await judged(host, entry, copy, 'started')) ?? {};
   await mustRunNowhereElse(host, vm, copy);
+  if (thorough) await mustBeNoExport(host, vm.uuid, current);
   if (entry !== undefined) await mustKeepPledge(host, vm.name);
   return entry;
 }
@@ -143,8 +145,11 @@ export async function handOnAutostart(host: Host, vm: NamedVm): Promise<void> {
 export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: string }): Promise<void> {
   const known = (await knownCopies(host)).get(vm.uuid);
   const isSettled = known?.order === undefined && standingOf(known, vm.copyId) === 'current';
-  if (isSettled && (await hasFlag(host, 'copies-current'))) return;
-  await mustBeTheVm(host, vm, { id: vm.copyId, host: await nodeNameOf(host) }, 'backed up');
+  const entry =
+    isSettled && (await hasFlag(host, 'copies-current'))
+      ? known
+      : await mustBeTheVm(host, vm, { id: vm.copyId, host: await nodeNameOf(host) }, 'backed up');
+  await mustBeNoExport(host, vm.uuid, entry?.current);
 }
 
 /** Before a live migration to this host, which replaces any definition here. */

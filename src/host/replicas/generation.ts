@@ -1,6 +1,7 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { type Copy, type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
 import { kvmCopyId, vmxOfCopy } from '../copies/entry.ts';
+import { isNewHere, mustBeOnlyCopy } from '../copies/exports.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { withOrder } from '../copies/order.ts';
@@ -15,53 +16,10 @@ import { localDisksOf } from './localDisks.ts';
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {
   const to = { id: kvmCopyId(vm.spec.copyMark), host: await nodeNameOf(host) };
   const { current } = (await mustBeTheVm(host, vm, to, 'replicated')) ?? {};
-  if (current?.copy.host !== to.host && (await hasLocalDisks(host, vm)))
-    await mustBeOnlyCopy(host, vm, to, current?.copy.host);
+  if (await isNewHere(host, vm, current)) await mustBeOnlyCopy(host, vm, current);
   const generation = current?.id ?? '';
   await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
     order.switchTo({ to, make: async () => undefined }),
-  );
-}
-
-async function hasLocalDisks(host: Host, { spec }: VmRecord): Promise<boolean> {
-  const [mounts, { sharedFolders = [] }] = await Promise.all([host.machine.mounts(), configOf(host)]);
-  return localDisksOf(spec, (path) => isSharedPath(path, { mounts, sharedFolders })).disks.length > 0;
-}
-
-/** An export has the ID of its original, so only the host tells them apart. `last`: the one that the record names. */
-async function mustBeOnlyCopy(host: Host, { uuid, name }: VmRecord, own: Copy, last?: string): Promise<void> {
-  const refusal = (message: string, remedy: string): MinimeError =>
-    new MinimeError({ kind: 'conflict', message, remedy });
-  const { copies } = await locateCopies(host, uuid);
-  const rival = copies.find((copy) => copy.host !== own.host && copy.id === own.id);
-  if (rival !== undefined)
-    throw refusal(
-      `${name} is defined on ${rival.host} too.`,
-      'Undefine it on the host whose data you do not need.',
-    );
-  if (last === undefined) return;
-  const isMember = (await clusterHosts(host))?.hosts.includes(last) === true;
-  if (await (isMember ? mayHaveVm(host, last, uuid) : mayHaveReplica(host, uuid)))
-    throw refusal(
-      `${name} was last on ${last}, so its disks on ${own.host} may be older than its replica.`,
-      `Bring ${last} back, or undefine the VM on ${own.host} and start its replica. To keep these disks instead, remove ${last} from the cluster, delete the replica, and add a new one.`,
-    );
-}
-
-/** Also if only its libvirt does not answer. */
-const mayHaveVm = ({ peers }: Host, other: string, uuid: string): Promise<boolean> =>
-  peers.call(other, 'survey', {}, { timeoutMs: 10_000 }).then(
-    ({ defined }) => defined?.includes(uuid) !== false,
-    () => true,
-  );
-
-async function mayHaveReplica(host: Host, uuid: string): Promise<boolean> {
-  const { answers, silent } = await pollReplicas(host);
-  return (
-    silent.size > 0 ||
-    [...answers.values()].some(({ held }) =>
-      held.some((each) => each.uuid === uuid && each.lossS !== undefined),
-    )
   );
 }
 

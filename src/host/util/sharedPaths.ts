@@ -1,5 +1,5 @@
 import { sharedFileSystems } from '../../contract/host-api/sharedFileSystems.ts';
-import type { VmSource } from '../ports/hypervisor.ts';
+import type { VmSource, VmSpec } from '../ports/hypervisor.ts';
 import type { Mount } from '../ports/machine.ts';
 import { mountOf } from './proc.ts';
 
@@ -43,6 +43,15 @@ export function isSharedPath(path: string, { mounts, sharedFolders }: StorageVie
   const mount = mountOf(path, mounts);
   return mount !== undefined && sharedFileSystems.has(mount.fsType);
 }
+
+/** True if a disk is a file that no other host has. */
+export const hasLocalDisks = ({ disks }: VmSpec, view: StorageView): boolean =>
+  disks.some(
+    ({ device, source }) =>
+      (device === 'disk' || device === 'lun') &&
+      source?.kind === 'file' &&
+      !isSharedPath(source.real ?? source.path, view),
+  );
 
 /** What another host must have mounted to reach this: a folder, or else the source itself. */
 export function storagePlace(source: VmSource, view: StorageView): string {

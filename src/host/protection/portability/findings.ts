@@ -6,7 +6,13 @@ import { locksNeverEndRemedy } from '../../../provision/nfs.ts';
 import type { HostThing, VmDisk, VmHostDevice, VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
 import { mountOf } from '../../util/proc.ts';
-import { describeSource, isSharedPath, type StorageView, sharing } from '../../util/sharedPaths.ts';
+import {
+  describeSource,
+  hasLocalDisks,
+  isSharedPath,
+  type StorageView,
+  sharing,
+} from '../../util/sharedPaths.ts';
 import type { PeerFacts } from './peerFacts.ts';
 import { type Requirement, requirementsOf } from './requirements.ts';
 
@@ -43,8 +49,7 @@ export function judgePortability(vm: Vm, view: PortabilityView): Protection {
 }
 
 export const usesReplica = ({ uuid, spec }: Pick<Vm, 'uuid' | 'spec'>, view: PortabilityView): boolean =>
-  view.replicas?.has(uuid) === true &&
-  localDisksOf(spec, (path) => isSharedPath(path, view)).disks.length > 0;
+  view.replicas?.has(uuid) === true && hasLocalDisks(spec, view);
 
 const unreadable = (reason: string): Draft => ({
   id: 'vm-unreadable',
