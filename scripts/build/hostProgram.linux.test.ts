@@ -29,6 +29,22 @@ test('a worker that gets no request exits', () => {
   expect(node([program, 'backup', 'work', 'restore'])).toBe('');
 });
 
+test.each(['survey', 'points', 'test-boot'])(
+  '%s loads without WebAssembly, which SELinux may forbid',
+  (name) => {
+    const params = {
+      folder: join(folder, 'none'),
+      vm: '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e',
+      point: '2026-12-17T02-00-00Z',
+    };
+    const said = node(
+      ['--jitless', program, 'backup', 'work', name],
+      `${JSON.stringify({ name, params })}\n`,
+    );
+    expect(JSON.parse(said).error.kind).not.toBe('internal');
+  },
+);
+
 test('a stack trace names the lines of the file', () => {
   const { error } = JSON.parse(node([program, 'backup', 'work'], '{}\n'));
   const lines = readFileSync(program, 'utf8').split('\n');

@@ -6,7 +6,6 @@ import { kvmCopyId, standingOf } from '../copies/entry.ts';
 import { knownCopies } from '../copies/store.ts';
 import { configOf, type Host, nodeNameOf } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
-import { localDisksOf } from '../replicas/localDisks.ts';
 import { noteOrigins } from '../replicas/origins.ts';
 import { replicasFolder } from '../replicas/records.ts';
 import { fetchReplicaSettings, replicaSettings } from '../replicas/settings.ts';

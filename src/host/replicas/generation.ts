@@ -1,16 +1,11 @@
-import { MinimeError } from '../../contract/errors.ts';
-import { type Copy, type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
+import { type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
 import { kvmCopyId, vmxOfCopy } from '../copies/entry.ts';
 import { isNewHere, mustBeOnlyCopy } from '../copies/exports.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
-import { locateCopies } from '../copies/locate.ts';
 import { withOrder } from '../copies/order.ts';
-import { pollReplicas } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
-import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
+import { type Host, nodeNameOf } from '../host.ts';
 import { type VmRecord } from '../ports/hypervisor.ts';
-import { isSharedPath } from '../util/sharedPaths.ts';
-import { localDisksOf } from './localDisks.ts';
 
 /** Begins a new generation of the same copy, so that no earlier replica starts. */
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {

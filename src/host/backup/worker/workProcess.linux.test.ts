@@ -36,6 +36,7 @@ describe('backup work in its own process', () => {
     await expect(doing(`process.kill(process.pid, 'SIGKILL');`).do('survey', { folder })).rejects.toThrow(
       'killed',
     );
+    await expect(doing('process.exit(7);').do('survey', { folder })).rejects.toThrow('exit code 7');
   });
 
   it('is what the kernel ends first if the host runs out of memory, not a VM', async () => {

@@ -125,7 +125,8 @@ function inProcess(
       act();
     };
     const onError = (error: Error): void => settle(() => reject(notStarted(error)));
-    const onClose = (): void => settle(() => reject(diedSilently(child.signalCode)));
+    const onClose = (): void =>
+      settle(() => reject(child.signalCode === null ? crashed(child.exitCode) : killed(child.signalCode)));
     const giveUp = (): void => {
       child.kill('SIGKILL');
       settle(() =>
@@ -183,8 +184,15 @@ const notStarted = (error: Error): MinimeError =>
     { cause: error },
   );
 
+const crashed = (code: number | null): MinimeError =>
+  new MinimeError({
+    kind: 'tool-failed',
+    message: `The program for backups has ended without a result, with exit code ${code}.`,
+    remedy: 'journalctl --unit minime-agent has the reason. It is tried again.',
+  });
+
 /** The cluster engine sends SIGTERM to processes that use a disk it wants to unmount. */
-const diedSilently = (signal: NodeJS.Signals | null): MinimeError =>
+const killed = (signal: NodeJS.Signals): MinimeError =>
   new MinimeError({
     kind: 'tool-failed',
     message: 'The program for backups was killed.',

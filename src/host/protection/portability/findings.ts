@@ -4,7 +4,6 @@ import type { Protection } from '../../../contract/host-api/hostState.ts';
 import { isDoubt } from '../../../contract/host-api/protection.ts';
 import { locksNeverEndRemedy } from '../../../provision/nfs.ts';
 import type { HostThing, VmDisk, VmHostDevice, VmRecord } from '../../ports/hypervisor.ts';
-import { localDisksOf } from '../../replicas/localDisks.ts';
 import { mountOf } from '../../util/proc.ts';
 import {
   describeSource,
