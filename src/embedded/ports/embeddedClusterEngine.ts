@@ -143,7 +143,9 @@ export class EmbeddedClusterEngine implements ClusterEngine {
   async documents(prefix: string): Promise<Map<string, string>> {
     this.#mustRun();
     const all = this.#options.engine.documents.of(this.#options.boot);
-    return new Map([...all].filter(([name]) => name.startsWith(prefix)));
+    const found = new Map<string, string>();
+    for (const name of all.keys()) if (name.startsWith(prefix)) found.set(name, all.get(name) ?? '');
+    return found;
   }
 
   async createDocument(name: string, text: string): Promise<boolean> {

@@ -39,6 +39,7 @@ const lookEveryMs = 100;
  */
 const reportEveryMs = (vms: number): number => Math.max(lookEveryMs, vms);
 const saveEveryMs = 1_000;
+const longestRestMs = 10_000;
 
 /** All embedded clusters in one folder, with an SSH server on the loopback interface for each host. */
 export class Site {
@@ -51,6 +52,7 @@ export class Site {
   readonly #clock: RealClock;
   #changed = false;
   #reported = '';
+  #noSaveBefore = 0;
   #notBefore = 0;
   #timers: NodeJS.Timeout[] = [];
 
@@ -134,7 +136,11 @@ export class Site {
     this.#options.onReport(report);
   }
 
+  /** A large site takes longer to save than `saveEveryMs`. Saves that piled up would starve its hosts. */
   async #save(): Promise<void> {
+    const began = performance.now();
+    if (began < this.#noSaveBefore) return;
+    this.#noSaveBefore = Number.POSITIVE_INFINITY;
     try {
       for (const rig of this.#rigs) {
         const before = rig.tampering.vms.length;
@@ -145,6 +151,7 @@ export class Site {
     } catch (error) {
       this.#log({ level: 'error', error }, 'the embedded cluster cannot be written down');
     }
+    this.#noSaveBefore = performance.now() + Math.min(longestRestMs, 4 * (performance.now() - began));
   }
 
   async #savePorts(): Promise<void> {
