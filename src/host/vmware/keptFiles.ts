@@ -94,14 +94,15 @@ export class KeptFiles {
     return found.state === 'good' ? found.value : undefined;
   }
 
-  /** Writes only if more than the load has changed. */
-  async keepState(state: VmwareState, uuids = this.uuids): Promise<void> {
-    if (this.#state?.seen === state) return;
+  /** Writes only if more than the load or the VM of a probe has changed: every Linux host then copies the states of all. */
+  async keepState(seen: VmwareState, uuids = this.uuids): Promise<void> {
+    if (this.#state?.seen === seen) return;
+    const state = { ...seen, vms: seen.vms.filter((vm) => !isProbeVm(vm)) };
     this.uuids = uuidsOf(state, uuids);
     const text = withoutLoad(state);
     if (this.#state?.text !== text)
       await this.#write(stateFile, keptStateSchema, { format: 1, state, uuids: [...this.uuids] });
-    this.#state = { seen: state, text };
+    this.#state = { seen, text };
   }
 
   /** `all`: also those that the host has not reported as changed, and removes the copies of VMs that are gone. */
