@@ -10,7 +10,7 @@ import type { KnownVmwareHost, VmwareSettings } from '../../contract/vmware/vmwa
 import type { SiteHost } from '../../planner/vmware/places.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
-import { memoize } from './memoize.ts';
+import { memoize, memoizeEach } from './memoize.ts';
 import type { SiteState } from './state.ts';
 
 export interface EsxiHost extends VmwareHostView {
@@ -42,15 +42,15 @@ export interface ClusterVmware {
   listed: EsxiVm[];
 }
 
+/** Clusters change with each heartbeat, and a site may have thousands of VMs. */
+const mergeEach = memoizeEach(merged);
+
 /** By cluster key. Clusters whose hosts do not report the section are absent. */
 export const selectVmware = memoize(
   [selectClusters, (state: SiteState) => state.sections.vmware] as const,
   (clusters, sections): Record<string, ClusterVmware> =>
     Object.fromEntries(
-      clusters.flatMap((cluster) => {
-        const vmware = merged(cluster, sections);
-        return vmware === null ? [] : [[cluster.key, vmware]];
-      }),
+      mergeEach(new Map(clusters.map((cluster) => [cluster.key, sourcesOf(cluster, sections)]))),
     ),
 );
 
@@ -67,7 +67,10 @@ const quietSince = ({ lastSeen, silent }: VmwareHostView): number | undefined =>
 const byName = new Intl.Collator('en', { numeric: true });
 const isLive = (host: HostIdentity): boolean => host.freshness === 'live';
 
-function merged(cluster: Cluster, sections: Record<string, VmwareSection>): ClusterVmware | null {
+type Source = [host?: HostIdentity | undefined, section?: VmwareSection | undefined];
+
+/** The host that knows the settings best, and the last keeper. */
+function sourcesOf(cluster: Cluster, sections: Record<string, VmwareSection>): [Source, Source] {
   // A host whose engine is down reports no ESXi hosts, although the cluster has some.
   const rank = (host: HostIdentity, { settings, keeper }: VmwareSection, isQuorate: boolean): number =>
     4 * Number(isLive(host) && isQuorate) +
@@ -80,27 +83,31 @@ function merged(cluster: Cluster, sections: Record<string, VmwareSection>): Clus
       return [{ host, section, rank: rank(host, section, view?.quorate === true) }];
     })
     .sort((a, b) => b.rank - a.rank);
-  const [best] = told;
-  if (best === undefined) return null;
-  const { settings, moves } = best.section;
-  const last = told.find(({ section }) => section.keeper !== undefined);
-  const keeper = last !== undefined && isLive(last.host) ? last.host : null;
-  const views = new Map(
-    withoutLeftVms(last?.section.keeper?.hosts ?? [], moves).map((view) => [view.name, view]),
-  );
+  const [best, last] = [told[0], told.find(({ section }) => section.keeper !== undefined)];
+  return [
+    [best?.host, best?.section],
+    [last?.host, last?.section],
+  ];
+}
+
+function merged([from, best]: Source, [lastKeeper, last]: Source): ClusterVmware | null {
+  if (from === undefined || best === undefined) return null;
+  const { settings, moves } = best;
+  const keeper = lastKeeper !== undefined && isLive(lastKeeper) ? lastKeeper : null;
+  const views = new Map(withoutLeftVms(last?.keeper?.hosts ?? [], moves).map((view) => [view.name, view]));
   const hosts = settings.hosts.map((known): EsxiHost => {
     const view = views.get(known.name) ?? { name: known.name };
     const live = keeper !== null && view.state !== undefined && quietSince(view) === undefined;
-    return { ...view, known, live, staleSince: quietSince(view) ?? last?.host.staleSince ?? null };
+    return { ...view, known, live, staleSince: quietSince(view) ?? lastKeeper?.staleSince ?? null };
   });
   const listed = hosts
     .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))
     .sort((a, b) => byName.compare(a.name, b.name));
   return {
-    ...{ settings, moves, from: best.host, keeper, hosts },
-    progress: (keeper === null ? undefined : last?.section.keeper?.progress) ?? {},
-    problems: last?.section.problems ?? [],
-    points: last?.section.keeper?.points ?? {},
+    ...{ settings, moves, from, keeper, hosts },
+    progress: (keeper === null ? undefined : last?.keeper?.progress) ?? {},
+    problems: last?.problems ?? [],
+    points: last?.keeper?.points ?? {},
     vms: listed.filter((vm) => !isOutdated(vm)),
     listed,
   };

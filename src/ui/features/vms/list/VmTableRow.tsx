@@ -158,13 +158,8 @@ function LastBackup({ uuid }: { uuid: string }) {
   return <Status tone={tone}>{word.replace(/^Last backup /, '')}</Status>;
 }
 
-interface MenuCellProps {
-  label: string;
-  onOpen: (button: HTMLButtonElement) => void;
-}
-
 /** The cell that opens the menu of its row. Made for long lists, like `Cell`. */
-function MenuCell({ label, onOpen }: MenuCellProps) {
+function MenuCell({ label, onOpen }: { label: string; onOpen: (button: HTMLButtonElement) => void }) {
   return (
     <td className="mm-menu-cell">
       <button

@@ -3,7 +3,7 @@ import { isActive } from '../../../../contract/vm/vm.ts';
 import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
 import { selectEsxiIncidents } from '../../../../health/problems/esxiIncidents.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
-import { memoize } from '../../../../health/site/memoize.ts';
+import { memoize, memoizeEach } from '../../../../health/site/memoize.ts';
 import { selectListedVmRows, type VmRow } from '../../../../health/site/vms.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { type Route } from '../../../routes/routes.ts';
@@ -23,13 +23,17 @@ const selectOnKvm = memoize([selectListedVmRows] as const, (rows) =>
     return made;
   }),
 );
+const rowsOfEach = memoizeEach(vmwareRows);
 const selectOnVmware = memoize(
   [selectClusters, selectVmware, selectEsxiIncidents] as const,
-  (clusters, sites, incidents) =>
-    clusters.flatMap((cluster) => {
-      const site = sites[cluster.key];
-      return site === undefined ? [] : vmwareRows(cluster, site, incidents[cluster.key] ?? []);
-    }),
+  (clusters, sites, incidents) => {
+    const inputs = clusters.map(({ key, hosts }): [string, Parameters<typeof vmwareRows>] => {
+      const online = hosts.flatMap(({ name, member }) => (member?.online ? name : []));
+      const machines = hosts.map(({ name, host }) => `${name} ${host?.address}`);
+      return [key, [key, sites[key], incidents[key] ?? [], online, machines]];
+    });
+    return [...rowsOfEach(new Map(inputs)).values()].flat();
+  },
 );
 
 /** The VMs of all platforms. A copy that is not the VM has a row only if the VM has none in which it could stand. */

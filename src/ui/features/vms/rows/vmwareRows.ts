@@ -1,7 +1,6 @@
 import { isOutdated } from '../../../../contract/vm/copies.ts';
 import { isWithinLimit } from '../../../../contract/vm/replicas.ts';
 import { type Incident, type IncidentVm } from '../../../../health/problems/incidents.ts';
-import { type Cluster } from '../../../../health/site/clusters.ts';
 import {
   type ClusterVmware,
   type EsxiVm,
@@ -22,11 +21,16 @@ import { type Ability, type InventoryVm } from './inventoryVm.ts';
 
 const states = { on: 'running', off: 'shut-off', suspended: 'suspended' } as const;
 
+/** The names of the Linux hosts that are online, and "NAME ADDRESS" of all. */
+type Linux = [online: string[], machines: string[]];
+
 export function vmwareRows(
-  { key: clusterKey, hosts: linux }: Cluster,
-  site: ClusterVmware,
+  clusterKey: string,
+  site: ClusterVmware | undefined,
   incidents: readonly Incident[],
+  ...linux: Linux
 ): InventoryVm[] {
+  if (site === undefined) return [];
   const href = routeHref({ screen: 'cluster', key: clusterKey, tab: 'hosts' });
   const failed = new Map(incidents.flatMap(({ vms }) => vms.map((vm) => [vm.uuid, vm])));
   const all = site.hosts.map(siteHostOf);
@@ -99,14 +103,13 @@ function protectionOf(
   { uuid, name, host, replica }: EsxiVm,
   site: ClusterVmware,
   { hosts, reasons }: VmPlaces,
-  linux: Cluster['hosts'],
+  [online, machines]: Linux,
 ): VmStatus {
   const unprotected = (because: string): VmStatus => ({ tone: 'warning', word: texts.unprotected, because });
   const { canStart } = texts.trials;
   const onKvm = (to: string, tone: VmStatus['tone']): VmStatus => {
-    const there = linux.find((each) => each.name === to);
-    if (there?.host?.address === host.known.address) return unprotected(words.sameMachine(to));
-    return there?.member?.online
+    if (machines.includes(`${to} ${host.known.address}`)) return unprotected(words.sameMachine(to));
+    return online.includes(to)
       ? { tone, word: canStart(words.kvm(to)) }
       : { tone: 'warning', word: canStart(words.onceBack([words.kvm(to)])) };
   };
