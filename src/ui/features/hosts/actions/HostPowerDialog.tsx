@@ -6,6 +6,7 @@ import { cannotRestart } from '../../../../contract/vm/vmPower.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { selectVmRows, vmRowsOf } from '../../../../health/site/vms.ts';
+import { runsNow, selectVmware } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
@@ -39,6 +40,9 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
     (row) => row.name,
   );
   const absent = members.filter(({ member }) => member?.online === false).map((member) => member.name);
+  const inWorkstation = (useConsole(selectVmware)[clusterKey]?.vms ?? []).flatMap((vm) =>
+    runsNow(vm) && vm.host.known.address === host.address ? vm.name : [],
+  );
   const own = words[action];
   const perform = async () => {
     const { operationId } = await call('host.power', { clusterId, node: name, action, withVms });
@@ -62,11 +66,8 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
           <li key={step}>{step}</li>
         ))}
       </ol>
-      {stuck.length === 0 ? null : (
-        <p>
-          <strong>{(migrates ? texts.actions : words).stuck(stuck)}</strong>
-        </p>
-      )}
+      {stuck.length === 0 ? null : <strong>{(migrates ? texts.actions : words).stuck(stuck)}</strong>}
+      {inWorkstation.length === 0 ? null : <strong>{words.workstation(inWorkstation)}</strong>}
       {absent.length === 0 ? null : (
         <p>
           <strong>{words.absent(absent)}</strong> {words.quorum(name)}

@@ -7,6 +7,7 @@ import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { policySection } from '../../../testing/fixtures/policy.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
+import { vmware } from '../../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { HostButtons } from './HostButtons.tsx';
 import { HostMenu } from './HostMenu.tsx';
@@ -47,16 +48,15 @@ it('first offers to connect if there is no connection, and nothing that needs on
 });
 
 it('says what happens to the VMs before a reboot, and shuts them down only if told to', async () => {
-  const { bridge } = await act(
-    async () =>
-      await renderConsole(<Shown as={HostMenu} />, healthy(), {
-        'host.power': () => ({ operationId: 'x' }),
-      }),
-  );
+  const site = structuredClone(vmware());
+  site.hosts[1].entry.address = site.hosts[0].sections.vmware.settings.hosts[0].address;
+  const answers = { 'host.power': () => ({ operationId: 'x' }) };
+  const { bridge } = await act(() => renderConsole(<Shown as={HostMenu} />, site, answers));
   await press('Actions for kvm2');
   await press('Reboot', 'menuitem');
   const { textContent } = screen.getByRole('dialog');
   expect(textContent).toContain('4 running VMs are migrated');
+  expect(textContent).toMatch(/in Workstation yourself: .*crm/);
   expect(textContent).toContain('1 VM cannot be migrated: gpu-render');
   expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Reboot kvm2' }).disabled).toBe(true);
   await press('Reboot even if VMs are still running on it', 'checkbox');

@@ -73,6 +73,7 @@ export const power = {
     `Minime shuts down ${count(vms, 'running VM')}. While the host is down, it backs up and watches nothing.`,
   stuck: (vms: readonly string[]) =>
     `Paused, suspended or transient, so not started again: ${vms.join(', ')}.`,
+  workstation: (vms: string[]) => `First shut down its VMs in Workstation yourself: ${vms.join(', ')}.`,
   forcedHint: 'A guest that ignores its shutdown then loses what it has not written to its disks.',
   withVmsHint:
     'They shut down with the host, and start again on another one or when it is back. Otherwise the host stays up.',
