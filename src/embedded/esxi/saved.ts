@@ -100,6 +100,18 @@ export function captureEsxi(world: EsxiWorld): SavedEsxi {
   };
 }
 
+const packed = new WeakMap<Link, { grains: Buffer[]; text: string }>();
+
+/** Most disks are the same as at the last save. Grains are never changed in place. */
+function packedGrains(link: Link): string {
+  const [grains, last] = [[...link.grains.values()].map(({ data }) => data), packed.get(link)];
+  if (last?.grains.length === grains.length && last.grains.every((data, at) => data === grains[at]))
+    return last.text;
+  const text = deflateSync(Buffer.concat(grains)).toString('base64');
+  packed.set(link, { grains, text });
+  return text;
+}
+
 const savedFile = (path: string, { bytes, link, ...file }: StoredFile): z.infer<typeof fileSchema> => ({
   ...file,
   path,
@@ -109,7 +121,7 @@ const savedFile = (path: string, { bytes, link, ...file }: StoredFile): z.infer<
     size: link.size,
     parent: link.parent?.path,
     grains: [...link.grains.keys()],
-    data: deflateSync(Buffer.concat([...link.grains.values()].map(({ data }) => data))).toString('base64'),
+    data: packedGrains(link),
   },
 });
 

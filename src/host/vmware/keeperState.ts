@@ -64,9 +64,9 @@ export async function readKeeperState(disk: DiskKey, names: readonly string[]): 
   return { journal: found.state === 'good' ? found.value : undefined, lastStates };
 }
 
-/** Changes with the files, without reading them. */
+/** Changes with the files, without reading them. Not with their folder, which each embedded program sees elsewhere. */
 async function versionOf({ folder }: DiskKey, names: readonly string[]): Promise<string> {
-  const hash = createHash('sha256').update(folder);
+  const hash = createHash('sha256');
   for (const file of [journalFile, ...names.map((name) => join(name, stateFile))]) {
     const found = await stat(join(folder, file)).catch((error: unknown) =>
       isMissing(error) ? undefined : Promise.reject(error as Error),
