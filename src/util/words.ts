@@ -26,3 +26,8 @@ export const size = (bytes: number): string =>
 export function count(number: number, singular: string, plural = `${singular}s`): string {
   return `${number} ${number === 1 ? singular : plural}`;
 }
+
+/** Puts n2 before n10. `localeCompare` with options would make a collator for each pair. */
+export const compareNames = (a: string, b: string): number =>
+  (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
+let collator: Intl.Collator | undefined;

@@ -73,7 +73,7 @@ export const selectSiteVms = memoize(
           if (!found.has(vm.uuid) || (vm.isWanted && found.get(vm.uuid)?.isRunning !== true))
             found.set(vm.uuid, vm);
         const cover = coverageBy(backups[key], sections);
-        return [key, [...found.values()].map(({ on, ...vm }) => ({ ...vm, ...cover(vm, on) }))];
+        return [key, [...found.values()].map(({ on, ...vm }) => Object.assign(vm, cover(vm, on)))];
       }),
     ),
 );
@@ -83,7 +83,9 @@ function onKvm(row: VmRow, hasOtherHosts: boolean): Found {
   const { host, vm } = responsibleInstance(row);
   const isKnown = live && state !== 'unknown';
   return {
-    ...{ uuid, name, reporter: (left?.holder ?? host).name },
+    uuid,
+    name,
+    reporter: (left?.holder ?? host).name,
     isRunning: isKnown ? state === 'running' : undefined,
     isWanted: state === 'running' || state === 'crashed' || (vm.pause !== undefined && isStuck(vm.pause)),
     ...(hasOtherHosts && isActive(state) ? { isProtected: row.protected && !isUntried(row) } : {}),
@@ -102,7 +104,10 @@ function onVmware(site: ClusterVmware | undefined): Found[] {
         findings.some(({ id }) => id === 'vmware-vm-asks') ||
         host.state?.datastores.some(({ id, accessible }) => !accessible && needs?.datastores.includes(id));
       return {
-        ...{ uuid: uuid || vmx, name, reporter: (keeper ?? from).name, on: keeper === null ? [] : [keeper] },
+        uuid: uuid || vmx,
+        name,
+        reporter: (keeper ?? from).name,
+        on: keeper === null ? [] : [keeper],
         isRunning: host.live ? power === 'on' && !isHalted : undefined,
         isWanted: host.live && power === 'on',
       };

@@ -1,4 +1,5 @@
 import type { Finding } from '../../contract/finding.ts';
+import { compareNames } from '../../util/words.ts';
 import type { Cluster } from '../site/clusters.ts';
 import { linkSummaries } from '../site/heartbeat.ts';
 
@@ -47,7 +48,7 @@ function pairsOf(
   const pairs = new Map<string, Pair>();
   for (const { from, to } of down) {
     if (!online.has(from) || !online.has(to)) continue;
-    const pair = [from, to].sort((a, b) => a.localeCompare(b, 'en', { numeric: true })) as Pair;
+    const pair = [from, to].sort(compareNames) as Pair;
     pairs.set(pair.join('|'), pair);
   }
   return pairs;

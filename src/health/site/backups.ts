@@ -8,6 +8,7 @@ import type {
   VmBackup,
 } from '../../contract/backups/backupStatus.ts';
 import { widest } from '../../contract/backups/retention.ts';
+import { compareNames } from '../../util/words.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
 import { memoize } from './memoize.ts';
@@ -158,9 +159,7 @@ function rowsOf(told: readonly Told[]): BackupRow[] {
       if (isBetter) rows.set(key, { ...vm, host });
     }
   }
-  return [...rows.values()].sort(
-    (a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }) || a.job.localeCompare(b.job),
-  );
+  return [...rows.values()].sort((a, b) => compareNames(a.name, b.name) || a.job.localeCompare(b.job));
 }
 
 function holderOf({ view }: Cluster, folder: string): Pick<Repository, 'holder'> {

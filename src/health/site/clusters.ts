@@ -1,4 +1,5 @@
 import type { ClusterSection, Member } from '../../contract/cluster/clusterState.ts';
+import { compareNames } from '../../util/words.ts';
 import { type HostIdentity, selectHosts } from './hosts.ts';
 import { memoize } from './memoize.ts';
 import type { SiteState } from './state.ts';
@@ -118,7 +119,7 @@ function assemble(key: string, told: Told[], hosts: Record<string, HostIdentity>
     key,
     id: best.view.id ?? null,
     name: best.view.name ?? best.name ?? 'unnamed cluster',
-    hosts: [...rows.values()].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+    hosts: [...rows.values()].sort((a, b) => compareNames(a.name, b.name)),
     view: best.view,
     viewFrom: best.host,
   };

@@ -8,6 +8,7 @@ import type {
 import { isOutdated } from '../../contract/vm/copies.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../contract/vmware/vmwareSettings.ts';
 import type { SiteHost } from '../../planner/vmware/places.ts';
+import { compareNames } from '../../util/words.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
 import { memoize, memoizeEach } from './memoize.ts';
@@ -64,7 +65,6 @@ export const runsNow = ({ host, valid, power }: EsxiVm): boolean => host.live &&
 
 const quietSince = ({ lastSeen, silent }: VmwareHostView): number | undefined => lastSeen ?? silent?.since;
 
-const byName = new Intl.Collator('en', { numeric: true });
 const isLive = (host: HostIdentity): boolean => host.freshness === 'live';
 
 type Source = [host?: HostIdentity | undefined, section?: VmwareSection | undefined];
@@ -102,7 +102,7 @@ function merged([from, best]: Source, [lastKeeper, last]: Source): ClusterVmware
   });
   const listed = hosts
     .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))
-    .sort((a, b) => byName.compare(a.name, b.name));
+    .sort((a, b) => compareNames(a.name, b.name));
   return {
     ...{ settings, moves, from, keeper, hosts },
     progress: (keeper === null ? undefined : last?.keeper?.progress) ?? {},

@@ -1,5 +1,5 @@
 import { Table, TableContext, TableVariant, Th, Thead, Tr } from '@patternfly/react-table';
-import { measureElement, useVirtualizer } from '@tanstack/react-virtual';
+import { useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useCallback, useRef, useState } from 'react';
 import { VmMenu } from '../actions/VmMenu.tsx';
 import { type InventoryVm } from '../rows/inventoryVm.ts';
@@ -27,8 +27,6 @@ export function VmTable({ rows, sort, onSort, label, chosen, columns }: VmTableP
   const hidden = [...useHiddenColumns(), ...hideableColumns.filter((column) => !columns.includes(column))];
   const scroller = useRef<HTMLDivElement>(null);
   const [open, setOpen] = useState<ReadonlySet<string>>(new Set());
-  /** The height of each row element as the browser last reported it. */
-  const reported = useRef(new WeakMap<Element, number>());
   const virtualizer = useVirtualizer({
     count: rows.length,
     getScrollElement: () => scroller.current,
@@ -36,11 +34,6 @@ export function VmTable({ rows, sort, onSort, label, chosen, columns }: VmTableP
     overscan: 2,
     // The page would have to draw the rows in the same task.
     useFlushSync: false,
-    measureElement(element, entry, instance) {
-      const height = measureElement(element, entry, instance);
-      if (entry !== undefined) reported.current.set(element, height);
-      return height;
-    },
     getItemKey: (index) => rows[index]?.key ?? index,
   });
   // Always the same function, so that unchanged rows are not rendered again.
@@ -75,13 +68,14 @@ export function VmTable({ rows, sort, onSort, label, chosen, columns }: VmTableP
   );
   /**
    * Called when an element shows another VM. The browser reports its height only if that has changed, and asking for
-   * it makes the page wait for its layout. So we ask only if the height that is expected for this VM is another one.
+   * it makes the page wait for its layout. So we ask with the next frame, which needs that anyway.
    */
   const onShown = useCallback(
-    (index: number, element: HTMLElement) => {
-      if (reported.current.get(element) === virtualizer.measurementsCache[index]?.size) return;
-      virtualizer.resizeItem(index, element.offsetHeight);
-    },
+    (element: HTMLElement) =>
+      requestAnimationFrame(() => {
+        if (element.isConnected)
+          virtualizer.resizeItem(virtualizer.indexFromElement(element), element.offsetHeight);
+      }),
     [virtualizer],
   );
   const before = items[0]?.start ?? 0;

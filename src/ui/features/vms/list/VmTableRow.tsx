@@ -31,7 +31,7 @@ interface VmTableRowProps {
   row: InventoryVm;
   index: number;
   observe: (element: HTMLElement | null) => void;
-  onShown: (index: number, element: HTMLElement) => void;
+  onShown: (element: HTMLElement) => void;
   isOpen: boolean;
   onToggle: (key: string) => void;
   isChosen: boolean;
@@ -57,7 +57,7 @@ export const VmTableRow = memo(function VmTableRow({
     return () => observe(null);
   }, [observe]);
   useLayoutEffect(() => {
-    if (body.current !== null) onShown(index, body.current);
+    if (body.current !== null) onShown(body.current);
   }, [onShown, index, row, isOpen]);
   const { key } = row;
   const keyBefore = useRef(key);
