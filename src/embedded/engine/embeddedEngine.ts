@@ -137,6 +137,7 @@ export class EmbeddedEngine {
   join(boot: Boot): void {
     boot.engineUp = true;
     boot.engineSince = this.#options.clock.elapsed();
+    boot.engineStartedAt = this.#options.clock.now();
     this.#left.delete(boot.host);
     // A host that was removed while it was off stays a cluster of its own, without quorum.
     if (!this.#hosts.includes(boot.host))

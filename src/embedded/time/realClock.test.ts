@@ -24,19 +24,26 @@ it('continues from a given time', () => {
   expect(clock.now()).toBeGreaterThanOrEqual(5_000);
 });
 
-it('is no faster than real time while its process is busy, so that hosts do not time out', () => {
-  // Time passes, but no timer gets its turn.
-  let now = 0;
-  const time = vi.spyOn(performance, 'now').mockImplementation(() => now);
-  onTestFinished(() => time.mockRestore());
-  const clock = new RealClock(100);
-  const seen = [1, 100, 5000].map((ms) => {
-    now = ms;
-    return clock.elapsed();
-  });
-  clock.stop();
-  expect(seen).toEqual([100, 500, 5400]);
-});
+it.each([
+  [100, [100, 500, 5400], [100, 500, 5400]],
+  [1, [1, 100, 400], [1, 100, 5000]],
+])(
+  'at speed %i, it slows down while its process is busy, so that hosts do not time out',
+  (speed, elapsed, ofDay) => {
+    // Time passes, but no timer gets its turn.
+    let now = 0;
+    const time = vi.spyOn(performance, 'now').mockImplementation(() => now);
+    onTestFinished(() => time.mockRestore());
+    const clock = new RealClock(speed, 0);
+    const seen = (read) =>
+      [1, 100, 5000].map((ms) => {
+        now = ms;
+        return clock[read]();
+      });
+    expect([seen('elapsed'), seen('now')]).toEqual([elapsed, ofDay]);
+    clock.stop();
+  },
+);
 
 it('is fast while nothing waits for it', async () => {
   vi.useFakeTimers();

@@ -1,45 +1,44 @@
 import type { WorldClock } from './worldClock.ts';
 
-/** The most that a fast clock gains in one turn of the event loop. Hosts wait for seconds before they give up. */
-const mostGainMs = 400;
+/** The most that counts of one turn of the event loop, and that a fast clock gains in it. Hosts wait for seconds before they give up. */
+const longestTurnMs = 400;
 
 /**
  * Real time, or `speed` times as fast. Begins at `start` (Unix milliseconds).
  *
- * The hosts do not compute any faster. So a fast clock slows down to real time while its process is busy or stands
- * still: otherwise a pause of half a second would look like a dead host or dead storage to them.
+ * All hosts share one thread. While that is busy, they must not take each other for dead: the work that follows would
+ * keep it busy for good. So a fast clock slows down to real time. At real time, timers wait, and only the time of day goes on.
  */
 export class RealClock implements WorldClock {
   readonly #speed: number;
   readonly #start: number;
-  readonly #ticker: NodeJS.Timeout | undefined;
-  /** When the event loop last came round: by `performance.now`, and by this clock. */
-  #tick = { at: performance.now(), elapsed: 0 };
+  readonly #ticker: NodeJS.Timeout;
+  /** When the event loop last came round, by `performance.now`. `lost`: the real time that `elapsed` lacks. */
+  #tick = { at: performance.now(), elapsed: 0, lost: 0 };
   readonly #timers = new Set<NodeJS.Timeout>();
   #stopped = false;
 
   constructor(speed = 1, start = Date.now()) {
     this.#speed = speed;
     this.#start = start;
-    if (speed === 1) return;
-    const tick = (): void => {
-      const at = performance.now();
-      this.#tick = { at, elapsed: this.#elapsedAt(at) };
-    };
-    this.#ticker = setInterval(tick, mostGainMs / speed / 2).unref();
+    this.#ticker = setInterval(() => (this.#tick = this.#read()), longestTurnMs / speed / 2).unref();
   }
 
   now(): number {
-    return Math.round(this.#start + this.elapsed());
+    const { elapsed, lost } = this.#read();
+    return Math.round(this.#start + elapsed + lost);
   }
 
   elapsed(): number {
-    return this.#elapsedAt(performance.now());
+    return this.#read().elapsed;
   }
 
-  #elapsedAt(at: number): number {
+  #read(): { at: number; elapsed: number; lost: number } {
+    const at = performance.now();
     const real = at - this.#tick.at;
-    return this.#tick.elapsed + real + Math.min(real * (this.#speed - 1), mostGainMs);
+    const counted = this.#speed > 1 ? real : Math.min(real, longestTurnMs);
+    const gained = Math.min(real * (this.#speed - 1), longestTurnMs);
+    return { at, elapsed: this.#tick.elapsed + counted + gained, lost: this.#tick.lost + real - counted };
   }
 
   after(ms: number, call: () => void): { cancel(): void } {

@@ -78,6 +78,8 @@ export class Boot {
   engineUp = false;
   /** Last start of the engine, by `clock.elapsed`. */
   engineSince = 0;
+  /** The same in Unix milliseconds. */
+  engineStartedAt = 0;
   /** The `engineSince` of the run that was last told to stop. */
   stoppedEngineOf?: number;
   /** By VM UUID. */
