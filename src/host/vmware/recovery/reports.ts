@@ -130,19 +130,24 @@ function messageOf(
   if (!isFailover && told === 'begun' && !hasDown && left.length === 0) return undefined;
   const message =
     outcomeMessage(record, { isFirstEnd: told === 'begun', hasNewlyDown: hasDown }) ??
-    recoveredMessage(record);
-  return { ...message, lines: [...message.lines, ...left.slice(0, 30)] };
+    runAgainMessage(record);
+  return { ...message, title: titleOf(record, message), lines: [...message.lines, ...left.slice(0, 30)] };
 }
 
 /** A VM that was restored, or shut down, leaves the failover without running. */
-function recoveredMessage(record: FailoverRecord): Message {
-  const message = runAgainMessage(record);
+function titleOf(record: FailoverRecord, { kind, title }: Message): string {
   const left = record.vms.flatMap(({ name, outcome, reasons }) =>
     outcome === 'not-wanted' && reasons.length > 0 ? name : [],
   );
-  if (left.length === 0) return message;
-  return {
-    ...message,
-    title: `Minime has no more VMs of ${record.failed.join(', ')} to restart. It has not restarted ${firstOf(left, 3)}.`,
-  };
+  if (
+    left.length === 0 ||
+    record.vms.some(({ outcome }) => outcome === 'stays-down' || outcome === 'refused')
+  )
+    return title;
+  const failed = record.failed.join(', ');
+  const end =
+    kind === 'failover-ended'
+      ? `The failover of ${failed} has ended.`
+      : `Minime has no more VMs of ${failed} to restart.`;
+  return `${end} It has not restarted ${firstOf(left, 3)}.`;
 }

@@ -128,8 +128,8 @@ export async function restoreToVmware(
       await vmware.renameFolder(partial, folder);
       await register(reached, made);
     };
-    const create = (order?: HeldOrder): Promise<void> =>
-      inNewFolder(reached, datastore, async (partial) => {
+    const create = async (order?: HeldOrder): Promise<void> => {
+      await inNewFolder(reached, datastore, async (partial) => {
         await whileKeeper(host, source.signal, (signal) => fill(partial, signal));
         const make = (): Promise<void> => publish(partial);
         await (order?.switchTo({
@@ -138,10 +138,13 @@ export async function restoreToVmware(
           make,
         }) ?? make());
       });
+      // Within the order, so that an interruption is reported: the VM is off, and no failover wants it any more.
+      const held =
+        (await heldAutostartOf(host, vm.uuid)) ?? (others?.hadAutostart === true ? made : undefined);
+      if (held !== undefined) await holdAutostart(host, { ...held, vmx: made.vmx });
+      await vmware.saveSettings().catch((error: unknown) => notes.push(toErrorInfo(error).message));
+    };
     await (copy === undefined ? withOrder(host, { ...vm, generation }, 'restore', create) : create());
-    const held = (await heldAutostartOf(host, vm.uuid)) ?? (others?.hadAutostart === true ? made : undefined);
-    if (held !== undefined) await holdAutostart(host, { ...held, vmx: made.vmx });
-    await vmware.saveSettings().catch((error: unknown) => notes.push(toErrorInfo(error).message));
     return result;
   });
 }
