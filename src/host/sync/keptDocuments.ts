@@ -10,8 +10,11 @@ import { rm } from '../util/files.ts';
 /** These are about hosts, fencing and failovers of one cluster. */
 const staysBehind = /^(disk|alarm|drill|maintenance|fence|question|failover)-/;
 
-/** Gives the cluster what this host kept while it was alone. If cut short, the next call does the rest. Never rejects. */
-export async function bringDocuments(host: Host): Promise<void> {
+/**
+ * Gives the cluster what this host kept while it was alone. If cut short, the next call does the rest. Never rejects.
+ * `keep`: for callers that also run while the agent is stopped, as when the cluster shrinks.
+ */
+export async function bringDocuments(host: Host, { keep = false } = {}): Promise<void> {
   const folder = join(host.paths.state, documentsFolder);
   try {
     const kept = await documentsIn(folder);
@@ -22,7 +25,7 @@ export async function bringDocuments(host: Host): Promise<void> {
     for (const [name, text] of kept)
       if (!staysBehind.test(name)) await host.engine.createDocument(name, text);
     // The cluster may be shrinking to this host, whose agent Pacemaker has just started once more.
-    if (state.inMaintenance !== true) await rm(folder, { recursive: true, force: true });
+    if (!keep && state.inMaintenance !== true) await rm(folder, { recursive: true, force: true });
   } catch (error) {
     host.log.warn({ error }, 'cannot give the cluster the settings that this host had alone; retrying later');
   }
