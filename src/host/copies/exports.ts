@@ -30,7 +30,7 @@ export async function mustBeNoExport(host: Host, uuid: string, current?: Generat
   if (vm === undefined || !isOff(vm.state) || !(await isNewHere(host, vm, current))) return;
   const { answers } = await pollReplicas(host);
   // At first, only the host that has ended a replication knows of that.
-  if ([...answers.values()].every(({ settings }) => uuid in settings.vms))
+  if (answers.size > 0 && [...answers.values()].every(({ settings }) => uuid in settings.vms))
     await mustBeOnlyCopy(host, vm, current);
 }
 
