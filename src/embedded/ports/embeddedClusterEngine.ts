@@ -108,7 +108,9 @@ export class EmbeddedClusterEngine implements ClusterEngine {
   async lossOf(target: string): Promise<HostLoss> {
     const { boot, clock, engine } = this.#options;
     if (!boot.engineUp) this.#mustRun();
-    const happenings = engine.happenings.since(boot.host, boot.engineStartedAt - 1);
+    // The time of day may have been set back, or have gone on while `elapsed` waited.
+    const startedAt = Math.min(boot.engineStartedAt, clock.now() - (clock.elapsed() - boot.engineSince));
+    const happenings = engine.happenings.since(boot.host, startedAt - 1);
     // Corosync notices a loss after the token and the consensus, which is 1.2 tokens.
     const timing = { tokenMs: Math.ceil(this.#options.timing.detectionMs / 2.2) };
     return lossFrom({ ...(await this.state()), timing }, target, {
