@@ -186,7 +186,10 @@ async function chooseEsxi(
       refusal = error;
     }
   }
-  const [best] = ranked.sort((one, other) => other.rank - one.rank || other.spare - one.spare);
+  const [best] = ranked.sort(
+    (one, other) =>
+      other.rank - one.rank || Number(one.isKeptApart) - Number(other.isKeptApart) || other.spare - one.spare,
+  );
   if (best === undefined) throw refusal;
   return best.name;
 }
