@@ -32,7 +32,10 @@ export function membershipTests(site: () => DeploymentSite): void {
     for (const name of ['n1', 'n2']) {
       expect(await lab.exec(name, ['crm_node', '--list'])).toMatch(/^\d+ n1 member\n\d+ n2 member\n$/);
       const known = ['authorized_keys', 'known_hosts'].map((file) => `${hostPaths.dispatch}/${file}`);
-      expect(await lab.exec(name, ['cat', ...known])).not.toContain('n3');
+      // A random key may contain the name.
+      const withoutKeys = (await lab.exec(name, ['cat', ...known])).replaceAll(/ AAAA\S+/g, '');
+      expect(withoutKeys).toContain(name === 'n1' ? 'n2' : 'n1');
+      expect(withoutKeys).not.toContain('n3');
     }
     expect(await lab.exec('n1', ['cibadmin', '--query', '--scope', 'constraints'])).not.toContain('n3');
     expect(await lab.exec('n1', ['crm_resource', '--resource', 'virtual-ip-mail', '--locate'])).toMatch(
