@@ -52,10 +52,11 @@ export function ownerTests(site: () => Site): void {
 }
 
 /**
- * The owner dies at the same moment or shortly after. `begun` is followed by the survey, which takes longer.
+ * The power goes a moment after the step, by when the owner may have written the next one. A start is in the journal
+ * before it is requested, so the next owner cannot know whether it was. `begun` is followed by the survey, which takes longer.
  */
 const scriptsOf = (step: string): string[] =>
-  [step === 'begun' ? 'when surveyed' : `when ${step}`, `when ${step} +0.5s`].map(
+  [step === 'begun' ? 'when surveyed' : `when ${step}`, `when ${step} +0.5s`, `when ${nextStart(step)}`].map(
     (moment) => `
       at 0s start-hangs web n5
       at 0s kill n1
@@ -64,3 +65,6 @@ const scriptsOf = (step: string): string[] =>
       until 500s
     `,
   );
+
+const nextStart = (step: string): string =>
+  steps.indexOf(step) < steps.indexOf('starting') ? 'starting' : 'starting 2';
