@@ -96,6 +96,29 @@ describe('on KVM', () => {
       ),
   );
 
+  it.each([
+    ['alive', true],
+    ['dead', false],
+  ])(
+    'an export with autostart stays off at a boot while the host is %s, sharing nothing: %s',
+    (fate, sharesNothing) =>
+      withSite(
+        async (site, defineExport) => {
+          await forceOff(site, 'n3');
+          await defineExport();
+          await site.outcome(site.host('n2').hypervisor.setAutostart(uuid, true));
+          await site.wait(60);
+          await kill(site, 'n2');
+          if (fate === 'dead') await kill(site, 'n3');
+          for (const host of ['n1', 'n2'])
+            if (site.cluster.host(host).boot === undefined) site.cluster.powerOn(host);
+          await site.wait(300);
+          expect(site.runsOn('web')).not.toContain('n2');
+        },
+        { sharesNothing },
+      ),
+  );
+
   it('a VM that was moved by hand starts', () =>
     withSite(async (site, defineExport) => {
       await forceOff(site, 'n3');

@@ -77,7 +77,7 @@ async function mustRunNowhereElse(host: Host, { uuid, name }: NamedVm, copy: Cop
 }
 
 export interface StartOptions {
-  /** For an admin's start: also looks for exports, and for other copies of a VM without an entry, which no failover waits for. */
+  /** For an admin's start: also looks for other copies of a VM without an entry, which no failover waits for. */
   thorough?: boolean;
 }
 
@@ -99,7 +99,7 @@ export async function mustBeStartable(
   const copy = await copyDefinedHere(host, vm.uuid);
   const { current } = (await judged(host, entry, copy, 'started')) ?? {};
   await mustRunNowhereElse(host, vm, copy);
-  if (thorough) await mustBeNoExport(host, vm.uuid, current);
+  await mustBeNoExport(host, vm.uuid, current);
   if (entry !== undefined) await mustKeepPledge(host, vm.name);
   return entry;
 }
@@ -127,7 +127,8 @@ export async function resumeOnKvm(host: Host, uuid: string): Promise<void> {
 
 /** Switches libvirt's own autostart on. */
 export async function autostartOnKvm(host: Host, vm: NamedVm): Promise<void> {
-  await mustBeTheVm(host, vm, await copyDefinedHere(host, vm.uuid), 'given autostart');
+  const entry = await mustBeTheVm(host, vm, await copyDefinedHere(host, vm.uuid), 'given autostart');
+  await mustBeNoExport(host, vm.uuid, entry?.current);
   await host.hypervisor.setAutostart(vm.uuid, true);
 }
 
