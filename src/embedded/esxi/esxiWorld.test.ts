@@ -284,6 +284,17 @@ describe('the disks of embedded ESXi hosts', () => {
       expect(await a.list(web.vmx.replace('/web.vmx', ''))).toHaveLength(4);
     }));
 
+  it.each(['start', 'reload', 'unregister', 'enableTracking', 'snapshot'])(
+    'make %s wait while they are merged',
+    (call) =>
+      withPair(async ({ a, web }) => {
+        const { id } = await a.snapshot(web.id, ownName, false);
+        await a.powerOff(web.id);
+        await a.removeSnapshot(web.id, id);
+        expect(await kindOf(a[call](web.id, ownName, false))).toBe('done');
+      }),
+  );
+
   it('keep their delta if a reader is open during the removal', () =>
     withPair(async (pair) => {
       const { id, disks } = await pair.a.snapshot(pair.web.id, ownName, false);

@@ -11,7 +11,7 @@ import { type Esxi, type EsxiHost, refusal, type Vm } from './model.ts';
 import { PortDisks } from './portDisks.ts';
 import { list, readFile, removeOwnFolder, renameFolder, writeFile } from './portFiles.ts';
 import { answer, movedQuestion, powerOn, shutDownGuest, stop } from './power.ts';
-import { register, reload, unregister, vmOf } from './registry.ts';
+import { idle, otherTask, register, reload, unregister, vmOf } from './registry.ts';
 import { markUnsaved, saveSettings, setAutostart } from './settings.ts';
 import { changedAreas, enableTracking, removeSnapshot, takeSnapshot } from './snapshots.ts';
 import { stateOf } from './state.ts';
@@ -50,6 +50,8 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
   const own = (file: string): string => ownFile(file, ownPrefix(login.clusterId));
   const vimCmd = <T>(id: string, work: (vm: Vm) => T, extraMs = 0): Promise<T> =>
     connection.change('vim-cmd', (host) => work(vmOf(host, id)), extraMs);
+  const whenIdle: typeof vimCmd = (id, work, extraMs) =>
+    afterOtherTask(esxi, connection, () => vimCmd(id, (vm) => work(idle(vm)), extraMs));
   return {
     ...filesOf(esxi, connection, ownPrefix(login.clusterId)),
     ...accountOf(esxi, connection),
@@ -59,23 +61,25 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
       const host = connection.reached;
       return { ssh: host?.sshOn === true, ping: host !== undefined };
     },
-    reload: (id) => vimCmd(id, (vm) => (vm.run === undefined ? reload(esxi, vm) : undefined)),
+    reload: (id) => whenIdle(id, (vm) => (vm.run === undefined ? reload(esxi, vm) : undefined)),
     start: (id) => start(esxi, connection, id),
-    shutdown: (id) => afterOtherTask(esxi, connection, id, (vm) => shutDownGuest(esxi, vm)),
+    shutdown: (id) => whenIdle(id, (vm) => shutDownGuest(esxi, vm)),
     // A VM that waits for its locks looks as if it were off, and starts all the same.
     powerOff: (id) =>
       vimCmd(id, (vm) => (vm.run?.phase === 'locking' ? undefined : stop(esxi, vm, 'is powered off'))),
     answer: (id, question, choice) => vimCmd(id, (vm) => answer(esxi, vm, question, choice)),
     enableTracking: (id) =>
-      connection.change('api', (host) => {
-        if (host.freeLicence) throw refusal(host, 'not-permitted', 'The free licence does not allow that.');
-        enableTracking(esxi, vmOf(host, id));
-      }),
+      afterOtherTask(esxi, connection, () =>
+        connection.change('api', (host) => {
+          if (host.freeLicence) throw refusal(host, 'not-permitted', 'The free licence does not allow that.');
+          enableTracking(esxi, vmOf(host, id));
+        }),
+      ),
     snapshot: (id, name, quiesce) => {
       const host = connection.reached;
       const hangs = quiesce && host?.quiescing[host.vms.get(id)?.name ?? ''] === 'hangs';
       const takesMs = hangs ? esxi.timing.quiesceLimitMs : esxi.timing.snapshotMs;
-      return vimCmd(id, (vm) => takeSnapshot(esxi, vm, name, { quiesce, admins: false }), takesMs);
+      return whenIdle(id, (vm) => takeSnapshot(esxi, vm, name, { quiesce, admins: false }), takesMs);
     },
     removeSnapshot: (id, snapshot) =>
       vimCmd(id, (vm) => removeSnapshot(esxi, vm, snapshot, ownPrefix(login.clusterId))),
@@ -129,7 +133,8 @@ function settingsOf(
       save().catch(() => undefined);
       return id;
     },
-    unregister: (id) => change((host) => unregister(esxi, vmOf(host, id))).then(save),
+    unregister: (id) =>
+      afterOtherTask(esxi, connection, () => change((host) => unregister(esxi, vmOf(host, id)))).then(save),
     setAutostart: (id, on, entry) =>
       change((host) => setAutostart(esxi, vmOf(host, id), on, entry)).then(save),
   };
@@ -173,21 +178,23 @@ const filesOf = (
 async function afterOtherTask<T>(
   { clock }: Esxi,
   connection: Connection,
-  id: string,
-  work: (vm: Vm) => T,
+  work: () => Promise<T>,
 ): Promise<T> {
   for (const end = clock.elapsed() + otherTaskMs; ; await connection.sleep(1000)) {
-    const done = await connection.change('vim-cmd', (host) => {
-      const vm = vmOf(host, id);
-      return vm.hasTask && clock.elapsed() <= end ? undefined : { result: work(vm) };
-    });
-    if (done !== undefined) return done.result;
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof MinimeError && error.message.includes(otherTask)) || clock.elapsed() > end)
+        throw error;
+    }
   }
 }
 
 /** The host goes on with the start whatever becomes of the caller, but only the caller answers its question. */
 async function start(esxi: Esxi, connection: Connection, id: string): Promise<void> {
-  const run = await afterOtherTask(esxi, connection, id, (vm) => powerOn(esxi, vm, 'port'));
+  const run = await afterOtherTask(esxi, connection, () =>
+    connection.change('vim-cmd', (host) => powerOn(esxi, idle(vmOf(host, id)), 'port')),
+  );
   const { vm } = run;
   const { host, name } = vm;
   const limit = new AbortController();

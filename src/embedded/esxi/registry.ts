@@ -9,11 +9,20 @@ export function vmOf(host: EsxiHost, id: string): Vm {
   return vm;
 }
 
+export const otherTask = 'Another task is in progress';
+
+/** ESXi runs one task for each VM at a time, and refuses others. */
+export function idle(vm: Vm): Vm {
+  if (vm.hasTask) throw refusal(vm.host, 'conflict', `${otherTask} on ${vm.name}.`);
+  return vm;
+}
+
 /** Of a VM that can be worked on now. */
-export function configOf({ host, name, vmx, config, hasTask }: Vm): VmConfig {
+export function configOf(vm: Vm): VmConfig {
+  const { host, name, vmx, config } = vm;
   if (config === undefined || findMount(host, vmx)?.accessible !== true)
     throw refusal(host, 'tool-failed', `${name} is invalid on ${host.name}.`);
-  if (hasTask) throw refusal(host, 'conflict', `Another task is in progress on ${name}.`);
+  idle(vm);
   return config;
 }
 
@@ -54,7 +63,8 @@ export function register(esxi: Esxi, host: EsxiHost, vmx: string): Vm {
 
 export function unregister(esxi: Esxi, vm: Vm): void {
   const { host, name } = vm;
-  if (vm.run !== undefined || vm.hasTask) throw refusal(host, 'conflict', `${name} is on, or busy.`);
+  if (vm.run !== undefined) throw refusal(host, 'conflict', `${name} is on.`);
+  idle(vm);
   host.vms.delete(vm.id);
   esxi.changed(host);
 }

@@ -163,5 +163,5 @@ export interface VmwareHosts {
   powerStatus(board: Board): Promise<'on' | 'off'>;
 }
 
-/** How long `start` and `shutdown` wait for another task of the VM. Each pass of a replica takes and removes a snapshot. */
+/** How long a change of a VM waits for another task of it. Each pass of a replica takes and removes a snapshot. `powerOff` and `removeSnapshot` do not wait. */
 export const otherTaskMs = 60_000;

@@ -540,6 +540,17 @@ describe('with faults', () => {
       .toMatchObject({ snapshots: [], power: action === 'start' ? 'on' : 'off' });
   });
 
+  test.each(['snapshot', 'unregister'])('so does a call of %s', async (action) => {
+    const vm = await addVm({ name: `busy at ${action}` });
+    await one.powerOff(vm.id);
+    const { id } = await freeze(vm, 'a');
+    await e1.set({ consolidationMs: 8000 });
+    await one.removeSnapshot(vm.id, id);
+    await one[action](vm.id, 'next', false);
+    const after = (await one.state()).vms.find((each) => each.id === vm.id);
+    expect(after?.snapshots.map(({ name }) => name)).toEqual(action === 'snapshot' ? ['next'] : undefined);
+  });
+
   test('the process of the agent answers for it, starts again after its death, and ends when idle', async () => {
     const program = join(folder, 'program', 'vmcl.cjs');
     mkdirSync(dirname(program));

@@ -26,6 +26,7 @@ import { argument, type Context, order } from './vms/context.ts';
 import { answer, powerOff, shutdown, start } from './vms/power.ts';
 import { enableTracking, register, reload, unregister } from './vms/registry.ts';
 import { removeSnapshot, snapshot } from './vms/snapshots.ts';
+import { afterOtherTask } from './vms/task.ts';
 
 /** Milliseconds. */
 const defaultTimes = {
@@ -188,15 +189,15 @@ export function esxiHost(address: VmwareAddress, login: VmwareLogin, options: Es
     },
     saveSettings: () => host.settings.save(),
     register: (vmx) => register(host, vmx),
-    unregister: (vm) => unregister(host, vm),
-    reload: (vm) => reload(host, vm),
+    unregister: (vm) => afterOtherTask(() => unregister(host, vm)),
+    reload: (vm) => afterOtherTask(() => reload(host, vm)),
     start: (vm) => start(host, vm),
     shutdown: (vm) => shutdown(host, vm),
     powerOff: (vm) => powerOff(host, vm),
     answer: (vm, question, choice) => answer(host, vm, question, choice),
     setAutostart: (vm, on, entry) => setAutostart(host, vm, on, entry),
-    enableTracking: (vm) => enableTracking(host, vm),
-    snapshot: (vm, name, quiesce) => snapshot(host, vm, name, quiesce),
+    enableTracking: (vm) => afterOtherTask(() => enableTracking(host, vm)),
+    snapshot: (vm, name, quiesce) => afterOtherTask(() => snapshot(host, vm, name, quiesce)),
     removeSnapshot: (vm, id) => removeSnapshot(host, vm, id),
     changedAreas: async (vm, id, disk, changeId) =>
       host.api.use((session) => changedAreas(session, { vm, snapshot: id }, disk, changeId)),

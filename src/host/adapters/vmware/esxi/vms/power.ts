@@ -2,15 +2,14 @@ import { posix } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { datastoreOf, type VmwareVm } from '../../../../../contract/vmware/vmwareState.ts';
 import { systemClock } from '../../../../ports/clock.ts';
-import { otherTaskMs } from '../../../../ports/vmware.ts';
 import { commandOf } from '../../ssh/shell.ts';
 import { failure } from '../../wire/failures.ts';
 import { until } from '../../wire/until.ts';
 import { must, pathWord } from '../shell/files.ts';
-import { cannot, metOtherTask, worldsOf } from '../shell/output.ts';
+import { cannot, worldsOf } from '../shell/output.ts';
 import { outcomeOf, vimCmd } from '../shell/tools.ts';
 import { argument, type Context, change, findVm, notInTime, order, showsMs, vmOf } from './context.ts';
-import { runTask } from './task.ts';
+import { afterOtherTask, runTask } from './task.ts';
 
 const startMs = 300_000;
 const retryMs = 1000;
@@ -58,16 +57,6 @@ async function mustBeValid(context: Context, { id, vmx }: VmwareVm): Promise<voi
   await must(context.shell, what, `cat ${pathWord(vmx)} >/dev/null`);
   // The shell may be able to read a file that hostd finds locked.
   throw cannot(context.name, what, 'Another host has locked it, or it is damaged.', 'busy');
-}
-
-async function afterOtherTask(work: () => Promise<void>): Promise<void> {
-  for (const end = performance.now() + otherTaskMs; ; await systemClock.sleep(retryMs)) {
-    try {
-      return await work();
-    } catch (error) {
-      if (!(error instanceof MinimeError && metOtherTask(error)) || performance.now() > end) throw error;
-    }
-  }
 }
 
 async function tryToStart(context: Context, id: string): Promise<void> {

@@ -1,8 +1,18 @@
-import type { MinimeError } from '../../../../../contract/errors.ts';
+import { MinimeError } from '../../../../../contract/errors.ts';
 import type { VmwareVm } from '../../../../../contract/vmware/vmwareState.ts';
+import { systemClock } from '../../../../ports/clock.ts';
+import { otherTaskMs } from '../../../../ports/vmware.ts';
 import { until } from '../../wire/until.ts';
 import { newFailure, recentTasks } from '../api/tasks.ts';
-import { cannot, faultIn, hasFailed, mentionsLock, type Outcome, troubleIn } from '../shell/output.ts';
+import {
+  cannot,
+  faultIn,
+  hasFailed,
+  mentionsLock,
+  metOtherTask,
+  type Outcome,
+  troubleIn,
+} from '../shell/output.ts';
 import { type Context, notInTime, vmOf } from './context.ts';
 
 /** A command that may take minutes, and may return before or after the host has done the work. */
@@ -53,5 +63,16 @@ export async function runTask(context: Context, id: string, task: VmTask): Promi
     // A host that has gone silent must not delay the error.
     if (outcome === undefined) void job.forget();
     else await job.forget();
+  }
+}
+
+/** Repeats work that the host refuses because its VM has another task. */
+export async function afterOtherTask<T>(work: () => Promise<T>): Promise<T> {
+  for (const end = performance.now() + otherTaskMs; ; await systemClock.sleep(1000)) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof MinimeError && metOtherTask(error)) || performance.now() > end) throw error;
+    }
   }
 }
