@@ -2,6 +2,7 @@ import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
 import { child } from '../../util/xml.ts';
 import { disksIn } from '../linux/libvirt/definitions/disk.ts';
 import { type VmSpec } from '../ports/hypervisor.ts';
+import { disksByPlace } from '../util/sharedPaths.ts';
 import { type LocalDiskFile } from './records.ts';
 
 export interface LocalDisks {
@@ -12,16 +13,10 @@ export interface LocalDisks {
 }
 
 /** `isShared`: of a path. Pure. */
-export function localDisksOf({ disks: all }: VmSpec, isShared: (path: string) => boolean): LocalDisks {
-  const present = all.filter(
-    ({ device, source }) => source !== undefined && (device === 'disk' || device === 'lun'),
-  );
-  const disks = present.flatMap(({ target, source }) =>
-    source?.kind === 'file' && !isShared(source.real ?? source.path)
-      ? { target, path: source.real ?? source.path }
-      : [],
-  );
-  const other = present.find((disk) => !disks.some(({ target }) => target === disk.target));
+export function localDisksOf(spec: VmSpec, isShared: (path: string) => boolean): LocalDisks {
+  const all = disksByPlace(spec, isShared);
+  const disks = all.flatMap(({ target, path }) => (path === undefined ? [] : { target, path }));
+  const other = all.find(({ path }) => path === undefined);
   if (other === undefined) return { disks };
   return {
     disks,

@@ -44,14 +44,19 @@ export function isSharedPath(path: string, { mounts, sharedFolders }: StorageVie
   return mount !== undefined && sharedFileSystems.has(mount.fsType);
 }
 
-/** True if a disk is a file that no other host has. */
-export const hasLocalDisks = ({ disks }: VmSpec, view: StorageView): boolean =>
-  disks.some(
-    ({ device, source }) =>
-      (device === 'disk' || device === 'lun') &&
-      source?.kind === 'file' &&
-      !isSharedPath(source.real ?? source.path, view),
-  );
+/** The disks of a VM, without CD drives and empty ones. `path`: if it is a file that no other host has. */
+export const disksByPlace = (
+  { disks }: VmSpec,
+  isShared: (path: string) => boolean,
+): { target: string; path?: string }[] =>
+  disks.flatMap(({ device, target, source }) => {
+    if (source === undefined || (device !== 'disk' && device !== 'lun')) return [];
+    const path = source.kind === 'file' ? (source.real ?? source.path) : undefined;
+    return path === undefined || isShared(path) ? { target } : { target, path };
+  });
+
+export const hasLocalDisks = (spec: VmSpec, view: StorageView): boolean =>
+  disksByPlace(spec, (path) => isSharedPath(path, view)).some(({ path }) => path !== undefined);
 
 /** What another host must have mounted to reach this: a folder, or else the source itself. */
 export function storagePlace(source: VmSource, view: StorageView): string {

@@ -1,5 +1,6 @@
 import { FormGroup, SearchInput } from '@patternfly/react-core';
 import { useId, useState } from 'react';
+import { compareNames } from '../../../util/words.ts';
 import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { texts } from '../../components/texts.ts';
 import { type ClusterVms, type ListedVm, matches } from '../../store/useClusterVms.ts';
@@ -17,8 +18,6 @@ interface VmPickerProps {
 /** At most this many VMs are offered at once: a search narrows them down. */
 const MOST = 60;
 
-const byName = new Intl.Collator('en', { numeric: true });
-
 /** Selects some VMs of a cluster, one by one. */
 export function VmPicker({ label, vms, chosen, onChange }: VmPickerProps) {
   const id = useId();
@@ -31,7 +30,7 @@ export function VmPicker({ label, vms, chosen, onChange }: VmPickerProps) {
     .filter((row) => matches(row, filter))
     .sort(
       (a, b) =>
-        Number(first.includes(b.uuid)) - Number(first.includes(a.uuid)) || byName.compare(a.name, b.name),
+        Number(first.includes(b.uuid)) - Number(first.includes(a.uuid)) || compareNames(a.name, b.name),
     )
     .map(({ uuid }) => uuid);
   const shown = [...unseen, ...offered].slice(0, MOST);
