@@ -9,6 +9,7 @@ import { failover } from '../kvm/recovery/failover.ts';
 import { rejoin } from '../kvm/recovery/rejoin.ts';
 import { LoadLog } from '../load/loadLog.ts';
 import { runMoves } from '../migration/mover.ts';
+import { bringDocuments } from '../policy/keptDocuments.ts';
 import type { Hypervisor } from '../ports/hypervisor.ts';
 import type { Watch } from '../ports/watch.ts';
 import { TrialKeeper } from '../protection/trials/keeper.ts';
@@ -25,7 +26,6 @@ import {
 import { SelfTestSchedule } from '../self-test/schedule.ts';
 import { StrayKeeper } from '../stale-copies/strayKeeper.ts';
 import { EngineQuestions } from '../survey/throughEngine.ts';
-import { bringDocuments } from '../sync/keptDocuments.ts';
 import { removeUnfinished } from '../util/atomicFile.ts';
 import { mkdir, rm, watchFolder } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';

@@ -1,9 +1,9 @@
 import type { SyncReport } from '../../contract/host-api/hostState.ts';
 import type { Host } from '../host.ts';
 import { tendMoves } from '../migration/automatic.ts';
+import { bringDocuments } from '../policy/keptDocuments.ts';
 import { noteRealFencing } from '../policy/notes.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
-import { bringDocuments } from '../sync/keptDocuments.ts';
 import { syncRoutine } from '../sync/routine.ts';
 import { downButWanted } from '../sync/run-record/wantedDown.ts';
 

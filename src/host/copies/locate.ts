@@ -5,6 +5,7 @@ import { isOff } from '../../contract/vm/vm.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { withTimeout } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
+import { bringDocuments } from '../policy/keptDocuments.ts';
 import { startingVms } from '../run-files/starting.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { lastStateOf } from '../vmware/hosts/lastState.ts';
@@ -65,6 +66,8 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
     withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch(() => undefined),
     host.hypervisor.processes(),
     vmwareSightings(host),
+    // The VMware hosts are asked next. While this host grows into a cluster, only it may know them.
+    bringDocuments(host, { keep: true }),
   ]);
   const vm = vms?.find((each) => each.uuid === uuid);
   const listed =

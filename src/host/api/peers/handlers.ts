@@ -36,7 +36,6 @@ import { forgetVm } from '../../stale-copies/forgetVm.ts';
 import { fateSeenHere } from '../../survey/fates.ts';
 import { surveyHost } from '../../survey/ownSurvey.ts';
 import { storePledge } from '../../survey/pledges.ts';
-import { bringDocuments } from '../../sync/keptDocuments.ts';
 import { decideVm, wantedVms } from '../../vm-start/decideVm.ts';
 import { expectSnapshots } from '../../vm-start/expectSnapshots.ts';
 import { noteHomeEarly } from '../../vm-start/noteHome.ts';
@@ -129,11 +128,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'copies.read': ({ uuid }) => answerRead(host, uuid),
     'copies.list': ({ digest }) => answerList(host, digest),
     'copies.write': ({ signed }) => answerWrite(host, signed),
-    'copies.find': async ({ uuid }) => {
-      // The caller asks the VMware hosts next. While this host grows into a cluster, only it may know them.
-      await bringDocuments(host, { keep: true });
-      return { copies: await copiesSeenHere(host, uuid) };
-    },
+    'copies.find': async ({ uuid }) => ({ copies: await copiesSeenHere(host, uuid) }),
     'copies.working': async ({ uuid }) => ({
       working: await isOrderedHere(host, uuid),
       poweringOn: await isPoweringOn(host, uuid),
