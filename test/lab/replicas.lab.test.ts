@@ -82,6 +82,44 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
     await expectSame('n1');
   });
 
+  test('moves a volume of a pool, a link and a linked clone there and back', async () => {
+    await site.lab.addVm('n1', { name: 'kinds', disk: 'local' });
+    const sources = {
+      vdb: `type="volume"><source pool="kinds" volume="kinds-vdb"/>`,
+      vdc: `type="file"><source file="${localDirectory}/link"/>`,
+      vdd: `type="file"><source file="${localDirectory}/kinds-vdd"/>`,
+    };
+    await site.sh(
+      'n1',
+      `cd ${localDirectory}; for each in kinds-vdb kinds-vdc template; do qemu-img create -f qcow2 $each 4M; qemu-io -c 'write -P 7 1M 1M' $each; done
+      ln -s kinds-vdc link; qemu-img create -f qcow2 -F qcow2 -b template kinds-vdd; virsh pool-create-as kinds dir --target $PWD`,
+    );
+    for (const [disk, source] of Object.entries(sources))
+      await site.sh(
+        'n1',
+        `echo '<disk ${source}<driver name="qemu" type="qcow2"/><target dev="${disk}"/></disk>' | virsh attach-device kinds /dev/stdin --config`,
+      );
+    await site.sh('n1', 'virsh start kinds; vmcl replica add kinds --to n2');
+    for (const [from, to] of [
+      ['n1', 'n2'],
+      ['n2', 'n1'],
+    ]) {
+      await site.untilReplicated(from, 'kinds');
+      await site.move('kinds', from, to);
+      await site.untilReplicated(to, 'kinds');
+      expect(await site.sh(to, 'virsh dumpxml kinds --inactive')).not.toContain('minime-move');
+      for (const disk of Object.keys(sources))
+        await site.sh(
+          to,
+          `qemu-io -rU --image-opts -c 'read -P 7 1M 1M' driver=qcow2,backing=,file.filename=${localDirectory}/kinds-${disk}`,
+        );
+    }
+    await site.sh(
+      'n1',
+      'vmcl replica remove kinds --yes; virsh destroy kinds; virsh undefine kinds; virsh pool-destroy kinds',
+    );
+  });
+
   test('follows a disk that grows or is added, and names a raw one', async () => {
     const attach = (disk, format) =>
       site.sh(

@@ -111,7 +111,7 @@ export async function moveWithReplica(
         const move = { ...source.move, mark: await untilPlaced(host, uuid, to, receiving, options.signal) };
         await replicaSources.write(host, { ...source, move });
         await mustHaveDisks(host, uuid, source.disks);
-        await migrate({ overlays: { mark: move.mark, targets: source.disks.map(({ target }) => target) } });
+        await migrate({ overlays: { mark: move.mark, disks: source.disks } });
         void host.peers.call(to, 'replica.migrated', { uuid, pass }, answering).catch(() => undefined);
         const definition = await signedDefinition(host, vm, {
           ...(await host.hypervisor.content(uuid)),

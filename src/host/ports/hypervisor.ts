@@ -292,8 +292,8 @@ export interface MigrationOptions {
    * and refuse to migrate a VM whose disks are on an unknown type of shared storage.
    */
   sharedDisks?: boolean;
-  /** The top layers of these disks are copied. The VM arrives paused, as the copy with this mark. */
-  overlays?: { mark: string; targets: readonly string[] };
+  /** The top layers of these disks are copied; the target has the rest in the file at `path`. The VM arrives paused, as the copy with this mark. */
+  overlays?: { mark: string; disks: readonly { target: string; path: string }[] };
   /** Called with 0 to 100 whenever the value changes. */
   onProgress?: (percent: number) => void;
 }

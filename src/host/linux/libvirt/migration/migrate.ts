@@ -13,6 +13,7 @@ import { withCopyMark } from '../definitions/copyMark.ts';
 import { endPulls } from '../pull.ts';
 import type { Virsh } from '../virsh.ts';
 import { withFiles } from '../virshDocuments.ts';
+import { withFlatBelow } from './flatBelow.ts';
 import { parseJobInfo } from './jobInfo.ts';
 import { isUnsafeForStorage, migrationFailure } from './migrationFailure.ts';
 import { followMigration } from './migrationProgress.ts';
@@ -77,18 +78,21 @@ export class Migration {
     vm: string,
     target: string,
     usual: readonly string[],
-    { mark, targets }: NonNullable<MigrationOptions['overlays']>,
+    { mark, disks }: NonNullable<MigrationOptions['overlays']>,
     options: MigrationOptions,
   ): Promise<void> {
     const { virsh } = this.#deps;
     const marked = async (...more: string[]): Promise<string> =>
-      withCopyMark(await virsh.run(['dumpxml', vm, '--migratable', '--security-info', ...more]), mark);
+      withCopyMark(
+        withFlatBelow(await virsh.run(['dumpxml', vm, '--migratable', '--security-info', ...more]), disks),
+        mark,
+      );
     const storage = [
       '--suspend',
       '--copy-storage-inc',
       '--copy-storage-synchronous-writes',
       '--migrate-disks',
-      targets.join(),
+      disks.map((disk) => disk.target).join(),
     ];
     const result = await withFiles(
       [await marked(), await marked('--inactive')],
