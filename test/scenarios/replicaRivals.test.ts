@@ -225,6 +225,23 @@ describe('on KVM', () => {
       { hosts: ['n1', 'n2', 'n3'] },
     ));
 
+  it.each(['is called web', 'has another file'])('a dry run says at once: %s', (problem) =>
+    withSite(async (site) => {
+      const { cluster } = site;
+      const found = async () =>
+        (await site.order('n2', 'drill.rehearse', { target: 'n3' })).vms[0].problems.join();
+      expect(await found()).toBe('');
+      const { content } = cluster.host('n3').domains.get(uuid);
+      const xml = content.xml.replaceAll(uuid, uuidOf('other'));
+      if (problem === 'has another file')
+        writeFileSync(cluster.at(cluster.guests.copiesOf(uuid)[0].disk, 'n1'), '');
+      else await site.outcome(site.host('n1').hypervisor.define(uuidOf('other'), { ...content, xml }));
+      site.write('web');
+      await site.wait(20);
+      expect(await found()).toContain(problem);
+    }),
+  );
+
   it('a replica is not deleted under the former name of its VM', () =>
     withSite(async (site) => {
       await forceOff(site, 'n3');

@@ -14,6 +14,7 @@ import { readFenceTested } from '../policy/notes.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
 import { rehearsedByPlan } from '../recovery/rehearse.ts';
+import { replicaTrouble } from '../replicas/status.ts';
 import { survey } from '../survey/survey.ts';
 import { requireTarget } from './target.ts';
 
@@ -50,6 +51,8 @@ export async function rehearse(host: Host, target: string): Promise<Rehearsal> {
   if (plan === undefined) throw new RangeError('A plan was asked for.');
   const hosts = new Map(placed.flatMap((one) => (one.outcome === 'start' ? [[one.uuid, one.host]] : [])));
   const { value: obstacles, ms: checksMs } = await timed(host, checkAll(host, target, wanted, hosts));
+  for (const [uuid, problem] of await replicaProblems(host, target, plan))
+    obstacles.set(uuid, [...(obstacles.get(uuid) ?? []), problem]);
   return {
     target,
     by: self,
@@ -107,6 +110,21 @@ async function checkAll(
   };
   await Promise.all([...new Set(hosts.values())].map(onHost));
   return found;
+}
+
+/** By UUID. A trial has no disks, but what stops the updates of a replica, such as a file at its path, may stop its start too. */
+async function replicaProblems(
+  host: Host,
+  home: string,
+  plan: Rehearsal['plan'],
+): Promise<[string, string][]> {
+  if (!plan.vms.some((vm) => vm.outcome === 'start' && vm.losesS !== undefined)) return [];
+  const { sent, settings } = await host.peers.call(home, 'replica.list', {}, { timeoutMs: contentsMs });
+  return sent.flatMap((vm) => {
+    const wish = settings.vms[vm.uuid];
+    const trouble = wish && replicaTrouble(wish, vm);
+    return trouble === undefined ? [] : [[vm.uuid, `${trouble.title} ${trouble.cause ?? ''}`.trim()]];
+  });
 }
 
 function rehearsed(

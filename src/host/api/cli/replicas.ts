@@ -17,6 +17,7 @@ import { type NamedVm } from '../../copies/entry.ts';
 import { pollReplicas } from '../../copies/poll.ts';
 import { utcTime } from '../../copies/words.ts';
 import { allTold } from '../../history/note.ts';
+import { nodeNameOf } from '../../host.ts';
 import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
 import { hasLeftVmware } from '../../replicas/generation.ts';
 import { heldReplicas, oldDisks } from '../../replicas/records.ts';
@@ -153,6 +154,10 @@ export function addReplicaCommands(program: Command, context: HostContext): void
             },
         `${name} is being replicated. "vmcl replica list" shows how far that is.`,
       );
+      if (from === undefined && to === (await nodeNameOf(host)))
+        say(
+          `It is on ${to} itself, so its replica goes there only once it has left. To let Minime choose, give "--to any".`,
+        );
     });
   replica
     .command('remove <vm>')

@@ -7,7 +7,7 @@ import { fingerprint } from '../../quorum-disk/format.ts';
 import { verifyDefinition } from '../../quorum-disk/verifyDefinition.ts';
 import { keepTrial, readTrials } from '../../run-files/trials.ts';
 import { hostFingerprintOf } from './hostFingerprint.ts';
-import { tryVm } from './tryVm.ts';
+import { trialJudge, tryVm } from './tryVm.ts';
 import { vmWork } from './urgentWork.ts';
 
 const checkMs = 15_000;
@@ -28,7 +28,7 @@ export async function drillCheck(
     problems: obstacles.map(({ title }) => `${self}: ${title}.`),
   });
   const last = (await readTrials(host)).find(({ uuid }) => uuid === verdict.uuid);
-  if (last?.definition === fingerprint(verdict)) return problemsOf(last);
+  if (last?.definition === fingerprint(verdict) && (await trialJudge(host))(last)) return problemsOf(last);
   const busy = await vmWork(host);
   if (busy !== undefined) return { problems: [`${self} has not tried it yet: ${busy}.`] };
   const tooLong = new AbortController();

@@ -5,13 +5,12 @@ import { pause } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { verifyDefinition } from '../../quorum-disk/verifyDefinition.ts';
-import { replicaSettings } from '../../replicas/settings.ts';
 import { type KeptTrial, keepTrial, keepTrials, readTrials } from '../../run-files/trials.ts';
 import { survey } from '../../survey/survey.ts';
 import { isFileRepaired } from '../portability/sameFile.ts';
 import { dropOutdatedTrials, dueTrials, type TrialCandidate } from './due.ts';
 import { hostFingerprintOf } from './hostFingerprint.ts';
-import { tryVm } from './tryVm.ts';
+import { trialJudge, tryVm } from './tryVm.ts';
 import { urgentWork } from './urgentWork.ts';
 
 const answerMs = 15_000;
@@ -64,16 +63,8 @@ export class TrialKeeper {
       known.map(async (trial) => !silent.has(trial.home) && (await isFileRepaired(host, trial))),
     );
     // Tried again now: until then, a failover would not use this host.
-    const { vms: wishes } = await replicaSettings(host);
-    const uuids = new Map((await this.#shown.hypervisor.vms()).map(({ name, uuid }) => [name, uuid]));
-    const hasLostName = ({ uuid, name, obstacles }: KeptTrial): boolean =>
-      obstacles.length === 0 && (uuids.get(name) ?? uuid) !== uuid;
-    const trials = known.filter(
-      (trial, index) =>
-        repaired[index] !== true &&
-        (trial.replicated ?? false) === trial.uuid in wishes &&
-        !hasLostName(trial),
-    );
+    const holds = await trialJudge(host, this.#shown);
+    const trials = known.filter((trial, index) => repaired[index] !== true && holds(trial));
     const view = { candidates, hostFingerprint: await hostFingerprintOf(host), now: host.clock.now() };
     const askAt = host.clock.elapsed() + askEveryMs;
     const isAnyDue = dueTrials({ ...view, trials, likely: new Set() }).length > 0;

@@ -1,7 +1,7 @@
 import type { Host } from '../../host.ts';
 import type { TrialResult } from '../../ports/hypervisor.ts';
 import { type Definition, fingerprint } from '../../quorum-disk/format.ts';
-import { isReplicated } from '../../replicas/settings.ts';
+import { isReplicated, replicaSettings } from '../../replicas/settings.ts';
 import type { KeptTrial } from '../../run-files/trials.ts';
 import { isSameFile } from '../portability/sameFile.ts';
 import { unlessUrgent, urgentWork } from './urgentWork.ts';
@@ -47,5 +47,15 @@ export async function tryVm(
     definition: fingerprint(definition),
     ...(replicated && { replicated }),
     ...result,
+  };
+}
+
+/** Tells whether a trial still holds, as far as no fingerprint shows that. `shown`: may answer from its last known state. */
+export async function trialJudge(host: Host, shown: Host = host): Promise<(trial: KeptTrial) => boolean> {
+  const { vms: wishes } = await replicaSettings(host);
+  const uuids = new Map((await shown.hypervisor.vms()).map(({ name, uuid }) => [name, uuid]));
+  return ({ uuid, name, obstacles, replicated = false }) => {
+    const hasLostName = obstacles.length === 0 && (uuids.get(name) ?? uuid) !== uuid;
+    return replicated === uuid in wishes && !hasLostName;
   };
 }
