@@ -242,6 +242,19 @@ describe('on KVM', () => {
     }),
   );
 
+  it('a replica is not taken while its CD is missing', () =>
+    withSite(async (site) => {
+      const cd = '<disk type="file" device="cdrom"><source file="/only.iso"/><target dev="sda"/></disk>';
+      redefine(site, 'n3', (xml) => xml.replace('</devices>', `${cd}$&`));
+      site.write('web');
+      await site.wait(40);
+      await kill(site, 'n3');
+      await expect(startReplica(site)).rejects.toThrow('n1 lacks /only.iso');
+      site.cluster.powerOn('n3');
+      await site.wait(200);
+      expect(site.runsOn('web')).toEqual(['n3']);
+    }));
+
   it('a replica is not deleted under the former name of its VM', () =>
     withSite(async (site) => {
       await forceOff(site, 'n3');

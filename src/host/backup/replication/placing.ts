@@ -1,8 +1,11 @@
 import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { child, parseXml, text } from '../../../util/xml.ts';
 import { headsOf, kvmCopyId, standingOf } from '../../copies/entry.ts';
 import { mustBeTheVm, resumeOnKvm } from '../../copies/gate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { nodeNameOf } from '../../host.ts';
+import { disksIn, pathOf } from '../../linux/libvirt/definitions/disk.ts';
 import { openDefinition } from '../../replicas/definition.ts';
 import { overlayOf } from '../../replicas/localDisks.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
@@ -32,6 +35,7 @@ export async function placeReplica(
   const held = await withLogApplied(localStore(platform), found);
   const xml = translatedXml ?? (await openDefinition(host, uuid, held.definition)).content.xml;
   for (const { path } of held.disks) await mustBeFreePath(platform, path);
+  if (!isMove) await mustHaveMedia(platform, xml);
   await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: false } });
   for (const disk of held.disks) {
     await moveFile(images, imagePathOf(held, disk), disk.path);
@@ -39,6 +43,23 @@ export async function placeReplica(
     if (isMove) await replication.coverImage(disk.path);
   }
   if (isMove) await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: true } });
+}
+
+/** Taking the replica gives up the last writes, which is in vain if the VM cannot start. */
+async function mustHaveMedia({ host, images }: Replicating, xml: string): Promise<void> {
+  const paths = [
+    ...disksIn(xml).map(({ device, optional, source }) =>
+      device === 'disk' || optional ? '' : (pathOf(source) ?? ''),
+    ),
+    ...['kernel', 'initrd', 'dtb'].map((tag) => text(child(parseXml(xml, 'domain'), 'os', tag))),
+  ];
+  for (const path of paths.filter(Boolean))
+    if (!(await hasFile(images, path)))
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `${await nodeNameOf(host)} lacks ${path}, without which the VM cannot start.`,
+        cause: 'Put it there; an empty file does for a CD that the guest does not need.',
+      });
 }
 
 /** After `placeReplica`, however far that and the order have come: either the VM has the images, or they are a replica again. */

@@ -21,7 +21,7 @@ export function startsFailed({ attempts, excluded }: RoundVm): Why | undefined {
   if (last === undefined || !excluded.some(({ host }) => host === last.host)) return undefined;
   const alike = attempts.filter(({ reason }) => reason === last.reason).map(({ host }) => host);
   return {
-    cause: `Its start failed on ${listed([...new Set(alike)])}: ${last.reason ?? 'no reason was given.'}`,
+    cause: `Its start failed on ${listed([...new Set(alike)])}: ${(last.reason ?? 'no reason was given').replace(/\.$/, '')}.`,
     remedy: hasLostDisk(attempts)
       ? 'Bring its disk back, or restore the VM from a backup.'
       : 'Remove that cause. The start is then tried again by itself.',
