@@ -1,15 +1,17 @@
 import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { toErrorInfo } from '../../../contract/errors.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
 import { shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { standingOf } from '../../copies/entry.ts';
 import { mustBeTheVm } from '../../copies/gate.ts';
 import { readEntry } from '../../copies/majority.ts';
+import { noteEvent } from '../../history/note.ts';
 import { nodeNameOf } from '../../host.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
-import { heldReplicas, replicaSources } from '../../replicas/records.ts';
+import { heldReplicas, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
 import { hasFile, moveFile } from '../targets/replica/replicaFiles.ts';
 import { kvmSource, replicaXml, trackingId } from './kvmSource.ts';
 import { adoptImages } from './oldCopies.ts';
@@ -91,10 +93,8 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     return void (await replicaSources.write(host, { ...source, move: undefined }));
   await host.hypervisor.undefine(uuid);
   await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
-    const held = await adoptImages(platform, source, disks, async (disk, to) => {
-      if (await hasFile(images, disk.path)) await replication.strip(disk.path);
-      await moveFile(images, disk.path, to);
-    });
+    if (!(await areStripped(platform, source))) return await replicaSources.remove(host, uuid);
+    const held = await adoptImages(platform, source, disks, (disk, to) => moveFile(images, disk.path, to));
     const { to: from, mark: generation = '', moment, base, definition } = move;
     await heldReplicas.write(host, {
       ...held,
@@ -107,4 +107,28 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     });
     await replicaSources.remove(host, uuid);
   });
+}
+
+/** A linked clone may lack the room. Its files then stay, so the new host reports them and looks for another peer, instead of waiting for ever. */
+async function areStripped(
+  { host, images, replication }: Replicating,
+  { name, disks }: ReplicaSource,
+): Promise<boolean> {
+  for (const { path } of disks) {
+    if (!(await hasFile(images, path))) continue;
+    try {
+      await replication.strip(path);
+    } catch (error) {
+      const { message, cause = '' } = toErrorInfo(error);
+      await noteEvent(host, {
+        kind: 'backups-changed',
+        severity: 'warning',
+        host: await nodeNameOf(host),
+        text: `The disks that ${name} had before its move cannot become its replica. Delete them.`,
+        details: [`${message} ${cause}`.trim(), ...disks.map((disk) => disk.path)],
+      });
+      return false;
+    }
+  }
+  return true;
 }
