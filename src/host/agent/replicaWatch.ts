@@ -156,11 +156,12 @@ export class ReplicaWatch {
         vms?.find((each) => each.uuid === uuid),
         record.get(uuid),
       ];
+      // It is reported as an outdated copy, and may only have lost its mark.
+      if (vm !== undefined && standingOf(entry, kvmCopyId(vm.spec.copyMark)) !== 'current') continue;
       const isDue =
         vm === undefined
           ? vms === undefined && sent !== undefined
-          : standingOf(entry, kvmCopyId(vm.spec.copyMark)) === 'current' &&
-            hasLocalDisks(vm.spec, { mounts, sharedFolders });
+          : hasLocalDisks(vm.spec, { mounts, sharedFolders });
       if (isDue)
         found.push({
           uuid,

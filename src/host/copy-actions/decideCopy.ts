@@ -1,5 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { hostPaths } from '../../contract/hostPaths.ts';
+import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import type { CopyDecision, CopyEntry, CopyPreview, NamedCopy, Sighting } from '../../contract/vm/copies.ts';
 import { headsOf, kvmCopyId, outdatedSince, standingOf, vmxOfCopy } from '../copies/entry.ts';
 import { type Located, locateCopies } from '../copies/locate.ts';
@@ -12,6 +13,8 @@ import { saveDefinition, savedFolder } from '../copies/saveDefinition.ts';
 import { utcTime } from '../copies/words.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
+import { localDisksOf } from '../replicas/localDisks.ts';
+import { replicaSources } from '../replicas/records.ts';
 import { dropCopy } from '../stale-copies/dropCopy.ts';
 import { sync } from '../sync/sync.ts';
 import { withHost } from '../vmware/hosts/reach.ts';
@@ -34,14 +37,19 @@ export async function previewCopyDecision(host: Host, { copy, what }: CopyDecisi
     return { generation, notes };
   }
   const lost = headsOf(entry).filter((head) => head.copy.id !== copy.id);
+  const twin = await replicatedFromSameDisks(host, copy);
   const notes = [
     ...lost.map((head) => {
+      if (head.copy.id === twin)
+        return `Only the definition of ${copy.name} was replaced. It loses nothing, unless its disk files were replaced too.`;
       const where = found.copies.find(({ id }) => id === head.copy.id)?.host ?? head.copy.host;
       const since =
         standingOf(entry, copy.id) === 'outdated' ? (outdatedSince(entry, copy.id) ?? head.at) : head.at;
       return `${copy.name} loses all that it has written elsewhere since ${utcTime(since)}. The copy on ${where} becomes outdated, and its disks are kept.`;
     }),
-    ...(await replicaNotes(host, copy, entry, false)),
+    ...(await replicaNotes(host, copy, entry, false)).map((note) =>
+      twin === entry.current?.copy.id ? `If they were: ${note}` : note,
+    ),
     ...(await leftWithHostNotes(host, copy, entry, found)),
     ...(await mustBeAlone(host, copy, found)),
     'Backups continue with this copy, and their retention deletes the restore points of the other in time.',
@@ -167,3 +175,13 @@ async function discard(host: Host, copy: NamedCopy): Promise<void> {
 
 const refusal = (message: string, remedy: string): MinimeError =>
   new MinimeError({ kind: 'conflict', message, remedy });
+
+/** The ID of the copy that this host has replicated from the files which this copy names. */
+async function replicatedFromSameDisks(host: Host, { id, uuid }: NamedCopy): Promise<string | undefined> {
+  const source = vmxOfCopy(id) === undefined ? await replicaSources.read(host, uuid) : undefined;
+  if (source === undefined) return undefined;
+  const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
+  return vm !== undefined && isSameJson(localDisksOf(vm.spec, () => false).disks, source.disks)
+    ? source.copyId
+    : undefined;
+}
