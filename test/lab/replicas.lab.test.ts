@@ -133,8 +133,33 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
     await attach('vdc', 'qcow2');
     await attach('vdd', 'raw');
     await untilError(/vdd is raw/);
+    await site.sh(
+      'n1',
+      `cd ${localDirectory}; virsh detach-disk ${vm} vdd --config; qemu-img create -f qcow2 -o data_file=$PWD/data split 3M
+      virsh attach-disk ${vm} $PWD/split vdd --subdriver qcow2 --config`,
+    );
+    await untilError(/vdd keeps its data in another file/);
     await site.sh('n1', `virsh detach-disk ${vm} vdd --config; virsh start ${vm}`);
     await expectSame('n1', [...recorderDisks, 'vdc']);
+  });
+
+  test('names a disk that is defined as another file than it runs on', async () => {
+    const edit = (script) =>
+      site.sh('n1', `virsh dumpxml ${vm} --inactive | sed '${script}' | virsh define /dev/stdin`);
+    await edit('s/-vdc.qcow2/-next.qcow2/');
+    await untilError(/vdc runs on .*-vdc.qcow2, but is defined as .*-next.qcow2/);
+    await edit('s/-next.qcow2/-vdc.qcow2/');
+    await expectSame('n1');
+  });
+
+  test('says that a definition without its mark loses nothing', async () => {
+    await site.sh(
+      'n1',
+      `virsh dumpxml ${vm} --inactive | sed '/<metadata>/,/<.metadata>/d' | virsh define /dev/stdin`,
+    );
+    expect(await site.sh('n1', `vmcl copies choose ${vm} --host n1`)).toContain('It loses nothing');
+    await site.sh('n1', `vmcl copies choose ${vm} --host n1 --yes`);
+    await expectSame('n1');
   });
 
   test('follows a return to a snapshot', async () => {

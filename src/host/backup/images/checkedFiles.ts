@@ -98,14 +98,18 @@ export async function checkedGraph(image: DiskImage, mode: 'r' | 'r+', handed: H
  */
 const features = { corrupt: 2, externalData: 4 } as const;
 
+export const hasExternalData = (header: Buffer): boolean =>
+  header.length >= 104 &&
+  header.readUInt32BE(4) === 3 &&
+  (header.readUInt32BE(76) & features.externalData) !== 0;
+
 /** Why an image with this header cannot be a disk of a restore point. Undefined if it can. */
 export function unfitHeader(header: Buffer, isEncrypted = false): string | undefined {
   if (header.length < 104 || header.toString('latin1', 0, 4) !== 'QFI\xfb') return 'it is no qcow2 image';
   if (header.readUInt32BE(4) !== 3) return 'it is a qcow2 image of another version';
   if (header.readUInt32BE(32) !== 0 && !isEncrypted) return 'it is encrypted';
-  const incompatible = header.readUInt32BE(76);
-  if ((incompatible & features.externalData) !== 0) return 'it takes its data from another file';
-  if ((incompatible & features.corrupt) !== 0) return 'QEMU has marked it as corrupt';
+  if (hasExternalData(header)) return 'it takes its data from another file';
+  if ((header.readUInt32BE(76) & features.corrupt) !== 0) return 'QEMU has marked it as corrupt';
   return undefined;
 }
 

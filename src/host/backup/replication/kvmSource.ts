@@ -48,13 +48,14 @@ export const replicaXml = (
 
 /** A VM of this host, for one pass to the host `to`. */
 export async function kvmSource(
-  { host, source, images }: Replicating,
+  { host, source, images, replication }: Replicating,
   of: KvmVm,
   to: string,
 ): Promise<PassSource> {
   const { vm, disks, coveredXml } = of;
   const content = await host.hypervisor.content(vm.uuid);
   mustBeReplicable(content.xml, disks, images.vmFormat);
+  if (coveredXml === undefined) await replication.mustWriteTo(vm.uuid, disks);
   const definition = await signedDefinition(host, vm, {
     ...content,
     xml: coveredXml ?? replicaXml(content.xml, vm, disks, images.vmFormat),

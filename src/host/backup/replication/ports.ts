@@ -15,6 +15,8 @@ export interface Replication {
   reach(peer: string): Promise<ReplicaPeer>;
   /** Of those that run, by name. Cheap. Misses trim. */
   writeMarks(vms: readonly VmRecord[]): Promise<ReadonlyMap<string, WriteMark>>;
+  /** Rejects if the VM's writes go to other files than these. It would then look idle, and its replica younger than it is. */
+  mustWriteTo(uuid: string, disks: readonly LocalDiskFile[]): Promise<void>;
   /** Unix milliseconds. */
   writtenAt(path: string): Promise<number>;
   /** Removes the bitmap of a replica that is given up. */

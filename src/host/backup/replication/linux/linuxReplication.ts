@@ -13,6 +13,7 @@ import { type ReplicaPeer, replicaCalls } from '../../targets/replica/replicaCal
 import { type Replication } from '../ports.ts';
 import { checkpointsOf, coverImage, coverVm, uncoverVm, wholeImageMs } from './overlays.ts';
 import { writeMarksOf } from './writeMarks.ts';
+import { mustWriteTo } from './writtenFiles.ts';
 
 export function linuxReplication(host: Host, runner: Runner, open: OpenTransport): Replication {
   const virsh = new Virsh(runner);
@@ -20,6 +21,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
   return {
     reach: (peer) => reach(host, peer, open),
     writeMarks: writeMarksOf(host, virsh),
+    mustWriteTo: (uuid, disks) => mustWriteTo(virsh, uuid, disks),
     writtenAt: async (path) => (await stat(path)).mtimeMs,
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);

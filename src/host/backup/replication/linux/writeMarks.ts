@@ -12,7 +12,7 @@ const settledMs = 30_000;
 /** Asking libvirt costs 6 ms for each VM. So one whose files are untouched is asked about only once a minute. */
 export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replication['writeMarks'] {
   const known = new Map<string, { stamp: string | undefined; mark: WriteMark | undefined }>();
-  const stampOf = async ({ spec, state, definitionHash }: VmRecord): Promise<string | undefined> => {
+  const stampOf = async ({ name, spec, state, definitionHash }: VmRecord): Promise<string | undefined> => {
     const now = clock.now();
     const times = await Promise.all(
       localDisksOf(spec, () => false).disks.map(({ path }) =>
@@ -22,9 +22,10 @@ export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replicatio
         ),
       ),
     );
-    return times.every((time) => now - time > settledMs)
-      ? [Math.floor(clock.elapsed() / minuteMs), state, definitionHash, times].join()
-      : undefined;
+    if (times.some((time) => now - time <= settledMs)) return undefined;
+    // libvirt rewrites this when only the running VM gets another disk.
+    const status = await stat(`/run/libvirt/qemu/${name}.xml`).catch(() => undefined);
+    return [Math.floor(clock.elapsed() / minuteMs), state, definitionHash, times, status?.mtimeMs].join();
   };
   return async (vms) => {
     const all = await Promise.all(vms.map(async (vm) => ({ vm, stamp: await stampOf(vm) })));

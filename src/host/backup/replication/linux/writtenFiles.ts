@@ -1,0 +1,43 @@
+import { open } from 'node:fs/promises';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
+import { type Virsh } from '../../../linux/libvirt/virsh.ts';
+import { type LocalDiskFile } from '../../../replicas/records.ts';
+import { hasExternalData } from '../../images/checkedFiles.ts';
+import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
+
+/** See `Replication.mustWriteTo`. */
+export async function mustWriteTo(
+  virsh: Virsh,
+  uuid: string,
+  disks: readonly LocalDiskFile[],
+): Promise<void> {
+  const [live, defined] = (await virsh.runTogether([`dumpxml ${uuid}`, `dumpxml ${uuid} --inactive`])).map(
+    (xml) => new Map(disksIn(xml).map((disk) => [disk.target, jobDiskOf(disk).image])),
+  );
+  for (const { target, path } of disks) {
+    const [now, next] = [live?.get(target), defined?.get(target)];
+    if (now !== undefined && next !== undefined && now !== next)
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `Disk ${target} runs on ${now}, but is defined as ${next}.`,
+        remedy: 'Shut the VM down and start it, or undo that change.',
+      });
+    if (hasExternalData(await headerOf(path)))
+      throw new MinimeError({
+        kind: 'unsupported',
+        message: `Disk ${target} keeps its data in another file.`,
+        remedy: `Shut the VM down, and replace ${path} by a copy made with "qemu-img convert -O qcow2".`,
+      });
+  }
+}
+
+/** Empty if the file is gone: QEMU may still have it open, and the replica is then all the more needed. */
+async function headerOf(path: string): Promise<Buffer> {
+  const file = await open(path).catch(() => undefined);
+  try {
+    return (await file?.read(Buffer.alloc(104), 0, 104, 0))?.buffer ?? Buffer.alloc(0);
+  } finally {
+    await file?.close();
+  }
+}
