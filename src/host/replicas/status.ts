@@ -62,12 +62,19 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
 /** Why a failover would not start the VM by itself. The texts have no figure that changes. Pure. */
 export function replicaTrouble(
   { mostLossS }: ReplicaWish,
-  { peer, lossS, copying, error, isRenewed }: Partial<SentReplica> = {},
+  { peer, lossS, copying, error, isRenewed, uncheckedS }: Partial<SentReplica> = {},
 ): Finding | undefined {
   const why = error && {
     cause: [error.message, error.cause].filter(Boolean).join(' '),
     remedy: error.remedy,
   };
+  if (lossS === undefined && uncheckedS !== undefined && (error?.kind ?? 'busy') === 'busy')
+    return {
+      id: 'vm-replica-copying',
+      severity: 'warning',
+      title: 'Its host has not heard from the others, so it may run from its replica elsewhere.',
+      remedy: 'Do not start it with virsh. Bring the other hosts back, or the network to them.',
+    };
   if (lossS === undefined)
     return error === undefined || error.kind === 'busy'
       ? {
