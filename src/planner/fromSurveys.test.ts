@@ -22,6 +22,20 @@ const running = (name: string, starting = false) => ({
 });
 
 describe('planner input from host surveys', () => {
+  it.each([
+    [undefined, false],
+    [true, true],
+  ])('a failed trial with a replica (%s) excludes its holder: %s', (replicated, excludes) => {
+    const { vms } = fromSurveys([
+      survey('n1', { running: [{ ...running('a'), replicated: true }] }),
+      survey('n2', {
+        replicas: [{ uuid: 'uuid-a', name: 'a', from: 'n1', lossS: 5 }],
+        trials: [{ uuid: 'uuid-a', failure: 'a disk is not there', replicated }],
+      }),
+    ]);
+    expect(vms[0].excludedHosts.some(({ host }) => host === 'n2')).toBe(excludes);
+  });
+
   it("includes the hosts' figures, where VMs run, and why a host takes none", () => {
     const { hosts, vms } = fromSurveys([
       survey('n2', { unavailable: 'it is in maintenance', running: [{ ...running('a'), cpuPercent: 40 }] }),

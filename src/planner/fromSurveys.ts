@@ -27,14 +27,16 @@ export interface TrialsOfVm {
 /** Returns the results of the hosts' trials by VM: where it can start, where it cannot, and what it takes. */
 export function trialsOf(
   surveys: readonly Pick<SurveyedHost, 'host' | 'trials'>[],
-): (uuid: string) => TrialsOfVm {
+): (uuid: string, isReplicated?: boolean) => TrialsOfVm {
   const known = surveys.map(({ host, trials = [] }) => ({
     host,
     trials: new Map(trials.map((trial) => [trial.uuid, trial])),
   }));
-  return (uuid) => {
+  return (uuid, isReplicated = false) => {
     const found = known.flatMap(({ host, trials }) => {
       const trial = trials.get(uuid);
+      // One from before the replica has failed for lack of the disks.
+      if (isReplicated && trial?.replicated !== true) return [];
       return trial === undefined ? [] : [{ host, failure: trial.failure, devices: trial.devices }];
     });
     const devices = found.flatMap((trial) => trial.devices ?? []);
@@ -65,7 +67,7 @@ export function fromSurveys(
       const known = vms.get(vm.uuid);
       if (known !== undefined && (known.starting !== true || starting)) continue;
       const measured = cpuPercent === undefined ? {} : { cpuPercent };
-      const trials = withTrials(tried(vm.uuid));
+      const trials = withTrials(tried(vm.uuid, replicated));
       const made = { ...vm, ...measured, ...trials, host, ...(starting ? { starting } : {}) };
       vms.set(vm.uuid, replicated === true ? tiedToReplica(made, surveys) : made);
     }

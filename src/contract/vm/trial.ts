@@ -52,6 +52,8 @@ export const trialSchema = z.object({
   leftOut: z.array(z.string()),
   /** Passed-through devices and huge pages. Absent if the VM needs none. */
   devices: z.array(trialDeviceSchema).optional(),
+  /** Set if its disks were left to its replica. */
+  replicated: z.literal(true).optional(),
 });
 
 /** The trials that a host has done. `host`: its node name. */
@@ -73,15 +75,12 @@ export const surveyedTrialSchema = z.object({
   /** Why the VM cannot start there, as text to follow a colon. Absent if it can. */
   failure: z.string().optional(),
   devices: z.array(trialDeviceSchema).optional(),
-  /** Set if its disks were left to its replica. */
-  replicated: z.literal(true).optional(),
+  replicated: trialSchema.shape.replicated,
 });
 export type SurveyedTrial = z.infer<typeof surveyedTrialSchema>;
 
 /** Oldest first, so that the last one of several that count the same devices is right. */
-export const surveyedTrials = (
-  trials: readonly (Trial & Pick<SurveyedTrial, 'replicated'>)[],
-): SurveyedTrial[] =>
+export const surveyedTrials = (trials: readonly Trial[]): SurveyedTrial[] =>
   [...trials]
     .sort((a, b) => a.at - b.at)
     .map(({ uuid, obstacles, devices, replicated }) => ({

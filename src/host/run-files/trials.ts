@@ -13,8 +13,6 @@ const keptSchema = z.array(
   trialSchema.extend({
     /** Fingerprint of the host at that time. If it has changed, the VM is tried again. */
     hostFingerprint: z.string(),
-    /** Set if its disks were left to its replica. */
-    replicated: z.literal(true).optional(),
   }),
 );
 export type KeptTrial = z.infer<typeof keptSchema>[number];

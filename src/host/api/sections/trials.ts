@@ -4,7 +4,5 @@ import { readTrials } from '../../run-files/trials.ts';
 
 export const readTrialsSection = async (host: Host): Promise<TrialsSection> => ({
   host: await nodeNameOf(host),
-  trials: (await readTrials(host)).map(
-    ({ hostFingerprint: _hostFingerprint, replicated: _replicated, ...trial }) => trial,
-  ),
+  trials: (await readTrials(host)).map(({ hostFingerprint: _hostFingerprint, ...trial }) => trial),
 });

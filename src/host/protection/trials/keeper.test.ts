@@ -42,3 +42,14 @@ it('tries no VM while the result could not be kept', async () => {
     disk.stop();
   }
 });
+
+it('looks again if it was hurried during a look', async () => {
+  const keeper = new TrialKeeper(fake.host);
+  const call = fake.host.peers.call.bind(undefined);
+  fake.host.peers.call = (...given) => {
+    if (asked.length === 0) keeper.hurry();
+    return call(...given);
+  };
+  for (let look = 0; look < 3; look++) await keeper.look();
+  expect(asked.filter((name) => name === 'trial.vms')).toHaveLength(2);
+});

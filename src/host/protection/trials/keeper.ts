@@ -34,6 +34,8 @@ export class TrialKeeper {
   #isClear = false;
   /** When to ask the other hosts again. Stays in the past if more urgent work has interrupted the trials. */
   #askAt = Number.NEGATIVE_INFINITY;
+  /** Apart from `#askAt`, which a `look` in progress sets at its end. */
+  #isHurried = false;
 
   /** `shown`: may answer from its last known state. */
   constructor(host: Host, shown: Host = host) {
@@ -43,7 +45,7 @@ export class TrialKeeper {
 
   /** The next `look` does not wait for its time. */
   hurry(): void {
-    this.#askAt = Number.NEGATIVE_INFINITY;
+    this.#isHurried = true;
   }
 
   /** Must be called every minute. */
@@ -55,6 +57,7 @@ export class TrialKeeper {
       await host.exclusively('trial', () => host.hypervisor.trials.clear());
       this.#isClear = true;
     }
+    if (this.#isHurried) [this.#askAt, this.#isHurried] = [Number.NEGATIVE_INFINITY, false];
     if (host.clock.elapsed() < this.#askAt || (await urgentWork(host)) !== undefined) return;
     const { candidates, silent } = await this.#candidates();
     const before = await readTrials(host);

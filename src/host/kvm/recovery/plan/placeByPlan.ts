@@ -46,7 +46,7 @@ export function placeByPlan(
   const tried = trialsOf(surveyed.surveys);
   const ours = vms.flatMap((vm): PlanVm[] => {
     if (vm.phase === 'to-plan') {
-      const made = candidate(vm, failed, tried(vm.uuid));
+      const made = candidate(vm, failed, tried(vm.uuid, vm.figures.replicated));
       return [vm.figures.replicated === true ? tiedToReplica(made, surveyed.surveys) : made];
     }
     const there = seen.get(vm.uuid);
