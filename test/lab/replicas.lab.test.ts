@@ -201,4 +201,16 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
     expect(await site.lab.guests.list('n1', 'all')).toEqual([]);
     await expectSame('n2');
   });
+
+  test('is not removed while a VM needs its restore point', async () => {
+    await site.lab.addVm('n3', { name: 'late', disk: 'local' });
+    await site.sh(
+      'n3',
+      `mount --mkdir -t tmpfs backups /var/backups/vms; vmcl backup init /var/backups/vms; vmcl backup run late -r /var/backups/vms
+      vmcl backup restore late -r /var/backups/vms --replace --at-once --into ${localDirectory} --yes`,
+    );
+    await expect(site.operate('deploy.removeCluster', { confirm: 'lab' })).rejects.toThrow(
+      'late on n3 are not yet copied',
+    );
+  });
 });

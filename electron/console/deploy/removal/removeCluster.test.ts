@@ -11,6 +11,7 @@ import { removeCluster } from './removeCluster.ts';
 async function removeWithout(
   n3: { online: boolean; isKnown?: boolean },
   finding: (found: Finding) => void = () => undefined,
+  fromPoints = '',
 ): Promise<string[]> {
   const fencing = { method: 'sbd-watchdog', watchdog: { device: '/dev/watchdog' } } as const;
   const { design, hosts } = deployedCluster(specOf(3, { fencing }));
@@ -26,6 +27,7 @@ async function removeWithout(
       if (command.startsWith('systemctl is-active'))
         return { stdout: 'active\nactive\ninactive\ninactive\n' };
       if (command === 'corosync-cmapctl') return { stdout: 'totem.cluster_name (str) = office\n' };
+      if (command.includes('restore-points.sock ')) return { stdout: fromPoints };
       if (argv[0] === 'findmnt') return { stdout: '{"filesystems":[]}' };
       if (argv[0] === 'crm_mon') return { stdout: `<pacemaker-result>${nodes.join('')}</pacemaker-result>` };
       if (command === 'cibadmin --query') return { stdout: '<cib/>' };
@@ -57,6 +59,10 @@ it('begins if the missing host is down', async () => {
     'cancelled',
     'crm_attribute --type crm_config --name maintenance-mode --update true',
   ]);
+});
+
+it('changes nothing while a VM needs its restore point', async () => {
+  expect(await removeWithout({ online: false }, undefined, '/etc/libvirt/qemu/web.xml\n')).toEqual(['busy']);
 });
 
 it('counts a host as missing that only the others know', async () => {

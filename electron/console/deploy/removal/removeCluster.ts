@@ -21,6 +21,7 @@ import {
   unmountBackupSteps,
   unmountSteps,
 } from './steps.ts';
+import { mustHaveCopiedDisks } from './unfinishedRestores.ts';
 import { wipePoisonPills, wipeQuorumDisk } from './wipe.ts';
 
 export interface RemoveOptions {
@@ -107,6 +108,7 @@ export async function stepsOf(
   }));
   const stays = options.continuesAlone === node.name;
   const probe = probeOf(node.remote, context.signal);
+  if (!stays) await mustHaveCopiedDisks(node, probe);
   const keepsNode = !stays && (await servesBackups(node, context));
   const packages = options.keepPackages === true || keepsNode ? [] : manifest.packages;
   const driver = await installedDriver(probe);
