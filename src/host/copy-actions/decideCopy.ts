@@ -30,6 +30,10 @@ export async function previewCopyDecision(host: Host, { copy, what }: CopyDecisi
     const isLast = !found.copies.some(({ id }) => standingOf(entry, id) === 'current');
     const notes = [
       `${copy.host} forgets this copy. ${await filesText(host, copy)}`,
+      ...((await replicatedFromSameDisks(host, copy)) === copy.id &&
+      entry.former.some(({ id, replicated }) => id === copy.id && replicated)
+        ? ['They are renamed to "….before-failover-TIME", and deleted after a week.']
+        : []),
       ...(isLast
         ? [`No host that answers has the copy that is the VM. This may be the last one of ${copy.name}.`]
         : []),

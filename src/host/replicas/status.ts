@@ -81,7 +81,7 @@ export function replicaTrouble(
           id: 'vm-replica-copying',
           severity: 'warning',
           title: 'Its replica is not complete yet.',
-          cause: 'If its host fails before, the VM stays down.',
+          cause: `${error?.message ?? ''} If its host fails before, the VM stays down.`.trim(),
         }
       : {
           id: 'vm-replica-missing',

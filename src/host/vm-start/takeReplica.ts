@@ -92,7 +92,7 @@ async function lostSource(host: Host, { name, from }: Held): Promise<Fate | unde
   throw new MinimeError({
     kind: 'conflict',
     message: `${from} has newer data of ${name}, and is not confirmed to be off.`,
-    remedy: `Start it on ${from}. If its disks there are lost, switch that host off.`,
+    remedy: `Start it on ${from}. If its disks there are lost, switch that host off. If it is off and cannot be fenced, run "vmcl confirm-off ${from}".`,
   });
 }
 

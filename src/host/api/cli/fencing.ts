@@ -45,7 +45,7 @@ export function addFencing(
       ]);
       for (const line of losses) output.write(`${line}\n`);
       output.write(
-        `If ${target} still runs, its VMs run twice, and both write to the same disks. That destroys them.\n` +
+        `If ${target} still runs, its VMs run twice. That destroys shared disks; with replicas, the writes of one side are lost.\n` +
           `Power ${target} off, and check that it really is off. Then type its name to confirm: `,
       );
       await mustBeTyped(target);
