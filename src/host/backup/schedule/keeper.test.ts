@@ -442,10 +442,14 @@ describe('the backup keeper', () => {
 
   it('notifies admins again if something else is wrong with the backups of a VM', async () => {
     await look();
-    pass(8 * 24 * hour);
-    await look();
+    // Day by day: after a leap, the VM would be reported as late until its backup has ended.
+    for (let day = 0; day < 7; day++) {
+      pass(24 * hour);
+      await look();
+    }
     await look();
     await expect.poll(() => fake.mails.length).toBe(1);
+    expect(fake.mails[0]?.text).toContain('damaged');
     fails = new MinimeError({ kind: 'storage', message: 'The repository is full.' });
     for (let tries = 0; tries < 5; tries++) {
       pass(24 * hour);
