@@ -148,6 +148,7 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
       site.sh('n1', `virsh dumpxml ${vm} --inactive | sed '${script}' | virsh define /dev/stdin`);
     await edit('s/-vdc.qcow2/-next.qcow2/');
     await untilError(/vdc runs on .*-vdc.qcow2, but is defined as .*-next.qcow2/);
+    expect(await site.sh('n1', `cat /var/lib/minime/replicas/${uuid}.source.json`)).not.toContain('-next');
     await edit('s/-next.qcow2/-vdc.qcow2/');
     await expectSame('n1');
   });

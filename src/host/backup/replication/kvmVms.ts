@@ -6,7 +6,7 @@ import { isOff } from '../../../contract/vm/vm.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { kvmCopyId, standingOf } from '../../copies/entry.ts';
 import { knownCopies } from '../../copies/store.ts';
-import { configOf, type Host } from '../../host.ts';
+import { configOf } from '../../host.ts';
 import { type VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf, overlayOf } from '../../replicas/localDisks.ts';
 import { disksInUse } from '../../replicas/locks.ts';
@@ -87,7 +87,7 @@ export class KvmVms implements ReplicatedVms {
         uncheckedS: isChecked || run !== undefined ? undefined : await unwrittenS(platform, disks),
         choosePeer: (links, among) => choosePeer(platform, links, { vm, disks }, among),
         source: (to) => kvmSource(platform, { vm, disks, run }, to),
-        record: (peer) => record(host, vm, disks, peer),
+        record: (peer) => record(platform, vm, disks, peer),
         endTracking: (checkpoint) => replication.endTracking(vm, checkpoint),
       };
     };
@@ -156,7 +156,7 @@ function whyNotNow(
 
 /** Before any replica exists, so that this host knows its old copy after a failover. */
 async function record(
-  host: Host,
+  { host, replication }: Replicating,
   { uuid, name, spec }: VmRecord,
   disks: LocalDiskFile[],
   peer: string | undefined,
@@ -172,5 +172,8 @@ async function record(
     disks,
     peer,
   };
-  if (!isSameJson(before, now)) await replicaSources.write(host, now);
+  if (isSameJson(before, now)) return;
+  // These files are deleted a week after a failover.
+  await replication.mustWriteTo(uuid, disks);
+  await replicaSources.write(host, now);
 }
