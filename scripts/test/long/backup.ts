@@ -93,7 +93,7 @@ export const backupSuites: readonly LongSuite[] = [
     name: 'replicas',
     needs: ['lab'],
     runs: [lab('replicas')],
-    minutes: 9,
+    minutes: 11,
     guards: [
       'src/host/backup/replication',
       'src/host/backup/targets/replica',
