@@ -16,7 +16,15 @@ export const savedSystemSchema = z.object({
 export type SavedSystem = z.infer<typeof savedSystemSchema>;
 
 const folders = [
-  ...['/dev', '/etc/default', '/etc/libvirt', '/etc/systemd/system', '/run/systemd/system', '/tmp'],
+  ...[
+    '/dev',
+    '/etc/default',
+    '/etc/libvirt',
+    '/etc/libvirt/qemu',
+    '/etc/systemd/system',
+    '/run/systemd/system',
+    '/tmp',
+  ],
   ...['/usr/lib', '/usr/sbin', '/var/lib', '/var/log'],
 ];
 

@@ -11,7 +11,7 @@ import { removeCluster } from './removeCluster.ts';
 async function removeWithout(
   n3: { online: boolean; isKnown?: boolean },
   finding: (found: Finding) => void = () => undefined,
-  fromPoints = '',
+  fromPoints: object = { code: 1 },
 ): Promise<string[]> {
   const fencing = { method: 'sbd-watchdog', watchdog: { device: '/dev/watchdog' } } as const;
   const { design, hosts } = deployedCluster(specOf(3, { fencing }));
@@ -27,7 +27,7 @@ async function removeWithout(
       if (command.startsWith('systemctl is-active'))
         return { stdout: 'active\nactive\ninactive\ninactive\n' };
       if (command === 'corosync-cmapctl') return { stdout: 'totem.cluster_name (str) = office\n' };
-      if (command.includes('restore-points.sock ')) return { stdout: fromPoints };
+      if (command.includes('restore-points.sock ')) return fromPoints;
       if (argv[0] === 'findmnt') return { stdout: '{"filesystems":[]}' };
       if (argv[0] === 'crm_mon') return { stdout: `<pacemaker-result>${nodes.join('')}</pacemaker-result>` };
       if (command === 'cibadmin --query') return { stdout: '<cib/>' };
@@ -62,7 +62,13 @@ it('begins if the missing host is down', async () => {
 });
 
 it('changes nothing while a VM needs its restore point', async () => {
-  expect(await removeWithout({ online: false }, undefined, '/etc/libvirt/qemu/web.xml\n')).toEqual(['busy']);
+  expect(
+    await removeWithout({ online: false }, undefined, { stdout: '/etc/libvirt/qemu/web.xml\n' }),
+  ).toEqual(['busy']);
+});
+
+it('changes nothing while that cannot be told', async () => {
+  expect(await removeWithout({ online: false }, undefined, { code: 2 })).toEqual(['tool-failed']);
 });
 
 it('counts a host as missing that only the others know', async () => {

@@ -2,18 +2,16 @@ import { posix } from 'node:path';
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { firstOf } from '../../../../src/util/words.ts';
 import { type Node } from '../context.ts';
+import { outputUnless, testPath } from '../facts/answers.ts';
 import { type Probe } from '../facts/probe.ts';
+
+const DEFINITIONS = '/etc/libvirt/qemu';
 
 /** Running or not, such a VM needs the host program and the cluster key. Reads libvirt's files, since a removal must work without either. */
 export async function mustHaveCopiedDisks({ name: host }: Node, probe: Probe): Promise<void> {
-  const { stdout } = await probe.exec(
-    'grep',
-    '-rlF',
-    '--include=*.xml',
-    '/minime/restore-points.sock',
-    '/etc/libvirt/qemu',
-  );
-  const vms = stdout
+  if (!(await testPath(probe, '-d', DEFINITIONS))) return;
+  const argv = ['grep', '-rlF', '--include=*.xml', '/restore-points.sock', DEFINITIONS];
+  const vms = ((await outputUnless(probe, 1, argv)) ?? '')
     .split('\n')
     .filter(Boolean)
     .map((path) => posix.basename(path, '.xml'));

@@ -93,8 +93,16 @@ export const fileTools: Record<string, Tool> = {
     return succeeds;
   },
 
-  grep: ({ args, system }) => {
+  grep: ({ args, boot, cluster, system }) => {
     const [pattern = '', path = ''] = operands(args);
+    if (path === '/etc/libvirt/qemu') {
+      const found = [...cluster.host(boot.host).domains.values()].filter(({ content }) =>
+        content.xml.includes(pattern),
+      );
+      return found.length === 0
+        ? yesOrNo(false)
+        : says(found.map(({ name }) => `${path}/${name}.xml`).join('\n'));
+    }
     return yesOrNo(system.at(path)?.bytes.includes(pattern) === true);
   },
 

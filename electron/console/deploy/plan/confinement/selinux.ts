@@ -75,7 +75,7 @@ export async function selinuxRemovalSteps(node: Node, probe: Probe): Promise<Ste
   ];
 }
 
-/** A process loses all its rights with the module that defines its domain. */
+/** A process loses all its rights with the module that defines its domain. So here even a test boot, which `mustHaveCopiedDisks` lets pass, must end first. */
 async function mustServeNoVm({ name: host }: Node, probe: Probe): Promise<void> {
   const servers = await probe.output(
     'systemctl',
