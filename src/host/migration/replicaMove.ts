@@ -111,7 +111,8 @@ export async function moveWithReplica(
         const move = { ...source.move, mark: await untilPlaced(host, uuid, to, receiving, options.signal) };
         await replicaSources.write(host, { ...source, move });
         await mustHaveDisks(host, uuid, source.disks);
-        await migrate({ overlays: { mark: move.mark, disks: source.disks } });
+        const disks = source.disks.map((disk) => ({ ...disk, overlay: overlayOf(disk.path) }));
+        await migrate({ overlays: { mark: move.mark, disks } });
         void host.peers.call(to, 'replica.migrated', { uuid, pass }, answering).catch(() => undefined);
         const definition = await signedDefinition(host, vm, {
           ...(await host.hypervisor.content(uuid)),

@@ -293,7 +293,7 @@ export interface MigrationOptions {
    */
   sharedDisks?: boolean;
   /** The top layers of these disks are copied; the target has the rest in the file at `path`. The VM arrives paused, as the copy with this mark. */
-  overlays?: { mark: string; disks: readonly { target: string; path: string }[] };
+  overlays?: { mark: string; disks: readonly { target: string; path: string; overlay: string }[] };
   /** Called with 0 to 100 whenever the value changes. */
   onProgress?: (percent: number) => void;
 }

@@ -14,11 +14,11 @@ import {
  * The definition with one plain file below the overlay of each of these disks. That is what a replica is, whether the old host has
  * a volume of a pool, a symbolic link or a chain of images. Pure.
  */
-export function withFlatBelow(xml: string, below: readonly { target: string; path: string }[]): string {
+export function withFlatBelow(xml: string, below: readonly { path: string; overlay: string }[]): string {
   const disk = (one: XmlElement): XmlElement => {
-    const file = below.find(({ target }) => target === attribute(child(one, 'target'), 'dev'))?.path;
+    const file = below.find(({ overlay }) => overlay === attribute(child(one, 'source'), 'file'))?.path;
     // The stored definition may name another disk for the next start, which has no overlay.
-    if (file === undefined || !attribute(child(one, 'source'), 'file').startsWith(`${file}.`)) return one;
+    if (file === undefined) return one;
     return withChildren(
       one,
       element('backingStore', { type: 'file' }, [
