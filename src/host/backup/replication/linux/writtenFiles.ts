@@ -3,6 +3,7 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
 import { type Virsh } from '../../../linux/libvirt/virsh.ts';
 import { type LocalDiskFile } from '../../../replicas/records.ts';
+import { isMissing } from '../../../util/filesIfThere.ts';
 import { hasExternalData } from '../../images/checkedFiles.ts';
 import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
 
@@ -34,7 +35,9 @@ export async function mustWriteTo(
 
 /** Empty if the file is gone: QEMU may still have it open, and the replica is then all the more needed. */
 async function headerOf(path: string): Promise<Buffer> {
-  const file = await open(path).catch(() => undefined);
+  const file = await open(path).catch((error: unknown) =>
+    isMissing(error) ? undefined : Promise.reject(error),
+  );
   try {
     return (await file?.read(Buffer.alloc(104), 0, 104, 0))?.buffer ?? Buffer.alloc(0);
   } finally {
