@@ -242,18 +242,26 @@ describe('on KVM', () => {
     }),
   );
 
-  it('a replica is not taken while its CD is missing', () =>
+  const drive = (type, source) =>
+    `<disk type="${type}" device="cdrom"><source ${source}/><target dev="sda"/></disk>`;
+  it.each([
+    ['/only.iso', 'devices', drive('file', 'file="/only.iso"')],
+    ['only.iso in pool media', 'devices', drive('volume', 'pool="media" volume="only.iso"')],
+    ['/srv/share', 'devices', '<filesystem><source dir="/srv/share"/><target dir="share"/></filesystem>'],
+    ['/srv/vmlinuz', 'os', '<kernel>/srv/vmlinuz</kernel>'],
+    ['/opt/bios.bin', 'os', '<loader>/opt/bios.bin</loader>'],
+  ])('a replica is not taken while %s is missing', (what, parent, added) =>
     withSite(async (site) => {
-      const cd = '<disk type="file" device="cdrom"><source file="/only.iso"/><target dev="sda"/></disk>';
-      redefine(site, 'n3', (xml) => xml.replace('</devices>', `${cd}$&`));
+      redefine(site, 'n3', (xml) => xml.replace(`</${parent}>`, `${added}$&`));
       site.write('web');
       await site.wait(40);
       await kill(site, 'n3');
-      await expect(startReplica(site)).rejects.toThrow('n1 lacks /only.iso');
+      await expect(startReplica(site)).rejects.toThrow(`n1 lacks ${what}`);
       site.cluster.powerOn('n3');
       await site.wait(200);
       expect(site.runsOn('web')).toEqual(['n3']);
-    }));
+    }),
+  );
 
   it('a replica is not deleted under the former name of its VM', () =>
     withSite(async (site) => {

@@ -1,10 +1,17 @@
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it, vi } from 'vitest';
 import { setStartFault } from '../../src/embedded/breakage.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { lossesIfOff } from '../../src/health/site/replicaLosses.ts';
 
 const uuid = uuidOf('web');
+
+// An embedded image has nothing to strip.
+const strip = vi.hoisted(() => vi.fn(async () => undefined));
+vi.mock('../../src/embedded/backup/embeddedReplication.ts', async (original) => {
+  const { embeddedReplication } = await original();
+  return { embeddedReplication: (...given) => ({ ...embeddedReplication(...given), strip }) };
+});
 
 // Virtual time does not wait for an import.
 beforeAll(() => import('../../src/host/backup/worker/replicaWorkers.ts'));
@@ -222,4 +229,21 @@ it.each(['n1', 'n2'])(
       await site.wait(400);
       expect([running(site), allClear().length]).toEqual([[[peer, [1]]], 1]);
     }),
+);
+
+it.each([
+  [1, 'n3'],
+  [2, 'n2'],
+])('a VM whose old disks fail %i times to become its replica has one on %s', (failures, peer) =>
+  withReplica(async (site) => {
+    await site.order('n1', 'replica.set', { vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 90 } } });
+    for (let count = 0; count < failures; count++) strip.mockRejectedValueOnce(new Error('No space left'));
+    await site.order('n3', 'vm.migrate', { uuid, to: 'n1' });
+    await site.wait(700);
+    site.write('web');
+    await site.wait(30);
+    site.cluster.kill('n1');
+    await site.wait(60);
+    expect(running(site)).toEqual([[peer, [1, 2]]]);
+  }),
 );

@@ -36,6 +36,7 @@ export function embeddedReplication(
       ),
     // An embedded guest has one plain file, and its writes are counted wherever they go.
     mustWriteTo: async () => undefined,
+    findVolume: async (source) => source,
     writtenAt: async (path) => cluster.guests.on(path, boot.host)?.runs.at(-1)?.to ?? 0,
     endTracking: async ({ uuid }, checkpoint) => void guestOf(uuid)?.bitmaps?.delete(checkpoint),
     cover: async (uuid, _disks, kept) => {

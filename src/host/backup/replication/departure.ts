@@ -109,6 +109,8 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
   });
 }
 
+const stripAgainMs = 5000;
+
 /** A linked clone may lack the room. Its files then stay, so the new host reports them and looks for another peer, instead of waiting for ever. */
 async function areStripped(
   { host, images, replication }: Replicating,
@@ -117,14 +119,18 @@ async function areStripped(
   for (const { path } of disks) {
     if (!(await hasFile(images, path))) continue;
     try {
-      await replication.strip(path);
+      // The QEMU that has just left may still hold the lock of the image.
+      await replication.strip(path).catch(async () => {
+        await host.clock.sleep(stripAgainMs);
+        await replication.strip(path);
+      });
     } catch (error) {
       const { message, cause = '' } = toErrorInfo(error);
       await noteEvent(host, {
         kind: 'backups-changed',
         severity: 'warning',
         host: await nodeNameOf(host),
-        text: `The disks that ${name} had before its move cannot become its replica. Delete them.`,
+        text: `The disks that ${name} had before its move cannot become its replica. Delete them once it has another replica, or a backup.`,
         details: [`${message} ${cause}`.trim(), ...disks.map((disk) => disk.path)],
       });
       return false;

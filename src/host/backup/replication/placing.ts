@@ -1,11 +1,11 @@
 import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { child, parseXml, text } from '../../../util/xml.ts';
 import { headsOf, kvmCopyId, standingOf } from '../../copies/entry.ts';
 import { mustBeTheVm, resumeOnKvm } from '../../copies/gate.ts';
 import { readEntry } from '../../copies/majority.ts';
-import { nodeNameOf } from '../../host.ts';
-import { disksIn, pathOf } from '../../linux/libvirt/definitions/disk.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { pathOf } from '../../linux/libvirt/definitions/disk.ts';
+import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
 import { openDefinition } from '../../replicas/definition.ts';
 import { overlayOf } from '../../replicas/localDisks.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
@@ -46,20 +46,23 @@ export async function placeReplica(
 }
 
 /** Taking the replica gives up the last writes, which is in vain if the VM cannot start. */
-async function mustHaveMedia({ host, images }: Replicating, xml: string): Promise<void> {
-  const paths = [
-    ...disksIn(xml).map(({ device, optional, source }) =>
-      device === 'disk' || optional ? '' : (pathOf(source) ?? ''),
-    ),
-    ...['kernel', 'initrd', 'dtb'].map((tag) => text(child(parseXml(xml, 'domain'), 'os', tag))),
-  ];
-  for (const path of paths.filter(Boolean))
-    if (!(await hasFile(images, path)))
-      throw new MinimeError({
-        kind: 'conflict',
-        message: `${await nodeNameOf(host)} lacks ${path}, without which the VM cannot start.`,
-        cause: 'Put it there; an empty file does for a CD that the guest does not need.',
-      });
+async function mustHaveMedia({ host, images, replication }: Replicating, xml: string): Promise<void> {
+  const self = await nodeNameOf(host);
+  const lacking = (what: string): MinimeError =>
+    new MinimeError({
+      kind: 'conflict',
+      message: `${self} lacks ${what}, without which the VM cannot start.`,
+      cause: 'Put it there; an empty file does for a CD that the guest does not need.',
+    });
+  const { disks, files } = parseDomain(xml);
+  const paths = files.map(({ path }) => path);
+  for (const { device, optional, source } of disks) {
+    if (device === 'disk' || optional || source === undefined) continue;
+    const found = await replication.findVolume(source);
+    if (found.kind === 'volume') throw lacking(`${found.volume} in pool ${found.pool}`);
+    paths.push(pathOf(found) ?? '');
+  }
+  for (const path of paths.filter(Boolean)) if (!(await hasFile(images, path))) throw lacking(path);
 }
 
 /** After `placeReplica`, however far that and the order have come: either the VM has the images, or they are a replica again. */
@@ -113,4 +116,10 @@ export async function settleReplica({ host, images, replication }: Replicating, 
     taken: undefined,
     ...(vm !== undefined && !isMove && { isReady: false, base: undefined }),
   });
+}
+
+/** Where a VM of this host has its replica. One that has just arrived runs before `settleReplica` records that, and another peer would need a full copy. */
+export async function recordedPeer(host: Host, uuid: string): Promise<string | undefined> {
+  const held = await heldReplicas.read(host, uuid);
+  return held?.taken?.isMove === true ? held.from : (await replicaSources.read(host, uuid))?.peer;
 }

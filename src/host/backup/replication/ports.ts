@@ -1,4 +1,4 @@
-import { type VmRecord } from '../../ports/hypervisor.ts';
+import { type VmRecord, type VmSource } from '../../ports/hypervisor.ts';
 import { type LocalDiskFile } from '../../replicas/records.ts';
 import { type BackupSource } from '../sources/source.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
@@ -17,6 +17,8 @@ export interface Replication {
   writeMarks(vms: readonly VmRecord[]): Promise<ReadonlyMap<string, WriteMark>>;
   /** Rejects if the VM's writes go to other files than these. It would then look idle, and its replica younger than it is. */
   mustWriteTo(uuid: string, disks: readonly LocalDiskFile[]): Promise<void>;
+  /** What lies behind a volume of a pool. Unchanged if it is none, or if this host lacks it. */
+  findVolume(source: VmSource): Promise<VmSource>;
   /** Unix milliseconds. */
   writtenAt(path: string): Promise<number>;
   /** Removes the bitmap of a replica that is given up. */

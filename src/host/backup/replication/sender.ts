@@ -4,7 +4,6 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import { shortestIntervalS, wishFor } from '../../../contract/vm/replicas.ts';
 import { pause, withTimeout } from '../../../util/time.ts';
 import { MiB } from '../../../util/units.ts';
-import { replicaSources } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
 import { readSending, type SendingStatus, sendingFile } from '../../replicas/status.ts';
 import { Limiter } from '../run/limiter.ts';
@@ -12,6 +11,7 @@ import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { EsxiVms } from './esxiVms.ts';
 import { KvmVms } from './kvmVms.ts';
 import { PeerLinks } from './peerLinks.ts';
+import { recordedPeer } from './placing.ts';
 import { type Replicating } from './ports.ts';
 import { ReplicaUpkeep } from './upkeep.ts';
 import { assignedIn, type ReplicatedVms, type SenderParts, type Sighted, VmSender } from './vmSender.ts';
@@ -172,7 +172,7 @@ class Sender {
     const { host } = this.#parts.platform;
     const shown = this.#earlier.find((each) => each.uuid === uuid && each.from === from);
     this.#earlier = this.#earlier.filter((each) => each !== shown);
-    const { peer } = (from === undefined ? await replicaSources.read(host, uuid) : shown) ?? {};
+    const peer = from === undefined ? await recordedPeer(host, uuid) : shown?.peer;
     const sender = new VmSender(this.#parts, {
       uuid,
       name,

@@ -3,6 +3,7 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { receiverCommand } from '../../../../contract/vm/replicas.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
 import { type Host } from '../../../host.ts';
+import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
 import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import { forDiskData, type OpenTransport, routesToPeer, sshToPeer } from '../../../linux/ssh/ssh.ts';
 import { type Runner } from '../../../ports/runner.ts';
@@ -22,6 +23,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     reach: (peer) => reach(host, peer, open),
     writeMarks: writeMarksOf(host, virsh),
     mustWriteTo: (uuid, disks) => mustWriteTo(virsh, uuid, disks),
+    findVolume: (source) => findVolume(virsh, source),
     writtenAt: async (path) => (await stat(path)).mtimeMs,
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);
