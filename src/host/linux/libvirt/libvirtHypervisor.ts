@@ -103,7 +103,7 @@ export class LibvirtHypervisor implements Hypervisor {
       maximumAgeMs: factsValidMs,
       stamp: () => namesInMemory(libvirtPaths.activeNetworks).join('/'),
     });
-    this.#watch = new LibvirtWatch(runner, known, ({ kind }) => {
+    this.#watch = new LibvirtWatch(runner, known, this.snapshots, ({ kind }) => {
       this.#listing.invalidate();
       if (kind === 'lost') this.#facts.invalidate();
     });

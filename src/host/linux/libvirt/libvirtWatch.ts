@@ -1,4 +1,4 @@
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { HypervisorEvent } from '../../ports/hypervisor.ts';
 import type { Runner } from '../../ports/runner.ts';
 import type { Watch } from '../../ports/watch.ts';
@@ -6,6 +6,7 @@ import type { KnownDefinitions } from './definitions/knownDefinitions.ts';
 import { rewritesIn } from './definitions/rewrites.ts';
 import { followEvents } from './events.ts';
 import { libvirtPaths } from './paths.ts';
+import type { Snapshots } from './snapshots/snapshots.ts';
 import { isTrialFile, isTrialName } from './trial/mark.ts';
 
 const { definitions: definitionFolder } = libvirtPaths;
@@ -16,6 +17,7 @@ const afterRewriteMs = 10_000;
 export class LibvirtWatch {
   readonly #runner: Runner;
   readonly #known: KnownDefinitions;
+  readonly #snapshots: Snapshots;
   readonly #onEvent: (event: HypervisorEvent) => void;
   readonly #listeners = new Set<(event: HypervisorEvent) => void>();
   /** Set while there are listeners. */
@@ -23,9 +25,15 @@ export class LibvirtWatch {
   #lost = false;
 
   /** Calls `onEvent` before the listeners, and when it begins, since anything may have changed until then. */
-  constructor(runner: Runner, known: KnownDefinitions, onEvent: (event: HypervisorEvent) => void) {
+  constructor(
+    runner: Runner,
+    known: KnownDefinitions,
+    snapshots: Snapshots,
+    onEvent: (event: HypervisorEvent) => void,
+  ) {
     this.#runner = runner;
     this.#known = known;
+    this.#snapshots = snapshots;
     this.#onEvent = onEvent;
   }
 
@@ -74,12 +82,16 @@ export class LibvirtWatch {
       tell({ kind: 'found' });
     };
     const isRewrite = rewritesIn(definitionFolder);
-    let later: NodeJS.Timeout | undefined;
-    const rewritten = (): void => {
-      later ??= setTimeout(() => {
-        later = undefined;
-        tell({ kind: 'changed' });
-      }, afterRewriteMs).unref();
+    const names = new Set<string>();
+    // Each pass of a replica rewrites the definition too, but leaves nothing to sync.
+    const report = async (): Promise<void> => {
+      const asked = [...names].map((name) => this.#snapshots.hadCheckpoints(name).catch(() => true));
+      names.clear();
+      if ((await Promise.all(asked)).includes(true)) tell({ kind: 'changed' });
+    };
+    const rewritten = (name: string): void => {
+      if (names.size === 0) setTimeout(() => void report(), afterRewriteMs).unref();
+      names.add(name);
     };
     return followEvents(
       this.#runner,
@@ -91,7 +103,7 @@ export class LibvirtWatch {
           if (isTrialFile(file ?? '')) return;
           // libvirt renames such a file when it is complete, which is another event.
           if (folder === definitionFolder && file?.endsWith('.xml.new') === true) return;
-          if (folder === definitionFolder && isRewrite(file ?? '')) rewritten();
+          if (folder === definitionFolder && isRewrite(file ?? '')) rewritten(basename(file ?? '', '.xml'));
           else if (folder.startsWith(definitionFolder)) changed(file?.replace(/\.xml$/, ''));
           else tell({ kind: 'changed' });
         },

@@ -82,6 +82,20 @@ describe('snapshots and checkpoints of a VM', () => {
 
   const waiting = async (): Promise<string[]> => (await snapshots.waiting()).map((each) => each.uuid);
 
+  it.each([
+    ['monday', true],
+    ['minime-replica0a1b2c3d-1', false],
+  ])('the checkpoint %s needs a sync when it comes and when it goes: %s', async (name, needsSync) => {
+    const own = join(folder, 'libvirt/checkpoint/web');
+    await mkdir(own, { recursive: true });
+    await writeFile(join(own, `${name}.xml`), monday.xml.replace('monday', name));
+    expect(await snapshots.hadCheckpoints('web')).toBe(needsSync);
+    await snapshots.read(web);
+    await rm(own, { recursive: true });
+    expect(await snapshots.hadCheckpoints('web')).toBe(needsSync);
+    expect(await snapshots.hadCheckpoints('web')).toBe(false);
+  });
+
   it('are kept until the VM runs, then passed to libvirt, each after its parent', async () => {
     const given = [snapshot('c', 'b', 1), snapshot('a'), monday, snapshot('b', 'a')];
     await snapshots.keep(uuid, given);

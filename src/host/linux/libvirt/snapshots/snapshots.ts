@@ -43,6 +43,10 @@ const isBusy = (stderr: string): boolean => stderr.includes('cannot acquire stat
 /** libvirt itself waits 30 s for another job of the VM before it says so. */
 const busyAfterMs = 45_000;
 
+/** The checkpoints of a replica last only for a pass. */
+const isLasting = ({ kind, xml }: Snapshot): boolean =>
+  kind !== 'checkpoint' || !xml.includes('<name>minime-replica');
+
 /**
  * Snapshots and backup checkpoints. Their data is in the VM's disks, but libvirt keeps their descriptions in
  * its own files, which do not move with the VM. libvirt accepts checkpoints only while the VM is running, and
@@ -53,6 +57,7 @@ export class Snapshots implements VmSnapshots {
   readonly #runner: Runner;
   readonly #virsh: Virsh;
   readonly #folders: SnapshotFolders;
+  readonly #readWithCheckpoints = new Set<string>();
 
   constructor(runner: Runner, virsh: Virsh, folders: SnapshotFolders = defaultFolders) {
     this.#runner = runner;
@@ -60,13 +65,18 @@ export class Snapshots implements VmSnapshots {
     this.#folders = folders;
   }
 
-  /** All snapshots and checkpoints of a VM, whether libvirt knows them or not. Those of replicas last only for a pass. */
+  /** All snapshots and checkpoints of a VM, whether libvirt knows them or not. */
   async read({ uuid, name }: { uuid: string; name: string }): Promise<Snapshot[]> {
     const own = kinds.map((kind) => snapshotsIn(join(this.#folders.libvirt, kind, name), kind));
-    return (await Promise.all([...own, snapshotsIn(this.#keptOf(uuid))]))
-      .flat()
-      .filter(({ kind, xml }) => kind !== 'checkpoint' || !xml.includes('<name>minime-replica'))
-      .map(({ kind, xml }) => ({ kind, xml }));
+    const all = (await Promise.all([...own, snapshotsIn(this.#keptOf(uuid))])).flat().filter(isLasting);
+    if (all.some(({ kind }) => kind === 'checkpoint')) this.#readWithCheckpoints.add(name);
+    return all.map(({ kind, xml }) => ({ kind, xml }));
+  }
+
+  /** True if this VM has a checkpoint, or if `read` has returned one since the last call. */
+  async hadCheckpoints(name: string): Promise<boolean> {
+    const now = await snapshotsIn(join(this.#folders.libvirt, 'checkpoint', name), 'checkpoint');
+    return this.#readWithCheckpoints.delete(name) || now.some(isLasting);
   }
 
   /** The names and uuids of VMs that may have some: most VMs have none, and `read` looks in three folders. */
