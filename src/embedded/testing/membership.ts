@@ -121,12 +121,14 @@ export class Membership {
       .map((name) => bootOf(cluster, name).host)
       .filter((name) => installations.of(name) !== undefined);
     const hasQuorum = (name: string): boolean => engine.hasQuorum(bootOf(cluster, name));
-    const silent = (await this.#vmcl(keep, 'keep-copies').catch(() => hosts.join('\n'))).split('\n');
+    const hasUnits = (name: string): boolean => installations.of(name)?.hasUnits === true;
+    const fetched = await this.#vmcl(keep, 'keep-copies').catch(() => undefined);
+    if (fetched === undefined && hosts.some(hasUnits))
+      throw refusal(`${keep} could not fetch the record of copies.`);
+    const silent = fetched?.split('\n') ?? [];
     if (
       !hasQuorum(keep) &&
-      hosts.some(
-        (name) => installations.of(name)?.hasUnits === true && (silent.includes(name) || hasQuorum(name)),
-      )
+      hosts.some((name) => hasUnits(name) && (silent.includes(name) || hasQuorum(name)))
     )
       throw refusal(`${keep} has no quorum, and other hosts have, or do not answer it.`);
     await this.#vmcl(keep, 'keep-vmware-state').catch(() => undefined);

@@ -50,7 +50,8 @@ it.each([
 ])(
   'if fetching the record of copies ends with %i, and the other agents are %s: %s',
   async (copiesCode, agent, end) => {
-    expect(await shrinkToN1([], agent, { copiesCode })).toContain(end);
+    for (const quorate of [[], ['n1', 'n2', 'n3']])
+      expect(await shrinkToN1(quorate, agent, { copiesCode })).toContain(end);
   },
 );
 

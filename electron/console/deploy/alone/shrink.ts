@@ -37,7 +37,8 @@ async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: Abort
   // A host program without this command has no record of copies either.
   const { code, stdout, stderr } = await probeOf(keep.remote, signal).exec(hostPaths.command, 'keep-copies');
   const hasFailed = code !== 0 && code !== usageCode;
-  if (await hasQuorum(keep, signal)) return;
+  // A host with quorum need not be among the majority that has the latest entries.
+  if (!hasFailed && (await hasQuorum(keep, signal))) return;
   for (const other of nodes) {
     const hasAgent = await allAre(
       probeOf(other.remote, signal),
@@ -48,9 +49,9 @@ async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: Abort
     if (hasAgent && hasFailed)
       throw new MinimeError({
         kind: 'tool-failed',
-        message: `${keep.name} cannot continue alone: it has no quorum, and could not fetch the record of copies.`,
+        message: `${keep.name} cannot continue alone: it could not fetch the record of copies.`,
         cause: stderr.trim().slice(0, 1000),
-        remedy: `Nothing was changed. Bring ${keep.name} back into the cluster, or keep another host.`,
+        remedy: 'Nothing was changed. Fix the cause, or keep another host.',
       });
     const isSilent = stdout.split('\n').includes(other.name);
     if (!hasAgent || !(isSilent || (await hasQuorum(other, signal)))) continue;
