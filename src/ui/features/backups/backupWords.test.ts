@@ -82,8 +82,10 @@ describe('the job form', () => {
 });
 
 it('leaves out the disk of only one of two VMs with the same name', () => {
-  const vms = [1, 2].map(() => ({ uuid: crypto.randomUUID(), name: 'db', disks: [{ target: 'vdb' }] }));
+  const disks = [{ target: 'vda' }, { target: 'vdb' }];
+  const vms = [1, 2].map(() => ({ uuid: crypto.randomUUID(), name: 'db', disks }));
   const read = (vm) => readJob({ ...newJob('Main'), excludeText: `${vm}:vdb` }, [], vms);
+  expect(read(`vda, ${vms[0].uuid}`).problems.exclude).toContain('leaves no disk of db');
   expect(read('db')).toHaveProperty('problems.exclude');
   expect(read(uniqueName(vms[1], vms)).value.exclude).toEqual([{ vm: vms[1].uuid, disk: 'vdb' }]);
 });

@@ -1,4 +1,5 @@
 import { type BackupJob, backupJobSchema, type ChosenVms } from '../../../../contract/backups/backup.ts';
+import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { isOtherStorage } from '../../../../contract/backups/leftOut.ts';
 import { texts } from '../texts/index.ts';
@@ -92,6 +93,8 @@ export function readJob(
   if (until.trim() !== '' && !isTime(until)) return { problems: { until: words.until } };
   const exclude = form.excludeText === undefined ? form.exclude : readExclusions(form.excludeText, vms);
   if (typeof exclude === 'string') return { problems: { exclude: words.noSuchVm(exclude) } };
+  const bare = vms.find((vm) => isChosen(vmsOf(form), vm) && keepsNoDisk(vm, withSlots(exclude, [vm])));
+  if (bare !== undefined && !from) return { problems: { exclude: words.noDiskLeft(bare.name) } };
   const schedule = {
     days,
     times: perDay === null ? times : timesOf(perDay, firstAt.trim()),
@@ -118,6 +121,10 @@ export interface VmWithDisks {
   name: string;
   disks: readonly { target: string; slot?: string | undefined }[];
 }
+
+const keepsNoDisk = ({ uuid, disks }: VmWithDisks, exclude: BackupJob['exclude'] = []): boolean =>
+  disks.length > 0 &&
+  disks.every(({ target }) => exclude.some(({ vm = uuid, disk }) => vm === uuid && disk === target));
 
 /** VMware's disks are named by their position. Ties each to its slot, and gives it the name that it has now. */
 export const withSlots = (exclude: BackupJob['exclude'], vms: readonly VmWithDisks[]): BackupJob['exclude'] =>

@@ -108,6 +108,7 @@ export const jobProblems = {
   firstAt: 'Enter a time, e.g. 02:00.',
   until: 'Enter a time, e.g. 06:00.',
   nameTaken: 'There is already a job with this name.',
+  noDiskLeft: (vm: string) => `That leaves no disk of ${vm}. Keep one, or take the VM out of the job.`,
   noSuchVm: (text: string) => `"${text}" names no disk of exactly one VM. Choose it from the list.`,
   invalid: 'This is not valid.',
 };
