@@ -50,7 +50,7 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
   const [dialog, setDialog] = useState<'set-up' | 'recovery' | null>(null);
   const [vault, setVault] = useState<{ purpose: Purpose; repository?: Repository | undefined } | null>(null);
   const { id } = cluster;
-  const stored = useStored(id ?? '', backups?.repositories ?? []);
+  const [stored] = useStored(id ?? '', backups?.repositories ?? []);
   if (id === null) {
     return <Nothing title={words.notManaged}>{words.notManagedWhy}</Nothing>;
   }

@@ -5,21 +5,13 @@ import { type StoredVm, storedVms } from '../recovery/proposal.ts';
 
 export type { StoredVm };
 
-/**
- * All VMs with restore points in the repositories. Skips repositories that cannot be read: their own panel
- * shows the reason.
- */
-export function useStored(clusterId: string, repositories: readonly Repository[]): readonly StoredVm[] {
+/** All VMs with restore points in the repositories, and the repositories that could not be read. */
+export function useStored(clusterId: string, all: readonly Repository[]): [StoredVm[], Repository[]] {
   const call = useCall();
-  const usable = repositories.flatMap(({ name, folder, through }) =>
-    through === null ? [] : [{ name, folder, node: through.name }],
-  );
-  const read = ({ name, ...where }: (typeof usable)[number]): Promise<StoredVm[]> =>
-    call('backups.stored', { clusterId, ...where }).then(
-      (survey) => storedVms(survey, name),
-      () => [],
-    );
-  return (
-    useAnswer(() => Promise.all(usable.map(read)), JSON.stringify([clusterId, usable])).answer?.flat() ?? []
-  );
+  const places = all.map(({ name, folder, through }) => ({ name, folder, node: through?.name }));
+  const read = async ({ name, folder, node }: (typeof places)[number]) =>
+    node ? storedVms(await call('backups.stored', { clusterId, folder, node }), name) : null;
+  const readAll = () => Promise.all(places.map((place) => read(place).catch(() => null)));
+  const { answer } = useAnswer(readAll, JSON.stringify([clusterId, places]));
+  return [answer?.flatMap((vms) => vms ?? []) ?? [], all.filter((_, index) => answer?.[index] === null)];
 }

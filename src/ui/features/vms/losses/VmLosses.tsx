@@ -39,7 +39,8 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
   const withoutJob = backups?.repositories.filter(
     ({ name }) => ![...rows, ...copies].some(({ repository }) => repository === name),
   );
-  const kept = useStored(cluster.id ?? '', withoutJob ?? []).filter(({ uuid }) => uuid === row.uuid);
+  const [stored, unread] = useStored(cluster.id ?? '', withoutJob ?? []);
+  const kept = stored.filter(({ uuid }) => uuid === row.uuid);
   const keptIn = (isVault: boolean) =>
     kept.map(
       ({ uuid, repository, last }) =>
@@ -121,6 +122,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
           </DialogButton>
         </Fact>
       </div>
+      {unread.length > 0 && <Status tone="unknown">{words.unread(unread.map(({ name }) => name))}</Status>}
     </Panel>
   );
 }

@@ -109,6 +109,7 @@ const losses = {
   'test-boot': { passed: 'Booted', other: 'Not seen to boot', never: 'Never booted', button: 'Test boot' },
   noVault: 'No job copies it to a vault',
   kept: (repository: string, age: string) => `${repository} has a point of ${age}`,
+  unread: (names: string[]) => `${names.join(', ')} cannot be read now, and may have more restore points.`,
   deletable: 'Whoever takes over a host can delete this copy.',
   toVault: 'Copy it to a vault…',
 };
