@@ -13,9 +13,9 @@ import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';
 import { useReplicas } from '../../replicas/useReplicas.ts';
+import type { StoredVm } from '../recovery/proposal.ts';
 import { RestoreAllDialog } from '../recovery/RestoreAllDialog.tsx';
 import { texts } from '../texts/index.ts';
-import type { StoredVm } from './useStored.ts';
 
 const words = texts.lostVms;
 const { columns } = words;

@@ -9,10 +9,10 @@ import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import type { BackupVm, BackupVms } from '../../../store/useBackupVms.ts';
 import { worstFirst } from '../backupWords.ts';
+import type { StoredVm } from '../recovery/proposal.ts';
 import { texts } from '../texts/index.ts';
 import { BackupLine } from './BackupLine.tsx';
 import { sizesOf } from './trend.ts';
-import type { StoredVm } from './useStored.ts';
 
 const words = texts.vms;
 const { columns } = words;

@@ -1,5 +1,5 @@
 import type { PointSummary } from '../../../../contract/backups/backupStatus.ts';
-import type { StoredVm } from './useStored.ts';
+import type { StoredVm } from '../recovery/proposal.ts';
 
 /** A backup stands out if it is this many times as large as the usual one, and not small anyway. */
 const unusual = 4;

@@ -3,8 +3,6 @@ import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { type StoredVm, storedVms } from '../recovery/proposal.ts';
 
-export type { StoredVm };
-
 /** All VMs with restore points in the repositories, and the repositories that could not be read. */
 export function useStored(clusterId: string, all: readonly Repository[]): [StoredVm[], Repository[]] {
   const call = useCall();

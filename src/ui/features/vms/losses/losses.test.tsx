@@ -5,6 +5,7 @@ import { afterEach, expect, it } from 'vitest';
 import { withVaults } from '../../../testing/fixtures/vaults.ts';
 import { vmwareProtected } from '../../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
+import { VmPage } from '../page/VmPage.tsx';
 import { AllLosses } from './AllLosses.tsx';
 
 afterEach(cleanup);
@@ -78,4 +79,10 @@ it.each(['rule', 'no-host'])('a VM that would fail over to KVM, and stays down f
   snapshot.readiness[0].hosts.length = 1;
   await act(() => renderConsole((cluster) => <AllLosses cluster={cluster} />, snapshot));
   expect(/accounting.*Storage dies/.test(document.body.textContent)).toBe(cause === 'rule');
+});
+
+it('names a repository that may have more, but cannot be read', async () => {
+  const page = (cluster) => <VmPage cluster={cluster} uuid="uuid-web-2" />;
+  await act(() => renderConsole(page, withVaults(), { 'backups.stored': () => Promise.reject(new Error()) }));
+  expect(document.body.textContent).toContain('cannot be read now');
 });

@@ -13,27 +13,24 @@ import { type JudgedNeed, judgeNeeds } from './whoHas.ts';
 
 const words = texts.needs;
 
-interface VmNeedsProps {
-  clusterId: string | null;
-  row: VmRow;
-}
-
 /** What a VM needs from a host, which other hosts have it, and what their trial starts have shown. */
-export function VmNeeds({ clusterId, row }: VmNeedsProps) {
+export function VmNeeds({ clusterId, row }: { clusterId: string | null; row: VmRow }) {
   const hasTrials = row.tried.length + row.untried.length > 0;
   // A VM that is down together with its host is shown from another one, which does not have it.
   const isHere = clusterId !== null && row.left === null && row.shown.host.freshness === 'live';
   if (!isHere && !hasTrials) return null;
   return (
     <Panel title={words.title}>
-      {isHere ? <Needs clusterId={clusterId} row={row} /> : null}
-      {hasTrials ? (
-        <dl className="mm-pairs">
-          <Pair name={texts.details.trials}>
-            <VmTrials row={row} />
-          </Pair>
-        </dl>
-      ) : null}
+      <div className="mm-stack">
+        {isHere ? <Needs clusterId={clusterId} row={row} /> : null}
+        {hasTrials ? (
+          <dl className="mm-pairs">
+            <Pair name={texts.details.trials}>
+              <VmTrials row={row} />
+            </Pair>
+          </dl>
+        ) : null}
+      </div>
     </Panel>
   );
 }
