@@ -27,6 +27,9 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
     site.console.until(`n1 says ${pattern}`, async () =>
       pattern.test((await site.sent('n1', vm))?.error?.message),
     );
+  /** libvirt refuses some commands during a pass. */
+  const betweenPasses = (command) =>
+    site.sh('n1', `for try in $(seq 30); do ${command} && exit; sleep 1; done; exit 1`);
 
   beforeAll(async () => {
     buildProduct();
@@ -114,10 +117,18 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
           `qemu-io -rU --image-opts -c 'read -P 7 1M 1M' driver=qcow2,backing=,file.filename=${localDirectory}/kinds-${disk}`,
         );
     }
+  });
+
+  test('leaves no checkpoint of a VM that ends during a pass', async () => {
     await site.sh(
       'n1',
-      'vmcl replica remove kinds --yes; virsh destroy kinds; virsh undefine kinds; virsh pool-destroy kinds',
+      `virsh qemu-monitor-command kinds --hmp 'qemu-io -d /machine/peripheral/virtio-disk1/virtio-backend "aio_write -q -P 8 0 4M"'
+      timeout 40 sh -c 'until ls /var/lib/libvirt/qemu/checkpoint/kinds/*.xml 2>/dev/null; do sleep 0.02; done'
+      virsh destroy kinds; vmcl replica remove kinds --yes`,
     );
+    await betweenPasses('virsh undefine kinds');
+    await site.sh('n1', 'virsh pool-destroy kinds');
+    expect(await site.lab.guests.list('n1', 'all')).not.toContain('kinds');
   });
 
   test('follows a disk that grows or is added, and names a raw one', async () => {
@@ -126,7 +137,7 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
         'n1',
         `cd ${localDirectory}; head -c 3M /dev/urandom >data; qemu-img convert -O ${format} data ${vm}-${disk}.${format}; virsh attach-disk ${vm} $PWD/${vm}-${disk}.${format} ${disk} --subdriver ${format} --config`,
       );
-    await site.sh('n1', `virsh blockresize ${vm} vdb 300M`);
+    await betweenPasses(`virsh blockresize ${vm} vdb 300M`);
     await expectSame('n1');
     await site.sh('n1', `virsh destroy ${vm}`);
     await expectSame('n1');
@@ -139,7 +150,8 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
       virsh attach-disk ${vm} $PWD/split vdd --subdriver qcow2 --config`,
     );
     await untilError(/vdd keeps its data in another file/);
-    await site.sh('n1', `virsh detach-disk ${vm} vdd --config; virsh start ${vm}`);
+    await site.sh('n1', `virsh detach-disk ${vm} vdd --config`);
+    await betweenPasses(`virsh start ${vm}`);
     await expectSame('n1', [...recorderDisks, 'vdc']);
   });
 
