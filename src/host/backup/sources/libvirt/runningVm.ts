@@ -114,7 +114,8 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
       isAsked = false;
       return begun;
     } catch (error) {
-      isAsked = !isRefusal(error);
+      // These two are those of `mustRun`, which follows a refusal.
+      isAsked = !isRefusal(error) && !['conflict', 'busy'].includes(toErrorInfo(error).kind);
       throw error;
     }
   };
