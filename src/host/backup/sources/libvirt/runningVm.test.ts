@@ -1,7 +1,16 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
-import { beginBest, folderOf } from './runningVm.ts';
+import { beginBest, beginJob, folderOf } from './runningVm.ts';
+
+vi.mock('node:fs/promises', async (original) => ({
+  ...(await original()),
+  readdir: async () => ['domain-7-web'],
+}));
+vi.mock('./jobCleanup.ts', async (original) => ({
+  ...(await original()),
+  jobCleanup: () => ({ write: () => undefined, run: async () => ({ code: 0 }) }),
+}));
 
 const definition =
   "<domain type='kvm' id='7' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>\n</domain>\n";
@@ -39,3 +48,32 @@ it('a VM that stops while its backup begins is the reason why there is none', as
   await expect(begun).rejects.toMatchObject({ kind: 'conflict' });
   expect(asked).toEqual(['backup-begin', 'domstate']);
 });
+
+it.each(['destroyed', 'crashed', 'migrated'])(
+  'a VM that is %s while its job begins keeps no checkpoint',
+  async (reason) => {
+    const disk = '<disk><driver type="qcow2"/><source file="/web"/><target dev="vda"/></disk>';
+    const answers = {
+      dumpxml: `<domain id='7'><devices>${disk}</devices></domain>`,
+      domstate: `shut off (${reason})`,
+    };
+    const asked = [];
+    const run = async ([, , , command]) => {
+      asked.push(command);
+      return command.startsWith('backup-')
+        ? { code: 1, stdout: '', stderr: 'error: domain is not running' }
+        : { code: 0, stdout: answers[command] ?? '', stderr: '' };
+    };
+    const host = { clock: { elapsed: () => 0 }, config: async () => undefined };
+    const deps = { host, runner: { run }, virsh: new Virsh({ run }), scratch: {} };
+    const options = { repositoryId: 'r', last: 'minime-r-1', tracked: new Map(), excluded: [] };
+    await expect(beginJob(deps, vm.uuid, options)).rejects.toHaveProperty(
+      'kind',
+      reason === 'migrated' ? 'busy' : 'conflict',
+    );
+    expect(asked.filter((command) => /create|delete/.test(command))).toEqual([
+      'checkpoint-create',
+      'checkpoint-delete',
+    ]);
+  },
+);
