@@ -7,7 +7,7 @@ import { lossesIfOff } from '../../src/health/site/replicaLosses.ts';
 const uuid = uuidOf('web');
 
 // An embedded image has nothing to strip.
-const strip = vi.hoisted(() => vi.fn(async () => undefined));
+const strip = vi.hoisted(() => vi.fn<() => Promise<void>>(async () => undefined));
 vi.mock('../../src/embedded/backup/embeddedReplication.ts', async (original) => {
   const { embeddedReplication } = await original();
   return { embeddedReplication: (...given) => ({ ...embeddedReplication(...given), strip }) };
