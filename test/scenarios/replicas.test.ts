@@ -1,4 +1,5 @@
 import { beforeAll, expect, it, vi } from 'vitest';
+import * as replication from '../../src/embedded/backup/embeddedReplication.ts';
 import { setStartFault } from '../../src/embedded/breakage.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
@@ -7,10 +8,13 @@ import { lossesIfOff } from '../../src/health/site/replicaLosses.ts';
 const uuid = uuidOf('web');
 
 // An embedded image has nothing to strip.
-const strip = vi.hoisted(() => vi.fn<() => Promise<void>>(async () => undefined));
-vi.mock('../../src/embedded/backup/embeddedReplication.ts', async (original) => {
-  const { embeddedReplication } = await original();
-  return { embeddedReplication: (...given) => ({ ...embeddedReplication(...given), strip }) };
+const strip = vi.fn<() => Promise<void>>(async () => undefined);
+beforeAll(() => {
+  const real = replication.embeddedReplication;
+  const spy = vi
+    .spyOn(replication, 'embeddedReplication')
+    .mockImplementation((...given) => ({ ...real(...given), strip }));
+  return () => spy.mockRestore();
 });
 
 // Virtual time does not wait for an import.

@@ -1,16 +1,12 @@
-import { expect, it, vi } from 'vitest';
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
+import * as cleanup from './jobCleanup.ts';
 import { beginBest, beginJob, folderOf } from './runningVm.ts';
-
-vi.mock('node:fs/promises', async (original) => ({
-  ...(await original()),
-  readdir: async () => ['domain-7-web'],
-}));
-vi.mock('./jobCleanup.ts', async (original) => ({
-  ...(await original()),
-  jobCleanup: () => ({ write: () => undefined, run: async () => ({ code: 0 }) }),
-}));
 
 const definition =
   "<domain type='kvm' id='7' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>\n</domain>\n";
@@ -52,6 +48,17 @@ it('a VM that stops while its backup begins is the reason why there is none', as
 it.each(['destroyed', 'crashed', 'migrated'])(
   'a VM that is %s while its job begins keeps no checkpoint',
   async (reason) => {
+    const state = await mkdtemp(join(tmpdir(), 'minime-job-'));
+    onTestFinished(async () => {
+      vi.restoreAllMocks();
+      await rm(state, { recursive: true });
+    });
+    await mkdir(join(state, 'domain-7-web'));
+    vi.spyOn(libvirtPaths, 'state', 'get').mockReturnValue(state);
+    vi.spyOn(cleanup, 'jobCleanup').mockReturnValue({
+      write: () => undefined,
+      run: async () => ({ code: 0 }),
+    });
     const disk = '<disk><driver type="qcow2"/><source file="/web"/><target dev="vda"/></disk>';
     const answers = {
       dumpxml: `<domain id='7'><devices>${disk}</devices></domain>`,
