@@ -124,7 +124,15 @@ export const vmSchema = z.object({
    */
   definitionHash: z.string(),
   /** Its disks: the name in the VM, where the data is, and whether that is shared storage. */
-  disks: z.array(z.object({ target: z.string(), source: z.string().optional(), shared: z.boolean() })),
+  disks: z.array(
+    z.object({
+      target: z.string(),
+      source: z.string().optional(),
+      shared: z.boolean(),
+      /** `cdrom`, `floppy` or `lun`, none of which a backup holds. Absent for an ordinary disk. */
+      device: z.string().optional(),
+    }),
+  ),
   /** True if libvirt's own autostart is on. */
   autostart: z.boolean(),
   /**

@@ -5,7 +5,7 @@ import { useConsole } from './ConsoleContext.tsx';
 import { type ClusterVms, type ListedVm, useClusterVms } from './useClusterVms.ts';
 
 export interface BackupVm extends ListedVm {
-  disks: readonly { target: string; slot?: string | undefined; source?: string | undefined }[];
+  disks: readonly ({ target: string } & { [key in 'slot' | 'source' | 'device']?: string | undefined })[];
   isEsxi?: true;
 }
 

@@ -66,8 +66,9 @@ function describe(record: VmRecord, view: PortabilityView): Vm {
     ...(record.spec.hugePages === true ? { hugePages: true as const } : {}),
     vcpus: record.spec.vcpus,
     definitionHash: record.definitionHash,
-    disks: record.spec.disks.map(({ target, source }) => ({
+    disks: record.spec.disks.map(({ target, source, device }) => ({
       target,
+      ...(device === 'disk' ? {} : { device }),
       shared: source !== undefined && sharing(source, view) === 'yes',
       ...(source === undefined ? {} : { source: describeSource(source) }),
     })),

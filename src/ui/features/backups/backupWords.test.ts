@@ -81,8 +81,8 @@ describe('the job form', () => {
   });
 });
 
-it('leaves out the disk of only one of two VMs with the same name', () => {
-  const disks = [{ target: 'vda' }, { target: 'vdb' }];
+it.each(['cdrom', 'floppy', 'lun'])('leaves out some disks of one of two namesakes with a %s', (device) => {
+  const disks = [{ target: 'vda' }, { target: 'vdb' }, { target: 'sda', device }];
   const vms = [1, 2].map(() => ({ uuid: crypto.randomUUID(), name: 'db', disks }));
   const read = (vm) => readJob({ ...newJob('Main'), excludeText: `${vm}:vdb` }, [], vms);
   expect(read(`vda, ${vms[0].uuid}`).problems.exclude).toContain('leaves no disk of db');

@@ -11,7 +11,15 @@ import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { dayName, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
-import { allDays, exclusionsText, type JobForm, type JobProblems, uniqueName, withSlots } from './jobForm.ts';
+import {
+  allDays,
+  disksToBackUp,
+  exclusionsText,
+  type JobForm,
+  type JobProblems,
+  uniqueName,
+  withSlots,
+} from './jobForm.ts';
 
 const words = texts.job;
 const choices: JobForm['choice'][] = ['all', 'only', 'named'];
@@ -72,11 +80,11 @@ function DiskFields({ form, problems, change, vms }: JobFieldsProps) {
   const nameOf = (uuid: string) => uniqueName({ uuid, name: vms.nameOf(uuid) }, vms.rows);
   const text = form.excludeText ?? exclusionsText(withSlots(form.exclude, vms.rows), nameOf);
   const disks = vms.rows
-    .filter((vm) => vm.disks.length > 1)
-    .flatMap(({ uuid, name, disks: own }) =>
-      own.map(
+    .filter((vm) => disksToBackUp(vm).length > 1)
+    .flatMap((vm) =>
+      disksToBackUp(vm).map(
         ({ target, slot, source }) =>
-          [`${nameOf(uuid)}:${target}`, `${name}: ${target} ${slot ?? source ?? ''}`] as const,
+          [`${nameOf(vm.uuid)}:${target}`, `${vm.name}: ${target} ${slot ?? source ?? ''}`] as const,
       ),
     );
   return (

@@ -2,6 +2,7 @@ import { type BackupJob, backupJobSchema, type ChosenVms } from '../../../../con
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { isOtherStorage } from '../../../../contract/backups/leftOut.ts';
+import type { BackupVm } from '../../../store/useBackupVms.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.jobProblems;
@@ -116,15 +117,15 @@ export function readJob(
   return { problems: { [field]: issue?.message ?? words.invalid } };
 }
 
-export interface VmWithDisks {
-  uuid: string;
-  name: string;
-  disks: readonly { target: string; slot?: string | undefined }[];
-}
+type VmWithDisks = Pick<BackupVm, 'uuid' | 'name' | 'disks'>;
 
-const keepsNoDisk = ({ uuid, disks }: VmWithDisks, exclude: BackupJob['exclude'] = []): boolean =>
-  disks.length > 0 &&
-  disks.every(({ target }) => exclude.some(({ vm = uuid, disk }) => vm === uuid && disk === target));
+export const disksToBackUp = ({ disks }: VmWithDisks): BackupVm['disks'] =>
+  disks.filter((disk) => !disk.device);
+
+function keepsNoDisk(of: VmWithDisks, exclude: BackupJob['exclude'] = []): boolean {
+  const excluded = exclude.filter(({ vm = of.uuid }) => vm === of.uuid).map(({ disk }) => disk);
+  return disksToBackUp(of).length > 0 && disksToBackUp(of).every(({ target }) => excluded.includes(target));
+}
 
 /** VMware's disks are named by their position. Ties each to its slot, and gives it the name that it has now. */
 export const withSlots = (exclude: BackupJob['exclude'], vms: readonly VmWithDisks[]): BackupJob['exclude'] =>
