@@ -122,7 +122,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
           </DialogButton>
         </Fact>
       </div>
-      {unread.length > 0 && <Status tone="unknown">{words.unread(unread.map(({ name }) => name))}</Status>}
+      {unread.length > 0 && <Status tone="unknown">{words.unread(unread)}</Status>}
     </Panel>
   );
 }

@@ -83,6 +83,8 @@ it.each(['rule', 'no-host'])('a VM that would fail over to KVM, and stays down f
 
 it('names a repository that may have more, but cannot be read', async () => {
   const page = (cluster) => <VmPage cluster={cluster} uuid="uuid-web-2" />;
-  await act(() => renderConsole(page, withVaults(), { 'backups.stored': () => Promise.reject(new Error()) }));
-  expect(document.body.textContent).toContain('cannot be read now');
+  await act(() =>
+    renderConsole(page, withVaults(), { 'backups.stored': () => Promise.reject(new Error('EIO')) }),
+  );
+  expect(document.body.textContent).toMatch(/cannot be read now.*EIO/);
 });

@@ -109,7 +109,8 @@ const losses = {
   'test-boot': { passed: 'Booted', other: 'Not seen to boot', never: 'Never booted', button: 'Test boot' },
   noVault: 'No job copies it to a vault',
   kept: (repository: string, age: string) => `${repository} has a point of ${age}`,
-  unread: (names: string[]) => `${names.join(', ')} cannot be read now, and may have more restore points.`,
+  unread: (names: string[]) =>
+    `There may be more restore points in what cannot be read now: ${names.join(', ')}`,
   deletable: 'Whoever takes over a host can delete this copy.',
   toVault: 'Copy it to a vault…',
 };
