@@ -112,6 +112,8 @@ export class HostSystem {
     this.enabled.clear();
     for (const unit of enabled) this.enabled.add(unit);
     this.#own.restore(files);
+    // An earlier release saved fewer of them.
+    for (const folder of folders) this.#own.makeFolder(folder);
   }
 }
 
