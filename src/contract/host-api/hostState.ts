@@ -123,11 +123,14 @@ export const vmSchema = z.object({
    * NVRAM, TPM state.
    */
   definitionHash: z.string(),
-  /** Its disks: the name in the VM, where the data is, and whether that is shared storage. */
+  /** Its disks and drives. */
   disks: z.array(
     z.object({
+      /** Its name in the VM. */
       target: z.string(),
+      /** Where its data is. Absent for an empty drive. */
       source: z.string().optional(),
+      /** True if that is shared storage. */
       shared: z.boolean(),
       /** `cdrom`, `floppy` or `lun`, none of which a backup holds. Absent for an ordinary disk. */
       device: z.string().optional(),
