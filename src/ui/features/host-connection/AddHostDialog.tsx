@@ -2,8 +2,9 @@ import { useState } from 'react';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
+import { useFields } from '../../components/fields/useFields.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
-import { type AddressFields, type AddressProblems, readAddress, tidyFields } from './addressForm.ts';
+import { type AddressFields, readAddress, tidyFields } from './addressForm.ts';
 import { texts } from './texts.ts';
 
 const words = texts.add;
@@ -20,7 +21,7 @@ interface AddHostDialogProps {
  */
 export function AddHostDialog({ suggestedAddress = '', suggested, close, added }: AddHostDialogProps) {
   const call = useCall();
-  const [fields, setFields] = useState<AddressFields>({
+  const { fields, setFields, setProblems, bind } = useFields<AddressFields>({
     address: suggestedAddress,
     port: '',
     user: '',
@@ -28,7 +29,6 @@ export function AddHostDialog({ suggestedAddress = '', suggested, close, added }
     ...suggested,
   });
   const [isReadOnly, setReadOnly] = useState(false);
-  const [problems, setProblems] = useState<AddressProblems>({});
   const submit = async () => {
     const read = readAddress(fields);
     if ('problems' in read) {
@@ -42,15 +42,6 @@ export function AddHostDialog({ suggestedAddress = '', suggested, close, added }
     added?.(hostId);
     return true;
   };
-  const change = (more: Partial<AddressFields>) => {
-    setFields({ ...fields, ...more });
-    setProblems({});
-  };
-  const bind = (key: keyof AddressFields) => ({
-    value: fields[key],
-    problem: problems[key],
-    onChange: (text: string) => change({ [key]: text }),
-  });
   return (
     <FormDialog
       title={words.title}

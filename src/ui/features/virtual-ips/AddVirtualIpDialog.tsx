@@ -1,8 +1,8 @@
-import { useState } from 'react';
 import { type VirtualIpSpec, virtualIpSpecSchema } from '../../../contract/cluster/virtualIp.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
+import { useFields } from '../../components/fields/useFields.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { usePlaces } from '../kvm-place/FolderField.tsx';
 import { texts } from './texts.ts';
@@ -17,13 +17,12 @@ interface AddVirtualIpDialogProps {
 
 export function AddVirtualIpDialog({ clusterId, hosts, close }: AddVirtualIpDialogProps) {
   const call = useCall();
-  const [fields, setFields] = useState<VirtualIpFields>({
+  const { fields, setProblems, bind } = useFields<VirtualIpFields>({
     name: '',
     address: '',
     networkCard: '',
     preferredHost: '',
   });
-  const [problems, setProblems] = useState<VirtualIpProblems>({});
   const { places } = usePlaces({ clusterId, node: fields.preferredHost || (hosts[0] ?? '') });
   const submit = async () => {
     const read = readVirtualIp(fields);
@@ -34,15 +33,6 @@ export function AddVirtualIpDialog({ clusterId, hosts, close }: AddVirtualIpDial
     await call('virtualIp.add', { clusterId, spec: read.value });
     return true;
   };
-  const change = (more: Partial<VirtualIpFields>) => {
-    setFields({ ...fields, ...more });
-    setProblems({});
-  };
-  const bind = (key: keyof VirtualIpFields) => ({
-    value: fields[key],
-    problem: problems[key],
-    onChange: (text: string) => change({ [key]: text }),
-  });
   return (
     <FormDialog
       title={words.title}
@@ -55,10 +45,9 @@ export function AddVirtualIpDialog({ clusterId, hosts, close }: AddVirtualIpDial
       <TextField label={words.address} isRequired {...bind('address')} help={words.addressHelp} />
       <HostSelect
         label={words.preferredHost}
-        value={fields.preferredHost}
+        {...bind('preferredHost')}
         hosts={hosts}
         none={words.noPreferredHost}
-        onChange={(preferredHost) => change({ preferredHost })}
       />
       <TextField
         label={words.card}

@@ -8,6 +8,7 @@ import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { LongTextField } from '../../../components/fields/LongTextField.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
+import { useFields } from '../../../components/fields/useFields.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useAction } from '../../../components/useAction.ts';
@@ -81,16 +82,9 @@ function SetUp({
     clusters[0];
   const known = knownIn.get(cluster?.key ?? '');
   const userBefore = known?.workstation?.user;
-  const [edits, setEdits] = useState<Partial<EsxiFields>>({});
-  const [problems, setProblems] = useState<Partial<EsxiFields>>({});
-  const fields = { ...proposeFields(found, known), ...edits, ...(known && { name: known.name }) };
-  const field = (name: keyof EsxiFields) => ({
-    ...{ label: words[name], value: fields[name], problem: problems[name], isRequired: true },
-    onChange: (value: string) => {
-      setEdits({ ...edits, [name]: value });
-      setProblems({});
-    },
-  });
+  const { fields: typed, setProblems, bind } = useFields(proposeFields(found, known));
+  const fields = { ...typed, ...(known && { name: known.name }) };
+  const field = (key: keyof EsxiFields) => ({ ...bind(key), label: words[key], isRequired: true });
   const submit = async (): Promise<boolean> => {
     const read = readFields(fields, workstation !== undefined);
     if ('problems' in read) setProblems(read.problems);

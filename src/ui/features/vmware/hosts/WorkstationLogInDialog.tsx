@@ -1,14 +1,9 @@
-import { useState } from 'react';
 import type { KnownVmwareHost } from '../../../../contract/vmware/vmwareSettings.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
+import { useFields } from '../../../components/fields/useFields.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
-import {
-  type AddressFields,
-  type AddressProblems,
-  readAddress,
-  tidyFields,
-} from '../../host-connection/addressForm.ts';
+import { type AddressFields, readAddress, tidyFields } from '../../host-connection/addressForm.ts';
 import { texts } from '../../host-connection/texts.ts';
 import { logIn as words } from '../texts/hosts.ts';
 
@@ -17,19 +12,11 @@ const { add } = texts;
 /** Logs in as the owner of the VMs, and shows why that fails. After a login that works, `FoundEsxiDialog` opens. */
 export function WorkstationLogInDialog({ known, close }: { known?: KnownVmwareHost; close: () => void }) {
   const call = useCall();
-  const [fields, setFields] = useState<AddressFields>({
+  const { fields, setFields, setProblems, bind } = useFields<AddressFields>({
     address: known?.address ?? '',
     user: known?.workstation?.user ?? '',
     port: known === undefined || known.sshPort === 22 ? '' : String(known.sshPort),
     identityFile: '',
-  });
-  const [problems, setProblems] = useState<AddressProblems>({});
-  const field = (name: keyof AddressFields) => ({
-    ...{ value: fields[name], problem: problems[name] },
-    onChange: (value: string) => {
-      setFields({ ...fields, [name]: value });
-      setProblems({});
-    },
   });
   const submit = async (): Promise<boolean> => {
     const read = readAddress(fields);
@@ -46,15 +33,15 @@ export function WorkstationLogInDialog({ known, close }: { known?: KnownVmwareHo
       close={close}
     >
       <TextField
-        {...field('address')}
+        {...bind('address')}
         label={add.address}
         help={add.addressHelp}
         isRequired
         onBlur={() => setFields(tidyFields(fields))}
       />
-      <TextField {...field('user')} label={add.user} help={words.userHelp} />
-      <TextField {...field('port')} label={add.port} help={add.portHelp} />
-      <TextField {...field('identityFile')} label={add.key} help={add.keyHelp} />
+      <TextField {...bind('user')} label={add.user} help={words.userHelp} />
+      <TextField {...bind('port')} label={add.port} help={add.portHelp} />
+      <TextField {...bind('identityFile')} label={add.key} help={add.keyHelp} />
     </FormDialog>
   );
 }
