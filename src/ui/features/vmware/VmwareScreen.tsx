@@ -48,7 +48,7 @@ export function VmwareScreen({ cluster }: { cluster: Cluster }) {
       ) : (
         <>
           <ProbesPanel clusterId={clusterId} hosts={vmware.hosts} />
-          <MovesPanel cluster={cluster} clusterId={clusterId} vmware={vmware} />
+          <MovesPanel cluster={cluster} />
           <DatastoresPanel hosts={vmware.hosts} />
         </>
       )}

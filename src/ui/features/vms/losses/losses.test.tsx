@@ -3,7 +3,7 @@
 import { act, cleanup } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
 import { withVaults } from '../../../testing/fixtures/vaults.ts';
-import { vmwareProtected } from '../../../testing/fixtures/vmware.ts';
+import { vmware, vmwareProtected } from '../../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { VmPage } from '../page/VmPage.tsx';
 import { AllLosses } from './AllLosses.tsx';
@@ -87,4 +87,10 @@ it('names a repository that may have more, but cannot be read', async () => {
     renderConsole(page, withVaults(), { 'backups.stored': () => Promise.reject(new Error('EIO')) }),
   );
   expect(document.body.textContent).toMatch(/cannot be read now.*EIO/);
+});
+
+it.each(['crm', 'accounting', 'print'])('shows on the page of %s only its own move to KVM', async (vm) => {
+  await act(() => renderConsole((cluster) => <VmPage cluster={cluster} uuid={`uuid-${vm}`} />, vmware()));
+  const rows = [...document.querySelectorAll('table[aria-label="Moves to KVM"] tbody tr')];
+  expect(rows.map((row) => row.textContent.split('esxi-1')[0])).toEqual(vm === 'print' ? [] : [vm]);
 });

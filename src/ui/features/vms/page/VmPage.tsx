@@ -11,6 +11,7 @@ import { useBackupVms } from '../../../store/useBackupVms.ts';
 import { LoadCharts } from '../../load/LoadCharts.tsx';
 import { useMarks } from '../../load/marks.ts';
 import { ReplicaPanel } from '../../replicas/ReplicaPanel.tsx';
+import { MovesPanel } from '../../vmware/moves/MovesPanel.tsx';
 import { Migrations } from '../actions/Migrations.tsx';
 import { VmActions } from '../actions/VmActions.tsx';
 import { VmProblems } from '../actions/VmProblems.tsx';
@@ -53,6 +54,7 @@ export function VmPage({ cluster, uuid: id }: { cluster: Cluster; uuid: string }
       <VmActions cluster={cluster}>
         <VmProblems rows={[row]} />
         {row.copy === undefined && !isTwin(row) ? <VmLosses cluster={cluster} row={row} /> : null}
+        {isTwin(row) ? null : <MovesPanel cluster={cluster} vm={uuid} />}
         <Panel
           title={texts.thisVm}
           summary={
