@@ -8,7 +8,7 @@ import { poll } from '../copies/poll.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { makeFolder } from '../quorum-disk/room.ts';
 import { seal, unseal } from '../quorum-disk/signed.ts';
-import { type DiskKey, readSigned, writeSigned } from '../quorum-disk/signedFile.ts';
+import { type DiskKey, readSigned } from '../quorum-disk/signedFile.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm, stat } from '../util/files.ts';
 import { isMissing, namesIn } from '../util/filesIfThere.ts';
@@ -17,7 +17,7 @@ import { isProbeVm } from './hosts/ownThings.ts';
 import { pendingRestarts } from './hosts/restarts.ts';
 import { keeperHome, vmwareSettings } from './hosts/settings.ts';
 import { KeptFiles, keeperDisk } from './keptFiles.ts';
-import { journalFile } from './recovery/journal.ts';
+import { asCopy, journalFile, writeJournalCopy } from './recovery/journal.ts';
 import { type StoredState, storedStateSchema } from './recovery/state.ts';
 
 /**
@@ -111,13 +111,12 @@ export async function mergeSeen(host: Host, disk: DiskKey, seen: Seen): Promise<
     if (names.includes(name) && at > (kept.get(name) ?? 0)) await new KeptFiles(disk, name).keepSeen(at);
 }
 
-/** A copy is some seconds old, so any host may have been told to start a VM since, also one that was being shut down. */
 function copyIn(signed: string, key: Buffer, names: string[]): KeeperState {
   const opened = unseal('vmware', signed, key);
   if (opened.state !== 'good') throw new Error(`The keeper's state is not trusted. ${opened.cause}`);
   const { journal, lastStates } = keeperStateSchema.parse(opened.body);
   return {
-    journal: journal && { ...journal, unheard: names, stopping: [] },
+    journal: journal && asCopy(journal, names),
     lastStates: lastStates.filter(([name]) => names.includes(name)),
   };
 }
@@ -128,7 +127,7 @@ export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
   await makeFolder(disk.folder);
   for (const [name, state, uuids] of lastStates)
     await new KeptFiles(disk, name).keepState(state, new Map(uuids));
-  if (journal !== undefined) await writeSigned(disk, journalFile, 'vmware', storedStateSchema, journal);
+  if (journal !== undefined) await writeJournalCopy(host, journal);
   for (const name of await namesIn(disk.folder))
     if (name !== journalFile && !names.includes(name))
       await rm(join(disk.folder, name), { recursive: true, force: true });

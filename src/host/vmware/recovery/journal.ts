@@ -1,12 +1,12 @@
 import { nextStamp } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import { oneAtATime } from '../../../util/queue.ts';
+import { oneAtATime, type Queue } from '../../../util/queue.ts';
 import { withTimeout } from '../../../util/time.ts';
 import type { Host } from '../../host.ts';
 import { makeFolder } from '../../quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../../quorum-disk/signedFile.ts';
 import { findingOf } from '../../util/findingOf.ts';
-import { localCopy } from '../hosts/lastState.ts';
+import { localCopy, localCopyFolder } from '../hosts/lastState.ts';
 import {
   emptyState,
   type FailoverState,
@@ -19,6 +19,27 @@ import {
 /** No host's folder can have this name. */
 export const journalFile = '_failover.json';
 
+/** A copy is some seconds old, so any of these hosts may have been told to start a VM since, also one that was being shut down. */
+export const asCopy = (state: StoredState, names: string[]): StoredState => ({
+  ...state,
+  unheard: names,
+  stopping: [],
+});
+
+async function writeTo(disk: DiskKey, state: StoredState): Promise<void> {
+  await makeFolder(disk.folder);
+  await writeSigned(disk, journalFile, 'vmware', storedStateSchema, state);
+}
+
+/** The keeper and the standby of one agent both write the copy. */
+const copyQueues = new WeakMap<Host, Queue>();
+
+export function writeJournalCopy(host: Host, state: StoredState): Promise<void> {
+  const inTurn = copyQueues.get(host) ?? oneAtATime();
+  copyQueues.set(host, inTurn);
+  return inTurn(async () => writeTo(await localCopy(host), state));
+}
+
 /** The state on the quorum disk. */
 export class Journal {
   readonly failover: FailoverState;
@@ -29,6 +50,8 @@ export class Journal {
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
   #saved: string;
+  /** The `.vmx` of the VMs that were wanted at the last write. */
+  #wanted = new Set<string>();
   #stamp: number | undefined;
   #next: Promise<boolean> | undefined;
   #isClosed = false;
@@ -103,22 +126,28 @@ export class Journal {
     if (text === this.#saved || this.#isClosed) return;
     this.#stamp = nextStamp(this.#host.clock.now(), this.#stamp);
     const state = { ...(JSON.parse(text) as StoredState), stamp: this.#stamp };
-    const writeTo = async (disk: DiskKey): Promise<void> => {
-      await makeFolder(disk.folder);
-      await writeSigned(disk, journalFile, 'vmware', storedStateSchema, state);
-    };
     try {
-      await writeTo(this.#disk);
+      await writeTo(this.#disk, state);
       await this.#host.quorumDisks.publish?.(this.#disk.home);
     } catch (error) {
-      // The next keeper takes the newest copy, and so learns of VMs that were started meanwhile.
-      await localCopy(this.#host)
-        .then(writeTo)
-        .catch((failure: unknown) =>
-          this.#host.log.warn({ error: failure }, 'cannot keep a copy of the state of the VMware hosts'),
-        );
+      await this.#keepCopy(state);
       throw error;
     }
     this.#saved = text;
+    // The disk may fail before any host has fetched its copy, and nothing else says that such a VM should run.
+    const wanted = state.hosts.flatMap((host) => host.wanted.map(({ vmx }) => vmx));
+    const names = state.hosts.map(({ name }) => name);
+    if (this.#disk.folder !== localCopyFolder(this.#host) && wanted.some((vmx) => !this.#wanted.has(vmx)))
+      await this.#keepCopy(asCopy(state, names));
+    this.#wanted = new Set(wanted);
+  }
+
+  /** The next keeper takes the newest copy, and so learns of VMs that were started meanwhile. */
+  async #keepCopy(state: StoredState): Promise<void> {
+    try {
+      await writeJournalCopy(this.#host, state);
+    } catch (error) {
+      this.#host.log.warn({ error }, 'cannot keep a copy of the state of the VMware hosts');
+    }
   }
 }
