@@ -109,7 +109,8 @@ export class VmWatch {
   }
 
   started(start: Start): void {
-    if (this.forkedAt !== undefined) return;
+    // No start is judged any more, but the guest must still keep what it writes from here on.
+    if (this.forkedAt !== undefined) return this.#become(stateOf(start));
     const rivals = start.alsoRunsOn.filter((host) => !this.#isWithoutStorage(host));
     if (rivals.length < start.alsoRunsOn.length) this.#verdict.excused.add('in-memory-only');
     const isReplaced =
