@@ -135,7 +135,9 @@ class CopiedDisks implements QuorumDisks {
     let { epoch } =
       (await promise(await nodeNameOf(host), noBallot).catch(() => undefined))?.promised ?? noBallot;
     for (let tries = 1; ; tries++) {
-      const ballot = { epoch: epoch + 1, writer: randomUUID() };
+      // An absent host may know ballots that no voter does, and would refuse this holder when it returns. The time
+      // outranks those. A wrong clock loses only that advantage.
+      const ballot = { epoch: Math.max(epoch + 1, Math.floor(host.clock.now())), writer: randomUUID() };
       const asked = await poll(host, 'members', (other) => promise(other, ballot));
       if (isMajority(asked) && (await hasMissedPartner(host, asked))) throw mayBeOld(home, asked);
       const copies = [...asked.answers.values()];
@@ -204,7 +206,7 @@ class CopiedDisks implements QuorumDisks {
       }
       throw new MinimeError({
         kind: 'conflict',
-        message: `By what ${other} knows, another host has taken it over.`,
+        message: `By what ${other} knows, another host has taken it over. If that lasts, reboot the host that has it mounted.`,
       });
     };
     // No number is used twice, even if this process ends now.
