@@ -13,7 +13,7 @@ import { withUnknownFields } from '../../contract/stored/unknownFields.ts';
 import type { Host } from '../host.ts';
 import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
-import { readIfExists } from '../util/filesIfThere.ts';
+import { isMissing, readIfExists } from '../util/filesIfThere.ts';
 import { parseJson } from '../util/json.ts';
 import { ParseCache } from '../util/parseCache.ts';
 import { newerFile, nextText } from '../util/storedFile.ts';
@@ -91,7 +91,10 @@ export async function changeJournal(
       await writeAtomically(path, `${journalText(await readIfExists(path), journal, path)}\n`);
       unwritten.delete(path);
     } catch (error) {
-      host.log.error({ error }, 'cannot save the events of this host; they are lost if it restarts');
+      // The removal of this host may overtake an action on it.
+      if (isMissing(error))
+        host.log.warn({ path }, 'cannot save the events of this host: their folder was just deleted');
+      else host.log.error({ error }, 'cannot save the events of this host; they are lost if it restarts');
       unwritten.set(path, journal);
     }
     return changed;
