@@ -1,6 +1,9 @@
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
-import { boot, kill } from './run/web.ts';
+import { boot, kill, power, uuid } from './run/web.ts';
+
+// Virtual time does not wait for an import.
+beforeAll(() => import('../../src/host/backup/worker/replicaWorkers.ts'));
 
 const withHosts = (linux, play) =>
   VmwareSite.run(
@@ -53,3 +56,21 @@ it('a host that has tried in vain to take a disk over still stores it for a late
     await site.wait(120);
     await expectSaved(site);
   }));
+
+it.each([8, 10, 12])(
+  'a VM that started while the partner was off fails over %i s after its power-on',
+  (seconds) =>
+    withHosts({ hosts: ['n1', 'n3'], witness: true }, async (site) => {
+      await site.order('n1', 'replica.set', {
+        vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 900 } },
+      });
+      await site.wait(40);
+      await power(site, 'n3', 'shut-down');
+      await kill(site, 'n1');
+      await power(site, 'n3', 'start');
+      site.cluster.powerOn('n1');
+      await site.wait(seconds);
+      await kill(site, 'n3');
+      expect(site.runsOn('web')).toEqual(['n1']);
+    }),
+);

@@ -99,7 +99,7 @@ export class CopiesWatch {
     const isRecent = now - this.#caughtUpAt < catchUpEveryMs && members.join() === this.#members;
     if (isRecent && (await hasFlag(this.#host, 'copies-current'))) return;
     if (now - this.#aloneAt > unansweredMs) await clearFlag(this.#host, 'copies-unchecked');
-    if (!(await catchUp(this.#host))) return;
+    if (!(await catchUp(this.#host)) || (await hasFlag(this.#host, 'copies-unchecked'))) return;
     this.#caughtUpAt = now;
     this.#members = members.join();
   }

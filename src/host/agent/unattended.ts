@@ -46,7 +46,11 @@ export class UnattendedNotifier {
       notifyInBackground(host, message);
     };
     const { clock, engine, log } = host;
-    const world = { clock, engine, log, notify, missingVms: () => missingVms(host) };
+    const missing = async (): ReturnType<typeof missingVms> => {
+      const isBehind = this.#isInService && (await hasFlag(host, 'copies-unchecked'));
+      return await missingVms(host, (of) => isBehind && of !== self);
+    };
+    const world = { clock, engine, log, notify, missingVms: missing };
     // One wait often turns into another. The admins must hear of it after two minutes in all.
     this.#waits = new WaitNotifier(world, longerMs, { isOneWait: true });
     this.#unfenced = new WaitNotifier(world, unfencedMs);

@@ -110,12 +110,30 @@ export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
   });
 }
 
+/** Fetches the quorum disks of two hosts that share nothing. False if this host may still lack a change. */
+async function hasQuorumDisks(host: Host, isMember: boolean): Promise<boolean> {
+  const { quorumDisks, engine, log } = host;
+  if (quorumDisks.fetchMissed === undefined || (await clusterHosts(host))?.hosts.length !== 2) return true;
+  // As after a boot. A mere loss of quorum also happens to the survivor of a split, whose failover must not wait.
+  if (!isMember && (await engine.state().catch(() => undefined))?.engine === 'stopped')
+    await setFlag(host, 'copies-unchecked');
+  try {
+    await quorumDisks.fetchMissed();
+    // Until it joins, the other host writes without it.
+    return isMember;
+  } catch (error) {
+    log.warn({ error }, 'cannot fetch the quorum disks from the other host');
+    return false;
+  }
+}
+
 /** Fetches what this host has missed. True if it is current now. */
 export async function catchUp(host: Host): Promise<boolean> {
   const self = await nodeNameOf(host);
   const asked = await fetchMissed(host);
   const { members, silent, answers } = asked;
-  if (silent.size === 0 || answers.size > 1) await clearFlag(host, 'copies-unchecked');
+  const isChecked = answers.size > 1 ? await hasQuorumDisks(host, members.includes(self)) : silent.size === 0;
+  if (isChecked) await clearFlag(host, 'copies-unchecked');
   if (await hasMissedPartner(host, asked)) return false;
   // Without quorum the others may take this host for off, and write without it.
   const isMember = members.includes(self) || answers.size + silent.size === 1;

@@ -122,9 +122,12 @@ export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> 
 
 /**
  * VMs of the cluster that should run, and that neither this host nor a heartbeat shows. Needs no engine, no libvirt and no
- * quorum disk. Never rejects.
+ * quorum disk. Never rejects. `mayHaveStarted`: true for a host whose list is known to be old, so that its VMs that were off count too.
  */
-export async function missingVms(host: Host): Promise<(NamedVm & { host: string })[]> {
+export async function missingVms(
+  host: Host,
+  mayHaveStarted: (of: string) => boolean = () => false,
+): Promise<(NamedVm & { host: string })[]> {
   const [seen, heard, processes, cluster] = await Promise.all([
     lastSeenVms(host),
     host.heartbeats.heard(),
@@ -135,13 +138,13 @@ export async function missingVms(host: Host): Promise<(NamedVm & { host: string 
     ...processes.map(vmMark),
     ...heard.flatMap(({ state, last }) => (state === 'beating' ? (last?.marks ?? []) : [])),
   ]);
-  const wanted = [...seen.values()].filter((vm) => vm.wanted);
+  const wanted = [...seen.values()].filter((vm) => vm.wanted || mayHaveStarted(vm.host));
   // The host of a restore may have fallen silent before its next list.
   const ordered = [...(await knownCopies(host)).values()].flatMap(({ uuid, name, order, current }) =>
     order !== undefined &&
     order.id === current?.id &&
     vmxOfCopy(current.copy.id) === undefined &&
-    seen.get(uuid)?.wanted !== true
+    !wanted.some((vm) => vm.uuid === uuid)
       ? { uuid, name, host: order.host }
       : [],
   );

@@ -20,16 +20,13 @@ import { mkdir, readFile, rm, stat } from '../util/files.ts';
 import { isMissing, namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 import {
   type DiskContent,
-  type DiskCopy,
   isLaterContent,
   nameOfContent,
-  openDiskCopy,
   signDiskCopy,
   storedDiskFile,
 } from './diskCopyStore.ts';
+import { answering, copyOn, fetchFromPartner } from './fetchCopies.ts';
 
-/** A member that has just died must not hold up a failover's journal, which waits 10 s. */
-const answering = { timeoutMs: 8000 };
 const mostAtOnce = 2 * MiB;
 
 /** What the holder has last sent. `told`: the members that have it. */
@@ -118,27 +115,22 @@ class CopiedDisks implements QuorumDisks {
     });
   }
 
+  fetchMissed(): Promise<void> {
+    return fetchFromPartner(this.#host);
+  }
+
   /** Has a majority refuse all earlier holders. Resolves with the latest content among them. */
   async #takeOver(
     home: string,
   ): Promise<{ ballot: Ballot; content: DiskContent | undefined; voters: string[] }> {
     const host = this.#host;
-    const promise = async (other: string, promised: Ballot): Promise<DiskCopy | undefined> => {
-      const { signed } = await host.peers.call(
-        other,
-        'diskCopy.store',
-        { home, signed: await signDiskCopy(host, { format: 1, home, promised }), files: [] },
-        answering,
-      );
-      return await openDiskCopy(host, home, signed);
-    };
     let { epoch } =
-      (await promise(await nodeNameOf(host), noBallot).catch(() => undefined))?.promised ?? noBallot;
+      (await copyOn(host, await nodeNameOf(host), home).catch(() => undefined))?.promised ?? noBallot;
     for (let tries = 1; ; tries++) {
       // An absent host may know ballots that no voter does, and would refuse this holder when it returns. The time
       // outranks those. A wrong clock loses only that advantage.
       const ballot = { epoch: Math.max(epoch + 1, Math.floor(host.clock.now())), writer: randomUUID() };
-      const asked = await poll(host, 'members', (other) => promise(other, ballot));
+      const asked = await poll(host, 'members', (other) => copyOn(host, other, home, ballot));
       if (isMajority(asked) && (await hasMissedPartner(host, asked))) throw mayBeOld(home, asked);
       const copies = [...asked.answers.values()];
       epoch = Math.max(ballot.epoch, ...copies.map((copy) => copy?.promised.epoch ?? 0));
@@ -263,7 +255,7 @@ async function filesBelow(
 const mayBeOld = (home: string, { silent }: Poll<unknown>): MinimeError =>
   new MinimeError({
     kind: 'busy',
-    message: `The definitions of ${home} may be old here: the other host has not answered since this one booted.`,
+    message: `The definitions of ${home} may be old here: the other host has not answered since this one joined.`,
     cause: `Bring it back. If it is off for good, run "vmcl confirm-off ${[...silent.keys()].join()}".`,
   });
 

@@ -25,6 +25,8 @@ export interface QuorumDisks {
   check(home: string): Promise<void>;
   /** Only without shared storage. Resolves once a majority of the hosts has all that was written. Rejects with `storage`. */
   publish?(home: string): Promise<void>;
+  /** Only for two hosts without shared storage. Resolves once this one has all that the other has stored. */
+  fetchMissed?(): Promise<void>;
 }
 
 /** How a folder in memory becomes a quorum disk that Pacemaker sees. */

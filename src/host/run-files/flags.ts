@@ -9,7 +9,7 @@ import { readIfExists } from '../util/filesIfThere.ts';
  * id, for systems where it is not.
  * `rejoined`: the VMs that ran before the boot have been restarted, or none had to be. `shutting-down`: the
  * host is shutting down cleanly, and VMs that stop now still count as wanted. `copies-current`: this host has missed
- * no new entry in the record of copies. `copies-unchecked`: it is one of two, and has not compared records with the other yet.
+ * no new entry in the record of copies. `copies-unchecked`: it is one of two, and has not compared records and copied quorum disks with the other yet.
  */
 export type BootFlag = 'rejoined' | 'shutting-down' | 'copies-current' | 'copies-unchecked';
 
