@@ -110,10 +110,13 @@ export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
   });
 }
 
-/** Fetches the quorum disks of two hosts that share nothing. False if this host may still lack a change. */
+/** Fetches the quorum disks of hosts that share nothing. False if this host may still lack a change. */
 async function hasQuorumDisks(host: Host, isMember: boolean): Promise<boolean> {
   const { quorumDisks, engine, log } = host;
-  if (quorumDisks.fetchMissed === undefined || (await clusterHosts(host))?.hosts.length !== 2) return true;
+  if (quorumDisks.fetchMissed === undefined) return true;
+  const isOfTwo = (await clusterHosts(host))?.hosts.length === 2;
+  // In a larger cluster it takes calls to all hosts, so only one that joins does it.
+  if (!isOfTwo && (!isMember || (await hasFlag(host, 'copies-current')))) return true;
   // As after a boot. A mere loss of quorum also happens to the survivor of a split, whose failover must not wait.
   if (!isMember && (await engine.state().catch(() => undefined))?.engine === 'stopped')
     await setFlag(host, 'copies-unchecked');
@@ -122,7 +125,7 @@ async function hasQuorumDisks(host: Host, isMember: boolean): Promise<boolean> {
     // Until it joins, the other host writes without it.
     return isMember;
   } catch (error) {
-    log.warn({ error }, 'cannot fetch the quorum disks from the other host');
+    log.warn({ error }, 'cannot fetch the quorum disks that this host has missed');
     return false;
   }
 }

@@ -25,7 +25,7 @@ import {
   signDiskCopy,
   storedDiskFile,
 } from './diskCopyStore.ts';
-import { answering, copyOn, fetchFromPartner } from './fetchCopies.ts';
+import { answering, copyOn, fetchCopies } from './fetchCopies.ts';
 
 const mostAtOnce = 2 * MiB;
 
@@ -116,7 +116,7 @@ class CopiedDisks implements QuorumDisks {
   }
 
   fetchMissed(): Promise<void> {
-    return fetchFromPartner(this.#host);
+    return fetchCopies(this.#host);
   }
 
   /** Has a majority refuse all earlier holders. Resolves with the latest content among them. */

@@ -22,33 +22,36 @@ export async function copyOn(
   return await openDiskCopy(host, home, signed);
 }
 
-/** One of two hosts may become the only voter at any moment, so it cannot wait for the holders to send what it has missed. */
-export async function fetchFromPartner(host: Host): Promise<void> {
+/** A host that joins may soon be the only voter that is left, after a failure or a removal. So it does not wait for the holders to send. */
+export async function fetchCopies(host: Host): Promise<void> {
   const self = await nodeNameOf(host);
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
-  const partner = hosts.find((name) => name !== self);
-  if (partner === undefined) return;
-  for (const home of hosts)
-    for (let tries = 1; !(await fetchCopy(host, partner, home)); tries++) {
+  const partner = hosts.length === 2 ? hosts.find((name) => name !== self) : undefined;
+  const placements = partner === undefined ? (await host.engine.state()).quorumDisks : [];
+  for (const home of hosts) {
+    const source = partner ?? placements.find((disk) => disk.home === home)?.mountedOn ?? self;
+    if (source === self) continue;
+    for (let tries = 1; !(await fetchCopy(host, source, home)); tries++) {
       if (tries === 5)
         throw new MinimeError({
           kind: 'busy',
-          message: `${partner} does not give a whole copy of the quorum disk of ${home}.`,
+          message: `${source} does not give a whole copy of the quorum disk of ${home}.`,
           cause: 'The disk keeps changing, or that copy is damaged.',
         });
       await host.clock.sleep(200);
     }
+  }
 }
 
 /** False if the disk was written or taken over meanwhile. */
-async function fetchCopy(host: Host, partner: string, home: string): Promise<boolean> {
+async function fetchCopy(host: Host, source: string, home: string): Promise<boolean> {
   const self = await nodeNameOf(host);
-  const [theirs, own] = await Promise.all([copyOn(host, partner, home), copyOn(host, self, home)]);
+  const [theirs, own] = await Promise.all([copyOn(host, source, home), copyOn(host, self, home)]);
   if (theirs === undefined || !isLaterContent(theirs.content, own?.content)) return true;
   const signed = await signDiskCopy(host, theirs);
   const files: string[] = [];
   for (const name of (await storeDiskCopy(host, { home, signed, files })).lacking)
-    files.push((await host.peers.call(partner, 'diskCopy.file', { home, name }, answering)).file ?? '');
+    files.push((await host.peers.call(source, 'diskCopy.file', { home, name }, answering)).file ?? '');
   const { lacking, isOutvoted } = await storeDiskCopy(host, { home, signed, files });
   return !isOutvoted && lacking.length === 0;
 }

@@ -25,7 +25,7 @@ export interface QuorumDisks {
   check(home: string): Promise<void>;
   /** Only without shared storage. Resolves once a majority of the hosts has all that was written. Rejects with `storage`. */
   publish?(home: string): Promise<void>;
-  /** Only for two hosts without shared storage. Resolves once this one has all that the other has stored. */
+  /** Only without shared storage. Stores here what the holders have written while this host was away. */
   fetchMissed?(): Promise<void>;
 }
 
