@@ -1,7 +1,7 @@
 import { nextStamp } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { oneAtATime, type Queue } from '../../../util/queue.ts';
-import { withTimeout } from '../../../util/time.ts';
+import { pause, withTimeout } from '../../../util/time.ts';
 import type { Host } from '../../host.ts';
 import { makeFolder } from '../../quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../../quorum-disk/signedFile.ts';
@@ -30,6 +30,9 @@ async function writeTo(disk: DiskKey, state: StoredState): Promise<void> {
   await makeFolder(disk.folder);
   await writeSigned(disk, journalFile, 'vmware', storedStateSchema, state);
 }
+
+/** A slow system disk must not hold up the starts, which wait for the journal. */
+const copyMs = 1000;
 
 /** The keeper and the standby of one agent both write the copy. */
 const copyQueues = new WeakMap<Host, Queue>();
@@ -138,7 +141,7 @@ export class Journal {
     const wanted = state.hosts.flatMap((host) => host.wanted.map(({ vmx }) => vmx));
     const names = state.hosts.map(({ name }) => name);
     if (this.#disk.folder !== localCopyFolder(this.#host) && wanted.some((vmx) => !this.#wanted.has(vmx)))
-      await this.#keepCopy(asCopy(state, names));
+      await pause(this.#host.clock, copyMs, { woken: this.#keepCopy(asCopy(state, names)) });
     this.#wanted = new Set(wanted);
   }
 
