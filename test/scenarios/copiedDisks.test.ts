@@ -1,5 +1,6 @@
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import * as fetching from '../../src/host/disk-copies/fetchCopies.ts';
 import { boot, kill, power, uuid } from './run/web.ts';
 
 // Virtual time does not wait for an import.
@@ -74,3 +75,30 @@ it.each([8, 10, 12])(
       expect(site.runsOn('web')).toEqual(['n1']);
     }),
 );
+
+it('a host that cannot fetch what it has missed does not fail over by an old record', () =>
+  withHosts({ hosts: ['n1', 'n3'], witness: true }, async (site) => {
+    await power(site, 'n3', 'shut-down');
+    await kill(site, 'n1');
+    await power(site, 'n3', 'start');
+    const fetch = vi.spyOn(fetching, 'fetchCopies').mockRejectedValue(new Error('no space left'));
+    onTestFinished(() => fetch.mockRestore());
+    await boot(site, 'n1');
+    await kill(site, 'n3');
+    await site.wait(120);
+    expect(site.mails.join()).toContain('No host can mount the quorum disk of n3');
+  }));
+
+it('a holder keeps its own disk, although the other host has one with a ballot from the future', () =>
+  withHosts({ hosts: ['n1', 'n3'], witness: true }, async (site) => {
+    await kill(site, 'n3');
+    const ballot = { epoch: Math.floor(site.clock.now()) + 3_600_000, writer: crypto.randomUUID() };
+    await site.outcome(fetching.copyOn(site.host('n1'), 'n1', 'n3', ballot));
+    await kill(site, 'n1');
+    await goOnAlone(site, 'n1', 'n3');
+    await kill(site, 'n1');
+    await goOnAlone(site, 'n3', 'n1');
+    await boot(site, 'n1');
+    await kill(site, 'n1');
+    await expect(site.outcome(site.host('n3').quorumDisks.publish('n3'))).resolves.toBeUndefined();
+  }));

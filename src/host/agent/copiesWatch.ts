@@ -98,7 +98,9 @@ export class CopiesWatch {
     if (members.length < 2 || this.#aloneAt === undefined) this.#aloneAt = now;
     const isRecent = now - this.#caughtUpAt < catchUpEveryMs && members.join() === this.#members;
     if (isRecent && (await hasFlag(this.#host, 'copies-current'))) return;
-    if (now - this.#aloneAt > unansweredMs) await clearFlag(this.#host, 'copies-unchecked');
+    // With copied quorum disks, that failover would go by an old run record.
+    if (now - this.#aloneAt > unansweredMs && this.#host.quorumDisks.fetchMissed === undefined)
+      await clearFlag(this.#host, 'copies-unchecked');
     if (!(await catchUp(this.#host)) || (await hasFlag(this.#host, 'copies-unchecked'))) return;
     this.#caughtUpAt = now;
     this.#members = members.join();

@@ -110,16 +110,24 @@ export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
   });
 }
 
+/**
+ * True for one of two hosts with copied quorum disks whose engine is stopped: it misses changes, as if it were off. A loss of
+ * quorum or a slow Corosync does not count. Both happen to the survivor of a failure, whose failover must not wait.
+ */
+async function missesQuorumDisks(host: Host): Promise<boolean> {
+  if (host.quorumDisks.fetchMissed === undefined || (await clusterHosts(host))?.hosts.length !== 2)
+    return false;
+  const state = await host.engine.state().catch(() => undefined);
+  return state?.engine === 'stopped' && !state.trouble.some(({ part }) => part === 'corosync');
+}
+
 /** Fetches the quorum disks of hosts that share nothing. False if this host may still lack a change. */
 async function hasQuorumDisks(host: Host, isMember: boolean): Promise<boolean> {
-  const { quorumDisks, engine, log } = host;
+  const { quorumDisks, log } = host;
   if (quorumDisks.fetchMissed === undefined) return true;
   const isOfTwo = (await clusterHosts(host))?.hosts.length === 2;
   // In a larger cluster it takes calls to all hosts, so only one that joins does it.
   if (!isOfTwo && (!isMember || (await hasFlag(host, 'copies-current')))) return true;
-  // As after a boot. A mere loss of quorum also happens to the survivor of a split, whose failover must not wait.
-  if (!isMember && (await engine.state().catch(() => undefined))?.engine === 'stopped')
-    await setFlag(host, 'copies-unchecked');
   try {
     await quorumDisks.fetchMissed();
     // Until it joins, the other host writes without it.
@@ -135,6 +143,7 @@ export async function catchUp(host: Host): Promise<boolean> {
   const self = await nodeNameOf(host);
   const asked = await fetchMissed(host);
   const { members, silent, answers } = asked;
+  if (members.length === 0 && (await missesQuorumDisks(host))) await setFlag(host, 'copies-unchecked');
   const isChecked = answers.size > 1 ? await hasQuorumDisks(host, members.includes(self)) : silent.size === 0;
   if (isChecked) await clearFlag(host, 'copies-unchecked');
   if (await hasMissedPartner(host, asked)) return false;

@@ -28,9 +28,10 @@ export async function fetchCopies(host: Host): Promise<void> {
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
   const partner = hosts.length === 2 ? hosts.find((name) => name !== self) : undefined;
   const placements = partner === undefined ? (await host.engine.state()).quorumDisks : [];
+  const held = (await host.quorumDisks.mounted()).map(({ home }) => home);
   for (const home of hosts) {
     const source = partner ?? placements.find((disk) => disk.home === home)?.mountedOn ?? self;
-    if (source === self) continue;
+    if (source === self || held.includes(home)) continue;
     for (let tries = 1; !(await fetchCopy(host, source, home)); tries++) {
       if (tries === 5)
         throw new MinimeError({
