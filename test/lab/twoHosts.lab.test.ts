@@ -55,12 +55,26 @@ test('with boards, on Debian 12, a replicated VM moves and fails over with its T
   await site.sh('n1', 'rm -rf /var/lib/libvirt/swtpm/*');
 
   const since = Date.now();
+  bmcs.isSlowToBoot = true;
   await lab.kill('n2');
   expect((await site.failover('n2', 'web', since)).host).toBe('n1');
   expect(bmcs.orders).toContain('n2 set power 1');
   expect(await tpmState('n1')).toContain(modulus);
+  bmcs.isSlowToBoot = false;
   await site.untilHealthy();
   expect(await site.untilReplicated('n1', 'web')).toBe('n2');
+
+  // A host that is back within seconds may overtake the start of the replica, and then keeps its VM.
+  const earlier = bmcs.orders.length;
+  await lab.kill('n1');
+  await waitUntil('n1 is fenced', async () => bmcs.orders.slice(earlier).includes('n1 set power 1'));
+  await site.untilHealthy();
+  const running = () => Promise.all(site.hosts.map((host) => lab.guests.list(host, 'running')));
+  await waitUntil('web runs', async () => (await running()).flat().length > 0);
+  const host = site.hosts[(await running()).findIndex(({ length }) => length > 0)];
+  expect(await tpmState(host)).toContain(modulus);
+  await site.untilReplicated(host, 'web');
+  expect((await running()).flat()).toHaveLength(1);
 });
 
 test('with a witness and shared storage, shared and replicated VMs leave a host that is cut off', async () => {

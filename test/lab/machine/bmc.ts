@@ -42,6 +42,8 @@ export class Bmcs {
    * repeats an order if the answer is late.
    */
   readonly orders: string[] = [];
+  /** While true, hosts that get power stay in their firmware, like a server that takes minutes. */
+  isSlowToBoot = false;
 
   private constructor(lab: Lab, esxi: EsxiSite, folder: string) {
     this.#lab = lab;
@@ -191,7 +193,7 @@ export class Bmcs {
     if (this.#starting.has(host)) return;
     let leftS = firmwareS;
     const begin = async (): Promise<void> => {
-      if (--leftS > 0) return;
+      if (--leftS > 0 || this.isSlowToBoot) return;
       clearInterval(this.#starting.get(host));
       try {
         await (this.#esxi.find(host)?.boot() ?? this.#lab.powerOn(host));
