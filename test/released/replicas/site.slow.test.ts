@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { uuidOf } from '../../../src/embedded/description.ts';
+import { hourMs } from '../../../src/util/units.ts';
 import { seen, startConsole } from '../embeddedConsole.ts';
 import { lost } from '../lost.ts';
 import { Release } from '../release.ts';
@@ -18,6 +19,11 @@ test.each(sites)(
   'a site of %s without shared storage opens its vault, and starts VMs from its replicas',
   async (_name, folder) => {
     const copy = new VmwareFixture(folder).copy();
+    // By today's date, its replicas would be beyond their limit of a day.
+    const realNow = Date.now;
+    const ageMs = realNow() - copy.json('site/shown.json').failovers[0].details.times.ended;
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => realNow() - ageMs + hourMs);
+    onTestFinished(() => clock.mockRestore());
     const core = await startConsole(copy.unpackSite(), '/nonexistent');
     onTestFinished(async () => {
       await core.stop();
