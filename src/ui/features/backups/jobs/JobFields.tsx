@@ -13,7 +13,7 @@ import { dayName, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 import {
   allDays,
-  disksToBackUp,
+  excludableDisks,
   exclusionsText,
   type JobForm,
   type JobProblems,
@@ -80,9 +80,9 @@ function DiskFields({ form, problems, change, vms }: JobFieldsProps) {
   const nameOf = (uuid: string) => uniqueName({ uuid, name: vms.nameOf(uuid) }, vms.rows);
   const text = form.excludeText ?? exclusionsText(withSlots(form.exclude, vms.rows), nameOf);
   const disks = vms.rows
-    .filter((vm) => disksToBackUp(vm).length > 1)
+    .filter((vm) => excludableDisks(vm).length > 1)
     .flatMap((vm) =>
-      disksToBackUp(vm).map(
+      excludableDisks(vm).map(
         ({ target, slot, source }) =>
           [`${nameOf(vm.uuid)}:${target}`, `${vm.name}: ${target} ${slot ?? source ?? ''}`] as const,
       ),

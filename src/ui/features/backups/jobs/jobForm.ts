@@ -119,12 +119,14 @@ export function readJob(
 
 type VmWithDisks = Pick<BackupVm, 'uuid' | 'name' | 'disks'>;
 
-export const disksToBackUp = ({ disks }: VmWithDisks): BackupVm['disks'] =>
-  disks.filter((disk) => !disk.device);
+/** A LUN is never read, and its VM's backups are incomplete unless it is excluded. */
+export const excludableDisks = ({ disks }: VmWithDisks): BackupVm['disks'] =>
+  disks.filter(({ device }) => !device || device === 'lun');
 
 function keepsNoDisk(of: VmWithDisks, exclude: BackupJob['exclude'] = []): boolean {
   const excluded = exclude.filter(({ vm = of.uuid }) => vm === of.uuid).map(({ disk }) => disk);
-  return disksToBackUp(of).length > 0 && disksToBackUp(of).every(({ target }) => excluded.includes(target));
+  const read = of.disks.filter(({ device }) => !device);
+  return read.length > 0 && read.every(({ target }) => excluded.includes(target));
 }
 
 /** VMware's disks are named by their position. Ties each to its slot, and gives it the name that it has now. */
