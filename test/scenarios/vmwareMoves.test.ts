@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RestoreTarget } from '../../src/contract/backups/backupWork.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { register } from '../../src/embedded/esxi/registry.ts';
@@ -7,6 +7,7 @@ import {
   localStores,
   moved,
   order,
+  protectHosts,
   runsOn,
   small,
   watched,
@@ -14,6 +15,8 @@ import {
 } from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
+import * as restarts from '../../src/host/vmware/hosts/restarts.ts';
+import { actingDisk, readKeeperState } from '../../src/host/vmware/keeperState.ts';
 
 const restore = (site: VmwareSite, point: string, to: RestoreTarget) =>
   site.work('restore', { folder: repository, vm: uuidOf('web'), point, to });
@@ -85,6 +88,27 @@ describe('Track changes under the free licence', () => {
       await site.wait(90);
       expect(runsOn(site)).toEqual(['e1']);
     }));
+
+  it.each([12, 21, 320])(
+    'lists the restart until the journal has the VM, which is off after %i s',
+    (seconds) =>
+      VmwareSite.run(untracked, async (site) => {
+        await protectHosts(site, ['e1']);
+        site.esxi.timing.guestShutdownMs = seconds * 1000;
+        const { dropRestarts, pendingRestarts } = restarts;
+        const wanted = [];
+        const drop = vi.spyOn(restarts, 'dropRestarts').mockImplementation(async (host, ...rest) => {
+          const { journal } = await readKeeperState(await actingDisk(host), []);
+          wanted.push(journal.hosts.flatMap((each) => each.wanted.map(({ name }) => name)));
+          await dropRestarts(host, ...rest);
+        });
+        onTestFinished(() => drop.mockRestore());
+        await act(site, 'e1', 'track-changes');
+        await site.wait(90);
+        expect(wanted).toEqual([['web']]);
+        expect(await site.outcome(pendingRestarts.read(site.host().engine))).toMatchObject({ restarts: [] });
+      }),
+  );
 
   it('starts a guest that shuts down too late', () =>
     VmwareSite.run(untracked, async (site) => {

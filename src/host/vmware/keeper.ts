@@ -84,11 +84,12 @@ export class VmwareKeeper {
         isFailingOver,
         now: clock.now(),
       });
+    const recorded = new Map(watches.map((watch) => [watch, watch.live]));
     const found = await this.#failover.reconcile(settings, moves, watches, () => view().hosts);
     const { hosts, problems } = view();
     problems.push(
       ...found,
-      ...this.#restarter.reconcile({ restarts, moves, record, watches, isFailingOver }),
+      ...this.#restarter.reconcile({ restarts, moves, record, watches, recorded, isFailingOver }),
     );
     await this.#status.show({
       keeper: { hosts, progress: this.#departures.progress(), points: this.#failover.kvm.points },

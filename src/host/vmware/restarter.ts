@@ -21,6 +21,8 @@ interface Situation {
   moves: readonly KvmMove[];
   record: CopyRecord;
   watches: readonly HostWatch[];
+  /** What the hosts had said when the failover last saved its journal. */
+  recorded: ReadonlyMap<HostWatch, HostWatch['live']>;
   isFailingOver: (host: string, vmx: string) => boolean;
 }
 
@@ -37,7 +39,7 @@ export class Restarter {
   }
 
   /** Waits for no VMware host. Returns a problem for each VM that may be down. */
-  reconcile({ restarts, moves, record, watches, isFailingOver }: Situation): Finding[] {
+  reconcile({ restarts, moves, record, watches, recorded, isFailingOver }: Situation): Finding[] {
     for (const uuid of this.#errors.keys())
       if (!restarts.some((each) => each.uuid === uuid)) this.#errors.delete(uuid);
     const problems: Finding[] = [];
@@ -56,7 +58,8 @@ export class Restarter {
         this.#run(pending, () => this.#drop(pending));
       else if (watch === undefined) this.#run(pending, () => this.#drop(pending, `${host} was removed.`));
       else if (!isFailingOver(host, vmx)) {
-        if (watch.live !== undefined) this.#run(pending, () => this.#startIfOff(watch, pending));
+        if (watch.live !== undefined)
+          this.#run(pending, () => this.#startIfOff(watch, pending, recorded.get(watch)));
         const isLost = watch.silent !== undefined && this.#host.clock.now() - watch.silent.since > minuteMs;
         const error = isLost ? watch.silent?.error : this.#errors.get(uuid);
         if (error !== undefined) problems.push(notRestarted(pending, error));
@@ -69,13 +72,15 @@ export class Restarter {
     this.#end.abort();
   }
 
-  async #startIfOff(watch: HostWatch, pending: PendingRestart): Promise<void> {
+  async #startIfOff(watch: HostWatch, pending: PendingRestart, recorded: HostWatch['live']): Promise<void> {
     const { name, host, vmx } = pending;
     const { vms, bootedAt } = await watch.refresh();
     const entry = vms.find((vm) => vm.vmx === vmx);
     if (entry === undefined && pending.register !== true)
       return await this.#drop(pending, `${host} no longer has it.`);
     if (entry?.valid === true && entry.power !== 'off') {
+      // Until the journal has the VM, only the pending restart says that it should run.
+      if (recorded?.vms.some((vm) => vm.vmx === vmx && vm.valid && vm.power !== 'off') !== true) return;
       if (pending.wasOff === true || Math.abs(bootedAt - pending.bootedAt) > sameBootMs)
         await this.#drop(pending);
       else if (this.#host.clock.now() - pending.since > dayMs)

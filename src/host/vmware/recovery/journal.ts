@@ -36,11 +36,15 @@ const copyMs = 1000;
 
 /** The keeper and the standby of one agent both write the copy. */
 const copyQueues = new WeakMap<Host, Queue>();
+/** Of the last copy by a keeper that still acts. The standby may have read the disk before that. */
+const keptStamps = new WeakMap<Host, number>();
 
 export function writeJournalCopy(host: Host, state: StoredState): Promise<void> {
   const inTurn = copyQueues.get(host) ?? oneAtATime();
   copyQueues.set(host, inTurn);
-  return inTurn(async () => writeTo(await localCopy(host), state));
+  return inTurn(async () => {
+    if ((state.stamp ?? 0) >= (keptStamps.get(host) ?? 0)) await writeTo(await localCopy(host), state);
+  });
 }
 
 /** The state on the quorum disk. */
@@ -53,7 +57,7 @@ export class Journal {
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
   #saved: string;
-  /** The `.vmx` of the VMs that were wanted at the last write. */
+  /** The `.vmx` of the VMs that were wanted at the last write. Empty if the local copy may lack them. */
   #wanted = new Set<string>();
   #stamp: number | undefined;
   #next: Promise<boolean> | undefined;
@@ -86,6 +90,7 @@ export class Journal {
       disk,
       stored === undefined ? { ...emptyState(), unheard } : fromStored(stored),
     );
+    keptStamps.delete(host);
     if (inherited !== undefined) journal.#saved = '';
     journal.isNew = stored === undefined;
     return journal;
@@ -118,7 +123,7 @@ export class Journal {
   /** Nothing is written once this has resolved. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#inTurn(async () => undefined);
+    await this.#inTurn(async () => keptStamps.delete(this.#host));
   }
 
   async #write(): Promise<void> {
@@ -140,16 +145,19 @@ export class Journal {
     // The disk may fail before any host has fetched its copy, and nothing else says that such a VM should run.
     const wanted = state.hosts.flatMap((host) => host.wanted.map(({ vmx }) => vmx));
     const names = state.hosts.map(({ name }) => name);
-    if (this.#disk.folder !== localCopyFolder(this.#host) && wanted.some((vmx) => !this.#wanted.has(vmx)))
-      await pause(this.#host.clock, copyMs, { woken: this.#keepCopy(asCopy(state, names)) });
+    const hasNews = wanted.some((vmx) => !this.#wanted.has(vmx));
     this.#wanted = new Set(wanted);
+    if (hasNews && this.#disk.folder !== localCopyFolder(this.#host))
+      await pause(this.#host.clock, copyMs, { woken: this.#keepCopy(asCopy(state, names)) });
   }
 
   /** The next keeper takes the newest copy, and so learns of VMs that were started meanwhile. */
   async #keepCopy(state: StoredState): Promise<void> {
+    keptStamps.set(this.#host, state.stamp ?? 0);
     try {
       await writeJournalCopy(this.#host, state);
     } catch (error) {
+      this.#wanted.clear();
       this.#host.log.warn({ error }, 'cannot keep a copy of the state of the VMware hosts');
     }
   }
