@@ -54,6 +54,7 @@ const ofEsxiReplicas: Record<string, number> = {
   protected: 1,
   boards: 0.8,
   'replica-on-kvm': 0.35,
+  'shares-nothing': 0.3,
 };
 
 /** `kind`: of all sites, instead of drawing it. */
