@@ -29,7 +29,7 @@ export type FindingId =
   | 'vms-not-autostarted' | 'vms-state-unknown' | 'vms-untried' | 'vmware-vms-halted'
   | 'autostart-withheld' | 'confinement-rules-missing'
   | 'access-denied' | 'migration-blocked' | 'migration-ports' | 'ports-to-open' | 'storage-heartbeat' | 'storage-heartbeat-unheard'
-  | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-lost' | 'copy-outdated-runs' | 'order-interrupted'
+  | 'copies-unchecked' | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-lost' | 'copy-outdated-runs' | 'order-interrupted'
   | 'vault-at-risk' | 'vault-copies-stopped' | 'vault-lock-ends' | 'vault-not-watched' | 'vault-touched'
   | 'backup-disks-left-out' | 'backup-prune-waits' | 'cannot-change' | 'choices' | 'clock-not-synchronised' | 'clock-skew'
   | 'clocks' | 'corosync-conf-unparsable' | 'corosync-no-answer' | 'data-folder-in-use'

@@ -52,6 +52,7 @@ export class Membership {
       ['member', 'unfenced'].includes(engine.lossOf(leader, name).state)
     )
       throw refusal(`${name} cannot be reached, but the cluster does not know it to be down.`);
+    for (const host of remaining) await this.#vmcl(host, 'keep-copies', '--without', name);
     await this.#vmcl(leader.host, 'keep-vmware-state').catch(() => undefined);
     engine.groups.withdraw(name);
     await this.#until(`the group of ${name} stops`, () => engine.groups.placement(name)?.on === undefined);

@@ -4,14 +4,14 @@ import { isOff } from '../../contract/vm/vm.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { announce, noteLoss } from '../copies/announce.ts';
 import { settled } from '../copies/entry.ts';
-import { interruptedFinding, unreadableFinding } from '../copies/findings.ts';
+import { interruptedFinding, uncheckedFinding, unreadableFinding } from '../copies/findings.ts';
 import { catchUp } from '../copies/majority.ts';
 import { changeOrder, dropStartWish, isInProgress } from '../copies/order.ts';
+import { giveUpOnPartner, markAfterBoot } from '../copies/partner.ts';
 import { entryPath, ownRecord } from '../copies/store.ts';
 import type { Host } from '../host.ts';
-import { clusterHosts } from '../host.ts';
 import { activityWriter } from '../run-files/activity.ts';
-import { clearFlag, hasFlag, setFlag } from '../run-files/flags.ts';
+import { hasFlag } from '../run-files/flags.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { powerVms } from '../vm-actions/power.ts';
 import { otherCopies } from './otherCopies.ts';
@@ -19,7 +19,7 @@ import { otherCopies } from './otherCopies.ts';
 const catchUpEveryMs = 5 * minuteMs;
 /** A guest that was asked to shut down has done so by then, or has ignored it. */
 const shutdownMs = 30 * minuteMs;
-/** A member that cannot be called for so long has not just failed, and that must not prevent its failover later. */
+/** A member that cannot be called for so long has not just failed. */
 const unansweredMs = minuteMs;
 const interruptionShownMs = dayMs;
 
@@ -50,9 +50,9 @@ export class CopiesWatch {
 
   async poll(): Promise<void> {
     const host = this.#host;
-    if (this.#aloneAt === undefined) await this.#markAfterBoot();
+    if (this.#aloneAt === undefined) await markAfterBoot(host);
     const members = await onlineMembers(this.#shown.engine).catch((): string[] => []);
-    await this.#catchUp(members);
+    const behind = await this.#catchUp(members);
     const { entries, unreadable } = await ownRecord(host);
     const findings: Finding[] = [];
     for (const [uuid, error] of unreadable)
@@ -70,7 +70,10 @@ export class CopiesWatch {
     }
     await this.#show(
       [],
-      [...this.#report(await otherCopies(host, this.#shown, entries, members)), ...findings],
+      [
+        ...this.#report([...behind, ...(await otherCopies(host, this.#shown, entries, members))]),
+        ...findings,
+      ],
     );
   }
 
@@ -86,24 +89,25 @@ export class CopiesWatch {
     if (title !== undefined) announce(host, { id: 'order-interrupted', title });
   }
 
-  async #markAfterBoot(): Promise<void> {
+  async #catchUp(members: readonly string[]): Promise<Finding[]> {
     const host = this.#host;
-    const isOfTwo = (await clusterHosts(host))?.hosts.length === 2;
-    if (isOfTwo && !(await hasFlag(host, 'rejoined')) && !(await hasFlag(host, 'copies-current')))
-      await setFlag(host, 'copies-unchecked');
-  }
-
-  async #catchUp(members: readonly string[]): Promise<void> {
-    const now = this.#host.clock.elapsed();
+    const now = host.clock.elapsed();
     if (members.length < 2 || this.#aloneAt === undefined) this.#aloneAt = now;
     const isRecent = now - this.#caughtUpAt < catchUpEveryMs && members.join() === this.#members;
-    if (isRecent && (await hasFlag(this.#host, 'copies-current'))) return;
-    // With copied quorum disks, that failover would go by an old run record.
-    if (now - this.#aloneAt > unansweredMs && this.#host.quorumDisks.fetchMissed === undefined)
-      await clearFlag(this.#host, 'copies-unchecked');
-    if (!(await catchUp(this.#host)) || (await hasFlag(this.#host, 'copies-unchecked'))) return;
-    this.#caughtUpAt = now;
-    this.#members = members.join();
+    if (isRecent && (await hasFlag(host, 'copies-current'))) return [];
+    const isOverdue = now - this.#aloneAt > unansweredMs;
+    if (isOverdue) await giveUpOnPartner(host);
+    const causes: string[] = [];
+    const isCurrent = await catchUp(host, (cause) => causes.push(cause));
+    if (await hasFlag(host, 'copies-unchecked')) {
+      const partner = members.filter((name) => name !== this.#self).join();
+      return isOverdue ? causes.map((cause) => uncheckedFinding(this.#self, partner, cause)) : [];
+    }
+    if (isCurrent) {
+      this.#caughtUpAt = now;
+      this.#members = members.join();
+    }
+    return [];
   }
 
   async #finish(entry: CopyEntry, order: CopyOrder): Promise<void> {

@@ -103,3 +103,12 @@ export const unlistedCopyLost = ({ name, host }: { name: string; host: string })
   cause: 'That host fell silent before it had told the others whether the VM runs.',
   remedy: `Bring ${host} back, or restore ${name}.`,
 });
+
+export const uncheckedFinding = (host: string, partner: string, cause: string): Finding => ({
+  id: 'copies-unchecked',
+  severity: 'error',
+  host,
+  title: `A failover of ${partner} would wait for you: ${host} cannot fetch what changed while it was away.`,
+  cause,
+  remedy: `Check that the hosts can call each other ("vmcl peers"), and that the system disk of ${host} has room. Minime keeps trying.`,
+});

@@ -6,6 +6,7 @@ import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { clearFlag, hasFlag, setFlag } from '../run-files/flags.ts';
 import { surveyThroughEngine } from '../survey/throughEngine.ts';
 import { emptyEntry, merged, type NamedVm, noBallot } from './entry.ts';
+import { compareWithPartners, hasMissedPartner } from './partner.ts';
 import { isMajority, type Poll, poll, unconfirmed } from './poll.ts';
 import {
   answerWrite,
@@ -85,13 +86,6 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
   throw noMajority(`It is not known which copy of ${name} is the VM`, asked);
 }
 
-/** Corosync gives one of two hosts quorum as soon as they have met, and the other may fail before it was asked. */
-export const hasMissedPartner = async (
-  host: Host,
-  { silent, answers, members }: Poll<unknown>,
-): Promise<boolean> =>
-  members.length > 0 && answers.size === 1 && silent.size === 1 && (await hasFlag(host, 'copies-unchecked'));
-
 /** Fetches the entries that this host has missed. An answer is true if that host is current. */
 export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
   const self = await nodeNameOf(host);
@@ -110,42 +104,13 @@ export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
   });
 }
 
-/**
- * True for one of two hosts with copied quorum disks whose engine is stopped: it misses changes, as if it were off. A loss of
- * quorum or a slow Corosync does not count. Both happen to the survivor of a failure, whose failover must not wait.
- */
-async function missesQuorumDisks(host: Host): Promise<boolean> {
-  if (host.quorumDisks.fetchMissed === undefined || (await clusterHosts(host))?.hosts.length !== 2)
-    return false;
-  const state = await host.engine.state().catch(() => undefined);
-  return state?.engine === 'stopped' && !state.trouble.some(({ part }) => part === 'corosync');
-}
-
-/** Fetches the quorum disks of hosts that share nothing. False if this host may still lack a change. */
-async function hasQuorumDisks(host: Host, isMember: boolean): Promise<boolean> {
-  const { quorumDisks, log } = host;
-  if (quorumDisks.fetchMissed === undefined) return true;
-  const isOfTwo = (await clusterHosts(host))?.hosts.length === 2;
-  // In a larger cluster it takes calls to all hosts, so only one that joins does it.
-  if (!isOfTwo && (!isMember || (await hasFlag(host, 'copies-current')))) return true;
-  try {
-    await quorumDisks.fetchMissed();
-    // Until it joins, the other host writes without it.
-    return isMember;
-  } catch (error) {
-    log.warn({ error }, 'cannot fetch the quorum disks that this host has missed');
-    return false;
-  }
-}
-
-/** Fetches what this host has missed. True if it is current now. */
-export async function catchUp(host: Host): Promise<boolean> {
+/** Fetches what this host has missed. True if it is current now. `onFailure`: gets why a part could not be fetched. */
+export async function catchUp(host: Host, onFailure?: (cause: string) => void): Promise<boolean> {
   const self = await nodeNameOf(host);
   const asked = await fetchMissed(host);
   const { members, silent, answers } = asked;
-  if (members.length === 0 && (await missesQuorumDisks(host))) await setFlag(host, 'copies-unchecked');
-  const isChecked = answers.size > 1 ? await hasQuorumDisks(host, members.includes(self)) : silent.size === 0;
-  if (isChecked) await clearFlag(host, 'copies-unchecked');
+  const cause = await compareWithPartners(host, asked);
+  if (cause !== undefined) onFailure?.(cause);
   if (await hasMissedPartner(host, asked)) return false;
   // Without quorum the others may take this host for off, and write without it.
   const isMember = members.includes(self) || answers.size + silent.size === 1;

@@ -7,7 +7,7 @@ import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import { type Ballot, ballotSchema } from '../../contract/vm/copies.ts';
 import { MiB } from '../../util/units.ts';
 import { noBallot } from '../copies/entry.ts';
-import { hasMissedPartner } from '../copies/majority.ts';
+import { hasMissedPartner } from '../copies/partner.ts';
 import { isMajority, type Poll, poll } from '../copies/poll.ts';
 import { configOf, type ExclusiveWork, type Host, nodeNameOf } from '../host.ts';
 import { notMounted } from '../linux/quorum-disk/diskErrors.ts';
@@ -25,7 +25,7 @@ import {
   signDiskCopy,
   storedDiskFile,
 } from './diskCopyStore.ts';
-import { answering, copyOn, fetchCopies } from './fetchCopies.ts';
+import { answering, copyOn, fetchCopies, fileFrom } from './fetchCopies.ts';
 
 const mostAtOnce = 2 * MiB;
 
@@ -66,7 +66,9 @@ class CopiedDisks implements QuorumDisks {
       await rm(folder, { recursive: true, force: true });
       await mkdir(folder, { recursive: true, mode: 0o700 });
       for (const [path, name] of Object.entries(files)) {
-        const bytes = await this.#fetch(home, name, voters);
+        // A file that is damaged everywhere comes empty, and is reported like one on any other disk.
+        const bytes =
+          (await storedDiskFile(host, home, name)) ?? (await fileFrom(host, voters, home, name)) ?? '';
         await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
         await writeAtomically(join(folder, path), bytes);
       }
@@ -115,8 +117,8 @@ class CopiedDisks implements QuorumDisks {
     });
   }
 
-  fetchMissed(): Promise<void> {
-    return fetchCopies(this.#host);
+  fetchMissed(leaving?: string): Promise<void> {
+    return fetchCopies(this.#host, leaving);
   }
 
   /** Has a majority refuse all earlier holders. Resolves with the latest content among them. */
@@ -146,20 +148,6 @@ class CopiedDisks implements QuorumDisks {
       // A host that has just booted is a member before it answers calls.
       if (!isMajority(asked)) await host.clock.sleep(2000);
     }
-  }
-
-  /** A file that is damaged everywhere comes empty, and is reported like one on any other disk. */
-  async #fetch(home: string, name: string, voters: readonly string[]): Promise<Buffer> {
-    const own = await storedDiskFile(this.#host, home, name);
-    if (own !== undefined) return own;
-    for (const other of voters) {
-      const bytes = Buffer.from(
-        (await this.#host.peers.call(other, 'diskCopy.file', { home, name }, answering)).file ?? '',
-        'base64',
-      );
-      if (nameOfContent(bytes) === name) return bytes;
-    }
-    return Buffer.alloc(0);
   }
 
   async #send(home: string, { told, ...last }: z.infer<typeof sentSchema>): Promise<void> {
@@ -255,7 +243,7 @@ async function filesBelow(
 const mayBeOld = (home: string, { silent }: Poll<unknown>): MinimeError =>
   new MinimeError({
     kind: 'busy',
-    message: `The definitions of ${home} may be old here: the other host has not answered since this one joined.`,
+    message: `The definitions of ${home} may be old here: this host has not fetched them since it joined, and the other one is silent.`,
     cause: `Bring it back. If it is off for good, run "vmcl confirm-off ${[...silent.keys()].join()}".`,
   });
 

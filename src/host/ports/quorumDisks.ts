@@ -25,8 +25,8 @@ export interface QuorumDisks {
   check(home: string): Promise<void>;
   /** Only without shared storage. Resolves once a majority of the hosts has all that was written. Rejects with `storage`. */
   publish?(home: string): Promise<void>;
-  /** Only without shared storage. Stores here what the holders have written while this host was away. */
-  fetchMissed?(): Promise<void>;
+  /** Only without shared storage. Stores here what the holders have written while this host was away. `leaving`: its disk is not needed. */
+  fetchMissed?(leaving?: string): Promise<void>;
 }
 
 /** How a folder in memory becomes a quorum disk that Pacemaker sees. */

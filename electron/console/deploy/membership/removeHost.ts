@@ -1,14 +1,16 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { ClusterRef, DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
 import { executePlan } from '../execute/executePlan.ts';
+import { probeOf } from '../facts/probe.ts';
 import { withdrawalSteps } from '../plan/engine/configuration.ts';
 import { prepare } from '../plan/plan.ts';
 import { quorumDiskSource } from '../plan/quorumDisks.ts';
 import type { Step } from '../plan/step.ts';
 import type { DeploymentRecord } from '../record.ts';
 import { survey } from '../removal/installed.ts';
-import { keepVmwareState } from '../removal/keepVmwareState.ts';
+import { keepVmwareState, usageCode } from '../removal/keepVmwareState.ts';
 import { type RemoveOptions, type RemoveResult, stepsOf } from '../removal/removeCluster.ts';
 import { requireDown } from '../removal/requireDown.ts';
 import { wipeQuorumDisk } from '../removal/wipe.ts';
@@ -42,6 +44,7 @@ export async function removeHost(
   // A reinstalled host answers, but has lost its VM definitions.
   const isLost = leaving?.existing.manifest === undefined;
   const own = isLost ? undefined : await stepsOf(leaving, context, options);
+  for (const node of remaining) await keepCopies(node, nodeName, signal);
   await keepVmwareState(leader, context);
   // First stop the host's resources, while it is still a member. Then remove the host itself, then what the
   // other members know about it.
@@ -62,6 +65,25 @@ export async function removeHost(
   if (isLost && record.spec.hosts.some((host) => host.nodeName === nodeName))
     reportKeptDisk(quorumDiskSource(record.spec, nodeName), nodeName, context);
   return { unreachable: leaving === undefined ? [nodeName] : [] };
+}
+
+/** The majority that has stored a change may include the host that leaves. */
+async function keepCopies({ name, remote }: Node, leaving: string, signal: AbortSignal): Promise<void> {
+  const { code, stderr } = await probeOf(remote, signal).exec(
+    hostPaths.command,
+    'keep-copies',
+    '--without',
+    leaving,
+  );
+  // 127: it has no host program yet, which this removal installs.
+  if (code === 0 || code === usageCode || code === 127) return;
+  throw new MinimeError({
+    kind: 'tool-failed',
+    host: name,
+    message: `${leaving} cannot leave yet: ${name} could not fetch what the other hosts know of the VMs.`,
+    cause: stderr.trim().slice(0, 1000),
+    remedy: 'Fix the cause, and try again.',
+  });
 }
 
 /**

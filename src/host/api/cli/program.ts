@@ -232,8 +232,10 @@ export function vmclProgram(
     .description(
       'fetch the record of copies before other hosts leave, and name those that do not answer; run by the console',
     )
-    .action(async () => {
+    .option('--without <host>', 'only this host leaves: also fetch the copied quorum disks of the others')
+    .action(async ({ without }: { without?: string }) => {
       for (const name of (await fetchMissed(host)).silent.keys()) print(name);
+      if (without !== undefined) await host.quorumDisks.fetchMissed?.(without);
       finish(exitCodes.done);
     });
 
