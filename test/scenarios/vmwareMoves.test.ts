@@ -89,7 +89,7 @@ describe('Track changes under the free licence', () => {
       expect(runsOn(site)).toEqual(['e1']);
     }));
 
-  it.each([12, 21, 320])(
+  it.each([10, 11, 12, 13, 320])(
     'lists the restart until the journal has the VM, which is off after %i s',
     (seconds) =>
       VmwareSite.run(untracked, async (site) => {
