@@ -58,9 +58,9 @@ export class Arrivals {
   async #start(move: KvmMove, signal: AbortSignal): Promise<void> {
     const host = this.#host;
     const isRunning = move.was?.running === true;
+    const entry = await readEntry(host, move);
     // The keeper ends such a move.
-    if (successorOf(move, await readEntry(host, move), []) !== undefined)
-      return await host.clock.sleep(2000, signal);
+    if (successorOf(move, entry, []) !== undefined) return await host.clock.sleep(2000, signal);
     if (move.claimed === true && (await currentCopyHere(host, move)) !== undefined) {
       // An earlier agent has defined it, and it may have run since. So there is no way back without the admin's word.
       const problem = isRunning ? await power(host, move, 'start', signal) : undefined;
@@ -83,11 +83,16 @@ export class Arrivals {
         vm: move.uuid,
         point: move.point ?? '',
         to,
+        // The worker of an earlier agent may still complete it. A second restore would roll the VM back.
+        generation: entry?.current?.id ?? '',
       };
       await host.backupWork.do('restore', params, { signal });
     } catch (error) {
       signal.throwIfAborted();
       const vm = await currentCopyHere(host, move);
+      // That worker may be about to start it. The next round goes on from there.
+      if (move.claimed === true && vm !== undefined && ['busy', 'conflict'].includes(toErrorInfo(error).kind))
+        return;
       const hasRun =
         vm === undefined ? await this.#isElsewhere(move) : !isOff(vm.state) || vm.off === 'by-will';
       if (!hasRun) return await this.#failed(move, error, vm !== undefined);
