@@ -86,6 +86,7 @@ export class VmwareKeeper {
       });
     const recorded = new Map(watches.map((watch) => [watch, watch.live]));
     const found = await this.#failover.reconcile(settings, moves, watches, () => view().hosts);
+    if (found.some(({ id }) => id === 'vmware-journal-not-saved')) recorded.clear();
     const { hosts, problems } = view();
     problems.push(
       ...found,

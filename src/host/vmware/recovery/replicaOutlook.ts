@@ -34,9 +34,9 @@ export class ReplicaOutlook {
     this.#host = host;
   }
 
-  /** True until it is known whether this VM of a silent host has a replica. */
+  /** True until it is known whether this VM of a silent host has a replica, or it is no longer replicated. */
   isSought(vmx: string): boolean {
-    return this.#searches.has(vmx) && this.#searches.get(vmx)?.isDone !== true;
+    return this.replicas.has(vmx) && this.#searches.has(vmx) && this.#searches.get(vmx)?.isDone !== true;
   }
 
   async read(failover: FailoverState, watches: readonly HostWatch[], copies: CopyRecord): Promise<void> {
