@@ -44,3 +44,6 @@ export const codeCacheSuffix = '.cache';
 /** Of a host that is alone. Below `state`: its jobs and other settings. Below /run/minime: what stands for its quorum disk. */
 export const documentsFolder = 'documents';
 export const aloneFolder = 'alone';
+
+/** In `state`: the files of the copied quorum disk of each host that was lost and removed, in a folder of its name. */
+export const keptDisksFolder = 'kept-quorum-disks';

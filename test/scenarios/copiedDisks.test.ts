@@ -1,8 +1,9 @@
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
-import { Membership } from '../../src/embedded/testing/membership.ts';
+import { shutDownVm } from '../../src/embedded/breakage.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import * as store from '../../src/host/disk-copies/diskCopyStore.ts';
 import * as fetching from '../../src/host/disk-copies/fetchCopies.ts';
+import { namesIn } from '../../src/host/util/filesIfThere.ts';
 import { boot, kill, power, uuid } from './run/web.ts';
 
 // Virtual time does not wait for an import.
@@ -24,6 +25,16 @@ async function expectSaved(site) {
     expect(await site.outcome(quorumDisks.mounted())).toContainEqual(expect.objectContaining({ home: host }));
     await site.outcome(quorumDisks.publish(host));
   }
+}
+
+function refuseCopies(on, home) {
+  const { storeDiskCopy } = store;
+  const full = vi.spyOn(store, 'storeDiskCopy').mockImplementation(async (host, sent) => {
+    if (on.includes((await host.config()).nodeName) && sent.home === home) throw new Error('no space left');
+    return await storeDiskCopy(host, sent);
+  });
+  onTestFinished(() => full.mockRestore());
+  return full;
 }
 
 async function goOnAlone(site, host, other) {
@@ -129,15 +140,10 @@ it.each([
   ['n3', 'n1'],
 ])('no host leaves while %s cannot store the disk of %s', (behind, home) =>
   withHosts({}, async (site) => {
-    const { storeDiskCopy } = store;
-    const full = vi.spyOn(store, 'storeDiskCopy').mockImplementation(async (host, sent) => {
-      if ((await host.config()).nodeName === behind && sent.home === home) throw new Error('no space left');
-      return await storeDiskCopy(host, sent);
-    });
-    onTestFinished(() => full.mockRestore());
+    const full = refuseCopies([behind], home);
     await power(site, 'n3', 'shut-down');
     await site.wait(30);
-    const membership = new Membership(site.cluster);
+    const { membership } = site;
     await expect(site.outcome(membership.remove('n2'))).rejects.toThrow('no space left');
     full.mockRestore();
     await site.outcome(membership.remove('n2'));
@@ -146,3 +152,59 @@ it.each([
     expect(await contentOn(behind)).toEqual(await contentOn(home));
   }),
 );
+
+it.each([
+  [['n1'], ['shut-down'], ['start'], [], 1],
+  [['n1', 'n2'], ['shut-down'], ['start'], [], 1],
+  [['n1'], [], ['shut-down'], [], 0],
+  [['n1'], [], ['shut-down', 'start'], [], 1],
+  [['n1'], [], ['shut-down'], ['start'], 1],
+])(
+  'a failover knows what %j could not store: %j before, %j meanwhile, %j afterwards',
+  (others, before, meanwhile, afterwards, runs) =>
+    withHosts({ hosts: [...others, 'n3'], witness: others.length === 1 }, async (site) => {
+      const act = async (actions) => {
+        for (const action of actions) {
+          await power(site, 'n3', action);
+          await site.wait(30);
+        }
+      };
+      await site.order('n1', 'replica.set', {
+        vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 900 } },
+      });
+      await site.wait(40);
+      await act(before);
+      const full = refuseCopies(others, 'n3');
+      await act(meanwhile);
+      full.mockRestore();
+      await act(afterwards);
+      await kill(site, 'n3');
+      expect(site.runsOn('web')).toHaveLength(runs);
+    }),
+);
+
+const four = { hosts: ['n1', 'n2', 'n3', 'n4'] };
+
+it('a host that is added again does not get its old VMs back', () =>
+  withHosts(four, async (site) => {
+    await site.outcome(site.membership.remove('n3'));
+    shutDownVm(site.cluster, 'web');
+    await site.wait(30);
+    await kill(site, 'n3');
+    await boot(site, 'n3');
+    await site.outcome(site.membership.add('n3'));
+    await site.wait(60);
+    expect(site.runsOn('web')).toEqual([]);
+  }));
+
+it('the definitions of a dead host that is removed stay as plain files', () =>
+  withHosts(four, async (site) => {
+    const host = site.host('n1');
+    for (const home of ['n3', '..'])
+      await expect(site.outcome(store.forgetDiskCopy(host, home, false))).rejects.toThrow('not been removed');
+    await kill(site, 'n3');
+    for (const _ of [1, 2]) await site.outcome(site.membership.remove('n3'));
+    const kept = await site.outcome(namesIn(`${host.paths.state}/kept-quorum-disks/n3/definitions`));
+    expect(kept.join()).toContain(uuid);
+    expect(await site.outcome(store.diskCopiesFolder(host).then(namesIn))).not.toContain('n3');
+  }));

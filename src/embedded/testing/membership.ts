@@ -2,9 +2,10 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { hostDocuments, isDiskNote } from '../../contract/cluster/documents.ts';
 import { MinimeError } from '../../contract/errors.ts';
-import { isAlone } from '../../contract/host-api/manifest.ts';
+import { hasCopiedDisks, isAlone } from '../../contract/host-api/manifest.ts';
 import { aloneFolder, documentsFolder } from '../../contract/hostPaths.ts';
 import { runVmcl } from '../../host/api/cli/run.ts';
+import { needsPledges } from '../../host/survey/pledges.ts';
 import { readdir, rm } from '../../host/util/files.ts';
 import { diskOf } from '../breakage.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
@@ -58,6 +59,8 @@ export class Membership {
     await this.#until(`the group of ${name} stops`, () => engine.groups.placement(name)?.on === undefined);
     if (isReached) {
       await this.#stopUnits(name);
+      if (needsPledges(installations.of(name)?.config) && bootOf(cluster, name).engineUp)
+        await this.#vmcl(name, 'disarm');
       await this.#stopEngine(name);
     }
     this.#quorate(remaining);
@@ -66,6 +69,8 @@ export class Membership {
     const own = Object.values(hostDocuments).map((nameOf) => nameOf(name));
     engine.documents.forget((document) => own.includes(document) || isDiskNote(name, document));
     engine.notifyWatchers();
+    for (const host of remaining.filter((each) => hasCopiedDisks(installations.of(each)?.config)))
+      await this.#vmcl(host, 'forget-disk', name, ...(isReached ? [] : ['--keep-files']));
     if (isReached) {
       await cluster.folders.format(diskOf(cluster, name));
       await this.#clean(name);

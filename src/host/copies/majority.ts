@@ -194,7 +194,7 @@ async function backOff(host: Host, tried: number): Promise<void> {
   await host.clock.sleep(100 * tried * (rank + 1));
 }
 
-const noMajority = (
+export const noMajority = (
   what: string,
   { silent }: Poll<unknown>,
   unwritable: readonly string[] = [],

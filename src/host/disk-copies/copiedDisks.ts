@@ -13,6 +13,7 @@ import { configOf, type ExclusiveWork, type Host, nodeNameOf } from '../host.ts'
 import { notMounted } from '../linux/quorum-disk/diskErrors.ts';
 import { checkWritable, claimDisk } from '../linux/quorum-disk/diskFiles.ts';
 import { type FolderMounts, type QuorumDisks } from '../ports/quorumDisks.ts';
+import { runRecordFile } from '../quorum-disk/runRecord.ts';
 import { markSynced, readLastSync } from '../quorum-disk/syncMark.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { writeAtomically, writeUntilReboot } from '../util/atomicFile.ts';
@@ -26,6 +27,7 @@ import {
   storedDiskFile,
 } from './diskCopyStore.ts';
 import { answering, copyOn, fetchCopies, fileFrom } from './fetchCopies.ts';
+import { keepUnsentRecord, unsentRecord } from './unsentRecords.ts';
 
 const mostAtOnce = 2 * MiB;
 
@@ -62,7 +64,8 @@ class CopiedDisks implements QuorumDisks {
       if (await this.#isMounted(home)) return;
       const host = this.#host;
       const [folder, { clusterId, nodeName }] = [workingFolder(host, home), await configOf(host)];
-      const { ballot, content: { files = {}, syncedAt = null } = {}, voters } = await this.#takeOver(home);
+      const { ballot, content, voters } = await this.#takeOver(home);
+      const { files = {}, syncedAt = null } = content ?? {};
       await rm(folder, { recursive: true, force: true });
       await mkdir(folder, { recursive: true, mode: 0o700 });
       for (const [path, name] of Object.entries(files)) {
@@ -72,6 +75,8 @@ class CopiedDisks implements QuorumDisks {
         await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
         await writeAtomically(join(folder, path), bytes);
       }
+      const later = content && (await unsentRecord(host, home, content));
+      if (later !== undefined) await writeAtomically(join(folder, runRecordFile), later);
       if (syncedAt !== null) await markSynced(folder, syncedAt);
       await claimDisk(
         folder,
@@ -192,8 +197,12 @@ class CopiedDisks implements QuorumDisks {
     // No number is used twice, even if this process ends now.
     await note([]);
     const asked = await poll(host, 'members', sendTo);
-    if (!isMajority(asked)) throw noMajorityFor(home, asked);
-    await note([...asked.answers.keys()]);
+    if (isMajority(asked)) return await note([...asked.answers.keys()]);
+    const record = byPath.get(runRecordFile)?.bytes.toString();
+    // A mount that fails has nothing new, and must not replace what the last one left.
+    if (record !== undefined && last.number > 0 && home === (await nodeNameOf(host)))
+      await keepUnsentRecord(host, home, { ...content, signed: record }, asked);
+    throw noMajorityFor(home, asked);
   }
 
   async #isMounted(home: string): Promise<boolean> {
@@ -251,7 +260,10 @@ const noMajorityFor = (home: string, { silent }: Poll<unknown>): MinimeError =>
   new MinimeError({
     kind: 'storage',
     message: `The definitions of ${home} cannot be saved on a majority of the hosts.`,
-    cause: [...silent.values()].sort().join(' '),
+    cause: [...silent]
+      .map(([name, why]) => (why.startsWith(name) ? why : `${name}: ${why}`))
+      .sort()
+      .join(' '),
     remedy: 'Check that the hosts can call each other ("vmcl peers"), and that their system disks have room.',
   });
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { nodeNameSchema } from '../../contract/deployment/deployment.ts';
 import { MinimeError } from '../../contract/errors.ts';
@@ -7,6 +7,7 @@ import {
   type DispatchCallParams,
   type DispatchCallResult,
 } from '../../contract/host-api/dispatchProtocol.ts';
+import { keptDisksFolder } from '../../contract/hostPaths.ts';
 import { NewerError, readStored } from '../../contract/stored/stored.ts';
 import { ballotSchema } from '../../contract/vm/copies.ts';
 import { isHigher, noBallot } from '../copies/entry.ts';
@@ -109,4 +110,23 @@ export async function storedDiskFile(host: Host, home: string, name: string): Pr
   if (bytes === undefined || nameOfContent(bytes) === name) return bytes;
   await rm(path, { force: true });
   return undefined;
+}
+
+/** The next host of that name must not get the VMs of one that was removed. `keepsFiles`: for an admin. Safe to repeat. */
+export async function forgetDiskCopy(host: Host, home: string, keepsFiles: boolean): Promise<void> {
+  if (!nodeNameSchema.safeParse(home).success || (await clusterHosts(host))?.hosts.includes(home) !== false)
+    throw new MinimeError({ kind: 'conflict', message: `${home} has not been removed from this cluster.` });
+  const folder = await folderOf(host, home);
+  const copy = keepsFiles
+    ? await openDiskCopy(host, home, await readIfExists(join(folder, listName)))
+    : undefined;
+  for (const [path, name] of Object.entries(copy?.content?.files ?? {})) {
+    const [bytes, kept] = [
+      await storedDiskFile(host, home, name),
+      join(host.paths.state, keptDisksFolder, home, path),
+    ];
+    await mkdir(dirname(kept), { recursive: true, mode: 0o700 });
+    if (bytes !== undefined) await writeAtomically(kept, bytes);
+  }
+  await rm(folder, { recursive: true, force: true });
 }

@@ -28,15 +28,15 @@ export type RunRecord = z.infer<typeof runRecordSchema>;
 /** `old`: the signature is valid, but the record is older than what the cluster knows about this disk. */
 export type FoundRecord = Found<RunRecord> | { state: 'old'; value: RunRecord; cause: string };
 
-const name = 'running.json';
+export const runRecordFile = 'running.json';
 
 /** Rejects only if the disk cannot be read at all. */
 export const readRunRecord = (disk: DiskKey): Promise<Found<RunRecord>> =>
-  readSigned(disk, name, 'run-record', runRecordSchema);
+  readSigned(disk, runRecordFile, 'run-record', runRecordSchema);
 
 /** Atomic. The caller must hold the sync lock of the home host. */
 export const writeRunRecord = (disk: DiskKey, record: RunRecord): Promise<void> =>
-  writeSigned(disk, name, 'run-record', runRecordSchema, record);
+  writeSigned(disk, runRecordFile, 'run-record', runRecordSchema, record);
 
 export async function trustedRunRecord(disk: DiskKey): Promise<RunRecord | undefined> {
   const found = await readRunRecord(disk);

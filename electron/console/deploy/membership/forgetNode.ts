@@ -1,4 +1,5 @@
 import { documentIdPrefix, hostDocuments, isDiskNote } from '../../../../src/contract/cluster/documents.ts';
+import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { findAll } from '../../../../src/util/xml.ts';
 import type { Node } from '../context.ts';
 import type { Probe } from '../facts/probe.ts';
@@ -60,6 +61,16 @@ export function forgetDocumentsStep(leader: Node, nodeName: string): Step {
     },
   );
 }
+
+/** Without shared storage, each remaining host has a copy of its quorum disk. */
+export const forgetDiskSteps = (remaining: readonly Node[], nodeName: string, keepsFiles: boolean): Step[] =>
+  remaining.map((node) =>
+    commandStep(node, 'configuration', `forget-disk-${nodeName}`, `Forget the quorum disk of ${nodeName}`, {
+      argv: [hostPaths.command, 'forget-disk', nodeName, ...(keepsFiles ? ['--keep-files'] : [])],
+      done: () => Promise.resolve(false),
+      verify: false,
+    }),
+  );
 
 /** Where Pacemaker still remembers the node, one line per place. */
 async function placesOf(probe: Probe, nodeName: string): Promise<string[]> {

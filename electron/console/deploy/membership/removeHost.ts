@@ -1,5 +1,5 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { hostPaths, keptDisksFolder } from '../../../../src/contract/hostPaths.ts';
 import type { ClusterRef, DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
 import { executePlan } from '../execute/executePlan.ts';
@@ -7,6 +7,7 @@ import { probeOf } from '../facts/probe.ts';
 import { withdrawalSteps } from '../plan/engine/configuration.ts';
 import { prepare } from '../plan/plan.ts';
 import { quorumDiskSource } from '../plan/quorumDisks.ts';
+import { hasPledges } from '../plan/sharingNothing.ts';
 import type { Step } from '../plan/step.ts';
 import type { DeploymentRecord } from '../record.ts';
 import { survey } from '../removal/installed.ts';
@@ -14,7 +15,7 @@ import { keepVmwareState, usageCode } from '../removal/keepVmwareState.ts';
 import { type RemoveOptions, type RemoveResult, stepsOf } from '../removal/removeCluster.ts';
 import { requireDown } from '../removal/requireDown.ts';
 import { wipeQuorumDisk } from '../removal/wipe.ts';
-import { forgetDocumentsStep, forgetNodeSteps } from './forgetNode.ts';
+import { forgetDiskSteps, forgetDocumentsStep, forgetNodeSteps } from './forgetNode.ts';
 import { membersOf, recordOf, withoutHost } from './members.ts';
 
 const isStop = (step: Step): boolean => ['stop-resources', 'stop-engine', 'unmount'].includes(step.stage);
@@ -43,7 +44,7 @@ export async function removeHost(
 
   // A reinstalled host answers, but has lost its VM definitions.
   const isLost = leaving?.existing.manifest === undefined;
-  const own = isLost ? undefined : await stepsOf(leaving, context, options);
+  const own = isLost ? undefined : await stepsOf(leaving, context, { ...options, disarms: hasPledges(spec) });
   for (const node of remaining) await keepCopies(node, nodeName, signal);
   await keepVmwareState(leader, context);
   // First stop the host's resources, while it is still a member. Then remove the host itself, then what the
@@ -59,11 +60,12 @@ export async function removeHost(
     ...withdrawalSteps(leader, nodeName),
     ...forgetNodeSteps(remaining, nodeName),
     forgetDocumentsStep(leader, nodeName),
+    ...(spec.quorumDisks.kind === 'copies' ? forgetDiskSteps(remaining, nodeName, isLost) : []),
   ]);
   await execute(cleaningSteps(leader, nodeName, [record, leaving?.existing.record], own), context);
   if (leaving === undefined) reportNotCleaned(nodeName, context);
   if (isLost && record.spec.hosts.some((host) => host.nodeName === nodeName))
-    reportKeptDisk(quorumDiskSource(record.spec, nodeName), nodeName, context);
+    reportKeptDisk(record, nodeName, context);
   return { unreachable: leaving === undefined ? [nodeName] : [] };
 }
 
@@ -120,14 +122,18 @@ function reportNotCleaned(nodeName: string, { reporter }: DeployContext): void {
   });
 }
 
-function reportKeptDisk(disk: string, nodeName: string, { reporter }: DeployContext): void {
+function reportKeptDisk({ spec }: DeploymentRecord, nodeName: string, { reporter }: DeployContext): void {
+  const open =
+    spec.quorumDisks.kind === 'copies'
+      ? `look in ${hostPaths.state}/${keptDisksFolder}/${nodeName} on the other hosts`
+      : `mount ${quorumDiskSource(spec, nodeName)} read-only`;
   reporter.finding({
     id: 'quorum-disk-kept',
     severity: 'warning',
     host: nodeName,
     title: `The quorum disk of ${nodeName} was kept.`,
     cause: `VMs of ${nodeName} that were off, or that no other host could start, may be defined only there.`,
-    remedy: `If you miss a VM, mount ${disk} read-only: the folder “definitions” has a file for each. Otherwise erase it.`,
+    remedy: `If you miss a VM, ${open}: the folder “definitions” has a file for each. Otherwise erase it.`,
   });
 }
 

@@ -20,6 +20,12 @@ const pledge = `[Service]
 ExecStop=-/bin/sh -c 'while systemctl is-enabled --quiet ${DISPATCH_UNIT} && ! /usr/sbin/vmcl disarm; do sleep 1; done'
 `;
 
+export const hasPledges = ({
+  fencing,
+  sharedFolders,
+}: Pick<DeploymentSpec, 'fencing' | 'sharedFolders'>): boolean =>
+  fencing.method === 'sbd-watchdog' && sharedFolders.length === 0;
+
 export function sharingNothingFiles({
   fencing,
   sharedFolders,
@@ -29,7 +35,7 @@ export function sharingNothingFiles({
   const parts =
     (witness === undefined ? '' : vote) +
     (quorumDisks.kind === 'copies' ? order : '') +
-    (fencing.method === 'sbd-watchdog' && sharedFolders.length === 0 ? pledge : '');
+    (hasPledges({ fencing, sharedFolders }) ? pledge : '');
   const text = `# Written by Minime, for pacemaker.service.\n${parts}`;
   const path = `${UNIT_FOLDER}/pacemaker.service.d/minime-peers.conf`;
   return parts === ''

@@ -29,6 +29,8 @@ export interface RemoveOptions {
   keepPackages?: boolean;
   /** The node that only leaves the engine. It keeps the program, the key, the settings and the history. */
   continuesAlone?: string;
+  /** True if other hosts go on, and rely on the pledge of the one that leaves. */
+  disarms?: boolean;
   /** Runs once nothing speaks against the removal, while the cluster still works. */
   first?: () => Promise<void>;
 }
@@ -113,7 +115,7 @@ export async function stepsOf(
   const packages = options.keepPackages === true || keepsNode ? [] : manifest.packages;
   const driver = await installedDriver(probe);
   return [
-    ...stopSteps(node, manifest.units, stays),
+    ...stopSteps(node, manifest.units, stays, options.disarms),
     ...unmountSteps(node, hostConfig?.quorumDisks ?? recorded ?? []),
     ...unmountBackupSteps(node, await mountsOf(probe)),
     ...heartbeatSteps(node, hostConfig),

@@ -63,7 +63,12 @@ const withheldAutostart = (host: string, stderr: string): Finding[] =>
  * Stops the services on a host. Because of the maintenance mode, its quorum disk stays mounted until the
  * unmount step.
  */
-export function stopSteps(node: Node, units: readonly string[], keepsSettings = false): Step[] {
+export function stopSteps(
+  node: Node,
+  units: readonly string[],
+  keepsSettings = false,
+  disarms = false,
+): Step[] {
   const ours = units.filter((unit) => unit.startsWith('minime-'));
   const engine = units.filter((unit) => !unit.startsWith('minime-'));
   const down = (names: readonly string[]) => async (probe: Probe) =>
@@ -99,6 +104,23 @@ export function stopSteps(node: Node, units: readonly string[], keepsSettings = 
               (await testPath(probe, '-d', `${hostPaths.state}/${documentsFolder}`)),
             verify: false,
           }),
+        ]
+      : []),
+    ...(disarms
+      ? [
+          // With Minime's units disabled, the stop of Pacemaker skips this.
+          commandStep(
+            node,
+            'stop-resources',
+            'disarm',
+            'Tell the other hosts that this one no longer resets itself',
+            {
+              argv: [hostPaths.command, 'disarm'],
+              done: down(['pacemaker.service']),
+              verify: false,
+              timeoutMs: STOP_TIMEOUT_MS,
+            },
+          ),
         ]
       : []),
     commandStep(node, 'stop-resources', 'pacemaker', 'Stop Pacemaker', {

@@ -2,7 +2,6 @@ import type { Command } from 'commander';
 import { sectionNames } from '../../../contract/host-api/hostState.ts';
 import { printable } from '../../../contract/printable.ts';
 import { regularSync } from '../../agent/regularSync.ts';
-import { fetchMissed } from '../../copies/majority.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
 import { readHealth } from '../../health/readHealth.ts';
 import { noteEvent } from '../../history/note.ts';
@@ -10,11 +9,9 @@ import type { Host } from '../../host.ts';
 import { orderAgent } from '../../linux/machine/agentSocket.ts';
 import { shutDownHost } from '../../migration/shutdown.ts';
 import { allSent } from '../../notify/send.ts';
-import { keepDocuments } from '../../policy/keptDocuments.ts';
 import { diskOf } from '../../quorum-disk/ownDisk.ts';
 import { endAutostart, giveBackAutostart, leaveAutostartToHypervisor } from '../../sync/autostart.ts';
 import { acceptDisk } from '../../sync/noteDisk.ts';
-import { renewLocalCopy } from '../../vmware/keeperState.ts';
 import { serve } from '../consoles/consoleServer.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { statusReader } from '../healthStatus.ts';
@@ -30,6 +27,7 @@ import { addCopiesCommands } from './copies.ts';
 import { exitCodes } from './exitCodes.ts';
 import { addFencing } from './fencing.ts';
 import { addCheck, addMetrics } from './monitoring.ts';
+import { addRemovalSteps } from './removalSteps.ts';
 import { addReplicaCommands } from './replicas.ts';
 import { emptyProgram } from './runProgram.ts';
 import { statusText } from './statusText.ts';
@@ -219,33 +217,7 @@ export function vmclProgram(
       finish(exitCodes.done);
     });
 
-  program
-    .command('keep-settings', { hidden: true })
-    .description('save the settings of the cluster for when this host is alone; run by the console')
-    .action(async () => {
-      await keepDocuments(host);
-      finish(exitCodes.done);
-    });
-
-  program
-    .command('keep-copies', { hidden: true })
-    .description(
-      'fetch the record of copies before other hosts leave, and name those that do not answer; run by the console',
-    )
-    .option('--without <host>', 'only this host leaves: also fetch the copied quorum disks of the others')
-    .action(async ({ without }: { without?: string }) => {
-      for (const name of (await fetchMissed(host)).silent.keys()) print(name);
-      if (without !== undefined) await host.quorumDisks.fetchMissed?.(without);
-      finish(exitCodes.done);
-    });
-
-  program
-    .command('keep-vmware-state', { hidden: true })
-    .description('fetch the last state of the VMware hosts before other hosts leave; run by the console')
-    .action(async () => {
-      await renewLocalCopy(host);
-      finish(exitCodes.done);
-    });
+  addRemovalSteps(program, host, finish, print);
 
   addFencing(program, host, finish, terminal);
   addCopiesCommands(program, { host, terminal, finish });

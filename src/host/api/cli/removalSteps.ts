@@ -1,0 +1,59 @@
+import type { Command } from 'commander';
+import { fetchMissed, noMajority } from '../../copies/majority.ts';
+import { isMajority } from '../../copies/poll.ts';
+import { forgetDiskCopy } from '../../disk-copies/diskCopyStore.ts';
+import type { Host } from '../../host.ts';
+import { keepDocuments } from '../../policy/keptDocuments.ts';
+import { renewLocalCopy } from '../../vmware/keeperState.ts';
+import { exitCodes } from './exitCodes.ts';
+
+/** What the console runs on the hosts that stay, when others leave the cluster. */
+export function addRemovalSteps(
+  program: Command,
+  host: Host,
+  finish: (exitCode: number) => void,
+  print: (line: string) => void,
+): void {
+  program
+    .command('keep-settings', { hidden: true })
+    .description('save the settings of the cluster for when this host is alone; run by the console')
+    .action(async () => {
+      await keepDocuments(host);
+      finish(exitCodes.done);
+    });
+
+  program
+    .command('keep-copies', { hidden: true })
+    .description(
+      'fetch the record of copies before other hosts leave, and name those that do not answer; run by the console',
+    )
+    .option('--without <host>', 'only this host leaves: also fetch the copied quorum disks of the others')
+    .action(async ({ without }: { without?: string }) => {
+      const asked = await fetchMissed(host);
+      for (const name of asked.silent.keys()) print(name);
+      if (without !== undefined) {
+        // A host that is no member catches up when it joins.
+        if (asked.members.length > 0 && !isMajority(asked))
+          throw noMajority('The record of copies cannot be fetched', asked);
+        await host.quorumDisks.fetchMissed?.(without);
+      }
+      finish(exitCodes.done);
+    });
+
+  program
+    .command('keep-vmware-state', { hidden: true })
+    .description('fetch the last state of the VMware hosts before other hosts leave; run by the console')
+    .action(async () => {
+      await renewLocalCopy(host);
+      finish(exitCodes.done);
+    });
+
+  program
+    .command('forget-disk <host>', { hidden: true })
+    .description('delete the copied quorum disk of a host that was removed; run by the console')
+    .option('--keep-files', 'leave its files in a plain folder')
+    .action(async (home: string, { keepFiles = false }: { keepFiles?: boolean }) => {
+      await forgetDiskCopy(host, home, keepFiles);
+      finish(exitCodes.done);
+    });
+}

@@ -1,0 +1,60 @@
+import { z } from 'zod';
+import { ballotSchema } from '../../contract/vm/copies.ts';
+import type { Poll } from '../copies/poll.ts';
+import type { Host } from '../host.ts';
+import { SharedDocument } from '../util/sharedDocument.ts';
+import type { DiskContent } from './diskCopyStore.ts';
+
+/**
+ * A host goes on starting and stopping VMs while other members cannot store its quorum disk, so its signed run record then
+ * travels by Corosync. By home. An entry counts only for an earlier content of the same mount, so none has to be removed.
+ */
+const unsentRecords = new SharedDocument(
+  'unsent-run-records',
+  z.object({
+    homes: z.record(
+      z.string(),
+      z.object({ ballot: ballotSchema, number: z.number().int(), signed: z.string() }),
+    ),
+  }),
+  { homes: {} },
+  'The list of run records that no majority has',
+);
+
+/** `content`: what no majority has stored. Never rejects. */
+export async function keepUnsentRecord(
+  { engine, log }: Host,
+  home: string,
+  { ballot, number, signed }: DiskContent & { signed: string },
+  { silent }: Poll<unknown>,
+): Promise<void> {
+  try {
+    const { quorate, members } = await engine.state({ fresh: true });
+    // Otherwise a host has just failed, and the next try needs no answer from it.
+    if (!quorate || !members.some(({ name, online }) => online && silent.has(name))) return;
+    await unsentRecords.change(engine, (all) =>
+      all.homes[home]?.signed === signed && all.homes[home].ballot.writer === ballot.writer
+        ? all
+        : { homes: { ...all.homes, [home]: { ballot, number, signed } } },
+    );
+  } catch (error) {
+    log.warn({ error }, 'cannot keep the run record in the cluster');
+  }
+}
+
+/** The run record that is later than that of `content`, if any. Never rejects: the mount must not fail for it. */
+export async function unsentRecord(
+  { engine, log }: Host,
+  home: string,
+  content: DiskContent,
+): Promise<string | undefined> {
+  try {
+    const kept = (await unsentRecords.read(engine)).homes[home];
+    return kept?.ballot.writer === content.ballot.writer && kept.number > content.number
+      ? kept.signed
+      : undefined;
+  } catch (error) {
+    log.error({ error, home }, 'cannot look for a later run record in the cluster');
+    return undefined;
+  }
+}
