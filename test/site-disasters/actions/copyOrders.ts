@@ -3,7 +3,7 @@ import { refusal } from '../judge/admin.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi } from '../judge/scene.ts';
 import { stateOf, type VmWatch } from '../judge/vmWatch.ts';
-import { type Actions, inSight, isAtRest, perVm, readWarnings } from './action.ts';
+import { type Actions, hasLeft, inSight, isAtRest, perVm, readWarnings } from './action.ts';
 import { turnOff } from './vmOrders.ts';
 
 const withOldCopy = (vm: VmWatch, judge: Judge): string[] =>
@@ -51,7 +51,7 @@ export const copyOrders: Actions = {
     choices: perVm((vm, judge) => [withOldCopy(vm, judge), ['at-once', 'after-force-off']]),
     isSafe: (judge, [name, , when]) => {
       const vm = judge.vm(name);
-      return isAtRest(judge, vm) && (when !== 'at-once' || vm.runsOn.length === 0);
+      return isAtRest(judge, vm) && !hasLeft(judge, vm) && (when !== 'at-once' || vm.runsOn.length === 0);
     },
     run: async (judge, [name, host = '', when]) => {
       const vm = judge.vm(name);

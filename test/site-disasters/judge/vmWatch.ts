@@ -200,10 +200,10 @@ export class VmWatch {
   /** A failover has made a replica the only defined copy, and its start was cut off. That loss must be on record too. */
   #followTakenReplica(state: number): void {
     const defined = this.copies.filter(({ definedOn }) => definedOn.length > 0);
-    // The host that has failed keeps its definition while it is off.
-    const [only, other] = defined.filter(
-      ({ definedOn }) => defined.length === 1 || definedOn.some((host) => this.#scene.isUp(host)),
-    );
+    // The host that has failed keeps its definition while it is off, or still cut off.
+    const isBack = (host: string): boolean =>
+      this.#scene.isUp(host) && !(host === this.last.host && this.#scene.troubles.has(`split ${host}`));
+    const [only, other] = defined.filter(({ definedOn }) => defined.length === 1 || definedOn.some(isBack));
     if (only === undefined || other !== undefined || stateOf(only) !== state) return;
     const writes = this.#lostBy(only);
     if (writes.length === 0) return;
