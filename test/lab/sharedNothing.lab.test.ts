@@ -124,3 +124,56 @@ describe('two hosts that share nothing', { concurrent: false }, () => {
     expect((await site.failover('n1', 'web', since)).host).toBe('n2');
   });
 });
+
+describe('four hosts that share nothing', { concurrent: false }, () => {
+  let site;
+  const remove = () => site.operate('deploy.removeHost', { node: 'n4', confirm: 'n4' });
+
+  beforeAll(async () => {
+    buildProduct();
+    site = await ReplicaSite.open('nothing4', 'four');
+    await site.lab.addVm('n4', { name: 'web', disk: 'local' });
+    await site.lab.startVm('n4', 'web');
+    await site.sh('n4', 'vmcl sync');
+  });
+  afterAll(() => site?.close());
+
+  test('forget the pledge and the quorum disk of a host that leaves', async () => {
+    await remove();
+    expect(await site.lab.guests.list('n4', 'running')).toEqual(['web']);
+    for (const host of ['n1', 'n2', 'n3']) {
+      expect(await site.sh(host, 'ls /var/lib/minime/disk-copies/*')).toBe('n1\nn2\nn3');
+      expect(JSON.parse(await site.sh(host, 'cat /var/lib/minime/pledges/*/n4.json')).canBeFenced).toBe(
+        false,
+      );
+    }
+    await site.operate('deploy.addHost', { host: site.console.spec(site.hosts).hosts.at(-1) });
+    await site.untilHealthy();
+  });
+
+  test('fail over a VM that started while the others could store nothing', async () => {
+    const others = (script) =>
+      Promise.all(
+        ['n1', 'n2', 'n3'].map((host) =>
+          site.sh(host, `d=$(echo /var/lib/minime/disk-copies/*/n4); ${script}`),
+        ),
+      );
+    await site.lab.addVm('n4', { name: 'late', disk: 'local' });
+    await site.sh('n4', 'vmcl replica add late; vmcl sync');
+    await site.untilReplicated('n4', 'late');
+    await others('mount --bind -o ro $d $d');
+    await site.lab.startVm('n4', 'late');
+    await site.lab.run('n4', ['vmcl', 'sync']);
+    expect(await site.sh('n1', 'cibadmin --query')).toContain('unsent-run-records');
+    await site.untilReplicated('n4', 'late');
+    const since = Date.now();
+    await site.lab.kill('n4');
+    await others('umount $d');
+    expect((await site.failover('n4', 'late', since)).lostS).toBeLessThan(300);
+  });
+
+  test('keep the definitions of a dead host that is removed', async () => {
+    await remove();
+    expect(await site.sh('n2', 'cat /var/lib/minime/kept-quorum-disks/n4/definitions/*')).toContain('web');
+  });
+});

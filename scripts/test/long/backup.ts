@@ -106,7 +106,7 @@ export const backupSuites: readonly LongSuite[] = [
     name: 'shared-nothing',
     needs: ['lab'],
     runs: [lab('sharedNothing'), { argv: ['npm', 'run', 'demo:replica'] }],
-    minutes: 11,
+    minutes: 20,
     guards: ['src/host/disk-copies'],
   },
   {

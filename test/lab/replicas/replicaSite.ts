@@ -7,7 +7,7 @@ import { endedFailover } from '../failover/ended.ts';
 import { Lab } from '../lab.ts';
 
 /** How hosts without shared storage come to a decision. With a witness, that is n3. */
-export type SiteKind = 'three' | 'witness' | 'manual';
+export type SiteKind = 'three' | 'four' | 'witness' | 'manual';
 
 /** A cluster of lab hosts that share nothing, and what an admin does with its replicas. */
 export class ReplicaSite {
@@ -23,11 +23,10 @@ export class ReplicaSite {
   }
 
   static async open(name: string, kind: SiteKind, app?: MinimeVersion): Promise<ReplicaSite> {
-    const lab = await Lab.fresh({ name, hosts: kind === 'manual' ? 2 : 3, sharedStorage: false });
-    const site = new ReplicaSite(
-      await LabConsole.open(lab, app),
-      kind === 'three' ? ['n1', 'n2', 'n3'] : ['n1', 'n2'],
-    );
+    const hosts = { manual: 2, witness: 3, three: 3, four: 4 }[kind];
+    const lab = await Lab.fresh({ name, hosts, sharedStorage: false });
+    const members = ['n1', 'n2', 'n3', 'n4'].slice(0, kind === 'witness' ? 2 : hosts);
+    const site = new ReplicaSite(await LabConsole.open(lab, app), members);
     await site.console.addHosts();
     await site.deploy(kind);
     return site;
@@ -112,7 +111,10 @@ export class ReplicaSite {
 
   /** Rejects unless the operation succeeds. */
   async operate(
-    call: 'vm.migrate' | 'vm.changeSnapshot' | 'deploy.verify' | 'deploy.removeCluster',
+    call:
+      | 'vm.migrate'
+      | 'vm.changeSnapshot'
+      | `deploy.${'verify' | 'removeCluster' | 'removeHost' | 'addHost'}`,
     input: object,
   ): Promise<void> {
     const { operationId } = await this.console.call(call, { clusterId: this.clusterId, ...input });
