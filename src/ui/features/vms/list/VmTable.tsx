@@ -34,7 +34,7 @@ export function VmTable({ rows, sort, onSort, label, chosen, columns }: VmTableP
     overscan: 2,
     // The page would have to draw the rows in the same task.
     useFlushSync: false,
-    getItemKey: (index) => rows[index]?.key ?? index,
+    getItemKey: useCallback((index: number) => rows[index]?.key ?? index, [rows]),
   });
   // Always the same function, so that unchanged rows are not rendered again.
   const onToggle = useCallback((key: string) => {
