@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { commandStep } from '../plan/step.ts';
+import { stopSteps } from '../removal/steps.ts';
 import { deployedCluster } from '../testing/deployedCluster.ts';
 import { ScriptedHost } from '../testing/scriptedHost.ts';
 import { specOf } from '../testing/specs.ts';
@@ -42,3 +43,19 @@ it('leaves no two hosts that are fenced by their watchdogs alone: if one died, t
     info: { kind: 'invalid-input', cause: expect.stringContaining('at least 3') },
   });
 });
+
+it.each([
+  ['active', true, false],
+  ['active', false, true],
+  ['inactive', true, true],
+])(
+  'withdraws a pledge only if there is one: Pacemaker %s, its drop-in %s',
+  async (state, hasFile, isSkipped) => {
+    const { action } = stopSteps(node, [], false, true).find(({ id }) => id.endsWith('/disarm'));
+    const exec = async (tool) =>
+      tool !== 'systemctl'
+        ? { code: hasFile ? 0 : 1, stdout: '', stderr: '' }
+        : { code: state === 'active' ? 0 : 3, stdout: `${state}\n`, stderr: '' };
+    expect(await action.done({ label: 'n1', exec })).toBe(isSkipped);
+  },
+);

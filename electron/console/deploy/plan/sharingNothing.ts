@@ -2,6 +2,8 @@ import { type DeploymentSpec } from '../../../../src/contract/deployment/deploym
 import { DISPATCH_UNIT, UNIT_FOLDER } from '../hostFiles.ts';
 import { type PlannedFile } from './step.ts';
 
+export const peersDropIn = `${UNIT_FOLDER}/pacemaker.service.d/minime-peers.conf`;
+
 const order = `[Unit]
 # Quorum disks are mounted and unmounted with the help of the other hosts.
 Wants=${DISPATCH_UNIT}
@@ -37,13 +39,12 @@ export function sharingNothingFiles({
     (quorumDisks.kind === 'copies' ? order : '') +
     (hasPledges({ fencing, sharedFolders }) ? pledge : '');
   const text = `# Written by Minime, for pacemaker.service.\n${parts}`;
-  const path = `${UNIT_FOLDER}/pacemaker.service.d/minime-peers.conf`;
   return parts === ''
     ? []
     : [
         {
           title: 'Have Pacemaker start and stop in step with the other hosts',
-          path,
+          path: peersDropIn,
           mode: '0644',
           bytes: Buffer.from(text),
           shown: text,

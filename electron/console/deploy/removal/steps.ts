@@ -13,6 +13,7 @@ import { WATCHDOG_DROP_IN } from '../facts/watchdogs.ts';
 import { DROP_IN_FOLDERS } from '../hostFiles.ts';
 import { CIB_FILE } from '../plan/engine/configuration.ts';
 import { liveCib } from '../plan/inspection.ts';
+import { peersDropIn } from '../plan/sharingNothing.ts';
 import { allAre, commandStep, type Step } from '../plan/step.ts';
 import { type Purge, purgeSteps } from './purge.ts';
 
@@ -116,7 +117,9 @@ export function stopSteps(
             'Tell the other hosts that this one no longer resets itself',
             {
               argv: [hostPaths.command, 'disarm'],
-              done: down(['pacemaker.service']),
+              // A release without that file has given no pledge, and lacks the command.
+              done: async (probe) =>
+                (await down(['pacemaker.service'])(probe)) || !(await testPath(probe, '-e', peersDropIn)),
               verify: false,
               timeoutMs: STOP_TIMEOUT_MS,
             },
