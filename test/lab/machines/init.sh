@@ -33,7 +33,7 @@ mkdir /run/sshd /run/rpc_pipefs
 modprobe nfsd
 mount -t nfsd nfsd /proc/fs/nfsd
 mount -t rpc_pipefs sunrpc /run/rpc_pipefs
-nfsdcld
+# No nfsdcld: this server never restarts, and whether the kernel finds that daemon in time is a race.
 exportfs -r
 # Debian's clients choose version 4.2, which needs neither rpcbind nor rpc.statd.
 mkdir /run/rpcbind
@@ -42,7 +42,7 @@ rpc.statd
 rpc.mountd
 # The usual 90 s would add minutes to each failover in slow motion. These still outlast the fencing.
 rpc.nfsd --lease-time 45
-# It has had no clients that could reclaim locks.
-echo Y >/proc/fs/nfsd/v4_end_grace
+# It has had no clients that could reclaim locks. The kernel refuses to end a grace period that it has skipped.
+echo Y >/proc/fs/nfsd/v4_end_grace || grep -q Y /proc/fs/nfsd/v4_end_grace
 echo Y >/proc/fs/lockd/nlm_end_grace
 exec /usr/sbin/sshd -D

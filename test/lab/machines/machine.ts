@@ -109,6 +109,8 @@ export class Machine {
       `${this.name} ${unit === undefined ? 'is up' : `has started ${unit}`}`,
       async () => {
         if (!this.isOn) throw new Error(`The QEMU of ${this.name} has ended. ${this.#complaints}`);
+        if (this.console(1).includes('end Kernel panic - not syncing: Attempted to kill init'))
+          throw new Error(`The first program of ${this.name} has failed. Its console:\n${this.console(60)}`);
         return (await this.run(unit === undefined ? 'true' : `systemctl is-active ${unit}`)).exitCode === 0;
       },
       () => `Its console: ${this.console(1)}`,
