@@ -7,7 +7,13 @@ import { shrink } from './shrink.ts';
 async function shrinkToN1(
   quorate: string[],
   agent = 'active',
-  { code = 0, copiesCode = 0, silent = '', finding = vi.fn<() => void>() } = {},
+  {
+    code = 0,
+    copiesCode = 0,
+    silent = '',
+    stderr = "error: unknown command 'keep'\n",
+    finding = vi.fn<() => void>(),
+  } = {},
 ) {
   const { design, hosts } = deployedCluster(specOf(3));
   const abort = new AbortController();
@@ -18,8 +24,8 @@ async function shrinkToN1(
           ? { stdout: 'Nodes: 2\nQuorate:          Yes\n' }
           : { code: 2, stdout: 'Nodes: 1\nQuorate:          No\n' };
       if (argv.join(' ') === 'systemctl is-active minime-agent.service') return { stdout: `${agent}\n` };
-      if (argv[1] === 'keep-vmware-state') return { code };
-      if (argv[1] === 'keep-copies') return { code: copiesCode, stdout: silent };
+      if (argv[1] === 'keep-vmware-state') return { code, stderr };
+      if (argv[1] === 'keep-copies') return { code: copiesCode, stdout: silent, stderr };
       abort.abort();
       return undefined;
     };
@@ -69,4 +75,11 @@ it.each([
   const finding = vi.fn<() => void>();
   expect(await shrinkToN1(['n1', 'n2', 'n3'], 'active', { code, finding })).toBe('it began');
   expect(finding).toHaveBeenCalledTimes(warnings);
+});
+
+it('does not take an invalid configuration for an old release', async () => {
+  const stderr = 'The configuration of this host is invalid.\n';
+  expect(await shrinkToN1(['n1', 'n2', 'n3'], 'active', { copiesCode: 2, stderr })).toContain(
+    'could not fetch',
+  );
 });

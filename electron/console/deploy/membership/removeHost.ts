@@ -11,7 +11,7 @@ import { hasPledges } from '../plan/sharingNothing.ts';
 import type { Step } from '../plan/step.ts';
 import type { DeploymentRecord } from '../record.ts';
 import { survey } from '../removal/installed.ts';
-import { keepVmwareState, usageCode } from '../removal/keepVmwareState.ts';
+import { keepVmwareState, releaseLacksCommand } from '../removal/keepVmwareState.ts';
 import { type RemoveOptions, type RemoveResult, stepsOf } from '../removal/removeCluster.ts';
 import { requireDown } from '../removal/requireDown.ts';
 import { wipeQuorumDisk } from '../removal/wipe.ts';
@@ -78,7 +78,7 @@ async function keepCopies({ name, remote }: Node, leaving: string, signal: Abort
     leaving,
   );
   // 127: it has no host program yet, which this removal installs.
-  if (code === 0 || code === usageCode || code === 127) return;
+  if (code === 0 || releaseLacksCommand({ code, stderr }) || code === 127) return;
   throw new MinimeError({
     kind: 'tool-failed',
     host: name,
@@ -125,7 +125,7 @@ function reportNotCleaned(nodeName: string, { reporter }: DeployContext): void {
 function reportKeptDisk({ spec }: DeploymentRecord, nodeName: string, { reporter }: DeployContext): void {
   const open =
     spec.quorumDisks.kind === 'copies'
-      ? `look in ${hostPaths.state}/${keptDisksFolder}/${nodeName} on the other hosts`
+      ? `look in ${hostPaths.state}/${keptDisksFolder}/${nodeName} on the other hosts (damaged files are in “unchecked”)`
       : `mount ${quorumDiskSource(spec, nodeName)} read-only`;
   reporter.finding({
     id: 'quorum-disk-kept',
