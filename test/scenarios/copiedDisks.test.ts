@@ -3,7 +3,9 @@ import { shutDownVm } from '../../src/embedded/breakage.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import * as store from '../../src/host/disk-copies/diskCopyStore.ts';
 import * as fetching from '../../src/host/disk-copies/fetchCopies.ts';
-import { namesIn } from '../../src/host/util/filesIfThere.ts';
+import { writeAtomically } from '../../src/host/util/atomicFile.ts';
+import { namesIn, readIfExists } from '../../src/host/util/filesIfThere.ts';
+import { Revisions } from '../../src/host/util/revisions.ts';
 import { boot, kill, power, uuid } from './run/web.ts';
 
 // Virtual time does not wait for an import.
@@ -207,4 +209,62 @@ it('the definitions of a dead host that is removed stay as plain files', () =>
     const kept = await site.outcome(namesIn(`${host.paths.state}/kept-quorum-disks/n3/definitions`));
     expect(kept.join()).toContain(uuid);
     expect(await site.outcome(store.diskCopiesFolder(host).then(namesIn))).not.toContain('n3');
+  }));
+
+it.each(['the list', 'a definition', 'all'])('such a removal keeps every file if %s is damaged', (what) =>
+  withHosts(four, async (site) => {
+    const host = site.host('n1');
+    const { forgetDiskCopy } = store;
+    let [damaged, all] = [[], []];
+    const forgetting = vi.spyOn(store, 'forgetDiskCopy').mockImplementationOnce(async (...given) => {
+      const folder = `${await store.diskCopiesFolder(host)}/n3`;
+      const { content } = await store.openDiskCopy(host, 'n3', await readIfExists(`${folder}/list.json`));
+      const [, definition] = Object.entries(content.files).find(([path]) => path.includes(uuid));
+      all = await namesIn(folder);
+      damaged = { 'the list': ['list.json'], 'a definition': [definition], all }[what];
+      for (const name of damaged) await writeAtomically(`${folder}/${name}`, 'half');
+      await forgetDiskCopy(...given);
+    });
+    onTestFinished(() => forgetting.mockRestore());
+    await kill(site, 'n3');
+    await site.outcome(site.membership.remove('n3'));
+    const kept = await site.outcome(namesIn(`${host.paths.state}/kept-quorum-disks/n3/unchecked`));
+    expect(kept.length).toBeGreaterThan(0);
+    expect(kept.sort()).toEqual((what === 'a definition' ? damaged : all).sort());
+  }),
+);
+
+it.each([
+  ['fails twice', 2, false],
+  ['keeps failing', 100, true],
+  ['has damaged records', 0, true],
+])('a mount says whether it may have an old run record if the CIB %s', (_, failures, isReported) =>
+  withHosts({ hosts: ['n1', 'n3'], witness: true }, async (site) => {
+    const { engine } = site.host('n1');
+    if (failures === 0) await site.outcome(engine.createDocument('unsent-run-records-99', '{'));
+    const { read } = Revisions.prototype;
+    let left = failures;
+    const reading = vi.spyOn(Revisions.prototype, 'read').mockImplementation(function (real) {
+      return read.call(this, {
+        documents: async (prefix) => {
+          if (prefix.startsWith('unsent') && left-- > 0) throw new Error('timed out');
+          return await real.documents(prefix);
+        },
+      });
+    });
+    onTestFinished(() => reading.mockRestore());
+    await kill(site, 'n3');
+    expect(await site.outcome(site.host('n1').quorumDisks.mounted())).toHaveLength(2);
+    expect(site.mails.join().includes('VMs that ran on n3 may be old')).toBe(isReported);
+  }),
+);
+
+it('a fetch names each disk that fails', () =>
+  withHosts({}, async (site) => {
+    const failing = vi.spyOn(store, 'storeDiskCopy').mockImplementation(async (_, { home }) => {
+      throw new Error(`No room for ${home}.`);
+    });
+    onTestFinished(() => failing.mockRestore());
+    const { info } = await site.outcome(fetching.fetchCopies(site.host('n1'))).catch((error) => error);
+    expect(`${info.message} ${info.cause}`).toMatch(/No room for n2.*No room for n3/);
   }));

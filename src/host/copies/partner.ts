@@ -31,7 +31,9 @@ export async function giveUpOnPartner(host: Host): Promise<void> {
 async function missesQuorumDisks(host: Host): Promise<boolean> {
   if (host.quorumDisks.fetchMissed === undefined || !(await isOfTwo(host))) return false;
   // An engine that does not answer has a finding of its own.
-  const state = await host.engine.state().catch(() => undefined);
+  const state = await host.engine
+    .state()
+    .catch((error: unknown) => void host.log.info({ error }, 'cannot tell whether the engine is stopped'));
   return state?.engine === 'stopped' && !state.trouble.some(({ part }) => part === 'corosync');
 }
 

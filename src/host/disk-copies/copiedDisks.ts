@@ -5,7 +5,6 @@ import { MinimeError } from '../../contract/errors.ts';
 import { DISPATCH_PROTOCOL } from '../../contract/host-api/dispatchProtocol.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import { type Ballot, ballotSchema } from '../../contract/vm/copies.ts';
-import { MiB } from '../../util/units.ts';
 import { noBallot } from '../copies/entry.ts';
 import { hasMissedPartner } from '../copies/partner.ts';
 import { isMajority, type Poll, poll } from '../copies/poll.ts';
@@ -22,14 +21,13 @@ import { isMissing, namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 import {
   type DiskContent,
   isLaterContent,
+  mostAtOnce,
   nameOfContent,
   signDiskCopy,
   storedDiskFile,
 } from './diskCopyStore.ts';
 import { answering, copyOn, fetchCopies, fileFrom } from './fetchCopies.ts';
 import { keepUnsentRecord, unsentRecord } from './unsentRecords.ts';
-
-const mostAtOnce = 2 * MiB;
 
 /** What the holder has last sent. `told`: the members that have it. */
 const sentSchema = z.object({

@@ -10,6 +10,7 @@ import {
 import { keptDisksFolder } from '../../contract/hostPaths.ts';
 import { NewerError, readStored } from '../../contract/stored/stored.ts';
 import { ballotSchema } from '../../contract/vm/copies.ts';
+import { MiB } from '../../util/units.ts';
 import { isHigher, noBallot } from '../copies/entry.ts';
 import { clusterHosts, configOf, type Host } from '../host.ts';
 import { seal, unseal } from '../quorum-disk/signed.ts';
@@ -48,6 +49,9 @@ export const isLaterContent = (one: DiskContent | undefined, other: DiskContent 
     (one.ballot.writer === other.ballot.writer
       ? one.number > other.number
       : isHigher(one.ballot, other.ballot)));
+
+/** Bytes of files that one call stores, unless a single file is larger. */
+export const mostAtOnce = 2 * MiB;
 
 export const nameOfContent = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 
@@ -117,16 +121,23 @@ export async function forgetDiskCopy(host: Host, home: string, keepsFiles: boole
   if (!nodeNameSchema.safeParse(home).success || (await clusterHosts(host))?.hosts.includes(home) !== false)
     throw new MinimeError({ kind: 'conflict', message: `${home} has not been removed from this cluster.` });
   const folder = await folderOf(host, home);
-  const copy = keepsFiles
-    ? await openDiskCopy(host, home, await readIfExists(join(folder, listName)))
-    : undefined;
-  for (const [path, name] of Object.entries(copy?.content?.files ?? {})) {
-    const [bytes, kept] = [
-      await storedDiskFile(host, home, name),
-      join(host.paths.state, keptDisksFolder, home, path),
-    ];
-    await mkdir(dirname(kept), { recursive: true, mode: 0o700 });
-    if (bytes !== undefined) await writeAtomically(kept, bytes);
-  }
+  if (keepsFiles) await keepFiles(host, home, folder);
   await rm(folder, { recursive: true, force: true });
+}
+
+/** What is damaged, or has lost its name with the list, may still be the only trace of a VM. */
+async function keepFiles(host: Host, home: string, folder: string): Promise<void> {
+  const copy = await openDiskCopy(host, home, await readIfExists(join(folder, listName)));
+  const listed = Object.entries(copy?.content?.files ?? {});
+  for (const name of await namesIn(folder)) {
+    if (name === listName && copy !== undefined) continue;
+    const bytes = await readFile(join(folder, name));
+    const actual = nameOfContent(bytes);
+    const paths = listed.flatMap(([path, hash]) => (hash === actual ? path : []));
+    for (const path of paths.length > 0 ? paths : [join('unchecked', name)]) {
+      const kept = join(host.paths.state, keptDisksFolder, home, path);
+      await mkdir(dirname(kept), { recursive: true, mode: 0o700 });
+      await writeAtomically(kept, bytes);
+    }
+  }
 }

@@ -1,9 +1,11 @@
-import { MinimeError } from '../../contract/errors.ts';
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import { GiB } from '../../util/units.ts';
 import { noBallot } from '../copies/entry.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import {
   type DiskCopy,
   isLaterContent,
+  mostAtOnce,
   nameOfContent,
   openDiskCopy,
   signDiskCopy,
@@ -12,6 +14,9 @@ import {
 
 /** A member that has just died must not hold up a failover's journal, which waits 10 s. */
 export const answering = { timeoutMs: 8000 };
+
+/** Of one quorum disk, which lies in its holder's memory. */
+const mostBytes = GiB;
 
 /** What `other` has of a quorum disk. It refuses lower ballots than `promised` from then on. */
 export async function copyOn(
@@ -46,7 +51,7 @@ export async function fileFrom(
 
 /**
  * A host that joins may soon be the only voter that is left, after a failure or a removal. So it does not wait for the holders
- * to send. Tries every disk but that of `leaving`, and rejects with the first error.
+ * to send. Tries every disk but that of `leaving`, and rejects with all causes.
  */
 export async function fetchCopies(host: Host, leaving?: string): Promise<void> {
   const self = await nodeNameOf(host);
@@ -55,13 +60,17 @@ export async function fetchCopies(host: Host, leaving?: string): Promise<void> {
   const state = hosts.length === 2 ? undefined : await host.engine.state();
   const voters = state?.members.flatMap(({ name, online }) => (online ? name : [])) ?? hosts;
   const held = (await host.quorumDisks.mounted()).map(({ home }) => home);
-  const errors: unknown[] = [];
+  const errors: ErrorInfo[] = [];
   for (const home of hosts.filter((name) => name !== leaving && !held.includes(name))) {
     const holder = state?.quorumDisks.find((disk) => disk.home === home)?.mountedOn ?? undefined;
     for (const source of holder === undefined ? voters : [holder])
-      if (source !== self) await fetchCopy(host, source, home).catch((error: unknown) => errors.push(error));
+      if (source !== self)
+        await fetchCopy(host, source, home).catch((error: unknown) => errors.push(toErrorInfo(error)));
   }
-  if (errors.length > 0) throw errors[0];
+  const [first] = errors;
+  if (first === undefined) return;
+  const [, ...causes] = new Set(errors.flatMap(({ message, cause }) => (cause ? [message, cause] : message)));
+  throw new MinimeError({ ...first, cause: causes.join(' ') });
 }
 
 async function fetchCopy(host: Host, source: string, home: string): Promise<void> {
@@ -83,11 +92,23 @@ async function tryFetch(host: Host, source: string, home: string): Promise<boole
   if (theirs === undefined || !isLaterContent(theirs.content, own?.content)) return true;
   const signed = await signDiskCopy(host, theirs);
   let stored = await storeDiskCopy(host, { home, signed, files: [] });
-  // Only files of the signed list are taken, and only one is in memory at a time.
-  for (const name of stored.lacking) {
+  const { lacking } = stored;
+  const files: string[] = [];
+  let [fetchedBytes, storedBytes] = [0, 0];
+  for (const name of lacking) {
     const bytes = await fileFrom(host, [source], home, name);
-    if (bytes === undefined) return false;
-    stored = await storeDiskCopy(host, { home, signed, files: [bytes.toString('base64')] });
+    fetchedBytes += bytes?.length ?? 0;
+    if (fetchedBytes > mostBytes)
+      throw new MinimeError({
+        kind: 'storage',
+        message: `The quorum disk of ${home} has more than ${mostBytes / GiB} GiB on ${source}.`,
+        remedy: 'Delete what does not belong on it.',
+      });
+    if (bytes !== undefined) files.push(bytes.toString('base64'));
+    if (bytes !== undefined && fetchedBytes - storedBytes < mostAtOnce && name !== lacking.at(-1)) continue;
+    stored = await storeDiskCopy(host, { home, signed, files: files.splice(0) });
+    storedBytes = fetchedBytes;
+    if (bytes === undefined) break;
   }
   return !stored.isOutvoted && stored.lacking.length === 0;
 }

@@ -1,7 +1,9 @@
 import { z } from 'zod';
+import { toErrorInfo } from '../../contract/errors.ts';
 import { ballotSchema } from '../../contract/vm/copies.ts';
 import type { Poll } from '../copies/poll.ts';
 import type { Host } from '../host.ts';
+import { notifyInBackground } from '../notify/send.ts';
 import { SharedDocument } from '../util/sharedDocument.ts';
 import type { DiskContent } from './diskCopyStore.ts';
 
@@ -44,17 +46,32 @@ export async function keepUnsentRecord(
 
 /** The run record that is later than that of `content`, if any. Never rejects: the mount must not fail for it. */
 export async function unsentRecord(
-  { engine, log }: Host,
+  host: Host,
   home: string,
   content: DiskContent,
 ): Promise<string | undefined> {
-  try {
-    const kept = (await unsentRecords.read(engine)).homes[home];
-    return kept?.ballot.writer === content.ballot.writer && kept.number > content.number
-      ? kept.signed
-      : undefined;
-  } catch (error) {
-    log.error({ error, home }, 'cannot look for a later run record in the cluster');
-    return undefined;
+  for (let tries = 1; ; tries++) {
+    try {
+      const kept = (await unsentRecords.read(host.engine)).homes[home];
+      return kept?.ballot.writer === content.ballot.writer && kept.number > content.number
+        ? kept.signed
+        : undefined;
+    } catch (error) {
+      if (tries === 4) return void reportUnread(host, home, error);
+      await host.clock.sleep(1000);
+    }
   }
+}
+
+function reportUnread(host: Host, home: string, error: unknown): void {
+  host.log.error({ error, home }, 'cannot look for a later run record in the cluster');
+  const { message, cause = '' } = toErrorInfo(error);
+  notifyInBackground(host, {
+    kind: 'vms-down',
+    title: `The list of the VMs that ran on ${home} may be old.`,
+    lines: [
+      `The cluster could not be asked for a later one. ${message} ${cause}`.trim(),
+      `Check that the VMs of ${home} run. One that was started while other hosts could not write to their disks stays off.`,
+    ],
+  });
 }

@@ -10,6 +10,7 @@ import { withLogApplied } from '../../../src/host/backup/targets/replica/openRep
 import { localStore } from '../../../src/host/backup/targets/replica/store.ts';
 import { knownCopies } from '../../../src/host/copies/store.ts';
 import { openDiskCopy, storedDiskFile } from '../../../src/host/disk-copies/diskCopyStore.ts';
+import { unsentRecord } from '../../../src/host/disk-copies/unsentRecords.ts';
 import { openDefinition } from '../../../src/host/replicas/definition.ts';
 import { heldReplicas, oldDisks, replicaSources } from '../../../src/host/replicas/records.ts';
 import { replicaSettings } from '../../../src/host/replicas/settings.ts';
@@ -82,4 +83,10 @@ test('a log that was cut off before an update is applied after it', async () => 
   await withLogApplied(localStore({ host, images: plainImages((path) => folder + path) }), held);
   expect(readFileSync(file('-vda')).equals(ones().fill(7, 17 * 4096, 18 * 4096))).toBe(true);
   expect(readFileSync(file('-vdb')).equals(ones().fill(0, 0, 65_536))).toBe(true);
+});
+
+test('a run record in the CIB counts for an earlier content of its mount', async () => {
+  const document = '{"homes":{"n1":{"ballot":{"epoch":7,"writer":"a"},"number":5,"signed":"record"}}}';
+  const engine = { documents: async () => new Map([['unsent-run-records-1', document]]) };
+  expect(await unsentRecord({ engine }, 'n1', { ballot: { writer: 'a' }, number: 4 })).toBe('record');
 });
