@@ -268,3 +268,24 @@ it('a fetch names each disk that fails', () =>
     const { info } = await site.outcome(fetching.fetchCopies(site.host('n1'))).catch((error) => error);
     expect(`${info.message} ${info.cause}`).toMatch(/No room for n2.*No room for n3/);
   }));
+
+it.each([
+  [200, 10],
+  [5, 900_000],
+  [2, 2_500_000],
+])('a host fetches %i missed files of %i bytes', (count, size) =>
+  withHosts({}, async (site) => {
+    const { quorumDisks } = site.host('n3');
+    const files = Array.from({ length: count }, (_, index) => Buffer.alloc(size, index));
+    const full = refuseCopies(['n1'], 'n3');
+    for (const [index, bytes] of files.entries())
+      await site.outcome(writeAtomically(`${quorumDisks.folderOf('n3')}/file-${index}`, bytes));
+    await site.outcome(quorumDisks.publish('n3'));
+    const stored = () =>
+      site.outcome(store.diskCopiesFolder(site.host('n1')).then((all) => namesIn(`${all}/n3`)));
+    expect(await stored()).not.toContain(store.nameOfContent(files[0]));
+    full.mockRestore();
+    await site.outcome(fetching.fetchCopies(site.host('n1')));
+    expect(await stored()).toEqual(expect.arrayContaining(files.map(store.nameOfContent)));
+  }),
+);
