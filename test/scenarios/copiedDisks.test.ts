@@ -215,7 +215,7 @@ it.each(['the list', 'a definition', 'all'])('such a removal keeps every file if
   withHosts(four, async (site) => {
     const host = site.host('n1');
     const { forgetDiskCopy } = store;
-    let [damaged, all] = [[], []];
+    let damaged, all;
     const forgetting = vi.spyOn(store, 'forgetDiskCopy').mockImplementationOnce(async (...given) => {
       const folder = `${await store.diskCopiesFolder(host)}/n3`;
       const { content } = await store.openDiskCopy(host, 'n3', await readIfExists(`${folder}/list.json`));
@@ -230,7 +230,7 @@ it.each(['the list', 'a definition', 'all'])('such a removal keeps every file if
     await site.outcome(site.membership.remove('n3'));
     const kept = await site.outcome(namesIn(`${host.paths.state}/kept-quorum-disks/n3/unchecked`));
     expect(kept.length).toBeGreaterThan(0);
-    expect(kept.sort()).toEqual((what === 'a definition' ? damaged : all).sort());
+    expect(new Set(kept)).toEqual(new Set(what === 'a definition' ? damaged : all));
   }),
 );
 
@@ -242,7 +242,7 @@ it.each([
   withHosts({ hosts: ['n1', 'n3'], witness: true }, async (site) => {
     const { engine } = site.host('n1');
     if (failures === 0) await site.outcome(engine.createDocument('unsent-run-records-99', '{'));
-    const { read } = Revisions.prototype;
+    const read = Reflect.get(Revisions.prototype, 'read');
     let left = failures;
     const reading = vi.spyOn(Revisions.prototype, 'read').mockImplementation(function (real) {
       return read.call(this, {

@@ -31,9 +31,10 @@ export async function giveUpOnPartner(host: Host): Promise<void> {
 async function missesQuorumDisks(host: Host): Promise<boolean> {
   if (host.quorumDisks.fetchMissed === undefined || !(await isOfTwo(host))) return false;
   // An engine that does not answer has a finding of its own.
-  const state = await host.engine
-    .state()
-    .catch((error: unknown) => void host.log.info({ error }, 'cannot tell whether the engine is stopped'));
+  const state = await host.engine.state().catch((error: unknown) => {
+    host.log.info({ error }, 'cannot tell whether the engine is stopped');
+    return undefined;
+  });
   return state?.engine === 'stopped' && !state.trouble.some(({ part }) => part === 'corosync');
 }
 

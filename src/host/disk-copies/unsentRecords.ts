@@ -57,7 +57,10 @@ export async function unsentRecord(
         ? kept.signed
         : undefined;
     } catch (error) {
-      if (tries === 4) return void reportUnread(host, home, error);
+      if (tries === 4) {
+        reportUnread(host, home, error);
+        return undefined;
+      }
       await host.clock.sleep(1000);
     }
   }
