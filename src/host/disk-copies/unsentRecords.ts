@@ -3,7 +3,7 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import { ballotSchema } from '../../contract/vm/copies.ts';
 import type { Poll } from '../copies/poll.ts';
 import type { Host } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
+import { notifyThroughAgent } from '../notify/send.ts';
 import { SharedDocument } from '../util/sharedDocument.ts';
 import type { DiskContent } from './diskCopyStore.ts';
 
@@ -58,7 +58,7 @@ export async function unsentRecord(
         : undefined;
     } catch (error) {
       if (tries === 4) {
-        reportUnread(host, home, error);
+        await reportUnread(host, home, error);
         return undefined;
       }
       await host.clock.sleep(1000);
@@ -66,10 +66,10 @@ export async function unsentRecord(
   }
 }
 
-function reportUnread(host: Host, home: string, error: unknown): void {
+async function reportUnread(host: Host, home: string, error: unknown): Promise<void> {
   host.log.error({ error, home }, 'cannot look for a later run record in the cluster');
   const { message, cause = '' } = toErrorInfo(error);
-  notifyInBackground(host, {
+  await notifyThroughAgent(host, {
     kind: 'vms-down',
     title: `The list of the VMs that ran on ${home} may be old.`,
     lines: [

@@ -12,7 +12,7 @@ import { deliverWaiting } from './deliver.ts';
 import { fencingFailedMessage } from './message.ts';
 import { deliveryProblems } from './problems.ts';
 import { seal } from './seal.ts';
-import { notify, sendPing, sendTest } from './send.ts';
+import { notify, notifyThroughAgent, sendPing, sendTest } from './send.ts';
 import { setNotifications, viewNotifications } from './settings.ts';
 
 let folder: string;
@@ -49,6 +49,14 @@ describe('a notification', () => {
       { kind: 'fencing-failed', cluster: { id: 'c1', name: 'lab' }, host: 'n1' },
     ]);
     expect(await failures()).toEqual([]);
+  });
+
+  it('can be left to the agent while the cluster engine hangs', async () => {
+    const engine = { ...fake.host.engine, documents: () => new Promise(() => undefined) };
+    await notifyThroughAgent({ ...fake.host, engine }, fencingFailedMessage('n2'));
+    expect([fake.mails.length, fake.posts.length]).toEqual([0, 0]);
+    await after(10_000);
+    expect([fake.mails.length, fake.posts.length]).toEqual([1, 1]);
   });
 
   it('is retried if a channel fails, and does not hold up the other one', async () => {

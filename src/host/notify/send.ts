@@ -23,6 +23,14 @@ export async function notify(host: Host, message: Message): Promise<void> {
   }
 }
 
+/** For a process that can wait neither for a mail server nor for the cluster engine: the agent sends it. Never rejects. */
+export async function notifyThroughAgent(host: Host, message: Message): Promise<void> {
+  const letter = letterOf(message, host.clock.now());
+  await enqueue(host, letter, messageChannels).catch((error: unknown) =>
+    host.log.error({ error, message: message.title }, 'cannot notify an admin'),
+  );
+}
+
 const mostCharacters = 64_000;
 
 function letterOf({ kind, title, lines, record }: Message, at: number): Letter {
