@@ -4,6 +4,7 @@ import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import * as store from '../../src/host/disk-copies/diskCopyStore.ts';
 import * as fetching from '../../src/host/disk-copies/fetchCopies.ts';
 import { writeAtomically } from '../../src/host/util/atomicFile.ts';
+import { mkdir, rm } from '../../src/host/util/files.ts';
 import { namesIn, readIfExists } from '../../src/host/util/filesIfThere.ts';
 import { Revisions } from '../../src/host/util/revisions.ts';
 import { boot, kill, power, uuid } from './run/web.ts';
@@ -231,6 +232,27 @@ it.each(['the list', 'a definition', 'all'])('such a removal keeps every file if
     const kept = await site.outcome(namesIn(`${host.paths.state}/kept-quorum-disks/n3/unchecked`));
     expect(kept.length).toBeGreaterThan(0);
     expect(new Set(kept)).toEqual(new Set(what === 'a definition' ? damaged : all));
+  }),
+);
+
+it.each(['missing', 'unreadable'])('such a removal names a definition that is %s', (what) =>
+  withHosts(four, async (site) => {
+    const host = site.host('n1');
+    const { forgetDiskCopy } = store;
+    const forgetting = vi.spyOn(store, 'forgetDiskCopy').mockImplementationOnce(async (...given) => {
+      const folder = `${await store.diskCopiesFolder(host)}/n3`;
+      const { content } = await store.openDiskCopy(host, 'n3', await readIfExists(`${folder}/list.json`));
+      const [, name] = Object.entries(content.files).find(([path]) => path.includes(uuid));
+      await rm(`${folder}/${name}`, { force: true });
+      if (what === 'unreadable') await mkdir(`${folder}/${name}`, { recursive: true });
+      await forgetDiskCopy(...given);
+    });
+    onTestFinished(() => forgetting.mockRestore());
+    await kill(site, 'n3');
+    await site.outcome(site.membership.remove('n3'));
+    const kept = `${host.paths.state}/kept-quorum-disks/n3`;
+    expect(await site.outcome(readIfExists(`${kept}/missing.txt`))).toContain(uuid);
+    expect(await site.outcome(namesIn(`${kept}/unchecked`))).toHaveLength(what === 'missing' ? 0 : 1);
   }),
 );
 

@@ -15,7 +15,7 @@ import { isHigher, noBallot } from '../copies/entry.ts';
 import { clusterHosts, configOf, type Host } from '../host.ts';
 import { seal, unseal } from '../quorum-disk/signed.ts';
 import { writeAtomically } from '../util/atomicFile.ts';
-import { mkdir, readFile, rm } from '../util/files.ts';
+import { mkdir, readFile, rename, rm } from '../util/files.ts';
 import { namesIn, readIfExists } from '../util/filesIfThere.ts';
 
 /* This host's copy of each quorum disk, in a cluster without shared storage: a signed list, and each file under its SHA-256. */
@@ -127,17 +127,25 @@ export async function forgetDiskCopy(host: Host, home: string, keepsFiles: boole
 
 /** What is damaged, or has lost its name with the list, may still be the only trace of a VM. */
 async function keepFiles(host: Host, home: string, folder: string): Promise<void> {
-  const copy = await openDiskCopy(host, home, await readIfExists(join(folder, listName)));
-  const listed = Object.entries(copy?.content?.files ?? {});
+  const read = (name: string): Promise<Buffer | undefined> =>
+    readFile(join(folder, name)).catch(() => undefined);
+  const placeFor = async (...path: string[]): Promise<string> => {
+    const kept = join(host.paths.state, keptDisksFolder, home, ...path);
+    await mkdir(dirname(kept), { recursive: true, mode: 0o700 });
+    return kept;
+  };
+  const copy = await openDiskCopy(host, home, (await read(listName))?.toString());
+  const missing = new Map(Object.entries(copy?.content?.files ?? {}));
   for (const name of await namesIn(folder)) {
     if (name === listName && copy !== undefined) continue;
-    const bytes = await readFile(join(folder, name));
-    const actual = nameOfContent(bytes);
-    const paths = listed.flatMap(([path, hash]) => (hash === actual ? path : []));
-    for (const path of paths.length > 0 ? paths : [join('unchecked', name)]) {
-      const kept = join(host.paths.state, keptDisksFolder, home, path);
-      await mkdir(dirname(kept), { recursive: true, mode: 0o700 });
-      await writeAtomically(kept, bytes);
-    }
+    const bytes = await read(name);
+    const actual = bytes && nameOfContent(bytes);
+    const paths = [...missing].flatMap(([path, hash]) => (hash === actual ? path : []));
+    if (bytes === undefined || paths.length === 0)
+      await rename(join(folder, name), await placeFor('unchecked', name));
+    else for (const path of paths) await writeAtomically(await placeFor(path), bytes);
+    for (const path of paths) missing.delete(path);
   }
+  if (missing.size > 0)
+    await writeAtomically(await placeFor('missing.txt'), `${[...missing.keys()].join('\n')}\n`);
 }
