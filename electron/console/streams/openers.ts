@@ -3,6 +3,7 @@ import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { SCREEN_PREAMBLE } from '../../../src/contract/vm/vmScreen.ts';
 import { vmNames } from '../clusters/vmNames.ts';
 import type { Sessions } from '../sessions/sessions.ts';
+import { releaseLacksCommand } from '../ssh/command/releaseLacksCommand.ts';
 import type { RemoteHost } from '../ssh/remoteHost.ts';
 import { journalArguments } from './journal.ts';
 import type { StreamOpeners } from './streams.ts';
@@ -65,7 +66,7 @@ const simulated = (host: string, missing: string): MinimeError =>
 function noScreen(host: string, vm: string, thrown: unknown): unknown {
   if (!(thrown instanceof MinimeError) || thrown.kind !== 'tool-failed') return thrown;
   const { cause, details } = thrown.info;
-  if (/unknown command/.test(details ?? '')) {
+  if (releaseLacksCommand(details)) {
     return new MinimeError({
       kind: 'protocol-mismatch',
       host,

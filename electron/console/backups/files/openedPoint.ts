@@ -11,6 +11,7 @@ import {
 import { errorInfoSchema, MinimeError } from '../../../../src/contract/errors.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { oneAtATime } from '../../../../src/util/queue.ts';
+import { releaseLacksCommand } from '../../ssh/command/releaseLacksCommand.ts';
 import type { RemoteHost, RemoteStream } from '../../ssh/remoteHost.ts';
 
 /** In bytes. Ten thousand folder entries take about 1 MiB, so a longer line is a defect or an attack. */
@@ -43,9 +44,7 @@ export class OpenedPoint {
       const argv = [hostPaths.command, 'backup', 'browse'];
       return new OpenedPoint(host, await remote.openStream(argv, FILES_PREAMBLE, { signal }));
     } catch (error) {
-      throw error instanceof MinimeError && /unknown command/.test(error.info.details ?? '')
-        ? tooOld(host)
-        : error;
+      throw error instanceof MinimeError && releaseLacksCommand(error.info.details) ? tooOld(host) : error;
     }
   }
 

@@ -11,7 +11,7 @@ async function shrinkToN1(
     code = 0,
     copiesCode = 0,
     silent = '',
-    stderr = "error: unknown command 'keep'\n",
+    stderr = [code, copiesCode].includes(2) ? "error: unknown command 'keep'\n" : 'No space left.\n',
     finding = vi.fn<() => void>(),
   } = {},
 ) {

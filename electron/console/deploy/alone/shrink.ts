@@ -1,9 +1,10 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { releaseLacksCommand } from '../../ssh/command/releaseLacksCommand.ts';
 import { type ClusterRef, type DeployContext, type Node, nodesOf } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
 import { allAre } from '../plan/step.ts';
-import { hasQuorum, keepVmwareState, releaseLacksCommand } from '../removal/keepVmwareState.ts';
+import { hasQuorum, keepVmwareState } from '../removal/keepVmwareState.ts';
 import { removeCluster } from '../removal/removeCluster.ts';
 import { setUpAlone } from './setUpAlone.ts';
 
@@ -36,7 +37,7 @@ export async function shrink(
 async function mustNotBeBehind(keep: Node, nodes: readonly Node[], signal: AbortSignal): Promise<void> {
   // A host program without this command has no record of copies either.
   const { code, stdout, stderr } = await probeOf(keep.remote, signal).exec(hostPaths.command, 'keep-copies');
-  const hasFailed = code !== 0 && !releaseLacksCommand({ code, stderr });
+  const hasFailed = code !== 0 && !releaseLacksCommand(stderr);
   // A host with quorum need not be among the majority that has the latest entries.
   if (!hasFailed && (await hasQuorum(keep, signal))) return;
   for (const other of nodes) {

@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../../src/contract/errors.ts';
 import { hostPaths, keptDisksFolder } from '../../../../src/contract/hostPaths.ts';
+import { releaseLacksCommand } from '../../ssh/command/releaseLacksCommand.ts';
 import type { ClusterRef, DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
 import { executePlan } from '../execute/executePlan.ts';
@@ -11,7 +12,7 @@ import { hasPledges } from '../plan/sharingNothing.ts';
 import type { Step } from '../plan/step.ts';
 import type { DeploymentRecord } from '../record.ts';
 import { survey } from '../removal/installed.ts';
-import { keepVmwareState, releaseLacksCommand } from '../removal/keepVmwareState.ts';
+import { keepVmwareState } from '../removal/keepVmwareState.ts';
 import { type RemoveOptions, type RemoveResult, stepsOf } from '../removal/removeCluster.ts';
 import { requireDown } from '../removal/requireDown.ts';
 import { wipeQuorumDisk } from '../removal/wipe.ts';
@@ -78,7 +79,7 @@ async function keepCopies({ name, remote }: Node, leaving: string, signal: Abort
     leaving,
   );
   // 127: it has no host program yet, which this removal installs.
-  if (code === 0 || releaseLacksCommand({ code, stderr }) || code === 127) return;
+  if (code === 0 || releaseLacksCommand(stderr) || code === 127) return;
   throw new MinimeError({
     kind: 'tool-failed',
     host: name,
@@ -125,7 +126,7 @@ function reportNotCleaned(nodeName: string, { reporter }: DeployContext): void {
 function reportKeptDisk({ spec }: DeploymentRecord, nodeName: string, { reporter }: DeployContext): void {
   const open =
     spec.quorumDisks.kind === 'copies'
-      ? `look in ${hostPaths.state}/${keptDisksFolder}/${nodeName} on the other hosts (damaged files are in “unchecked”)`
+      ? `look in ${hostPaths.state}/${keptDisksFolder}/${nodeName} on the other hosts (damaged files are in “unchecked”, and “missing.txt” names those that a host lacks)`
       : `mount ${quorumDiskSource(spec, nodeName)} read-only`;
   reporter.finding({
     id: 'quorum-disk-kept',
