@@ -3,6 +3,7 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import { coalesce } from '../../util/queue.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import type { Host } from '../host.ts';
+import { perHost } from '../util/perHost.ts';
 import { trySending } from './attempt.ts';
 import {
   afterFailure,
@@ -18,7 +19,6 @@ import {
 } from './backlog.ts';
 import { allChannels, type Channel, type Channels, type MessageChannel, settingsOf } from './channels.ts';
 import { changeOutbox, readOutbox } from './outbox.ts';
-import { perHost } from './perHost.ts';
 import { noteGivenUp, noteTrouble } from './problems.ts';
 import { readChannels } from './settings.ts';
 

@@ -5,9 +5,9 @@ import type { Host } from '../host.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { perHost } from '../util/perHost.ts';
 import { writeStored } from '../util/storedFile.ts';
 import { backlogSchema } from './backlog.ts';
-import { perHost } from './perHost.ts';
 
 /**
  * The messages that wait, without any secret of the settings. The file in `/run` counts, so alarms about a full or

@@ -4,13 +4,13 @@ import type { Deliveries, Delivery } from '../../contract/cluster/notifications.
 import { oneAtATime } from '../../util/queue.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
+import { perHost } from '../util/perHost.ts';
 import { tryPinging, trySending } from './attempt.ts';
 import { afterFailure, isDue, type Letter, proved, withLetter } from './backlog.ts';
 import { type Channel, messageChannels } from './channels.ts';
 import { changeBacklog, deliverWaiting, fingerprintOf } from './deliver.ts';
 import { type Message, testMessage } from './message.ts';
 import { changeOutbox, type Outbox, readOutbox } from './outbox.ts';
-import { perHost } from './perHost.ts';
 import { noteGivenUp, noteTrouble } from './problems.ts';
 import { readChannels } from './settings.ts';
 

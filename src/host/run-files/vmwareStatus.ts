@@ -2,7 +2,9 @@ import { join } from 'node:path';
 import type { z } from 'zod';
 import { vmwareSectionSchema } from '../../contract/host-api/vmwareSection.ts';
 import type { Host } from '../host.ts';
-import { readJsonIfExists } from '../util/filesIfThere.ts';
+import { readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';
+import { parseJson } from '../util/json.ts';
+import { perHost } from '../util/perHost.ts';
 import { StatusFile } from './statusFile.ts';
 
 /** The part of the section `vmware` that the keeper provides. */
@@ -15,8 +17,18 @@ export const notKeeper: VmwareStatus = { problems: [] };
 export const vmwareStatusFile = (host: Host): StatusFile<VmwareStatus> =>
   new StatusFile(host, vmwareStatusName);
 
-export const readVmwareStatus = async (host: Host): Promise<VmwareStatus> =>
-  (await readJsonIfExists(join(host.paths.run, vmwareStatusName), statusSchema)) ?? notKeeper;
+/** The file has all VMs, and is read for each question of each other host. */
+const lastRead = perHost(() => ({ text: '', status: notKeeper }));
+
+/** The caller must not change it. */
+export async function readVmwareStatus(host: Host): Promise<VmwareStatus> {
+  const text = await readIfExists(join(host.paths.run, vmwareStatusName));
+  if (text === undefined) return notKeeper;
+  const last = lastRead(host);
+  if (last.text !== text)
+    Object.assign(last, { text, status: statusSchema.safeParse(parseJson(text)).data ?? notKeeper });
+  return last.status;
+}
 
 /** What any Linux host has to report about the keeper. */
 export const standbyStatusName = 'vmware-standby.json';
