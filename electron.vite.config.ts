@@ -5,6 +5,17 @@ import { defineConfig } from 'electron-vite';
 /** Electron's own Node is newer, but the same core runs in the web shell on the oldest Node that is supported. */
 const target = 'node20.19';
 
+/**
+ * While any rule has `> * + *`, Chromium styles a whole table again for each row that is inserted. PatternFly has such rules.
+ * This selects the same elements, with the same specificity.
+ */
+const cheapSiblingRules = {
+  postcssPlugin: 'cheap-sibling-rules',
+  Rule(rule: { selector: string }): void {
+    rule.selector = rule.selector.replaceAll(/> ?\* ?\+ ?\*/g, '> :where(:not(:first-child))');
+  },
+};
+
 export default defineConfig(({ command }) => ({
   main: {
     define: { __DEVELOPMENT__: JSON.stringify(command === 'serve') },
@@ -31,6 +42,7 @@ export default defineConfig(({ command }) => ({
     // The page is served from the root of minime://app/ and of the web shell alike.
     base: './',
     plugins: [react()],
+    css: { postcss: { plugins: [cheapSiblingRules] } },
     build: {
       minify: true,
       license: { fileName: 'licenses.md' },

@@ -72,7 +72,7 @@ function besideOn({ host, vms, backups }: HostStorage): RiskItem[] {
       .flatMap(({ repository }) => backups.repositories.find(({ name }) => name === repository) ?? []);
     const isLostWith = (machine: string): boolean =>
       holding.every((one) => machineOfRepository(one, host) === machine);
-    return machinesOf(vm, vms, host).some(isLostWith)
+    return holding.length > 0 && machinesOf(vm, vms, host).some(isLostWith)
       ? holding.map(({ folder, name }) => ({ key: folder, name }))
       : [];
   });

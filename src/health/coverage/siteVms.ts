@@ -10,7 +10,7 @@ import {
 } from '../site/backups.ts';
 import { selectClusters } from '../site/clusters.ts';
 import type { HostIdentity } from '../site/hosts.ts';
-import { memoize } from '../site/memoize.ts';
+import { memoize, memoizeEach } from '../site/memoize.ts';
 import type { SiteState } from '../site/state.ts';
 import { isUntried, responsibleInstance, selectVmRows, type VmRow, vmRowsOf } from '../site/vms.ts';
 import { type ClusterVmware, selectVmware } from '../site/vmware.ts';
@@ -63,20 +63,33 @@ export const selectSiteVms = memoize(
     selectBackups,
     (state: SiteState) => state.sections.backups,
   ] as const,
-  (clusters, rows, vmware, backups, sections): Record<string, SiteVm[]> =>
-    Object.fromEntries(
-      [...clusters, { key: '', view: { members: [] } }].map(({ key, view }) => {
-        const found = new Map(
-          vmRowsOf(rows, key || null).map((row) => [row.uuid, onKvm(row, view.members.length > 1)]),
-        );
-        for (const vm of onVmware(vmware[key]))
-          if (!found.has(vm.uuid) || (vm.isWanted && found.get(vm.uuid)?.isRunning !== true))
-            found.set(vm.uuid, vm);
-        const cover = coverageBy(backups[key], sections);
-        return [key, [...found.values()].map(({ on, ...vm }) => Object.assign(vm, cover(vm, on)))];
-      }),
-    ),
+  (clusters, rows, vmware, backups, sections): Record<string, SiteVm[]> => {
+    const inputs = [...clusters, { key: '', view: { members: [] } }].map(
+      ({ key, view }): [string, Parameters<typeof vmsOfCluster>] => [
+        key,
+        [vmRowsOf(rows, key || null), view.members.length > 1, vmware[key], backups[key], sections],
+      ],
+    );
+    return Object.fromEntries(vmsOfEach(new Map(inputs)));
+  },
 );
+
+const vmsOfEach = memoizeEach(vmsOfCluster);
+
+function vmsOfCluster(
+  rows: readonly VmRow[],
+  hasOtherHosts: boolean,
+  vmware: ClusterVmware | undefined,
+  backups: ClusterBackups | undefined,
+  sections: Record<string, BackupsSection>,
+): SiteVm[] {
+  const found = new Map(rows.map((row) => [row.uuid, onKvm(row, hasOtherHosts)]));
+  for (const vm of onVmware(vmware))
+    if (!found.has(vm.uuid) || (vm.isWanted && found.get(vm.uuid)?.isRunning !== true))
+      found.set(vm.uuid, vm);
+  const cover = coverageBy(backups, sections);
+  return [...found.values()].map(({ on, ...vm }) => Object.assign(vm, cover(vm, on)));
+}
 
 function onKvm(row: VmRow, hasOtherHosts: boolean): Found {
   const { uuid, name, state, live, left, instances } = row;

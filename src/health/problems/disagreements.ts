@@ -1,6 +1,7 @@
 import type { Finding } from '../../contract/finding.ts';
 import type { QuorumDisksSection } from '../../contract/host-api/hostState.ts';
 import type { Cluster } from '../site/clusters.ts';
+import { memoizeByObject } from '../site/memoize.ts';
 
 const names = (list: string[]) => list.join(', ');
 
@@ -18,8 +19,10 @@ export function findDisagreements(
   cluster: Cluster,
   quorumDisks: Record<string, QuorumDisksSection>,
 ): Finding[] {
-  return [...membershipFindings(cluster), ...mountFindings(cluster, quorumDisks)];
+  return [...membershipFindingsOf(cluster), ...mountFindings(cluster, quorumDisks)];
 }
+
+const membershipFindingsOf = memoizeByObject(membershipFindings);
 
 function liveViews(cluster: Cluster) {
   return cluster.hosts.flatMap(({ host, view }) =>

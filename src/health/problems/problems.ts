@@ -11,7 +11,7 @@ import { selectRisks } from '../coverage/risks.ts';
 import { type Cluster, selectClusters, selectFreeHosts } from '../site/clusters.ts';
 import type { HostIdentity } from '../site/hosts.ts';
 import { selectMembershipDoubts } from '../site/membership.ts';
-import { memoize } from '../site/memoize.ts';
+import { memoize, memoizeByObject } from '../site/memoize.ts';
 import type { SiteState } from '../site/state.ts';
 import type { PausedOnHost } from '../site/vmProblem.ts';
 import { vmStorageRows } from '../site/vmStorage.ts';
@@ -42,6 +42,8 @@ export interface Problem {
 
 /** `acknowledged`: admins have acknowledged everything that is wrong. */
 export type Health = 'ok' | 'acknowledged' | 'warning' | 'error' | 'unknown';
+
+const linkFindingsOf = memoizeByObject(linkFindings);
 
 /** Problems of clusters and hosts, without those of VMs. */
 const selectHostProblems = memoize(
@@ -82,7 +84,7 @@ const selectHostProblems = memoize(
       for (const { finding } of doubts[cluster.key] ?? []) sink.add(finding, cluster.key, null);
       for (const finding of findDisagreements(cluster, quorumDisks)) sink.add(finding, cluster.key, null);
       for (const { host } of cluster.hosts) if (host !== null) addHost(host, cluster.key);
-      for (const finding of linkFindings(cluster)) sink.add(finding, cluster.key, null);
+      for (const finding of linkFindingsOf(cluster)) sink.add(finding, cluster.key, null);
       for (const finding of watchdogFindings(cluster)) sink.add(finding, cluster.key, null);
       addClusterFindings(sink, cluster, { quorumDisks, failovers, policies, backups });
       for (const finding of readinessProblems(cluster, readiness)) {

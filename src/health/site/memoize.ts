@@ -73,6 +73,19 @@ function kept<T extends object>(before: T | undefined, now: T): T {
 }
 
 function isSame(a: unknown, b: unknown): boolean {
-  if (!Array.isArray(a) || !Array.isArray(b)) return Object.is(a, b);
+  if (a === b || !Array.isArray(a) || !Array.isArray(b)) return Object.is(a, b);
   return a.length === b.length && a.every((element, index) => Object.is(element, b[index]));
+}
+
+/** Computes once for each object, which must never change. */
+export function memoizeByObject<K extends object, R extends object>(compute: (key: K) => R): (key: K) => R {
+  const known = new WeakMap<K, R>();
+  return (key) => {
+    let result = known.get(key);
+    if (result === undefined) {
+      result = compute(key);
+      known.set(key, result);
+    }
+    return result;
+  };
 }

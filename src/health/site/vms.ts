@@ -1,12 +1,17 @@
 import type { Finding } from '../../contract/finding.ts';
-import type { QuorumDisksSection, StoredDefinition, Vm } from '../../contract/host-api/hostState.ts';
+import type {
+  QuorumDisksSection,
+  Sections,
+  StoredDefinition,
+  Vm,
+} from '../../contract/host-api/hostState.ts';
 import { isOutdated } from '../../contract/vm/copies.ts';
 import { isActive, type VmState } from '../../contract/vm/vm.ts';
 import { clusterKey } from './clusters.ts';
 import { type MovedVm, selectMovedVms } from './failovers.ts';
 import { type HostIdentity, selectHosts } from './hosts.ts';
 import { type StrandedVm, selectStrandedVms } from './leftVms.ts';
-import { keeper, memoize, memoizeEach } from './memoize.ts';
+import { keeper, memoize, memoizeByObject, memoizeEach } from './memoize.ts';
 import type { SiteState } from './state.ts';
 import {
   allTrialsFailed,
@@ -83,15 +88,19 @@ const instancesOf = memoizeEach((host: HostIdentity, vms: readonly Vm[]): VmInst
 );
 const mergedRows = memoizeEach(mergeVm);
 
+/** The same objects while a host reports nothing new, so that the rows of their VMs stay the same too. */
+const triedIn = memoizeByObject(({ host, trials }: Sections['trials']): TriedOn[] =>
+  trials.map((trial) => ({ host, trial })),
+);
+
 /** Results of trial starts, by uuid. Recomputed only when a host reports new trials. */
 const selectTrials = memoize(
   [(state: SiteState) => state.sections.trials] as const,
   (sections): Map<string, TriedOn[]> => {
     const byUuid = new Map<string, TriedOn[]>();
-    for (const { host, trials } of Object.values(sections)) {
-      for (const trial of trials)
-        byUuid.set(trial.uuid, [...(byUuid.get(trial.uuid) ?? []), { host, trial }]);
-    }
+    for (const section of Object.values(sections))
+      for (const tried of triedIn(section))
+        byUuid.set(tried.trial.uuid, [...(byUuid.get(tried.trial.uuid) ?? []), tried]);
     return byUuid;
   },
 );

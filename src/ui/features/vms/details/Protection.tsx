@@ -19,14 +19,11 @@ export function Protection({ row, hasWord = true }: { row: InventoryVm; hasWord?
   return (
     <>
       {hasWord && <Status tone={protection.tone}>{protection.word}</Status>}
-      {lines.map(
-        (line) =>
-          line && (
-            <div key={line} className="mm-because">
-              {line}
-            </div>
-          ),
-      )}
+      {lines.filter(Boolean).map((line, position) => (
+        <div key={position} className="mm-because">
+          {line}
+        </div>
+      ))}
     </>
   );
 }

@@ -108,7 +108,7 @@ export const VmTableRow = memo(function VmTableRow({
         <Cell label={columns.host} className="mm-col-host">
           {row.runningOn.length === 0 ? <span className="mm-dim">–</span> : null}
           {row.runningOn.map((host, position) => (
-            <span key={host.name}>
+            <span key={position}>
               {position > 0 ? ', ' : ''}
               <a href={host.href} className="mm-truncate" title={host.name}>
                 {host.name}

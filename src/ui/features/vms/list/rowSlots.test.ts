@@ -3,12 +3,9 @@ import { expect, it } from 'vitest';
 import { assignSlots } from './rowSlots.ts';
 
 it('reuses the rows of a page for the next page, in order', () => {
-  const first = assignSlots(new Map(), ['a', 'b', 'c']);
-  expect([...assignSlots(first, ['d', 'e', 'f'])]).toEqual([
-    ['d', 0],
-    ['e', 1],
-    ['f', 2],
-  ]);
+  const first = assignSlots(new Map(), 'abcdef'.split(''));
+  for (const next of ['ghijkl', 'fghijk', 'vwxyza'])
+    expect([...assignSlots(first, next.split('')).values()]).toEqual([0, 1, 2, 3, 4, 5]);
 });
 
 it('does not touch rows that stay in view', () => {

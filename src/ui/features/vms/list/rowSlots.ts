@@ -7,11 +7,11 @@ export function assignSlots(
   before: ReadonlyMap<string, number>,
   keys: readonly string[],
 ): ReadonlyMap<string, number> {
-  const wanted = new Set(keys);
-  const free = [...before]
-    .filter(([key]) => !wanted.has(key))
-    .map(([, slot]) => slot)
-    .reverse();
+  const staying = keys.filter((key) => before.has(key));
+  // After a long jump, new texts in the few rows that stay cost less than moving all others around them.
+  const isJump = Math.min(before.size, keys.length) - staying.length > Math.max(staying.length, 4);
+  const kept = new Map(isJump ? [] : staying.map((key) => [key, before.get(key)]));
+  const free = [...before].flatMap(([key, slot]) => (kept.has(key) ? [] : slot));
   let next = Math.max(-1, ...before.values()) + 1;
-  return new Map(keys.map((key) => [key, before.get(key) ?? free.pop() ?? next++]));
+  return new Map(keys.map((key) => [key, kept.get(key) ?? free.shift() ?? next++]));
 }

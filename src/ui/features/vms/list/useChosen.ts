@@ -1,4 +1,4 @@
-import { useCallback, useMemo, useState } from 'react';
+import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { type InventoryVm } from '../rows/inventoryVm.ts';
 
 export interface Chosen {
@@ -25,14 +25,12 @@ export function useChosen(shown: readonly InventoryVm[]): Chosen {
     });
   }, []);
   const rows = useMemo(() => shown.filter((row) => keys.has(row.key)), [shown, keys]);
-  const chooseAll = useCallback(
-    (isChosen: boolean) =>
-      choose(
-        shown.map(({ key }) => key),
-        isChosen,
-      ),
-    [shown, choose],
-  );
+  // Always the same function: the headings measure themselves whenever they are drawn.
+  const shownKeys = useRef<string[]>([]);
+  useLayoutEffect(() => {
+    shownKeys.current = shown.map(({ key }) => key);
+  }, [shown]);
+  const chooseAll = useCallback((isChosen: boolean) => choose(shownKeys.current, isChosen), [choose]);
   const isAll = rows.length > 0 && rows.length === shown.length;
   return { rows, keys, choose, isAll, chooseAll };
 }

@@ -3,8 +3,8 @@ import { isActive } from '../../../../contract/vm/vm.ts';
 import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
 import { selectEsxiIncidents } from '../../../../health/problems/esxiIncidents.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
-import { memoize, memoizeEach } from '../../../../health/site/memoize.ts';
-import { selectListedVmRows, type VmRow } from '../../../../health/site/vms.ts';
+import { memoize, memoizeByObject, memoizeEach } from '../../../../health/site/memoize.ts';
+import { selectListedVmRows } from '../../../../health/site/vms.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { type Route } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
@@ -15,14 +15,8 @@ import { kvmRow } from './kvmRow.ts';
 import { vmwareRows } from './vmwareRows.ts';
 
 /** A row stays the same object while its VM does, so that it is not drawn again. */
-const known = new WeakMap<VmRow, InventoryVm>();
-const selectOnKvm = memoize([selectListedVmRows] as const, (rows) =>
-  rows.map((row) => {
-    const made = known.get(row) ?? kvmRow(row);
-    known.set(row, made);
-    return made;
-  }),
-);
+const rowOnKvm = memoizeByObject(kvmRow);
+const selectOnKvm = memoize([selectListedVmRows] as const, (rows) => rows.map(rowOnKvm));
 const rowsOfEach = memoizeEach(vmwareRows);
 const selectOnVmware = memoize(
   [selectClusters, selectVmware, selectEsxiIncidents] as const,
