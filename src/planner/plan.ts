@@ -30,7 +30,7 @@ export function plan(input: PlanInput): Plan {
   });
 }
 
-export interface Failure {
+export interface Failure extends Pick<Problem, 'isRough'> {
   failed: readonly string[];
   /** True to also plan the VMs that run nowhere. */
   strays: boolean;
@@ -40,11 +40,11 @@ export interface Failure {
 
 export function planFailure(
   cluster: Cluster,
-  { failed, strays, searchLimit, firmRules = false }: Failure,
+  { failed, strays, searchLimit, firmRules = false, isRough = false }: Failure,
 ): Plan {
   const failedHosts = new Set(failed);
   const all = readCandidates(cluster, failedHosts, strays);
-  const problem = readProblem(cluster, failedHosts, all.filter(isCandidate));
+  const problem = { ...readProblem(cluster, failedHosts, all.filter(isCandidate)), isRough };
   const rules = readYieldingRules(cluster, failedHosts, problem);
   const steps = new Steps(searchLimit);
   const outcome = firmRules

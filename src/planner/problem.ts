@@ -7,6 +7,8 @@ import { standingReasons } from './rules/hostRules.ts';
 
 /** One failure in numbers. Hosts and VMs are identified by index. VMs are in restart order. */
 export interface Problem {
+  /** True to leave out the search for the most even placement, which takes most of the time. */
+  isRough?: boolean;
   hosts: readonly PlanHost[];
   thresholds: readonly Thresholds[];
   /**

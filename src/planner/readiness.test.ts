@@ -25,6 +25,14 @@ describe('readiness', () => {
     expect(readiness({ hosts, vms, policy: order })).toEqual(expected);
   });
 
+  it('starts the same VMs if it may be rough, but proves no balance', () => {
+    const [[exact], [rough]] = [false, true].map((isRough) => [
+      ...eachReadiness({ hosts, vms, policy: order }, { isRough }),
+    ]);
+    expect(Object.keys(hostsOf(rough.plan))).toEqual(Object.keys(hostsOf(exact.plan)));
+    expect([exact.plan.search.balance, rough.plan.search.balance]).toEqual(['proved', 'improved']);
+  });
+
   it('shows which VMs would stay down', () => {
     const [n1] = readiness({ hosts, vms: [...vms, vm('e', 6)], policy: policy(['a', 'b', 'e', 'c', 'd']) });
     expect(n1 === undefined ? null : hostsOf(n1.plan)).toEqual({ a: 'n2', b: 'n2', e: 'n3' });

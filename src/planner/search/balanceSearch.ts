@@ -16,7 +16,7 @@ const MAX_STEPS = 4_000;
  */
 export function balanceSearch(problem: Problem, start: Arrangement): { hostOf: Int32Array; proved: boolean } {
   const { items } = start;
-  if (items.count > MAX_ITEMS) return { hostOf: start.hostOf, proved: false };
+  if (problem.isRough === true || items.count > MAX_ITEMS) return { hostOf: start.hostOf, proved: false };
   const arrangement = new Arrangement(items);
   const loads = new Loads(problem, arrangement);
   const order = largestFirst(items);

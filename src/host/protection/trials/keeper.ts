@@ -24,6 +24,9 @@ const restFactor = 3;
 /** After this time, the remaining VMs wait for the next `look`, which asks the other hosts again. */
 const longestLookMs = 5 * 60_000;
 
+/** Each host plans the failure of each other one, only to order its trials. */
+const mostHostsPlannedExactly = 8;
+
 /** Tries the VMs that a failover could start here, one at a time. This host's survey reports the results. */
 export class TrialKeeper {
   readonly #host: Host;
@@ -159,7 +162,7 @@ async function likelyHere(host: Host, signal: AbortSignal): Promise<Set<string>>
   const input = { ...fromSurveys(surveys, silent), policy };
   const likely = new Set<string>();
   let began = host.clock.elapsed();
-  for (const { plan } of eachReadiness(input)) {
+  for (const { plan } of eachReadiness(input, { isRough: online.length > mostHostsPlannedExactly })) {
     for (const vm of plan.vms) if (vm.outcome === 'start' && vm.host === self) likely.add(vm.uuid);
     // The agent answers nobody while it plans, and a large cluster needs many plans.
     await pause(host.clock, restFactor * (host.clock.elapsed() - began), { signal });
