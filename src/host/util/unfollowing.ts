@@ -73,7 +73,7 @@ async function readFile(path: string, encoding?: 'utf8'): Promise<Buffer | strin
 }
 
 /** Small, in memory, and read every few seconds. Storage may be mounted in the folders beside them. */
-const runFile = /^\/run\/minime\/[^/]+$/;
+const runFile = /^\/run\/minime\/(starting\/)?[^/]+$/;
 
 /** Saves four trips through the thread pool. */
 function readAtOnce(path: string, flag: number, encoding: 'utf8' | undefined): Buffer | string {
