@@ -35,7 +35,7 @@ export async function buildEarlierRelease(earlier: EarlierRelease): Promise<void
     await rm(building, { recursive: true, force: true });
     await mkdir(building);
     const archive = join(building, 'source.tar');
-    const parts = ['package.json', 'src', 'electron', 'resources', 'scripts', 'test/support'];
+    const parts = ['package.json', 'src', 'electron', 'resources', 'scripts', 'test/support', 'test/lab'];
     // Fails in a shallow clone: "git fetch --unshallow" gets the commit.
     await must(['git', '-C', root, 'archive', `--output=${archive}`, earlier.commit, ...parts]);
     await must(['tar', '--extract', `--file=${archive}`, `--directory=${building}`]);
