@@ -256,6 +256,27 @@ it.each(['missing', 'unreadable'])('such a removal names a definition that is %s
   }),
 );
 
+it.each([undefined, 'vms/gone.xml\n'])(
+  'it keeps of an earlier such list only what is still lost: %j',
+  (lost) =>
+    withHosts(four, async (site) => {
+      const host = site.host('n1');
+      const kept = `${host.paths.state}/kept-quorum-disks/n3`;
+      const { forgetDiskCopy } = store;
+      const forgetting = vi.spyOn(store, 'forgetDiskCopy').mockImplementationOnce(async (...given) => {
+        const list = await readIfExists(`${await store.diskCopiesFolder(host)}/n3/list.json`);
+        const [found] = Object.keys((await store.openDiskCopy(host, 'n3', list)).content.files);
+        await mkdir(kept, { recursive: true });
+        await writeAtomically(`${kept}/missing.txt`, `${found}\n${lost ?? ''}`);
+        await forgetDiskCopy(...given);
+      });
+      onTestFinished(() => forgetting.mockRestore());
+      await kill(site, 'n3');
+      await site.outcome(site.membership.remove('n3'));
+      expect(await site.outcome(readIfExists(`${kept}/missing.txt`))).toBe(lost);
+    }),
+);
+
 it.each([
   ['fails twice', 2, false],
   ['keeps failing', 100, true],

@@ -135,7 +135,8 @@ async function keepFiles(host: Host, home: string, folder: string): Promise<void
     return kept;
   };
   const copy = await openDiskCopy(host, home, (await read(listName))?.toString());
-  const missing = new Map(Object.entries(copy?.content?.files ?? {}));
+  const files = new Map(Object.entries(copy?.content?.files ?? {}));
+  const missing = new Map(files);
   for (const name of await namesIn(folder)) {
     if (name === listName && copy !== undefined) continue;
     const bytes = await read(name);
@@ -146,6 +147,10 @@ async function keepFiles(host: Host, home: string, folder: string): Promise<void
     else for (const path of paths) await writeAtomically(await placeFor(path), bytes);
     for (const path of paths) missing.delete(path);
   }
-  if (missing.size > 0)
-    await writeAtomically(await placeFor('missing.txt'), `${[...missing.keys()].join('\n')}\n`);
+  // An earlier host of this name may have left files and a list here too.
+  const list = join(host.paths.state, keptDisksFolder, home, 'missing.txt');
+  const earlier = (await readIfExists(list))?.split('\n').filter((path) => path && !files.has(path)) ?? [];
+  const lost = [...earlier, ...missing.keys()];
+  if (lost.length === 0) await rm(list, { force: true });
+  else await writeAtomically(await placeFor('missing.txt'), `${lost.join('\n')}\n`);
 }
