@@ -7,6 +7,7 @@ import { obstacleOf, whyLeftOut } from '../../../vmware/hosts/obstacles.ts';
 import { mustHaveProved, type Reached, type VmwareRef, vmIn } from '../../../vmware/hosts/reach.ts';
 import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
 import { blockBytes } from '../../images/blocks.ts';
+import { sweep } from '../../images/deadBuffers.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
 import { excludedDisk, noDisks } from '../leftOut.ts';
 import type { Definition, DiskSnapshot, DiskView, SnapshotOptions } from '../source.ts';
@@ -151,7 +152,8 @@ function reading(
       return {
         size: reader.size,
         via,
-        read: (offset, length, into) => reader.read(offset, length, into),
+        // TLS and SSH deliver each record in a new buffer.
+        read: (offset, length, into) => reader.read(offset, length, into).finally(() => sweep(length)),
         hashes: hashes && ((offset, length) => hashes(offset, length, blockBytes)),
         extents: async (offset, length) => extentsOf(areas, offset, length),
         close: async () => undefined,

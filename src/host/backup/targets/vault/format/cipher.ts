@@ -1,6 +1,6 @@
 import { createCipheriv, createDecipheriv, getCiphers } from 'node:crypto';
 import { chacha20poly1305 } from '@noble/ciphers/chacha.js';
-import { free } from './memory.ts';
+import { free } from '../../../images/deadBuffers.ts';
 
 export const tagBytes = 16;
 const algorithm = 'chacha20-poly1305';

@@ -5,8 +5,8 @@ import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import pLimit from 'p-limit';
 import { MiB } from '../../../../../util/units.ts';
+import { free } from '../../../images/deadBuffers.ts';
 import { threadEnded } from '../../../images/jobs/workerThread.ts';
-import { free } from './memory.ts';
 
 /** A slot has this room twice, for what is given and what is made. Packing may make data a little larger. */
 const room = 1.125 * MiB;

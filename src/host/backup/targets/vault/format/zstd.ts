@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { type Limit, shownLimit } from '../../../../../contract/limits.ts';
+import { ownMemory } from '../../../images/deadBuffers.ts';
 import { Thread } from '../../../images/jobs/workerThread.ts';
 import { damage } from './damage.ts';
-import { ownMemory } from './memory.ts';
 import { mostNativeBytes, NativeZstd } from './nativeZstd.ts';
 import { type ZstdAnswer, type ZstdOrder } from './zstdWork.ts';
 

@@ -1,7 +1,7 @@
 // A worker thread of `zstd.ts`. The build bundles it by itself.
 
 import { parentPort } from 'node:worker_threads';
-import { ownMemory } from './memory.ts';
+import { ownMemory } from '../../../images/deadBuffers.ts';
 import { carryOutZstd, type ZstdOrder } from './zstdWork.ts';
 
 parentPort?.on('message', (order: ZstdOrder) => {

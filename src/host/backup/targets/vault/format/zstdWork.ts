@@ -1,5 +1,5 @@
 import { compress, decompress, init } from '@bokuweb/zstd-wasm';
-import { free } from './memory.ts';
+import { free } from '../../../images/deadBuffers.ts';
 
 export interface ZstdOrder {
   bytes: Uint8Array;

@@ -1,4 +1,4 @@
-import { free } from '../format/memory.ts';
+import { free } from '../../../images/deadBuffers.ts';
 
 export interface CachedFrame {
   key: string;

@@ -3,10 +3,10 @@ import { oneAtATime } from '../../../../../util/queue.ts';
 import { MiB } from '../../../../../util/units.ts';
 import { numberedName, partKey } from '../../../../../vault/names.ts';
 import { bytesOf, type ObjectStore, type PutOptions } from '../../../../../vault/objectStore.ts';
+import { free } from '../../../images/deadBuffers.ts';
 import { sha256 } from '../../repository/points/manifest.ts';
 import { encrypt, encryptedBytes } from '../format/age.ts';
 import { encodeIndex, type Frame, type IndexEntry, indexBytes, mostFrames } from '../format/frames.ts';
-import { free } from '../format/memory.ts';
 import { type Part } from '../format/seal.ts';
 import { VaultDraft } from './draft.ts';
 

@@ -1,5 +1,6 @@
 import pMap from 'p-map';
 import { blockBytes, blockCount, differentBlocks, hashBytes } from '../../../images/blocks.ts';
+import { sweep } from '../../../images/deadBuffers.ts';
 import { type Job, type JobTarget, marks, recordsOf, spansOf, spansWith } from '../../../images/jobs/job.ts';
 import type { TransferOptions } from '../../../images/jobs/transfer.ts';
 import { compared } from '../../../images/writers/imageWriter.ts';
@@ -13,7 +14,6 @@ import type { Sealed } from '../catalog/chains.ts';
 import type { Vault } from '../catalog/vault.ts';
 import type { Change } from '../format/frames.ts';
 import { type Frame, framesOf } from '../format/frames.ts';
-import { sweep } from '../format/memory.ts';
 import type { SealedDisk } from '../format/seal.ts';
 import { pack } from '../format/zstd.ts';
 import { vaultDisk } from '../read/vaultDisk.ts';
