@@ -51,8 +51,9 @@ const stillWaiting = (vms: readonly SiteVm[]): Finding => ({
   id: 'backup-vms-waiting',
   severity: 'warning',
   title: `${namesOf(vms)}: no restore point is known yet`,
-  cause: 'The first backup has not ended, or the host has not read the repository yet.',
-  remedy: 'If this lasts, see the tasks under Backups.',
+  cause:
+    'The first backup has not ended, the host has not read the repository yet, or the points were deleted.',
+  remedy: 'If this lasts, see the tasks under Backups, and the History.',
 });
 
 /** `known`: the VMs of Workstation on a host of the cluster may be looked after as those of a VMware host. */

@@ -119,6 +119,19 @@ describe('the backup keeper', () => {
     expect((await shown()).vms).toMatchObject([{ name: 'web', points: 2, failures: 0, late: false }]);
   });
 
+  it('tells once that all restore points are gone, although it makes a new one', async () => {
+    await look();
+    points = [];
+    for (const _ of [1, 2]) {
+      pass(hour);
+      await look();
+    }
+    expect(points).toHaveLength(1);
+    const text = 'All restore points of web are gone from Main.';
+    await expect.poll(() => fake.mails.filter(({ subject }) => subject.includes(text))).toHaveLength(1);
+    expect((await readJournal(fake.host)).events.filter((event) => event.text === text)).toHaveLength(1);
+  });
+
   it('backs up more VMs at a time as soon as an admin allows it', async () => {
     for (const digit of ['1', '2']) fake.define(uuid.replace('6', digit), `db-${digit}`);
     const work = fake.backupWork;

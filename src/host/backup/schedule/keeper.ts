@@ -180,7 +180,13 @@ export class BackupKeeper {
     const uuids = (): string[] => this.#vms.map(({ uuid }) => uuid);
     return this.#repositories.look(
       repositories,
-      (name, survey, since) => this.#memory.learn(name, survey, uuids(), since),
+      async (name, survey, since) => {
+        const emptied = await this.#memory.learn(name, survey, uuids(), since);
+        await this.#news.tellEmptied(
+          name,
+          this.#vms.filter(({ uuid }) => emptied.includes(uuid)),
+        );
+      },
       newerThan,
     );
   }

@@ -12,7 +12,7 @@ const surveyOf = (at?: number) => {
   return { id: 'r', size: 1, free: 1, clones: true, perDay: 0, vms, users: [] };
 };
 const pointAt = (at: number) => ({
-  ...{ name: new Date(at).toISOString(), at, stored: 1 },
+  ...{ name: `${new Date(at).toISOString().slice(0, 19).replaceAll(':', '-')}Z`, at, stored: 1 },
   consistency: 'crash' as const,
 });
 
@@ -36,6 +36,16 @@ describe('what a host knows of backups', () => {
     expect(warnings).toEqual([]);
     const read = await BackupMemory.read(host);
     expect(names.filter((name) => read.known(name, 'web').verifiedAt === undefined)).toEqual([]);
+  });
+
+  it.each([
+    ['the folder of the VM is gone', surveyOf(), ['web']],
+    ['that folder is empty', { ...surveyOf(), vms: [{ uuid: 'web', points: 0 }] }, ['web']],
+    ['an older point is left', surveyOf(1000), []],
+    ['the name is now that of another repository', { ...surveyOf(), id: 'other' }, []],
+  ])('tells after a reboot whether all points are lost: %s', async (_case, survey, emptied) => {
+    await (await BackupMemory.read(host)).learn('Main', surveyOf(2000), ['web'], 0);
+    expect(await (await BackupMemory.read(host)).learn('Main', survey, ['web'], 1)).toEqual(emptied);
   });
 
   it('does not get older if a backup ended while the repository was read', async () => {

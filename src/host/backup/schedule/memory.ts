@@ -117,15 +117,17 @@ export class BackupMemory {
 
   /**
    * Updates what we know of these VMs from the content of a repository: another host may have backed them up.
-   * `since`: when reading it began, by `clock.elapsed`.
+   * `since`: when reading it began, by `clock.elapsed`. Resolves with the VMs that have lost all their points there.
    */
   async learn(
     repository: string,
     { id, size, free, vms, disk }: RepositorySurvey,
     uuids: readonly string[],
     since: number,
-  ): Promise<void> {
+  ): Promise<string[]> {
     const times: number[] = [];
+    const emptied: string[] = [];
+    const isSameRepository = this.usesOf(id).length > 0;
     const use = { at: this.#host.clock.now(), used: Math.max(0, size - free) };
     this.#content.uses[id] = noteUse(this.usesOf(id), use);
     for (const uuid of uuids) {
@@ -134,6 +136,8 @@ export class BackupMemory {
       const found = vms.find((vm) => vm.uuid === uuid);
       const before = this.known(repository, uuid);
       const at = found?.last?.at ?? 0;
+      // A vault has a check of its own, and its copies expire.
+      if (isSameRepository && before.last && !before.last.seal && !found?.points) emptied.push(uuid);
       if (at > 0 || (before.last ?? before.upToDateAt ?? before.error ?? before.unfinished) !== undefined)
         times.push(at);
       const isNews = at > (before.last?.at ?? 0) && isPlausible(at, this.#host.clock.now());
@@ -151,11 +155,13 @@ export class BackupMemory {
         verifiedAt: before.verifiedAt ?? this.#host.clock.now(),
       };
     }
-    if (disk === undefined) return await this.#write();
-    await this.noteVault(repository, {
-      disk,
-      disks: { ...this.vault(repository).disks, ...(times.length > 0 && { [disk]: Math.min(...times) }) },
-    });
+    if (disk === undefined) await this.#write();
+    else
+      await this.noteVault(repository, {
+        disk,
+        disks: { ...this.vault(repository).disks, ...(times.length > 0 && { [disk]: Math.min(...times) }) },
+      });
+    return emptied;
   }
 
   async succeeded(

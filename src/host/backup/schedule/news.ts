@@ -1,7 +1,7 @@
 import type { VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
-import { count } from '../../../util/words.ts';
-import { noteOutage } from '../../history/note.ts';
+import { count, firstOf } from '../../../util/words.ts';
+import { noteEvent, noteOutage } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { backupsFailingMessage, backupsGoodMessage } from '../../notify/message.ts';
 import { notifyInBackground } from '../../notify/send.ts';
@@ -35,6 +35,16 @@ export class BackupAlerts {
   constructor(host: Host, memory: BackupMemory) {
     this.#host = host;
     this.#memory = memory;
+  }
+
+  /** The next backup makes these VMs up to date again, and would hide that their history is gone. */
+  async tellEmptied(repository: string, vms: readonly { name: string }[]): Promise<void> {
+    if (vms.length === 0) return;
+    const names = vms.map(({ name }) => name);
+    const text = `All restore points of ${firstOf(names, 10)} are gone from ${repository}.`;
+    const details = ['If no admin has deleted them, check that storage, and who has access to it.'];
+    notifyInBackground(this.#host, backupsFailingMessage(text, details));
+    await noteEvent(this.#host, { kind: 'backups-changed', severity: 'error', text, details });
   }
 
   /** Does not wait for messages to be sent. */

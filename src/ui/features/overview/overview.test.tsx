@@ -318,6 +318,10 @@ describe('VMs that are down and have backups', () => {
     if (files !== undefined) files.isLost = true;
     await open(snapshot);
     expect(screen.getByRole('link', { name: /^Restore .* from its backup$/ }).textContent).toContain('files');
+    cleanup();
+    for (const row of snapshot.hosts.flatMap(({ sections }) => sections.backups.vms)) row.from = 'Emptied';
+    await open(snapshot);
+    expect(screen.getByRole('link', { name: /^Restore files/ })).toBeTruthy();
   });
 });
 

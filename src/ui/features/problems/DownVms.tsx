@@ -94,16 +94,14 @@ function RestoreLinks({ clusterKey, vms }: Pick<DownVmsProps, 'clusterKey' | 'vm
     row.left !== null &&
     (isTied(row.shown.vm.protection) || row.shown.vm.protection.replicated === true) &&
     row.shown.vm.disks.some(({ source, shared }) => source !== undefined && !shared);
-  const rows = (backups?.rows ?? []).filter(
-    ({ uuid, last }) =>
-      last !== undefined &&
-      vms.some((vm) => vm.uuid === uuid && (vm.isLost === true || isOnDeadHost(byUuid.get(uuid)))),
+  const newestFirst = [...(backups?.rows ?? []), ...(backups?.copies ?? [])].sort(
+    (a, b) => (b.last?.at ?? 0) - (a.last?.at ?? 0),
   );
-  return rows.slice(0, mostLinks).map(({ uuid, name, repository, job }) => (
-    <a
-      key={`${job}/${uuid}`}
-      href={routeHref({ screen: 'restore-points', key: clusterKey, repository, uuid })}
-    >
+  const rows = vms
+    .filter(({ uuid, isLost }) => isLost === true || isOnDeadHost(byUuid.get(uuid)))
+    .flatMap((vm) => newestFirst.find(({ uuid, last }) => uuid === vm.uuid && last !== undefined) ?? []);
+  return rows.slice(0, mostLinks).map(({ uuid, name, repository }) => (
+    <a key={uuid} href={routeHref({ screen: 'restore-points', key: clusterKey, repository, uuid })}>
       {words.restore(name)}
     </a>
   ));
