@@ -7,7 +7,6 @@ import {
   type MoveOrder,
   type MovePhase,
 } from '../../../contract/host-api/kvmMove.ts';
-import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host } from '../../host.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
@@ -17,6 +16,7 @@ import { dropRestarts, pendingRestarts } from '../hosts/restarts.ts';
 import { knownHost, kvmMoves, mustKeepVmware, vmwareSettings } from '../hosts/settings.ts';
 import { tell } from './advance.ts';
 import {
+  mustBeBootableRepository,
   mustBeSwitchable,
   mustHaveBridges,
   mustHaveWayBack,
@@ -181,19 +181,14 @@ async function newMoves(
   stamp: Pick<KvmMove, 'since' | 'by'>,
 ): Promise<KvmMove[]> {
   await mustKeepVmware(host);
-  const [settings, kept, backups, { policy }] = await Promise.all([
+  const [settings, kept, { policy }] = await Promise.all([
     vmwareSettings.read(host.engine),
     keptVms(host),
-    readBackupSettings(host),
     policyForFailover(host),
   ]);
   if (!(await clusterHosts(host))?.hosts.includes(to))
     throw refuse(`${to} is not a Linux host of this cluster.`, 'Choose one that is.');
-  if (!backups.settings.repositories.some(({ name }) => name === repository))
-    throw refuse(
-      `There is no backup repository ${repository}.`,
-      'A move copies the disks through one. Add it under Backups.',
-    );
+  await mustBeBootableRepository(host, repository);
   const order = policy.tiers.flatMap(({ vms }) => vms);
   const rankOf = (uuid: string): number => (order.includes(uuid) ? order.indexOf(uuid) : order.length);
   return [...new Set(uuids)]

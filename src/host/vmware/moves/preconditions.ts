@@ -1,3 +1,4 @@
+import { isVaultPlace } from '../../../contract/backups/vault.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
@@ -21,6 +22,23 @@ import { isKvmCopy } from './record.ts';
 
 export const refuse = (message: string, remedy: string): MinimeError =>
   new MinimeError({ kind: 'conflict', message, remedy });
+
+/** A VM reaches KVM by running straight from its restore point. */
+export async function mustBeBootableRepository(host: Host, repository: string): Promise<void> {
+  const found = (await readBackupSettings(host)).settings.repositories.find(
+    ({ name }) => name === repository,
+  );
+  if (found === undefined)
+    throw refuse(
+      `There is no backup repository ${repository}.`,
+      'The disks reach KVM through one. Add it under Backups.',
+    );
+  if (isVaultPlace(found.folder))
+    throw refuse(
+      `${repository} is a vault, and no VM can run straight from one.`,
+      'Choose a backup repository.',
+    );
+}
 
 export async function repositoryOf({ host, move }: { host: Host; move: KvmMove }): Promise<string> {
   const found = (await readBackupSettings(host)).settings.repositories.find(

@@ -3,7 +3,6 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { HostCallParams, HostCallResult } from '../../../contract/host-api/hostProtocol.ts';
 import type { Board } from '../../../contract/vmware/board.ts';
 import type { KnownVmwareHost } from '../../../contract/vmware/vmwareSettings.ts';
-import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { noteEvent } from '../../history/note.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { getsPasses } from '../../replicas/settings.ts';
@@ -14,6 +13,7 @@ import { keptVms } from '../hosts/keptVms.ts';
 import { withHost } from '../hosts/reach.ts';
 import { dropRestarts } from '../hosts/restarts.ts';
 import { changeHost, knownHost, mustKeepVmware, vmwareSettings } from '../hosts/settings.ts';
+import { mustBeBootableRepository } from '../moves/preconditions.ts';
 import { boardOf, keepBoards } from './bmc.ts';
 import { giveOrder } from './orders.ts';
 import { rehearseLoss } from './rehearse.ts';
@@ -94,10 +94,7 @@ export async function chooseKvm(
   if (target !== null) {
     if (!(await clusterHosts(host))?.hosts.includes(target.to))
       throw refuse(`${target.to} is not a Linux host of this cluster.`, 'Choose one that is.');
-    if (
-      !(await readBackupSettings(host)).settings.repositories.some(({ name }) => name === target.repository)
-    )
-      throw refuse(`There is no backup repository ${target.repository}.`, 'Add it under Backups.');
+    await mustBeBootableRepository(host, target.repository);
     for (const uuid of uuids) {
       const vm = kept.find((each) => each.uuid === uuid);
       if (vm === undefined)

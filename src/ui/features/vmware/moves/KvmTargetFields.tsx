@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import { folderSchema } from '../../../../contract/backups/backup.ts';
+import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import type { KvmFallback } from '../../../../contract/vmware/vmwareSettings.ts';
 import { selectBackups } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
@@ -26,14 +27,17 @@ interface KvmTargetOptions {
 export function useKvmTarget({ cluster, clusterId, vmware, uuids, hosts, saved }: KvmTargetOptions) {
   const call = useCall();
   const backups = useConsole((state) => selectBackups(state)[cluster.key]);
-  const repositories = (backups?.settings.repositories ?? []).map(({ name }) => name);
+  const known = backups?.settings.repositories ?? [];
+  const repositories = known.flatMap((each) => (isVaultPlace(each.folder) ? [] : each.name));
   const [to, setTo] = useState(saved?.to ?? vmware.keeper?.name ?? hosts[0] ?? '');
   const [chosenRepository, setRepository] = useState(saved?.repository);
   const [typedFolder, typeFolder] = useState(saved?.folder);
   const [problem, setProblem] = useState<string>();
   const usualFolder = useVmFolder(cluster, to);
   const folder = typedFolder ?? usualFolder;
-  const rows = (backups?.rows ?? []).filter(({ uuid }) => uuids.includes(uuid));
+  const rows = (backups?.rows ?? []).filter(
+    (row) => uuids.includes(row.uuid) && repositories.includes(row.repository),
+  );
   // Where their backups are already, only the changes need to be copied.
   const repository = chosenRepository ?? rows[0]?.repository ?? repositories[0];
   const groups = vmware.vms.flatMap(({ uuid, networks }) => (uuids.includes(uuid) ? networks : []));
