@@ -76,6 +76,7 @@ export interface UnfencedHost {
   name: string;
   /**
    * - `under-way`, `failed`: state of its fencing, from the cluster's fencing history.
+   * - `no-quorum`: the hosts that are left may not fence it, nor start its VMs.
    * - `left`: it left the cluster without a failure, so it is not fenced.
    * - `runs-on`: it left in the same way, but still answers and runs VMs.
    * - `alive`: it does not answer, but its heartbeat on the storage or a cable goes on.
@@ -83,7 +84,7 @@ export interface UnfencedHost {
    * - `awaited`: it has not returned since a power cut, and the other host of a two-node cluster starts
    *   nothing without it.
    */
-  fencing: 'under-way' | 'failed' | 'left' | 'runs-on' | 'alive' | 'unproved' | 'awaited';
+  fencing: 'under-way' | 'failed' | 'no-quorum' | 'left' | 'runs-on' | 'alive' | 'unproved' | 'awaited';
   /** For `alive` and `unproved`: what its heartbeat shows. */
   cause?: string | undefined;
   /** When the other hosts noticed that it was gone, by the console's clock. Undefined if they do not report it. */
@@ -123,6 +124,7 @@ function unfencedHosts({ view, viewFrom, hosts }: Cluster, failovers: Failovers)
         return [{ name, fencing: BY_HEARTBEAT[heard.id] ?? 'unproved', cause: heard.cause }];
       if (isWaited(WAITS_FOR_WORD, name)) return [{ name, fencing: 'left' }];
       if (pacemaker?.state !== 'unclean' && !isWaited(WAITS_FOR_FENCING, name)) return [];
+      if (!view.quorate) return [{ name, fencing: 'no-quorum' }];
       const failed = lastFencing(view.fencing.history, name)?.outcome === 'failed';
       const since = lostAt === undefined ? {} : { lostAt: lostAt - (viewFrom.connection.clockAheadMs ?? 0) };
       return [{ name, fencing: failed ? 'failed' : 'under-way', ...since }];

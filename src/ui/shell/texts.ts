@@ -1,4 +1,3 @@
-import type { UnfencedHost } from '../../health/site/failovers.ts';
 import { count } from '../../util/words.ts';
 import { texts as routeTexts } from '../routes/texts.ts';
 
@@ -36,17 +35,6 @@ const link = {
 const announcements = {
   linkLost: 'The connection to Minime was lost. What is shown is not up to date.',
   resolved: (problem: string) => `Resolved: ${problem}`,
-  unfenced: {
-    'under-way': (host: string) => `${host} has failed and is being fenced.`,
-    failed: (host: string) => `${host} could not be fenced. Its VMs stay down.`,
-    left: (host: string) =>
-      `${host} has left the cluster and may still be running. Its VMs wait until you confirm that it is off.`,
-    'runs-on': (host: string) =>
-      `${host} has left the cluster but still runs its VMs. They are not protected.`,
-    alive: (host: string) => `${host} is cut off from the network, but alive.`,
-    unproved: (host: string) => `${host} is reported as fenced, but may still be running.`,
-    awaited: (host: string) => `${host} has not come back. No VM starts without it.`,
-  } satisfies Record<UnfencedHost['fencing'], (host: string) => string>,
   failover: {
     begun: (title: string) => `${title} has begun.`,
     interrupted: (title: string) => `${title} was interrupted.`,

@@ -33,6 +33,7 @@ export function needsConfirmation({ fencing }: UnfencedHost, isOverdue: boolean)
   switch (fencing) {
     case 'under-way':
       return isOverdue;
+    case 'no-quorum':
     case 'runs-on':
     case 'alive':
       return false;

@@ -20,6 +20,10 @@ const waiting: Record<UnfencedHost['fencing'] | 'overdue', (host: string) => Wor
     title: `${host} has failed and could not be fenced. Its VMs restart only after you confirm that it is off`,
     body: `If ${host} still runs, starting its VMs elsewhere would destroy their disks. Power ${host} off, check that it really is off, then confirm it here. The cluster keeps trying to fence it.`,
   }),
+  'no-quorum': (host) => ({
+    title: `${host} is out of reach, and the hosts that are left have no quorum. They restart no VM`,
+    body: 'Bring back hosts, or the links to them, until they have more than half of the votes.',
+  }),
   left: (host) => ({
     title: `${host} left the cluster and may still be running. Its VMs need your decision`,
     body: `Its cluster engine was stopped without a shutdown, so ${host} was not fenced, and it does not answer. Start the engine there again. If ${host} is off, confirm it here, and its VMs restart elsewhere.`,

@@ -133,6 +133,7 @@ export const texts = {
     unfenced: {
       failed: (cluster: string) =>
         `${cluster}: it could not be fenced. Its VMs stay down until you confirm that it is off.`,
+      'no-quorum': (cluster: string) => `${cluster}: without it there is no quorum, so no VM restarts.`,
       left: (cluster: string) =>
         `${cluster}: it has left the cluster. Its VMs do not restart elsewhere until you confirm that it is off.`,
       'runs-on': (cluster: string) =>

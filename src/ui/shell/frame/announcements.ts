@@ -2,6 +2,7 @@ import { HOST_FAILED, selectOpenProblems } from '../../../health/problems/concer
 import { selectClusters } from '../../../health/site/clusters.ts';
 import { type Failover, selectFailovers, selectUnfenced } from '../../../health/site/failovers.ts';
 import { countsText, titleOf } from '../../features/history/failoverWords.ts';
+import { waitingWords } from '../../features/incident/incidentWords.ts';
 import type { ConsoleState } from '../../store/state.ts';
 import { texts } from '../texts.ts';
 
@@ -33,8 +34,8 @@ export function hear(state: ConsoleState): Heard {
 function failoverNews(state: ConsoleState): Map<string, string> {
   const news = new Map<string, string>();
   for (const cluster of selectClusters(state)) {
-    for (const { name, fencing } of selectUnfenced(state)[cluster.key] ?? []) {
-      news.set(`${cluster.key}/${name}`, words.unfenced[fencing](name));
+    for (const host of selectUnfenced(state)[cluster.key] ?? []) {
+      news.set(`${cluster.key}/${host.name}`, `${waitingWords(host, false).title}.`);
     }
     for (const failover of selectFailovers(state)[cluster.key] ?? []) {
       news.set(failover.id, failoverSentence(failover));

@@ -144,7 +144,7 @@ describe('announcements', () => {
   const at = (shown: ReturnType<typeof unfenced>) => hear(applySnapshot(initialState(), shown));
   it('cover failed fencing, a failover, and how it ended', () => {
     expect(newSentences(at(snapshot(healthyHosts())), at(unfenced()))).toContain(
-      'kvm3 could not be fenced. Its VMs stay down.',
+      'kvm3 has failed and could not be fenced. Its VMs restart only after you confirm that it is off.',
     );
     expect(newSentences(at(unfenced()), at(takingOver()))).toContain('Failover of kvm3 has begun.');
     expect(newSentences(at(takingOver()), at(recovered()))).toContain(
