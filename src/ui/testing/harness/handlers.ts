@@ -174,7 +174,9 @@ let hostsText: string | null = null;
 
 /** Calculated outside the page, as in the real core, so that benchmarks measure only the page's own work. */
 async function forecast(snapshot: Snapshot, policy: Policy, failed: string[]): Promise<Forecast> {
-  hostsText ??= JSON.stringify(snapshot.hosts.map(({ sections }) => ({ sections })));
+  hostsText ??= JSON.stringify(
+    snapshot.hosts.map(({ sections: { system, load, vms } }) => ({ sections: { system, load, vms } })),
+  );
   const body = `{"snapshot":{"hosts":${hostsText}},"policy":${JSON.stringify(policy)},"failed":${JSON.stringify(failed)}}`;
   const answer = await fetch('/forecast', { method: 'POST', body });
   return (await answer.json()) as Forecast;
