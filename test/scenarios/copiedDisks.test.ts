@@ -257,7 +257,7 @@ it.each(['missing', 'unreadable'])('such a removal names a definition that is %s
 );
 
 it.each([undefined, 'vms/gone.xml\n'])(
-  'it keeps of an earlier such list only what is still lost: %j',
+  'a second removal keeps of that list only what is still lost: %j',
   (lost) =>
     withHosts(four, async (site) => {
       const host = site.host('n1');

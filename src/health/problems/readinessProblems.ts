@@ -31,9 +31,9 @@ function outOfRoom({ hosts, toKvm = [] }: ClusterReadiness): Finding[] {
       id: 'readiness-no-room',
       severity: 'warning',
       title: `Not every VM could be restarted if ${orOf(hostNames)} failed now`,
-      cause: `The other hosts have no room for ${firstOf(names, NAMED)}.`,
+      cause: `No other host could take ${firstOf(names, NAMED)}.`,
       remedy:
-        'See “If a host failed now” for the reasons. Free memory or CPU, end a maintenance, or change a threshold or rule.',
+        'See “If a host failed now” for the reasons. If room is lacking, free memory or CPU, end a maintenance, or change a threshold or rule.',
     },
   ];
 }

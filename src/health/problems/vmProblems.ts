@@ -35,7 +35,14 @@ export function vmProblems(rows: VmRow[], storage: readonly VmStorageRow[] = [])
     ),
     ...summary(
       // Tampered and unreadable definitions are already reported above.
-      rows.filter((row) => row.live && isActive(row.state) && !row.protected && !isSpoilt(row)),
+      rows.filter(
+        (row) =>
+          row.live &&
+          isActive(row.state) &&
+          !row.protected &&
+          !isSpoilt(row) &&
+          !row.shown.vm.protection.alone,
+      ),
       'vms-unprotected',
       (count) => `${count} could not start on another host`,
       'VMs that can run on only one host stay down when that host fails.',

@@ -49,7 +49,12 @@ function questionOf(state: StateToPlan, more: readonly Finding[]): Question {
       ...more,
       ...policyProblems(policy, (uuid) => names.get(uuid) ?? uuid),
     ],
-    of: new Set(members.map(({ name }) => name)),
+    // A hypervisor that hangs does not tell which VMs run.
+    of: new Set(
+      members.flatMap(({ name, view }) =>
+        view?.sections.vms?.vms.some((vm) => vm.state === 'unknown') ? [] : name,
+      ),
+    ),
     silent: unknown,
   };
 }

@@ -8,6 +8,7 @@ import type {
 import { isOutdated } from '../../contract/vm/copies.ts';
 import { isActive, type VmState } from '../../contract/vm/vm.ts';
 import { clusterKey } from './clusters.ts';
+import { selectFailedStarts } from './failedStarts.ts';
 import { type MovedVm, selectMovedVms } from './failovers.ts';
 import { type HostIdentity, selectHosts } from './hosts.ts';
 import { type StrandedVm, selectStrandedVms } from './leftVms.ts';
@@ -65,6 +66,8 @@ export interface VmRow {
   untried: string[];
   /** Set if it is down together with its host: only the quorum disk of that host has it. */
   left: StrandedVm | null;
+  /** Set if it should run and does not, although its host is up. */
+  whyDown: string | undefined;
 }
 
 interface Stored {
@@ -119,8 +122,9 @@ export const selectListedVmRows = memoize(
     selectTrials,
     selectStrandedVms,
     (state: SiteState) => state.sections.policy,
+    selectFailedStarts,
   ] as const,
-  (hosts, vmSections, clusters, stored, moved, trials, left, policies): VmRow[] => {
+  (hosts, vmSections, clusters, stored, moved, trials, left, policies, failedStarts): VmRow[] => {
     const told = new Map<string, [HostIdentity, readonly Vm[]]>();
     for (const host of Object.values(hosts)) told.set(host.id, [host, vmSections[host.id]?.vms ?? []]);
     const members = new Map<string | null, string[]>();
@@ -159,6 +163,7 @@ export const selectListedVmRows = memoize(
             tried.members,
             alone,
             resting.get(key),
+            failedStarts.get(id),
           ]);
         } else group[1].push(instance);
       }
@@ -273,6 +278,7 @@ function mergeVm(
   members: readonly string[],
   stranded: StrandedVm | undefined,
   inMaintenance: readonly string[] = [],
+  whyDown?: string,
 ): VmRow | null {
   const { instances, alone } = countedCopies(copies, stranded);
   const living = instances.filter(({ host }) => host.freshness === 'live');
@@ -281,7 +287,7 @@ function mergeVm(
     left === null
       ? living
       : [instanceOf(left, instances.find(({ host }) => host.name === left.home) ?? instances[0])];
-  const believed = live.length > 0 ? live : instances;
+  const believed = live.length > 0 ? live : heardLast(instances);
   const running = withoutMigrating(believed.filter(({ vm }) => isActive(vm.state)));
   const shown = running[0] ?? believed[0];
   if (shown === undefined) return null;
@@ -329,7 +335,17 @@ function mergeVm(
     tried,
     untried,
     left,
+    whyDown: living.length > 0 && running.length === 0 ? whyDown : undefined,
   };
+}
+
+/** No failover is as quick as this. */
+const lostTogetherMs = 10_000;
+
+/** A host that was lost earlier knows nothing of the failover that followed. */
+function heardLast(instances: VmInstance[]): VmInstance[] {
+  const last = Math.max(...instances.map(({ host }) => host.staleSince ?? 0));
+  return instances.filter(({ host }) => last - (host.staleSince ?? 0) < lostTogetherMs);
 }
 
 const isOutdatedOn = (copies: readonly VmInstance[], name: string | undefined): boolean =>

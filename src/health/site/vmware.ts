@@ -66,6 +66,8 @@ export const runsNow = ({ host, valid, power }: EsxiVm): boolean => host.live &&
 const quietSince = ({ lastSeen, silent }: VmwareHostView): number | undefined => lastSeen ?? silent?.since;
 
 const isLive = (host: HostIdentity): boolean => host.freshness === 'live';
+const heardAt = (host: HostIdentity): number =>
+  isLive(host) ? Number.MAX_SAFE_INTEGER : (host.staleSince ?? 0);
 
 type Source = [host?: HostIdentity | undefined, section?: VmwareSection | undefined];
 
@@ -82,7 +84,7 @@ function sourcesOf(cluster: Cluster, sections: Record<string, VmwareSection>): [
       if (host === null || section === undefined) return [];
       return [{ host, section, rank: rank(host, section, view?.quorate === true) }];
     })
-    .sort((a, b) => b.rank - a.rank);
+    .sort((a, b) => b.rank - a.rank || heardAt(b.host) - heardAt(a.host));
   const [best, last] = [told[0], told.find(({ section }) => section.keeper !== undefined)];
   return [
     [best?.host, best?.section],
@@ -98,7 +100,10 @@ function merged([from, best]: Source, [lastKeeper, last]: Source): ClusterVmware
   const hosts = settings.hosts.map((known): EsxiHost => {
     const view = views.get(known.name) ?? { name: known.name };
     const live = keeper !== null && view.state !== undefined && quietSince(view) === undefined;
-    return { ...view, known, live, staleSince: quietSince(view) ?? lastKeeper?.staleSince ?? null };
+    const quiet = quietSince(view);
+    const staleSince =
+      quiet === undefined ? lastKeeper?.staleSince : quiet - (lastKeeper?.connection.clockAheadMs ?? 0);
+    return { ...view, known, live, staleSince: staleSince ?? null };
   });
   const listed = hosts
     .flatMap((host) => (host.state?.vms ?? []).map((vm) => ({ ...vm, host })))

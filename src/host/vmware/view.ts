@@ -96,6 +96,7 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
       probing: probing === name || undefined,
     };
     if (state === undefined) return view;
+    const lostStores = state.datastores.filter(({ accessible }) => !accessible);
     const vms = state.vms
       .filter((vm) => !isProbeVm(vm))
       .map((vm): VmwareVmView => {
@@ -122,6 +123,9 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
         }
         const needs = vm.valid ? needsOf(state, vm) : undefined;
         if (needs !== undefined && watch.unlocked.get(vm.vmx) === true) needs.unlocked = true;
+        // Among the problems, its host stands for all such VMs.
+        if (vm.power === 'on' && lostStores.some(({ id }) => needs?.datastores.includes(id)))
+          findings.push(storageLost(name, vm));
         // A spread would copy each of up to 2,000 VMs once more in each round.
         return Object.assign(viewOf(vm, findings, needs), {
           replica: replicaOf(vm.uuid || (watch.uuids.get(vm.vmx) ?? ''), vm.vmx),
@@ -133,6 +137,15 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
   });
   return { hosts, problems };
 }
+
+const storageLost = (host: string, { name }: VmwareVm): Finding => ({
+  id: 'vmware-storage-lost',
+  severity: 'error',
+  host,
+  subject: name,
+  title: `${host} has lost the storage of ${name}.`,
+  remedy: 'Bring the storage back.',
+});
 
 const restartPending = (host: string, { name }: VmwareVm): Finding => ({
   id: 'vmware-restart-pending',

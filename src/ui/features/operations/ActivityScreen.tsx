@@ -26,15 +26,7 @@ export function ActivityScreen({ operationId }: { operationId: string | null }) 
   return (
     <Screen title={words.title}>
       {operations.length === 0 ? (
-        <Nothing
-          title={words.none}
-          icon={ListIcon}
-          actions={
-            <Button variant="link" component="a" href={routeHref({ screen: 'deploy' })}>
-              {words.deploy}
-            </Button>
-          }
-        >
+        <Nothing title={words.none} icon={ListIcon}>
           {words.noneBody}
         </Nothing>
       ) : (

@@ -24,7 +24,6 @@ const activity = {
   none: 'No activity yet',
   noneBody:
     'Deployments, checks and syncs appear here while they run and after they end. They continue when you close this window.',
-  deploy: 'Deploy a cluster',
   table: 'Operations',
   operation: 'Operation',
   state: 'State',

@@ -136,7 +136,9 @@ function VmCount({ cluster }: { cluster: Cluster }) {
   const stuck = paused.some(({ status }) => status.because !== undefined);
   const unprotected = active.filter(({ views }) => views.unprotected).length;
   const untried = active.filter(({ protection }) => protection.tone === 'waiting').length;
-  const unseen = rows.filter(({ live, views }) => !live && !views.down).length;
+  const unseen = rows.filter(
+    ({ live, state, views }) => (!live || state === 'unknown') && !views.down,
+  ).length;
   const down = rows.filter(({ views, status }) => views.down && status.tone === 'error').length;
   const waiting = rows.filter(({ views }) => views.down).length - down;
   const outdated = listed.length - rows.length;
@@ -158,14 +160,10 @@ function VmCount({ cluster }: { cluster: Cluster }) {
     untried === 0 ? '' : words.untried(untried),
     unseen === 0 ? '' : words.unknown(unseen),
   ].filter((part) => part !== '');
-  const whole =
-    running.length === 0 || !running.every(({ failsOver }) => failsOver)
-      ? words.defined(rows.length)
-      : words.allProtected;
   return (
     <>
       <Status tone={tone}>{stuck ? standing.paused : standing.running}</Status>
-      <FactDetail>{details.length === 0 ? whole : details.join(', ')}</FactDetail>
+      <FactDetail>{details.length === 0 ? words.defined(rows.length) : details.join(', ')}</FactDetail>
     </>
   );
 }

@@ -61,7 +61,6 @@ const facts = {
   untried: (vms: number) => `${vms} not tried elsewhere yet`,
   unknown: (vms: number) => `${vms} unknown`,
   defined: (vms: number) => `${count(vms, 'VM')} defined`,
-  allProtected: 'all of them protected',
   backups: 'Backups',
   vmwareHosts: (online: number, all: number) => `VMware: ${online} of ${all}`,
   nextBackup: 'Next backup',

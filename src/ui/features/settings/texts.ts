@@ -34,7 +34,7 @@ export const texts = {
   /** Notifications that the desktop shows. */
   desktop: {
     title: 'Desktop notifications',
-    label: 'Notify me when a failover begins and ends',
+    label: 'Notify me when a host fails, and when its VMs run again',
     hint: 'Shown while Minime is open, even in the background. For alerts when it is closed, set up Notifications.',
     test: 'Show a test notification',
     testTitle: 'Minime can reach you',

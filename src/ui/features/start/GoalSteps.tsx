@@ -117,7 +117,9 @@ function useSteps(): Record<Goal, Step[]> {
   const notify: Step = [words.notify, Boolean(email ?? webhook ?? ping), leads('notifications')];
   const isBackedUp =
     repositories.length > 0 && rows.every(({ last }) => last) && (rows.length > 0 || vms.length === 0);
-  const isRestored = tasks.some(({ kind, state }) => kind === 'restore' && state === 'done');
+  const restores = tasks.filter(({ kind }) => kind === 'restore');
+  const restored = restores.flatMap(({ vm, state }) => (state === 'done' ? vm.uuid : []));
+  const isRestored = restores.length > 0 && restores.every(({ vm }) => restored.includes(vm.uuid));
   return {
     backup: [linux, place(words.place, false), [words.firstBackup, isBackedUp, leads('backups')], notify],
     vmware: [

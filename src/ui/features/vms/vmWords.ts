@@ -58,6 +58,7 @@ export function rowStatus(row: VmRow): VmStatus {
   if (copy !== undefined) return copyStatus(copy, row.live && isActive(row.state));
   if (row.runningOn.length > 1) return { tone: 'error', word: texts.runningOnHosts(row.runningOn.length) };
   if (row.left !== null) return leftStatus(row.left);
+  if (row.whyDown !== undefined) return { tone: 'error', word: texts.down, because: row.whyDown };
   if (!row.live) return { tone: 'unknown', word: texts.was(row.state) };
   return vmStatus(row.shown.vm);
 }
@@ -82,17 +83,14 @@ function leftStatus({ told }: StrandedVm): VmStatus {
   }
 }
 
-/**
- * Whether the VM could start on another host. It does not count as protected if no connected host can confirm
- * that.
- */
 export const isOnSingleHost = ({ shown }: VmRow): boolean => shown.vm.protection.alone === true;
 
+/** Whether the VM could start on another host. It counts as protected only if a connected host confirms that. */
 export function protectionStatus(row: VmRow): VmStatus {
   if (row.protected && isOnSingleHost(row)) return { tone: 'info', word: texts.alone };
   if (!row.protected) return { tone: 'warning', word: texts.unprotected };
   if (!row.live) return { tone: 'unknown', word: texts.wasProtected };
-  if (row.sync === 'unknown') return { tone: 'unknown', word: texts.protectionUnknown };
+  if ([row.sync, row.state].includes('unknown')) return { tone: 'unknown', word: texts.protectionUnknown };
   if (row.sync === 'stale') return { tone: 'warning', word: texts.protectedOlder };
   // A failover does not start a VM that is off, so no host tries it.
   return (isActive(row.state) ? trialStatus(row) : null) ?? { tone: 'ok', word: texts.protected };

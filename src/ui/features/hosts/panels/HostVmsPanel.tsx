@@ -69,7 +69,7 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
               <Td dataLabel={columns.memory}>{formatBytes(vm.memory)}</Td>
               <Td dataLabel={columns.vcpus}>{vm.vcpus}</Td>
               <Td dataLabel={columns.cpu}>
-                <VmCpu reporterId={host.id} uuid={vm.uuid} />
+                <VmCpu vm={{ ...vm, reporterId: host.id, live: host.freshness === 'live' }} />
               </Td>
               <Td dataLabel={columns.protection}>
                 <Protection row={isOutdated(vm) ? undefined : rows.get(vm.uuid)} />

@@ -1,5 +1,5 @@
 import { storageAt } from '../../../../contract/host-api/storage.ts';
-import type { VmRow } from '../../../../health/site/vms.ts';
+import type { VmInstance, VmRow } from '../../../../health/site/vms.ts';
 import { type EsxiVm } from '../../../../health/site/vmware.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
@@ -83,7 +83,7 @@ function KvmPairs({ row, withoutTrials }: { row: VmRow; withoutTrials: boolean }
         ))}
       </Pair>
       <VmHardware row={row} />
-      {vm.stateSince === undefined ? null : (
+      {vm.stateSince === undefined || host.freshness !== 'live' ? null : (
         <Pair name={words.state}>
           {states.states[vm.state]} <Since at={vm.stateSince} />
         </Pair>
@@ -102,11 +102,12 @@ function KvmPairs({ row, withoutTrials }: { row: VmRow; withoutTrials: boolean }
       <Pair name={words.afterBoot}>{startsBy(vm)}</Pair>
       <Pair name={words.definedOn}>
         {row.left === null
-          ? row.instances
-              .map(({ host, vm: instance }) => words.onHost(host.name, states.states[instance.state]))
-              .join(', ')
+          ? row.instances.map(instanceText).join(', ')
           : words.onQuorumDisk(row.left.home, row.left.holder.name)}
       </Pair>
     </>
   );
 }
+
+const instanceText = ({ host, vm: { state } }: VmInstance): string =>
+  words.onHost(host.name, host.freshness === 'live' ? states.states[state] : states.was(state));

@@ -128,7 +128,7 @@ export const VmTableRow = memo(function VmTableRow({
           {row.vcpus}
         </Cell>
         <Cell label={columns.cpu} className="mm-col-cpu">
-          <VmCpu reporterId={row.reporterId} uuid={row.uuid} cpuPercent={row.cpuPercent} />
+          <VmCpu vm={row} />
         </Cell>
         <Cell label={columns.sync} className="mm-col-sync">
           {row.sync && <Status tone={syncTone[row.sync]}>{states.definitions[row.sync]}</Status>}

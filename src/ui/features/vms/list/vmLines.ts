@@ -5,6 +5,8 @@ import { texts } from '../texts/list.ts';
 import { texts as states } from '../texts/states.ts';
 import { cpuOf } from './vmList.ts';
 
+const isoTime = (at: number | undefined): string => (at === undefined ? '' : new Date(at).toISOString());
+
 /** The VMs as rows of a table, headings first. */
 export const vmLines = (
   rows: readonly InventoryVm[],
@@ -24,6 +26,6 @@ export const vmLines = (
     String(cpuOf(row, loads) ?? ''),
     row.sync === undefined ? '' : states.definitions[row.sync],
     row.platform,
-    backups.get(row.uuid)?.last?.name ?? '',
+    isoTime(backups.get(row.uuid)?.last?.at),
   ]),
 ];

@@ -13,13 +13,17 @@ export interface VmSort {
 }
 
 type Loads = Record<string, LoadSection>;
+export type MeasuredVm = Pick<InventoryVm, 'reporterId' | 'uuid' | 'cpuPercent' | 'live' | 'state'>;
 
 export const inView = ({ views }: InventoryVm, view: VmView): boolean =>
   view === 'all' || views[view] === true;
 
 /** CPU use of a VM in percent of one core. Null if it is not known. */
-export const cpuOf = ({ cpuPercent, reporterId, uuid }: InventoryVm, loads: Loads): number | null =>
-  cpuPercent ?? loads[reporterId]?.vms[uuid]?.cpuPercent ?? null;
+export const cpuOf = (
+  { cpuPercent, reporterId, uuid, live, state }: MeasuredVm,
+  loads: Loads,
+): number | null =>
+  live && state !== 'shut-off' ? (cpuPercent ?? loads[reporterId]?.vms[uuid]?.cpuPercent ?? null) : null;
 
 /** What needs attention comes first. */
 const syncRank: Record<SyncState, number> = {

@@ -7,7 +7,7 @@ import { useNow } from '../../../components/time/clock.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { useInventory, vmRoute } from '../rows/inventory.ts';
-import { awaitsAdmin, type InventoryVm, isTwin, planFor } from '../rows/inventoryVm.ts';
+import { awaitsAdmin, blockerOf, type InventoryVm, isTwin, planFor } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -42,8 +42,11 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
       </>
     );
   };
-  const isBlocked = readiness?.problems.some(({ severity }) => severity === 'error');
-  const active = rows.filter(({ runningOn }) => runningOn.length > 0);
+  const restarts = (row: InventoryVm): boolean =>
+    row.failsOver &&
+    blockerOf(row, cluster, readiness?.problems) === undefined &&
+    planFor(row, plans.get(row.uuid))?.outcome !== 'stays-down';
+  const active = rows.filter(({ runningOn, kvm }) => runningOn.length > 0 || kvm?.state === 'unknown');
   return (
     <Panel
       title={words.all}
@@ -53,12 +56,7 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
     >
       <div className="mm-losses">
         <Fact name={words.ofAll.host}>
-          {sum(
-            words.sums.host(active.filter((row) => awaitsAdmin(row, cluster)).length),
-            active,
-            (row) =>
-              !isBlocked && row.failsOver && planFor(row, plans.get(row.uuid))?.outcome !== 'stays-down',
-          )}
+          {sum(words.sums.host(active.filter((row) => awaitsAdmin(row, cluster)).length), active, restarts)}
         </Fact>
         <Fact name={words.ofAll.storage}>
           {sum(words.sums.storage, rows, ({ uuid }) => (backups?.get(uuid)?.survivesStorageUntil ?? 0) > now)}

@@ -21,7 +21,7 @@ import { ProtectDialog } from '../../vmware/failover/ProtectDialog.tsx';
 import { offeredActions } from '../actions/targets.ts';
 import { actionLabel, useAct } from '../actions/VmActions.tsx';
 import { Protection } from '../details/Protection.tsx';
-import { awaitsAdmin, type InventoryVm, planFor } from '../rows/inventoryVm.ts';
+import { awaitsAdmin, blockerOf, type InventoryVm, planFor } from '../rows/inventoryVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -36,7 +36,7 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
   const policy = useConsole(selectPolicies)[key]?.policy;
   const vmware = useConsole(selectVmware)[key];
   const readiness = useConsole((state) => state.readiness[clusterId]);
-  const blocking = readiness?.problems.find(({ severity }) => severity === 'error');
+  const blocking = blockerOf(row, cluster, readiness?.problems);
   const plan = readiness?.hosts.find(({ host }) => host === failed[0])?.plan;
   const planned = planFor(
     row,
@@ -85,7 +85,7 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
       <div>
         <Protection row={row} hasWord={!isPlanned || !['ok', 'info'].includes(row.protection.tone)} />
       </div>
-      {planned?.outcome === 'start' && row.failsOver && !row.isReplicated ? (
+      {isPlanned && planned.outcome === 'start' && row.failsOver && !row.isReplicated ? (
         <p className="mm-dim">{words.noLoss}</p>
       ) : null}
       {waits ? <Status tone="warning">{words.awaitsAdmin}</Status> : null}

@@ -59,8 +59,7 @@ export function VmPage({ cluster, uuid: id }: { cluster: Cluster; uuid: string }
           title={texts.thisVm}
           summary={
             <span className="mm-dim">
-              {row.platform}, {texts.size(vcpus, formatBytes(memory))}{' '}
-              <VmCpu reporterId={row.reporterId} uuid={row.uuid} cpuPercent={row.cpuPercent} />
+              {row.platform}, {texts.size(vcpus, formatBytes(memory))} <VmCpu vm={row} />
             </span>
           }
         >

@@ -1,4 +1,5 @@
 import { type Plan } from '../../../../contract/cluster/plan.ts';
+import { type Finding } from '../../../../contract/finding.ts';
 import { type Vm } from '../../../../contract/host-api/hostState.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { type VmRow } from '../../../../health/site/vms.ts';
@@ -53,6 +54,17 @@ export const isTwin = ({ findings }: InventoryVm): boolean =>
 
 export const awaitsAdmin = (row: InventoryVm, { view }: Cluster): boolean =>
   row.failsOver && (row.awaitsAdmin ?? view.fencing.method === 'none');
+
+/** Why nothing would restart it now. The failure of a host without a vote costs no quorum. */
+export const blockerOf = (
+  row: InventoryVm,
+  { view }: Cluster,
+  problems: Finding[] = [],
+): Finding | undefined =>
+  problems.find(
+    ({ id, severity }) =>
+      severity === 'error' && !(row.vmware && view.quorate && id === 'readiness-no-quorum'),
+  );
 
 /** Of a plan that leaves its platform out, only a rule holds. */
 export const planFor = (row: InventoryVm, planned: Plan['vms'][number] | undefined): typeof planned =>

@@ -26,16 +26,16 @@ export function kvmRow(row: VmRow): InventoryVm {
     runningOn: runningOn.map(({ id, name }) => ({ name, href: routeHref({ screen: 'host', hostId: id }) })),
     status: rowStatus(row),
     protection: { ...protectionStatus(row), ...(!row.protected && { because: firstReason(row) }) },
-    failsOver: hasPeers && live && row.protected && !isUntried(row),
+    failsOver: hasPeers && live && state !== 'unknown' && row.protected && !isUntried(row),
     isReplicated: vm.protection.replicated === true,
     views: {
       running: live && isRunning(state) && !isOutdated(vm),
-      down: isMissed(left) || isWaiting(left),
+      down: isMissed(left) || isWaiting(left) || row.whyDown !== undefined,
       paused: live && state === 'paused',
       // One that moved and was then shut down starts again where it was moved to.
       away: awaySince !== null || (runningOn.length === 1 && runningOn[0]?.name !== home),
       // What a VM that is down needs is a host, not protection.
-      unprotected: !row.protected && !isMissed(left),
+      unprotected: !row.protected && !isMissed(left) && row.whyDown === undefined,
       'not-current': hasPeers && sync !== 'current',
     },
     ability: (action) => abilityOf(row, action),

@@ -77,7 +77,7 @@ export function vmwareRows(
       ability: (action) => abilityOf(vm, site, action),
       hasScreens: false,
       reporterId: site.keeper?.id ?? '',
-      cpuPercent: runsNow(vm) && mhz > 0 ? (100 * vm.cpuMhz * cores) / mhz : undefined,
+      cpuPercent: runsNow(vm) && mhz > 0 ? Math.round((100 * vm.cpuMhz * cores) / mhz) : undefined,
       vmware: vm,
     };
   });

@@ -33,7 +33,7 @@ export const hosts = {
 
 export const datastores = {
   title: 'Datastores',
-  columns: { name: 'Datastore', type: 'Type', used: 'Used', hosts: 'Hosts' },
+  columns: { name: 'Datastore', type: 'Type', used: 'Space', hosts: 'Hosts' },
   types: { vmfs: 'VMFS', nfs: 'NFS 3', nfs41: 'NFS 4.1', vsan: 'vSAN', folder: 'Folder', other: 'Other' },
   useOf: (name: string) => `Use of ${name}`,
   free: (part: string) => `${part} free`,
