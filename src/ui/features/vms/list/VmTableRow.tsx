@@ -72,6 +72,7 @@ export const VmTableRow = memo(function VmTableRow({
   const action = useConsole((state) => selectVmActions(state).get(row.uuid));
   const copies = useOtherCopies(row.clusterKey, row.uuid);
   const status = statusDuring(row, action);
+  const because = status.because && <div className="mm-because">{status.because}</div>;
   return (
     <tbody ref={body} data-index={index}>
       <tr
@@ -89,12 +90,12 @@ export const VmTableRow = memo(function VmTableRow({
         </Cell>
         <Cell label={columns.state}>
           {row.copy === undefined ? <Status tone={status.tone}>{status.word}</Status> : null}
-          {status.because === undefined ? null : <div className="mm-because">{status.because}</div>}
+          {row.views.down ? null : because}
           {row.live ? null : <StaleBadge since={row.staleSince} />}
           <CopyLines copies={copies} />
         </Cell>
         <Cell label={columns.protection}>
-          {row.views.down ? <span className="mm-dim">–</span> : <Protection row={row} />}
+          {row.views.down ? (because ?? <span className="mm-dim">–</span>) : <Protection row={row} />}
         </Cell>
         <Cell label={columns.backup} className="mm-col-backup">
           <LastBackup uuid={row.uuid} />

@@ -44,7 +44,7 @@ export function VmPage({ cluster, uuid: id }: { cluster: Cluster; uuid: string }
       status={
         <>
           <Status tone={status.tone}>{status.word}</Status>
-          <Status tone={protection.tone}>{protection.word}</Status>
+          {row.views.down ? null : <Status tone={protection.tone}>{protection.word}</Status>}
         </>
       }
     >
