@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { REPORT_SWITCH, startReports } from '../../electron/shell/startReport.ts';
-import { settle, timeLimit } from '../../src/util/time.ts';
+import { timeLimit } from '../../src/util/timeLimit.ts';
 import { describeEnding, whyNoWindow } from './electronFailure.ts';
 import { type Ending, runInForeground, stopSignals } from './foreground.ts';
 
@@ -69,7 +69,12 @@ export async function runElectron(
       const lines = createInterface({ input: stderr }).on('line', (line) => hear(child, line));
       const closed = once(lines, 'close').catch(() => undefined);
       // A process that Electron has started may keep the pipe open for ever.
-      readRest = () => settle(closed, 1000).then(() => stderr.destroy());
+      readRest = async () => {
+        const wait = timeLimit(1000, () => lines.close());
+        await closed;
+        wait.cancel();
+        stderr.destroy();
+      };
     },
     onStop(child) {
       seen.stop = true;

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { timeLimit, withTimeout } from './time.ts';
+import { withTimeout } from './time.ts';
+import { timeLimit } from './timeLimit.ts';
 
 function fakeTime() {
   vi.useFakeTimers();

@@ -1,38 +1,5 @@
 import { MinimeError } from '../contract/errors.ts';
-
-/** The clock of a host, which may be virtual. `sleep` rejects when the signal is aborted. */
-interface Sleeper {
-  sleep(ms: number, signal?: AbortSignal): Promise<void>;
-}
-
-/** Without a reason, `abort` would create an error with a stack trace for each timer that is never needed. */
-export const noLongerNeeded = 'no longer needed';
-
-/** A process that was suspended loses at most one of these parts of a time limit. */
-const parts = 5;
-
-/**
- * Calls `expired` after this time, unless cancelled before. Without a clock it counts parts of the real time: after the
- * machine has stood still, timers come first, and the process must read an answer that has arrived before it gives up.
- */
-export function timeLimit(ms: number, expired: () => void, clock?: Sleeper): { cancel(): void } {
-  if (clock !== undefined) {
-    const waiting = new AbortController();
-    // The timer may already have fired when it was cancelled.
-    clock.sleep(ms, waiting.signal).then(
-      () => waiting.signal.aborted || expired(),
-      () => undefined,
-    );
-    return { cancel: () => waiting.abort(noLongerNeeded) };
-  }
-  let left = parts;
-  const timer = setInterval(() => {
-    if (--left > 0) return;
-    clearInterval(timer);
-    expired();
-  }, ms / parts);
-  return { cancel: () => clearInterval(timer) };
-}
+import { noLongerNeeded, type Sleeper, timeLimit } from './timeLimit.ts';
 
 /** Rejects with `timeout` if the work takes longer. The work continues: access to dead storage cannot be interrupted. */
 export function withTimeout<T>(

@@ -17,7 +17,7 @@ import {
   hostCalls,
   hostEvents,
 } from '../../../src/contract/host-api/hostProtocol.ts';
-import { timeLimit } from '../../../src/util/time.ts';
+import { timeLimit } from '../../../src/util/timeLimit.ts';
 import { BoundedMessageReader } from './messageReader.ts';
 
 const progressSchema = z.object({ message: z.string() });

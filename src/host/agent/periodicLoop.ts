@@ -1,4 +1,4 @@
-import { timeLimit } from '../../util/time.ts';
+import { timeLimit } from '../../util/timeLimit.ts';
 import type { Clock } from '../ports/clock.ts';
 
 export interface PeriodicLoopOptions {

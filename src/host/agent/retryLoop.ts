@@ -1,5 +1,5 @@
 import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
-import { timeLimit } from '../../util/time.ts';
+import { timeLimit } from '../../util/timeLimit.ts';
 import type { Clock } from '../ports/clock.ts';
 
 export interface RetryLoopOptions {

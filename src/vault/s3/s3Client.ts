@@ -10,7 +10,7 @@ import type { Bucket } from '../../contract/backups/vault.ts';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { limits } from '../../contract/limits.ts';
 import { connectToServer, timedOut, tunnelTo, unreachable } from '../../network/connectToServer.ts';
-import { timeLimit } from '../../util/time.ts';
+import { timeLimit } from '../../util/timeLimit.ts';
 import { bytesOf, type PutOptions, type StoreClock } from '../objectStore.ts';
 import { type S3Answer, s3Error } from './s3Errors.ts';
 

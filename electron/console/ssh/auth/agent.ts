@@ -1,5 +1,5 @@
 import ssh2 from 'ssh2';
-import { timeLimit } from '../../../../src/util/time.ts';
+import { timeLimit } from '../../../../src/util/timeLimit.ts';
 
 /**
  * Milliseconds for listing the agent's keys. An agent that hangs must not prevent the other login methods.

@@ -1,7 +1,7 @@
 import type { Logger } from 'pino';
 import type ssh2 from 'ssh2';
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import { timeLimit } from '../../../../src/util/time.ts';
+import { timeLimit } from '../../../../src/util/timeLimit.ts';
 import { cancelled, tooSlow } from '../errors.ts';
 import type { ExecOptions } from '../remoteHost.ts';
 import { onExit, openChannel } from './channel.ts';

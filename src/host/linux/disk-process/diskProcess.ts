@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { MinimeError } from '../../../contract/errors.ts';
-import { timeLimit } from '../../../util/time.ts';
+import { timeLimit } from '../../../util/timeLimit.ts';
 import { doesNotAnswer } from './deadDisk.ts';
 import type { Answer, FileCalls, PlainError, Request } from './serveFiles.ts';
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { timeLimit } from '../../../util/time.ts';
+import { timeLimit } from '../../../util/timeLimit.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { asQemu } from '../libvirt/processes/asQemu.ts';
 

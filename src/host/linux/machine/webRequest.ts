@@ -3,7 +3,7 @@ import { unescape } from 'node:querystring';
 import { MinimeError } from '../../../contract/errors.ts';
 import { connectToServer, unreachable } from '../../../network/connectToServer.ts';
 import { serverReason } from '../../../network/serverReason.ts';
-import { timeLimit } from '../../../util/time.ts';
+import { timeLimit } from '../../../util/timeLimit.ts';
 
 const timeoutMs = 10_000;
 

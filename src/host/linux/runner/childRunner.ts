@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, type StdioOptions, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { MinimeError } from '../../../contract/errors.ts';
-import { timeLimit } from '../../../util/time.ts';
+import { timeLimit } from '../../../util/timeLimit.ts';
 import type { Follow, Runner, RunOptions, RunResult } from '../../ports/runner.ts';
 import { shownCommand } from './shownCommand.ts';
 import { type StartTool, startAsChild, toolEnvironment } from './startTool.ts';

@@ -1,4 +1,4 @@
-import { timeLimit } from '../../../util/time.ts';
+import { timeLimit } from '../../../util/timeLimit.ts';
 
 /** What the desktop allows this page to do. `unsupported`: it has no notifications. */
 export type DesktopPermission = NotificationPermission | 'unsupported';

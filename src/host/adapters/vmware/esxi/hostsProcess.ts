@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { MinimeError } from '../../../../contract/errors.ts';
 import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
 import type { VmwareState } from '../../../../contract/vmware/vmwareState.ts';
-import { timeLimit } from '../../../../util/time.ts';
+import { timeLimit } from '../../../../util/timeLimit.ts';
 import type { VmwareHost, VmwareLogin } from '../../../ports/vmware.ts';
 import { forwarding, type PlainCall, plainCalls } from '../wire/forwarding.ts';
 import type { FromHosts, Request, ToHosts } from './calls.ts';

@@ -2,7 +2,7 @@ import { connect } from 'node:net';
 import { z } from 'zod';
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
-import { timeLimit } from '../../../../util/time.ts';
+import { timeLimit } from '../../../../util/timeLimit.ts';
 import type { Runner } from '../../../ports/runner.ts';
 
 /** `card`: the interface, which a link-local address needs. Rejects if `ping` cannot run: that says nothing about the address. */

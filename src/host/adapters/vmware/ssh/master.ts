@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MinimeError } from '../../../../contract/errors.ts';
 import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
-import { timeLimit } from '../../../../util/time.ts';
+import { timeLimit } from '../../../../util/timeLimit.ts';
 import { toolEnvironment } from '../../../linux/runner/startTool.ts';
 import { explainedByFips } from '../../../linux/ssh/fips.ts';
 import { sshCommand } from '../../../linux/ssh/ssh.ts';

@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { limits } from '../../../../contract/limits.ts';
-import { timeLimit } from '../../../../util/time.ts';
+import { timeLimit } from '../../../../util/timeLimit.ts';
 import { closed, garbled, tooSlow } from '../wire/failures.ts';
 import { type Channel, logIn, type Master, type MasterOptions, sshFailure, sshOf } from './master.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
-import { timeLimit } from '../../../../util/time.ts';
+import { timeLimit } from '../../../../util/timeLimit.ts';
 import { addAgain, failure, unreachable } from './failures.ts';
 
 const connectMs = 10_000;

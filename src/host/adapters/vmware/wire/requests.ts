@@ -1,4 +1,4 @@
-import { timeLimit } from '../../../../util/time.ts';
+import { timeLimit } from '../../../../util/timeLimit.ts';
 
 /** The numbered requests of one connection that wait for their answers. The first failure ends them all. */
 export class Requests<Request, Answer> {

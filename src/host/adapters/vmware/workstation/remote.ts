@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { type ErrorKind, type MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { limits } from '../../../../contract/limits.ts';
-import { timeLimit } from '../../../../util/time.ts';
+import { timeLimit } from '../../../../util/timeLimit.ts';
 import { parseJson } from '../../../util/json.ts';
 import { sshFailure } from '../ssh/master.ts';
 import type { Shell } from '../ssh/shell.ts';

@@ -2,7 +2,7 @@ import { Agent, request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits, shownLimit } from '../../../../../contract/limits.ts';
-import { timeLimit } from '../../../../../util/time.ts';
+import { timeLimit } from '../../../../../util/timeLimit.ts';
 import { garbled, tooSlow, unreachable } from '../../wire/failures.ts';
 import { openTcp, pinnedTls } from '../../wire/pinnedTls.ts';
 
