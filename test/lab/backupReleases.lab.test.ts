@@ -40,7 +40,7 @@ async function expectIncrement(vm: ChangingVm, chain: Chain, program: string): P
   expect(stored).toBeLessThan(1.2 * changedBytes);
 }
 
-describe.each(earlierReleases)('a chain of commit $commit', ({ commit }) => {
+describe.each(earlierReleases)('a chain of commit $commit', ({ commit, version }) => {
   const old = `${sharedMountPoint}/${commit}.cjs`;
 
   test.each(fileSystems)('on %s is continued in turns, and both programs restore all of it', async (type) => {
@@ -71,7 +71,10 @@ describe.each(earlierReleases)('a chain of commit $commit', ({ commit }) => {
     }
     await chain.expectImages();
     await chain.serveWith(old);
-    expect(await chain.cloneAhead()).toMatchObject({ error: { kind: 'protocol-mismatch' } });
+    const lacksIt = ['0.1.0', '0.2.0'].includes(version);
+    expect(await chain.cloneAhead()).toMatchObject(
+      lacksIt ? { error: { kind: 'protocol-mismatch' } } : { result: {} },
+    );
   });
 
   test('is continued if it has overlays on a raw image, as after a move from XFS', async () => {

@@ -8,7 +8,7 @@ import { LabConsole } from '../support/labConsole.ts';
 import type { EsxiHost } from './esxi/host.ts';
 import { Lab } from './lab.ts';
 import { bootsOf, bootsOnEsxi } from './runningGuests.ts';
-import { buildEarlierRelease, lastRelease, openEarlierConsole } from './update/earlierRelease.ts';
+import { buildEarlierRelease, firstWithSingleHosts, openEarlierConsole } from './update/earlierRelease.ts';
 import { linux, repository, VmwareLab } from './vmware/vmwareLab.ts';
 
 /** The last release sets up a single host with ESXi hosts, and this one continues its work. The tests build on each other. */
@@ -64,15 +64,15 @@ async function update(): Promise<void> {
 
 beforeAll(async () => {
   await buildHostProgram('out/host/vmcl.cjs');
-  await buildEarlierRelease(lastRelease);
-  site = await VmwareLab.start(name, { hosts: 2 }, (lab) => openEarlierConsole(lab, lastRelease));
+  await buildEarlierRelease(firstWithSingleHosts);
+  site = await VmwareLab.start(name, { hosts: 2 }, (lab) => openEarlierConsole(lab, firstWithSingleHosts));
   e1 = site.site.host('e1');
   e2 = site.site.host('e2');
 });
 afterAll(() => Lab.down(name));
 
 test('the earlier release protects ESXi hosts, backs up a VM, and prepares a move', async () => {
-  expect((await sections()).system?.vmclVersion).toBe(lastRelease.version);
+  expect((await sections()).system?.vmclVersion).toBe(firstWithSingleHosts.version);
   for (const host of [e1, e2]) await site.add(host);
   await site.probes();
   await site.lab.addVm(linux, { name: 'db', autostart: true });

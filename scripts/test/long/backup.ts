@@ -60,7 +60,7 @@ export const backupSuites: readonly LongSuite[] = [
     name: 'backup-releases',
     needs: ['lab'],
     runs: [lab('backupReleases')],
-    minutes: 7,
+    minutes: 10,
     guards: ['src/host/backup/targets/remote', 'src/host/backup/targets/repository', 'test/lab/chains'],
   },
   {

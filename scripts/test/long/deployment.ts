@@ -64,7 +64,7 @@ export const deploymentSuites: readonly LongSuite[] = [
     name: 'update',
     needs: ['system', 'lab', 'sshd'],
     runs: [lab('update', 'updateAlone')],
-    minutes: 19,
+    minutes: 27,
     guards: [...deploying, 'src/contract', 'test/lab/update'],
   },
   {

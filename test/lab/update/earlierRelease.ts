@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
@@ -16,9 +16,13 @@ export interface EarlierRelease {
 }
 
 /** Release 0.3.0, which got its number after this commit. */
-export const lastRelease: EarlierRelease = { commit: 'e3a17aab', version: '0.2.0' };
+export const firstWithSingleHosts: EarlierRelease = { commit: 'e3a17aab', version: '0.2.0' };
 /** The releases that hosts are updated from. */
-export const earlierReleases: EarlierRelease[] = [{ commit: 'c0663645', version: '0.1.0' }, lastRelease];
+export const earlierReleases: EarlierRelease[] = [
+  { commit: 'c0663645', version: '0.1.0' },
+  firstWithSingleHosts,
+  { commit: 'cf422c6d', version: '0.4.0' },
+];
 
 const folderOf = ({ commit }: EarlierRelease): string => `/var/cache/minime-releases/${commit}`;
 export const programOf = (earlier: EarlierRelease): string => join(folderOf(earlier), 'out/host/vmcl.cjs');
@@ -44,6 +48,8 @@ export async function buildEarlierRelease(earlier: EarlierRelease): Promise<void
     const script = `import { buildHostProgram } from './scripts/build/hostProgram.ts'; await buildHostProgram('${building}/out/host/vmcl.cjs');`;
     const node = [process.execPath, '--import', 'tsx', '--input-type=module', '--eval', script];
     await must(['env', `--chdir=${building}`, ...node]);
+    // Right after a release its program is today's, and there would be nothing to update.
+    await appendFile(join(building, 'out/host/vmcl.cjs'), `// ${earlier.commit}\n`);
     // With this attribute, esbuild allows no named import from package.json.
     const entry = join(building, 'test/support/labConsole.ts');
     await writeFile(entry, (await readFile(entry, 'utf8')).replace(" with { type: 'json' }", ''));
