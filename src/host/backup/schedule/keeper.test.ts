@@ -132,6 +132,27 @@ describe('the backup keeper', () => {
     expect((await readJournal(fake.host)).events.filter((event) => event.text === text)).toHaveLength(1);
   });
 
+  it.each([
+    ['were deleted', '/srv/backup', [], 1],
+    ['are there', '/srv/backup', [1000], 0],
+    ['are in the folder that the name stood for before', '/srv/new', [], 0],
+  ])('tells of a loss after a requested backup if the older points %s', async (_case, place, left, told) => {
+    await look();
+    points = left;
+    pass(60_000);
+    const settings = { repositories: [{ name: 'Main', folder: place }], jobs: [job] };
+    await setBackupSettings(fake.host, settings, { revision: 1, by: 'anna' });
+    const id = await askForBackup(
+      fake.host,
+      { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Main' },
+      'anna',
+    );
+    await keeper.takeRequests();
+    await expect.poll(async () => (await shown()).tasks.find((task) => task.id === id)?.state).toBe('done');
+    const { events } = await readJournal(fake.host);
+    expect(events.filter(({ text }) => text.includes('are gone'))).toHaveLength(told);
+  });
+
   it('backs up more VMs at a time as soon as an admin allows it', async () => {
     for (const digit of ['1', '2']) fake.define(uuid.replace('6', digit), `db-${digit}`);
     const work = fake.backupWork;

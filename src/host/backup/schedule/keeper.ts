@@ -11,7 +11,7 @@ import { readCapacity } from './capacity.ts';
 import { DeletedVms } from './deletedVms.ts';
 import { type BackedUpVm, backupStatuses, type Due, dueNow, type Known, verificationDue } from './due.ts';
 import { BackupMemory } from './memory.ts';
-import { BackupAlerts, type DamagedVm } from './news.ts';
+import { BackupAlerts, type DamagedVm, tellEmptied } from './news.ts';
 import { OpenRestores } from './openRestores.ts';
 import { type OwnVm, sortVms } from './ownVms.ts';
 import { backupProblems, runsDamaged } from './problems.ts';
@@ -66,7 +66,12 @@ export class BackupKeeper {
     this.#restores = new OpenRestores(host.clock);
     this.#deleted = new DeletedVms(host);
     this.#vaults = new Vaults(host, memory);
-    this.#works = new TaskFactory(host, memory, () => this.#settings);
+    this.#works = new TaskFactory(
+      host,
+      memory,
+      () => this.#settings,
+      (name, folder) => this.#repositories.wasReadAt(name, folder),
+    );
     const onChange = (what: 'tasks' | 'progress'): void =>
       what === 'tasks' ? void this.#show() : this.#display.progress(() => this.#shown());
     const admit: TasksOptions['admit'] = (backup, running) =>
@@ -182,7 +187,8 @@ export class BackupKeeper {
       repositories,
       async (name, survey, since) => {
         const emptied = await this.#memory.learn(name, survey, uuids(), since);
-        await this.#news.tellEmptied(
+        await tellEmptied(
+          this.#host,
           name,
           this.#vms.filter(({ uuid }) => emptied.includes(uuid)),
         );

@@ -48,6 +48,14 @@ describe('what a host knows of backups', () => {
     expect(await (await BackupMemory.read(host)).learn('Main', survey, ['web'], 1)).toEqual(emptied);
   });
 
+  it('tells once of points that were lost while another host had the VM', async () => {
+    const memory = await BackupMemory.read(host);
+    await memory.learn('Main', surveyOf(2000), [], 0);
+    expect(await memory.learn('Main', surveyOf(), [], 1)).toEqual([]);
+    expect(await memory.learn('Main', surveyOf(), ['web', 'new'], 2)).toEqual(['web']);
+    expect(await memory.learn('Main', surveyOf(), ['web', 'new'], 3)).toEqual([]);
+  });
+
   it('does not get older if a backup ended while the repository was read', async () => {
     const memory = await BackupMemory.read(host);
     elapsed = 5;

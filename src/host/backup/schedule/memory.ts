@@ -71,6 +71,9 @@ export class BackupMemory {
   /** When this host last made each point, by `clock.elapsed`. */
   readonly #madeAt = new Map<string, number>();
 
+  /** By ID of the repository: VMs of other hosts that had points there. A failover may bring them here. */
+  readonly #othersWithPoints = new Map<string, Set<string>>();
+
   private constructor(host: Host, content: z.infer<typeof memorySchema>) {
     this.#host = host;
     this.#content = content;
@@ -130,14 +133,18 @@ export class BackupMemory {
     const isSameRepository = this.usesOf(id).length > 0;
     const use = { at: this.#host.clock.now(), used: Math.max(0, size - free) };
     this.#content.uses[id] = noteUse(this.usesOf(id), use);
+    const others = this.#othersWithPoints.get(id) ?? new Set<string>();
+    this.#othersWithPoints.set(id, others);
+    for (const vm of vms) if (isMissedIfGone(vm.last)) others.add(vm.uuid);
     for (const uuid of uuids) {
+      const hadPointsElsewhere = others.delete(uuid);
       // The survey may lack a point that was made meanwhile, and its VM would be backed up once more.
       if ((this.#madeAt.get(keyOf(repository, uuid)) ?? since) > since) continue;
       const found = vms.find((vm) => vm.uuid === uuid);
       const before = this.known(repository, uuid);
       const at = found?.last?.at ?? 0;
-      // A vault has a check of its own, and its copies expire.
-      if (isSameRepository && before.last && !before.last.seal && !found?.points) emptied.push(uuid);
+      const hadPoints = hadPointsElsewhere || (isSameRepository && isMissedIfGone(before.last));
+      if (hadPoints && !found?.points) emptied.push(uuid);
       if (at > 0 || (before.last ?? before.upToDateAt ?? before.error ?? before.unfinished) !== undefined)
         times.push(at);
       const isNews = at > (before.last?.at ?? 0) && isPlausible(at, this.#host.clock.now());
@@ -260,6 +267,10 @@ export class BackupMemory {
     }
   }
 }
+
+/** A vault has a check of its own, and its copies expire. */
+const isMissedIfGone = (last: PointSummary | undefined): boolean =>
+  last !== undefined && last.seal === undefined;
 
 const fileOf = (host: Host): string => join(host.paths.state, 'backups.json');
 const keyOf = (repository: string, uuid: string): string => `${repository}/${uuid}`;

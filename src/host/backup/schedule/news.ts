@@ -37,16 +37,6 @@ export class BackupAlerts {
     this.#memory = memory;
   }
 
-  /** The next backup makes these VMs up to date again, and would hide that their history is gone. */
-  async tellEmptied(repository: string, vms: readonly { name: string }[]): Promise<void> {
-    if (vms.length === 0) return;
-    const names = vms.map(({ name }) => name);
-    const text = `All restore points of ${firstOf(names, 10)} are gone from ${repository}.`;
-    const details = ['If no admin has deleted them, check that storage, and who has access to it.'];
-    notifyInBackground(this.#host, backupsFailingMessage(text, details));
-    await noteEvent(this.#host, { kind: 'backups-changed', severity: 'error', text, details });
-  }
-
   /** Does not wait for messages to be sent. */
   async tell(self: string, { here, vms, damaged }: Situation): Promise<void> {
     const bad = vms.filter((vm) => concernsOf(vm).length > 0);
@@ -92,3 +82,17 @@ const lineOf = ({ name, last, error, damage, bootFailure, held }: VmBackup): str
         ]),
     ...(error === undefined ? [] : [error.message]),
   ].join(' ');
+
+/** The next backup makes these VMs up to date again, and would hide that their history is gone. */
+export async function tellEmptied(
+  host: Host,
+  repository: string,
+  vms: readonly { name: string }[],
+): Promise<void> {
+  if (vms.length === 0) return;
+  const names = vms.map(({ name }) => name);
+  const text = `All restore points of ${firstOf(names, 10)} are gone from ${repository}.`;
+  const details = ['If no admin has deleted them, check that storage, and who has access to it.'];
+  notifyInBackground(host, backupsFailingMessage(text, details));
+  await noteEvent(host, { kind: 'backups-changed', severity: 'error', text, details });
+}

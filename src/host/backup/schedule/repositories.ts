@@ -101,6 +101,11 @@ export class Repositories {
     )[0];
   }
 
+  /** False if what is remembered under this name may be about another place. */
+  wasReadAt(name: string, folder: string): boolean {
+    return this.isUsable(name) && this.#looks.get(name)?.folder === folder;
+  }
+
   isUsable(name: string): boolean {
     return this.#looks.get(name)?.survey !== undefined;
   }

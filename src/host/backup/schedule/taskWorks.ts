@@ -23,8 +23,10 @@ import { policyForFailover } from '../../policy/policyInForce.ts';
 import { CloningAhead } from './cloningAhead.ts';
 import type { BackedUpVm } from './due.ts';
 import type { BackupMemory } from './memory.ts';
+import { tellEmptied } from './news.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
 import { type OwnVm, ownVms } from './ownVms.ts';
+import { type Repositories } from './repositories.ts';
 import { endOfRound, lastDue, nextDue } from './schedule.ts';
 import type { StepAside, TaskProgress, TaskWork } from './tasks.ts';
 import {
@@ -66,8 +68,15 @@ export class TaskFactory {
   readonly #host: Host;
   readonly #memory: BackupMemory;
   readonly #settings: () => BackupSettings;
+  readonly #wasReadAt: Repositories['wasReadAt'];
 
-  constructor(host: Host, memory: BackupMemory, settings: () => BackupSettings) {
+  constructor(
+    host: Host,
+    memory: BackupMemory,
+    settings: () => BackupSettings,
+    wasReadAt: Repositories['wasReadAt'] = () => true,
+  ) {
+    this.#wasReadAt = wasReadAt;
     this.cloning = new CloningAhead(host);
     this.#host = host;
     this.#memory = memory;
@@ -202,6 +211,7 @@ export class TaskFactory {
         };
         return await this.#host.backupWork.do('back-up', params, { signal, onProgress });
       });
+      await this.#tellIfEmptied(vm, repository, result);
       await this.#memory.succeeded(repository, vm.uuid, {
         last: result.point,
         points: result.points,
@@ -211,6 +221,19 @@ export class TaskFactory {
       this.#afterNewPoint(vm, repository, result);
       return backedUpText(result);
     });
+  }
+
+  /** What an admin requests does not wait for a look at the repository, which would then find the new point. */
+  async #tellIfEmptied(
+    vm: BackedUpVm,
+    repository: string,
+    { point, points, deleted }: BackupWorkResult<'back-up' | 'copy'>,
+  ): Promise<void> {
+    const { last } = this.#memory.known(repository, vm.uuid);
+    if (last === undefined || last.name === point.name || points + deleted > 1) return;
+    const folder = this.#settings().repositories.find(({ name }) => name === repository)?.folder;
+    if (folder !== undefined && this.#wasReadAt(repository, folder))
+      await tellEmptied(this.#host, repository, [vm]);
   }
 
   #afterNewPoint(vm: BackedUpVm, repository: string, result: BackupWorkResult<'back-up' | 'copy'>): void {
@@ -257,6 +280,7 @@ export class TaskFactory {
         return await this.#host.backupWork.do('copy', params, { signal, onProgress });
       });
       const { point: last, points, held } = result;
+      await this.#tellIfEmptied(vm, repository, result);
       await this.#memory.succeeded(repository, vm.uuid, {
         last,
         points,
