@@ -28,9 +28,17 @@ export const findingSchema = z.object({
   /**
    * VMs that should run and are down, if the finding is about them. The admin can start them now or leave
    * them off. `isLost`: its disk or its definition is gone, so it can only be restored from a backup.
+   * `reason`: its own cause, if the finding may be about several.
    */
   down: z
-    .array(z.object({ uuid: z.string(), name: z.string(), isLost: z.literal(true).optional() }))
+    .array(
+      z.object({
+        uuid: z.string(),
+        name: z.string(),
+        isLost: z.literal(true).optional(),
+        reason: z.string().optional(),
+      }),
+    )
     .optional(),
   /** A copy of a VM that is not the VM, or not the only one. The admin can choose or remove it. */
   copy: namedCopySchema.optional(),

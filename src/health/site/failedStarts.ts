@@ -13,14 +13,9 @@ export const selectFailedStarts = memoize(
   (hosts, clusters, failovers): Map<string, string> => {
     const reasons = new Map<string, string>();
     for (const { id } of Object.values(hosts).filter(({ freshness }) => freshness === 'live'))
-      for (const { down = [], title, cause = '' } of failovers[id]?.problems ?? []) {
-        // A finding about several VMs has a line for each.
-        const lines = cause.split('\n');
-        for (const { uuid, name } of down) {
-          const own = lines.find((line) => line.startsWith(`${name}: `))?.slice(name.length + 2);
-          reasons.set(`${clusterKey(clusters[id])}/${uuid}`, own ?? title);
-        }
-      }
+      for (const { down = [], title } of failovers[id]?.problems ?? [])
+        for (const { uuid, reason = title } of down)
+          reasons.set(`${clusterKey(clusters[id])}/${uuid}`, reason);
     return reasons;
   },
 );

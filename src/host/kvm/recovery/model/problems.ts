@@ -215,17 +215,19 @@ export function vmsDown(vms: readonly RoundVm[], unixOffset: number): Finding[] 
   return [...homes].map((home) => {
     const mine = vms.filter(({ homes }) => homes[0] === home);
     const next = Math.min(...mine.map(({ retry }) => retry?.at ?? Number.POSITIVE_INFINITY));
+    const down = mine.map(({ uuid, name, attempts, reasons, why }) => ({
+      uuid,
+      name,
+      reason: causeText({ reasons, why }),
+      ...(hasLostDisk(attempts) ? { isLost: true as const } : {}),
+    }));
     return {
       id: 'vms-stay-down',
       severity: 'error',
       host: home,
-      down: mine.map(({ uuid, name, attempts }) => ({
-        uuid,
-        name,
-        ...(hasLostDisk(attempts) ? { isLost: true as const } : {}),
-      })),
+      down,
       title: `${mine.length === 1 ? '1 VM' : `${mine.length} VMs`} of ${home} could not be started.`,
-      cause: mine.map((vm) => `${vm.name}: ${causeText({ reasons: vm.reasons, why: vm.why })}`).join('\n'),
+      cause: down.map(({ name, reason }) => `${name}: ${reason}`).join('\n'),
       remedy: `Next try at ${new Date(next + unixOffset).toISOString().slice(11, 19)} UTC, or sooner if another host joins.`,
     };
   });
