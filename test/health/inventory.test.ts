@@ -3,6 +3,7 @@ import { crashVm } from '../../src/embedded/breakage.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
 import { stateOf } from '../../src/health/judge.ts';
+import { selectProblems } from '../../src/health/problems/problems.ts';
 import { selectClusters } from '../../src/health/site/clusters.ts';
 import { planFailures } from '../../src/host/health/planFailures.ts';
 import { orderMoves } from '../../src/host/vmware/moves/orders.ts';
@@ -19,7 +20,7 @@ async function shown(site, change = (_reports) => undefined) {
   const state = stateOf(reports, undefined);
   const [readiness] = Object.values(await site.outcome(planFailures(site.host(), state, reports)));
   const rows = Object.fromEntries(selectInventory(state).map((row) => [row.name, row]));
-  return { ...rows, readiness, cluster: selectClusters(state)[0] };
+  return { ...rows, readiness, cluster: selectClusters(state)[0], problems: selectProblems(state) };
 }
 
 async function loseDisk({ cluster }) {
@@ -99,3 +100,19 @@ it('the last vote concerns only the VMs of hosts that vote, but a lost quorum al
       [true, true],
     ]);
   }));
+
+it('a single host warns of a VM that it may not restart, without a word of other hosts', () =>
+  VmwareSite.run(
+    { linux: { single: true, hosts: ['n1'], vms: [{ name: 'db', host: 'n1' }] }, vms: [] },
+    async (site) => {
+      await site.wait(60);
+      const titles = async (isProtected) => {
+        const { problems } = await shown(site, ([n1]) => {
+          n1.status.sections.vms.vms[0].protection.protected &&= isProtected;
+        });
+        return problems.flatMap(({ finding }) => (finding.id === 'vms-unprotected' ? finding.title : []));
+      };
+      expect(await titles(true)).toEqual([]);
+      expect(await titles(false)).toEqual(['1 running VM may not be started again']);
+    },
+  ));

@@ -20,6 +20,10 @@ export function vmProblems(rows: VmRow[], storage: readonly VmStorageRow[] = [])
       paused.some(({ finding }) => finding.subject === `no-space ${folder}`) ? [folder] : [],
     ),
   );
+  // Tampered and unreadable definitions have findings of their own.
+  const unprotected = rows.filter(
+    (row) => row.live && isActive(row.state) && !row.protected && !isSpoilt(row),
+  );
   return [
     ...rows.filter((row) => row.runningOn.length > 1).map(runningTwice),
     ...paused,
@@ -34,18 +38,17 @@ export function vmProblems(rows: VmRow[], storage: readonly VmStorageRow[] = [])
       'Sync the home hosts now. If that does not help, check the quorum disk.',
     ),
     ...summary(
-      // Tampered and unreadable definitions are already reported above.
-      rows.filter(
-        (row) =>
-          row.live &&
-          isActive(row.state) &&
-          !row.protected &&
-          !isSpoilt(row) &&
-          !row.shown.vm.protection.alone,
-      ),
+      unprotected.filter(({ shown }) => !shown.vm.protection.alone),
       'vms-unprotected',
       (count) => `${count} could not start on another host`,
       'VMs that can run on only one host stay down when that host fails.',
+      'Virtual machines shows why, and what to do.',
+    ),
+    ...summary(
+      unprotected.filter(({ shown }) => shown.vm.protection.alone),
+      'vms-unprotected',
+      (count) => `${count} may not be started again`,
+      'Such a VM may stay off after a crash or a reboot.',
       'Virtual machines shows why, and what to do.',
     ),
   ];
