@@ -53,7 +53,8 @@ describe('the state after events', () => {
       data: { hostId: 'kvm2', section: 'load', at: T0, data: { cores: 'many' } },
     });
     expect(bad.sections.load.kvm2?.cores).toBe(16);
-    expect(bad.unreadable.kvm2?.id).toBe('section-unreadable');
+    const other = { hostId: 'kvm2', section: 'vms', at: T0, data: bad.sections.vms.kvm2 };
+    expect(apply(bad, { name: 'host.section', data: other }).unreadable.kvm2?.id).toBe('section-unreadable');
     const good = apply(bad, {
       name: 'host.section',
       data: { hostId: 'kvm2', section: 'load', at: T0, data: load() },

@@ -203,7 +203,8 @@ function takeSection(
             [hostId]: followRates(taskRates[hostId] ?? {}, (parsed.data as Sections['backups']).tasks, at),
           }
         : taskRates,
-    unreadable: hostId in state.unreadable ? without(state.unreadable, hostId) : state.unreadable,
+    unreadable:
+      state.unreadable[hostId]?.subject === name ? without(state.unreadable, hostId) : state.unreadable,
   };
 }
 
