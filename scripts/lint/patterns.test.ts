@@ -16,3 +16,10 @@ test.each([
 ])('%s with %j has %i problems', (path, source, problems) => {
   expect(refusedPatterns(`src/host/${path}`, source)).toHaveLength(problems);
 });
+
+test.each([
+  ['hosts/A.tsx', 'cluster.view.alone || point.ofVmware || known.workstation', 3],
+  ['vmware/hosts/A.tsx', 'known?.workstation', 0],
+])('the screen %s with %j has %i problems', (path, source, problems) => {
+  expect(refusedPatterns(`src/ui/features/${path}`, source)).toHaveLength(problems);
+});

@@ -56,6 +56,16 @@ const rules: readonly Rule[] = [
     refused: /\.(toSorted|toReversed|toSpliced)\(/g,
     why: 'hosts run this on Node 18, which lacks that method; copy the list first',
   },
+  {
+    files: /^src\/ui\//,
+    refused: /\b(ofVmware|isAlone|view\??\.alone)\b/g,
+    why: 'ask src/health/site/abilities.ts, or the row, for what it can do',
+  },
+  {
+    files: /^src\/ui\/(?!features\/(vmware|vms\/rows)\/)/,
+    refused: /\bknown\??\.workstation\b/g,
+    why: 'only the rows, and the dialogs that set VMware hosts up, may tell Workstation from ESXi',
+  },
   { files: plainFolders, refused: /\.\.\.\{/g, why: 'write the properties out in place of ...{ a, b }' },
   {
     files: plainFolders,

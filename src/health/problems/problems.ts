@@ -182,8 +182,18 @@ export function problemsOf(problems: Problem[], key: string | null): Problem[] {
   return problems.filter((problem) => problem.clusterKey === key);
 }
 
-export function problemsOfHost(problems: Problem[], host: HostIdentity): Problem[] {
-  return problems.filter(({ hostId, finding }) => hostId === host.id || finding.host === host.name);
+/** Only Linux hosts have an ID. */
+export interface NamedHost {
+  id?: string;
+  name: string;
+}
+
+/** `key`: of its cluster. Another cluster may have a host of the same name. */
+export function problemsOfHost(problems: Problem[], host: NamedHost, key: string | null): Problem[] {
+  return problems.filter(
+    ({ hostId, clusterKey, finding }) =>
+      hostId === host.id || (finding.host === host.name && (key === null || clusterKey === key)),
+  );
 }
 
 /** Health of a cluster in one word. Never `ok` if no live host reports on it. */

@@ -1,6 +1,6 @@
 import { Dropdown, DropdownItem, DropdownList, MenuToggle } from '@patternfly/react-core';
 import { EllipsisVIcon } from '@patternfly/react-icons';
-import { useState } from 'react';
+import { Fragment, type ReactNode, useState } from 'react';
 
 export interface ActionMenuItem {
   label: string;
@@ -11,7 +11,9 @@ export interface ActionMenuItem {
 }
 
 interface ActionMenuProps {
-  items: readonly ActionMenuItem[];
+  items?: readonly ActionMenuItem[];
+  /** A list in place of `items`. It is made anew each time the menu opens. */
+  children?: ReactNode;
   /** Text of the button. Without it, the button shows three dots. */
   text?: string | undefined;
   /** For screen readers, if the text alone is not enough: "Actions for n1". */
@@ -21,7 +23,8 @@ interface ActionMenuProps {
 }
 
 /** A button that opens a menu of actions. */
-export function ActionMenu({ items, text, label, size = 'default', isDisabled = false }: ActionMenuProps) {
+export function ActionMenu(props: ActionMenuProps) {
+  const { items = [], children, text, label, size = 'default', isDisabled = false } = props;
   /** Stays as it was opened: an entry must not move while the admin clicks on it. Null while closed. */
   const [opened, setOpened] = useState<readonly ActionMenuItem[] | null>(null);
   const setOpen = (isOpen: boolean) => setOpened(isOpen ? items : null);
@@ -50,13 +53,17 @@ export function ActionMenu({ items, text, label, size = 'default', isDisabled = 
         </MenuToggle>
       )}
     >
-      <DropdownList>
-        {(opened ?? items).map(({ label: name, ...item }) => (
-          <DropdownItem key={name} {...item}>
-            {name}
-          </DropdownItem>
-        ))}
-      </DropdownList>
+      {children ? (
+        <Fragment key={String(open)}>{children}</Fragment>
+      ) : (
+        <DropdownList>
+          {(opened ?? items).map(({ label: name, ...item }) => (
+            <DropdownItem key={name} {...item}>
+              {name}
+            </DropdownItem>
+          ))}
+        </DropdownList>
+      )}
     </Dropdown>
   );
 }

@@ -8,6 +8,7 @@ export type Route =
   | { screen: 'start' }
   | { screen: 'cluster'; key: string; tab: ClusterTab }
   | { screen: 'vm'; key: string; uuid: string }
+  | { screen: 'vmware-host'; key: string; name: string }
   | { screen: 'failover'; key: string; id: string }
   | { screen: 'restore-points'; key: string; repository: string; uuid: string }
   /** What to show of a VM: its screen or its serial console. */
@@ -29,6 +30,7 @@ export function parseRoute(hash: string): Route {
   switch (screen) {
     case 'clusters': {
       if (argument === undefined) return { screen: 'start' };
+      if (tab === 'hosts' && id !== undefined) return { screen: 'vmware-host', key: argument, name: id };
       if (tab === 'history' && id !== undefined) return { screen: 'failover', key: argument, id };
       if (tab === 'backups' && id !== undefined && uuid !== undefined)
         return { screen: 'restore-points', key: argument, repository: id, uuid };
@@ -66,6 +68,8 @@ export function routeHref(route: Route): string {
       return `#/clusters/${encodeURIComponent(route.key)}/${route.tab}`;
     case 'vm':
       return `#/clusters/${encodeURIComponent(route.key)}/vms/${encodeURIComponent(route.uuid)}`;
+    case 'vmware-host':
+      return `#/clusters/${encodeURIComponent(route.key)}/hosts/${encodeURIComponent(route.name)}`;
     case 'failover':
       return `#/clusters/${encodeURIComponent(route.key)}/history/${encodeURIComponent(route.id)}`;
     case 'restore-points':

@@ -10,6 +10,7 @@ import { HostLogScreen } from '../features/host-log/HostLogScreen.tsx';
 import { ClusterHostsScreen } from '../features/hosts/ClusterHostsScreen.tsx';
 import { FreeHostsScreen } from '../features/hosts/FreeHostsScreen.tsx';
 import { HostScreen } from '../features/hosts/HostScreen.tsx';
+import { VmwareHostScreen } from '../features/hosts/VmwareHostScreen.tsx';
 import { NotificationsScreen } from '../features/notifications/NotificationsScreen.tsx';
 import { ActivityScreen } from '../features/operations/ActivityScreen.tsx';
 import { OverviewScreen } from '../features/overview/OverviewScreen.tsx';
@@ -38,6 +39,7 @@ export function ScreenSwitch() {
       return <StartScreen />;
     case 'cluster':
     case 'vm':
+    case 'vmware-host':
     case 'failover':
     case 'restore-points':
       return <ClusterScreen key={routeHref(route)} route={route} />;
@@ -72,6 +74,7 @@ function ClusterScreen({
   const cluster = useConsole(selectClusters).find(({ key }) => key === route.key);
   if (cluster === undefined) return <UnknownPlace what="cluster" />;
   if (route.screen === 'vm') return <VmPage cluster={cluster} uuid={route.uuid} />;
+  if (route.screen === 'vmware-host') return <VmwareHostScreen cluster={cluster} name={route.name} />;
   if (route.screen === 'failover') return <RecordScreen cluster={cluster} id={route.id} />;
   if (route.screen === 'restore-points')
     return <PointsScreen cluster={cluster} uuid={route.uuid} repository={route.repository} />;

@@ -22,6 +22,12 @@ export const vmwareShots: readonly Shot[] = [
   { name: 'vmware-vms', scenario: 'esxiFailed', hash: vms },
   { name: 'vmware-vm', scenario: 'vmwareProtected', hash: `${vms}/uuid-crm` },
   { name: 'vmware-troubled', scenario: 'vmwareTroubled', hash },
+  {
+    name: 'vmware-host',
+    scenario: 'vmwareTroubled',
+    hash: hosts,
+    prepare: (page) => page.getByRole('main').getByRole('link', { name: 'esxi-2' }).click(),
+  },
   { name: 'vmware-thousands', scenario: 'vmwareThousands', hash: vms },
   { name: 'vmware-overview', scenario: 'vmwareTroubled', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'vmware-protected', scenario: 'vmwareProtected', hash: hosts },

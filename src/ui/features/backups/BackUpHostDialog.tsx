@@ -2,6 +2,7 @@ import { Button } from '@patternfly/react-core';
 import { type ReactNode, useMemo, useState } from 'react';
 import { noBackups } from '../../../contract/backups/backup.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import { selectBackups } from '../../../health/site/backups.ts';
 import { selectClusters } from '../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../health/site/hosts.ts';
@@ -22,7 +23,7 @@ const words = texts.singleHost;
 const reportsMs = 60_000;
 
 const clusterOf = (state: ConsoleState, hostId: string) =>
-  selectClusters(state).find(({ view, viewFrom }) => view.alone === true && viewFrom.id === hostId);
+  selectClusters(state).find((site) => !siteAbilities(site).hasQuorum && site.viewFrom.id === hostId);
 
 /** The ID under which a single host can be given backup settings. Undefined until then. */
 function readyId(state: ConsoleState, hostId: string): string | undefined {

@@ -63,13 +63,13 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
   const { cluster, backups, isRecovery = false, install, vms, close } = props;
   const isEmbedded = cluster?.viewFrom.embedded === true;
   const members = cluster?.view.members.map((member) => member.name) ?? [];
-  const isAlone = members.length < 2;
+  const isShared = members.length > 1;
   const { repositories } = backups.settings;
   // Stays as it was opened: another admin may create the first repository meanwhile.
   const [isFirst] = useState(repositories.length === 0);
   const call = useCall();
   const hasJob = isFirst && !isRecovery;
-  const hostsOf = (found: readonly SeenPlace[]) => (isAlone ? found.map(({ host }) => host) : members);
+  const hostsOf = (found: readonly SeenPlace[]) => (isShared ? members : found.map(({ host }) => host));
   const [name, setName] = useState(isFirst ? words.nameOfFirst : '');
   const [form, setForm] = useState<PlaceForm>({
     kind: 'folder',
@@ -191,9 +191,9 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
     ? words.recoveryWhat
     : !isFirst
       ? words.anotherWhat
-      : isAlone
-        ? words.firstAlone
-        : words.firstWhat;
+      : isShared
+        ? words.firstWhat
+        : words.firstAlone;
   const isMissed = seen !== null && missing(seen, hostsOf(seen)).length > 0;
   const warnings = warningsOf(seen ?? []);
   const slow = seen === null ? undefined : slowRate(seen);
@@ -216,7 +216,7 @@ export function RepositoryDialog(props: RepositoryDialogProps) {
         clusterId={cluster?.id ?? ''}
         hostId={install?.hostId ?? cluster?.viewFrom.id ?? ''}
         isRecovery={isRecovery}
-        isAlone={isAlone}
+        isShared={isShared}
         takenDisks={repositories.flatMap(({ folder }) => parseDiskPlace(folder) ?? [])}
         form={form}
         problems={problems}

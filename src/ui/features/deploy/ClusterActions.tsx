@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { CallOutput } from '../../../contract/console-api/consoleApi.ts';
+import { type SiteAction, siteAbilities } from '../../../health/site/abilities.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { ActionMenu } from '../../components/ActionMenu.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
@@ -17,8 +18,6 @@ import { texts } from './texts/index.ts';
 
 const words = texts.actions;
 
-type Dialog = 'add-host' | 'fence-test' | 'remove' | 'shrink' | null;
-
 /** Actions on a whole cluster. Minime does not change a cluster that it did not deploy. */
 export function ClusterActions({ cluster }: { cluster: Cluster }) {
   // If only some hosts are read-only, Minime asks the others.
@@ -32,8 +31,8 @@ export function ClusterActions({ cluster }: { cluster: Cluster }) {
 
 function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: string }) {
   const call = useCall();
-  const [dialog, setDialog] = useState<Dialog>(null);
-  const close = () => setDialog(null);
+  const [dialog, setDialog] = useState<SiteAction | null>(null);
+  const opened = { cluster, clusterId, close: () => setDialog(null) };
   const offersUpdate = useConsole(needsUpdate(cluster));
   // The embedded cluster has a fixed number of hosts. It can be removed from its hosts only if Minime
   // deployed it there, not if they came with high availability.
@@ -50,24 +49,22 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
     else setReview(changes);
   });
   const error = verify.error ?? update.error;
-  const isAlone = cluster.view.alone === true;
-  const remove = deployed
-    ? [
-        {
-          label: isAlone ? words.removeAlone : words.remove,
-          isDanger: true,
-          onClick: () => setDialog('remove'),
-        },
-      ]
-    : [];
-  const items = isAlone
-    ? [...(embedded ? [] : [{ label: words.grow, onClick: () => navigate({ screen: 'deploy' }) }]), ...remove]
-    : [
-        ...(embedded ? [] : [{ label: words.addHost, onClick: () => setDialog('add-host') }]),
-        { label: words.testFencing, onClick: () => setDialog('fence-test') },
-        ...(embedded ? [] : [{ label: words.shrink, isDanger: true, onClick: () => setDialog('shrink') }]),
-        ...remove,
-      ];
+  const { actions, noun } = siteAbilities(cluster);
+  const inMenu = {
+    verify: false,
+    testFencing: true,
+    remove: deployed,
+    addHost: !embedded,
+    grow: !embedded,
+    shrink: !embedded,
+  };
+  const items = actions
+    .filter((action) => inMenu[action])
+    .map((action) => ({
+      label: action === 'remove' ? texts.removal[noun].action : words[action],
+      isDanger: action === 'remove' || action === 'shrink',
+      onClick: () => (action === 'grow' ? navigate({ screen: 'deploy' }) : setDialog(action)),
+    }));
   return (
     <>
       {offersUpdate ? (
@@ -75,26 +72,20 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
           {words.update}
         </Button>
       ) : null}
-      {isAlone ? null : (
+      {actions.includes('verify') && (
         <Button variant="secondary" isLoading={verify.pending} onClick={() => void verify.run()}>
           {words.verify}
         </Button>
       )}
-      {items.length === 0 ? null : <ActionMenu text={isAlone ? words.menuAlone : words.menu} items={items} />}
+      {items.length === 0 ? null : <ActionMenu text={words.menu[noun]} items={items} />}
       {error === null ? null : <ErrorNotice error={error} />}
       {review === null ? null : (
         <UpdateReviewDialog review={review} update={startUpdate} close={() => setReview(null)} />
       )}
-      {dialog === 'add-host' ? (
-        <AddClusterHostDialog cluster={cluster} clusterId={clusterId} close={close} />
-      ) : null}
-      {dialog === 'fence-test' ? (
-        <FenceTestDialog cluster={cluster} clusterId={clusterId} close={close} />
-      ) : null}
-      {dialog === 'shrink' ? <ShrinkDialog cluster={cluster} clusterId={clusterId} close={close} /> : null}
-      {dialog === 'remove' ? (
-        <RemoveClusterDialog cluster={cluster} clusterId={clusterId} close={close} />
-      ) : null}
+      {dialog === 'addHost' ? <AddClusterHostDialog {...opened} /> : null}
+      {dialog === 'testFencing' ? <FenceTestDialog {...opened} /> : null}
+      {dialog === 'shrink' ? <ShrinkDialog {...opened} /> : null}
+      {dialog === 'remove' ? <RemoveClusterDialog {...opened} /> : null}
     </>
   );
 }

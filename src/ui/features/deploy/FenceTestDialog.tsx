@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import { isActive } from '../../../contract/vm/vm.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
 import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { ConfirmByTyping } from '../../components/dialogs/ConfirmByTyping.tsx';
+import { type ClusterDialogProps } from '../../components/dialogs/dialogProps.ts';
 import { SelectField } from '../../components/fields/SelectField.tsx';
 import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
@@ -10,13 +10,7 @@ import { texts } from './texts/index.ts';
 
 const words = texts.fenceTest;
 
-interface FenceTestDialogProps {
-  cluster: Cluster;
-  clusterId: string;
-  close: () => void;
-}
-
-export function FenceTestDialog({ cluster, clusterId, close }: FenceTestDialogProps) {
+export function FenceTestDialog({ cluster, clusterId, close }: ClusterDialogProps) {
   const call = useCall();
   const rows = vmRowsOf(useConsole(selectVmRows), cluster.key);
   // Stay as the dialog was opened: the field would show another host than the selected one if that went down.

@@ -2,6 +2,7 @@ import { Button, FormGroup, FormSelect, FormSelectOption } from '@patternfly/rea
 import { useId, useState } from 'react';
 import type { RehearsedFailure } from '../../../contract/console-api/calls/clusterCalls.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { selectVmRows, vmRowsOf } from '../../../health/site/vms.ts';
 import { runsNow, selectVmware } from '../../../health/site/vmware.ts';
@@ -36,7 +37,7 @@ function Drill({ cluster, clusterId }: { cluster: Cluster; clusterId: string }) 
   const vmware = useConsole((state) => selectVmware(state)[cluster.key]);
   const members = cluster.view.members.filter((member) => member.online).map(({ name }) => name);
   const guarded = (vmware?.hosts ?? []).filter(({ live, known }) => live && known.protected);
-  const online = [...(cluster.view.alone ? [] : members), ...guarded.map(({ name }) => name)];
+  const online = [...(siteAbilities(cluster).failsOver ? members : []), ...guarded.map(({ name }) => name)];
   const running = (name: string) =>
     (vmware?.vms.filter((vm) => vm.host.name === name && runsNow(vm)).length ?? 0) +
     rows.filter((row) => isActive(row.state) && row.runningOn.some((host) => host.name === name)).length;

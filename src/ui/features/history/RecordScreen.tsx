@@ -1,4 +1,5 @@
 import { Alert, Bullseye, Spinner } from '@patternfly/react-core';
+import { platformAbilities } from '../../../health/site/abilities.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { type FailoverState, selectFailovers } from '../../../health/site/failovers.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
@@ -47,7 +48,7 @@ export function RecordScreen({ cluster, id }: { cluster: Cluster; id: string }) 
         <>
           {state === 'interrupted' ? (
             <Alert variant="warning" isInline component="p" title={words.notFinished}>
-              {record.ofVmware ? words.notFinishedEsxi : words.notFinishedWhy}
+              {platformAbilities(record).hasQuorumDisk ? words.notFinishedWhy : words.notFinishedEsxi}
             </Alert>
           ) : null}
           <p className="mm-dim">{texts.failovers.kinds[record.kind]}</p>

@@ -14,7 +14,7 @@ import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { ProtectButton } from '../vmware/failover/ProtectDialog.tsx';
 import { LogInDialog } from '../vmware/hosts/LogInDialog.tsx';
 import { WorkstationLogInDialog } from '../vmware/hosts/WorkstationLogInDialog.tsx';
-import { screen as ofVmware } from '../vmware/texts/hosts.ts';
+import { screen as vmwareWords } from '../vmware/texts/hosts.ts';
 import { HostsTable } from './list/HostsTable.tsx';
 import { hostLines } from './list/hostLines.ts';
 import { useHosts } from './list/inventoryHost.ts';
@@ -33,8 +33,8 @@ export function ClusterHostsScreen({ cluster }: { cluster: Cluster }) {
   const close = () => setAdding(null);
   const kinds = [
     { label: words.addLinux, onClick: () => setAdding('linux') },
-    { label: ofVmware.add, onClick: () => setAdding('esxi') },
-    { label: ofVmware.addWorkstation, onClick: () => setAdding('workstation') },
+    { label: vmwareWords.add, onClick: () => setAdding('esxi') },
+    { label: vmwareWords.addWorkstation, onClick: () => setAdding('workstation') },
   ];
   return (
     <Screen

@@ -2,6 +2,7 @@ import { Button } from '@patternfly/react-core';
 import { PlusCircleIcon, ServerIcon } from '@patternfly/react-icons';
 import { useState } from 'react';
 import { problemsOf, selectProblems } from '../../../health/problems/problems.ts';
+import { canGrow } from '../../../health/site/abilities.ts';
 import { selectClusters, selectFreeHosts } from '../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { FindingLine } from '../../components/findings/FindingLine.tsx';
@@ -30,7 +31,7 @@ export function FreeHostsScreen() {
   const [adding, setAdding] = useState(false);
   // Stays open while the host becomes a single host, and so leaves this list.
   const [settingUp, setSettingUp] = useState<{ host: HostIdentity; isRecovery: boolean } | null>(null);
-  const canCluster = hosts.length + Number(clusters.some(({ view }) => view.alone)) > 1;
+  const canCluster = hosts.length + Number(clusters.some(canGrow)) > 1;
   const able = hosts.filter((host) => refusal(host, null, false) === null);
   return (
     <Screen

@@ -1,3 +1,4 @@
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import { HostButtons } from './actions/HostButtons.tsx';
 import { HostFrame, type HostWithCluster } from './HostFrame.tsx';
 import { MovedAwayPanel } from './moves/MovedAwayPanel.tsx';
@@ -25,8 +26,8 @@ export function HostScreen({ hostId }: { hostId: string }) {
 }
 
 function HostState({ host, cluster, row }: HostWithCluster) {
-  const isAlone = cluster?.view.alone === true;
-  const links = isAlone ? undefined : row?.view?.links;
+  const { hasQuorum } = siteAbilities(cluster);
+  const links = hasQuorum ? row?.view?.links : undefined;
   return (
     <>
       <HostProblems host={host} cluster={cluster} />
@@ -43,7 +44,7 @@ function HostState({ host, cluster, row }: HostWithCluster) {
         <div className="mm-column">
           <ConnectionPanel host={host} />
           {links === undefined ? null : <HostLinksPanel links={links} live={host.freshness === 'live'} />}
-          {cluster === null || isAlone ? null : <HostQuorumDisks host={host} />}
+          {hasQuorum ? <HostQuorumDisks host={host} /> : null}
           <SystemPanel host={host} />
           <UpdatesPanel key={host.id} host={host} cluster={cluster} />
         </div>

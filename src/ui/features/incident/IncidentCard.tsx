@@ -4,6 +4,7 @@ import { expectedFencingS } from '../../../contract/cluster/fencingTime.ts';
 import type { ShownIncident } from '../../../health/problems/concerns.ts';
 import type { Incident } from '../../../health/problems/incidents.ts';
 import type { Problem } from '../../../health/problems/problems.ts';
+import { platformAbilities } from '../../../health/site/abilities.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { UnfencedHost } from '../../../health/site/failovers.ts';
 import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
@@ -45,6 +46,7 @@ export function IncidentCard({ cluster, shown, isHidden }: IncidentCardProps) {
     return <Waiting {...{ cluster, unfenced, consequences, isHidden }} vms={incident.vms.length} />;
   }
   const facts = incidentFacts(incident, now);
+  const { fencesFirst, movesHome } = platformAbilities(failover);
   const places = placesText(incident);
   const next = nextWords(incident, { quorate: cluster.view.quorate, movesHomeAutomatically });
   return (
@@ -69,11 +71,8 @@ export function IncidentCard({ cluster, shown, isHidden }: IncidentCardProps) {
       {places === '' ? null : <p>{places}</p>}
       <IncidentVms cluster={cluster} incident={incident} />
       {next === '' ? null : <p>{next}</p>}
-      {failover?.ofVmware ? (
-        <ConfirmEsxiOff cluster={cluster} incident={incident} />
-      ) : (
-        <HomeButtons cluster={cluster} incident={incident} />
-      )}
+      {fencesFirst ? null : <ConfirmEsxiOff cluster={cluster} incident={incident} />}
+      {movesHome ? <HomeButtons cluster={cluster} incident={incident} /> : null}
       <Consequences cluster={cluster} problems={consequences} isBeingHandled={stage !== 'over'} />
     </Card>
   );

@@ -2,6 +2,7 @@ import { downSince } from '../../../contract/cluster/failover.ts';
 import { listed } from '../../../contract/listed.ts';
 import { lossInWords } from '../../../contract/vm/replicas.ts';
 import type { Incident } from '../../../health/problems/incidents.ts';
+import { platformAbilities } from '../../../health/site/abilities.ts';
 import type { UnfencedHost } from '../../../health/site/failovers.ts';
 import { formatDuration, formatSpan } from '../../components/format.ts';
 import type { Tone } from '../../components/status/Status.tsx';
@@ -67,7 +68,8 @@ export function incidentFacts(incident: Incident, now: number): Fact[] {
   const facts: Fact[] = [];
   if (how.length > 0) {
     const text = times?.fenced === undefined ? how.join('; ') : words.fenced(atMoment(times.fenced, now));
-    facts.push({ tone: failover?.ofVmware && times?.fenced === undefined ? 'info' : 'ok', text });
+    const isFenced = platformAbilities(failover).fencesFirst || times?.fenced !== undefined;
+    facts.push({ tone: isFenced ? 'ok' : 'info', text });
   }
   if (stage === 'over' && wanted > 0)
     facts.push({ tone: running === wanted ? 'ok' : 'warning', text: words.runningAgain(running, wanted) });
@@ -131,8 +133,8 @@ export function nextWords(
       return vms.length > 0 ? words.notBegun : words.gone;
     case 'over': {
       const moved = stateCount(incident, 'away') > 0;
-      const ofKvm = movesHomeAutomatically ? words.homeAutomatically : words.homeByYou;
-      const home = moved ? [failover?.ofVmware ? words.stay : ofKvm] : [];
+      const how = movesHomeAutomatically ? words.homeAutomatically : words.homeByYou;
+      const home = moved ? [platformAbilities(failover).movesHome ? how : words.stay] : [];
       const next = failover?.drill === true ? words.afterDrill : words.findOut;
       if (absent.length > 0) return [next(listed(absent), absent.length), ...home].join(' ');
       return moved ? [words.back(listed(hosts), hosts.length), ...home].join(' ') : '';

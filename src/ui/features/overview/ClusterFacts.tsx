@@ -1,5 +1,6 @@
 import { isOutdated } from '../../../contract/vm/copies.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import { isUpToDate, selectBackups } from '../../../health/site/backups.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { type LinkSummary, linkSummaries } from '../../../health/site/heartbeat.ts';
@@ -21,10 +22,11 @@ const words = texts.facts;
 /** The cluster in one strip: quorum, links, disks, VMs, backups. */
 export function ClusterFacts({ cluster }: { cluster: Cluster }) {
   const { view, viewFrom } = cluster;
+  const { hasQuorum } = siteAbilities(cluster);
   const live = viewFrom.freshness === 'live';
   return (
     <section className="mm-facts" aria-label={words.title}>
-      {view.alone ? null : (
+      {hasQuorum && (
         <>
           <Fact name={words.quorum}>
             {live ? <Quorum cluster={cluster} /> : <StaleBadge since={viewFrom.staleSince} />}
@@ -52,7 +54,7 @@ export function ClusterFacts({ cluster }: { cluster: Cluster }) {
       <Fact name={words.backups}>
         <BackupCount cluster={cluster} />
       </Fact>
-      {view.alone ? <BackupOutlook cluster={cluster} /> : null}
+      {hasQuorum ? null : <BackupOutlook cluster={cluster} />}
     </section>
   );
 }

@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import { type ShownIncident, selectConcerns } from '../../../health/problems/concerns.ts';
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
@@ -9,6 +10,7 @@ import { useConsole } from '../../store/ConsoleContext.tsx';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { HostsTable } from '../hosts/list/HostsTable.tsx';
 import { useHosts } from '../hosts/list/inventoryHost.ts';
+import { VmsPanel } from '../hosts/VmsPanel.tsx';
 import { IncidentCard } from '../incident/IncidentCard.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { VirtualIpsPanel } from '../virtual-ips/VirtualIpsPanel.tsx';
@@ -22,7 +24,6 @@ import { QuorumDisksPanel } from './QuorumDisksPanel.tsx';
 import { ReadinessPanel } from './ReadinessPanel.tsx';
 import { texts } from './texts.ts';
 import { VmStoragePanel } from './VmStoragePanel.tsx';
-import { VmsPanel } from './VmsPanel.tsx';
 
 const none: readonly ShownIncident[] = [];
 
@@ -42,6 +43,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
         <a href={routeHref({ screen: 'hosts' })}>{texts.problems.ifLost}</a>
       </Screen>
     );
+  const { hasQuorum } = siteAbilities(cluster);
   const failed = lastKnown.filter(({ word }) => word === null);
   return (
     <Screen
@@ -61,17 +63,17 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
         <div className="mm-column">
           <HostsPanel cluster={cluster} />
           <ReadinessPanel cluster={cluster} />
-          {cluster.view.alone ? null : <QuorumDisksPanel cluster={cluster} />}
+          {hasQuorum ? <QuorumDisksPanel cluster={cluster} /> : null}
           <VmStoragePanel cluster={cluster} />
         </div>
-        {cluster.view.alone ? (
-          <VmsPanel clusterKey={cluster.key} />
-        ) : (
+        {hasQuorum ? (
           <div className="mm-column">
             <HeartbeatPanel cluster={cluster} />
             <FencingPanel cluster={cluster} />
             <VirtualIpsPanel cluster={cluster} />
           </div>
+        ) : (
+          <VmsPanel clusterKey={cluster.key} />
         )}
       </div>
     </Screen>

@@ -3,6 +3,7 @@ import { useId, useState } from 'react';
 import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
 import { refusalText, staysDownText } from '../../../contract/cluster/planText.ts';
 import { isOfFamily } from '../../../contract/findingIds.ts';
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
@@ -22,8 +23,8 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
   const live = cluster.viewFrom.freshness === 'live';
   const esxi = useConsole((state) => selectVmware(state)[cluster.key]?.hosts) ?? [];
   const guarded = esxi.filter(({ known }) => known.protected);
-  const isAlone = cluster.view.alone === true;
-  if (cluster.id === null || (isAlone && guarded.length === 0)) return null;
+  const { failsOver } = siteAbilities(cluster);
+  if (cluster.id === null || (!failsOver && guarded.length === 0)) return null;
   if (readiness === undefined || !live) {
     return (
       <Panel title={words.title} tour="readiness">
@@ -36,7 +37,7 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
   const reportedHosts = new Set(readiness.hosts.map(({ host }) => host));
   const unreportedHosts = [
     ...cluster.hosts
-      .filter(({ member }) => !isAlone && member?.online === true)
+      .filter(({ member }) => failsOver && member?.online === true)
       .map(({ name }) => ({ name, why: words.vmsUnknown })),
     ...guarded.map(({ name, known, silent }) => ({
       name,

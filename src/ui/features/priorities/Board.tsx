@@ -1,5 +1,6 @@
 import { Tab, Tabs, TabTitleText } from '@patternfly/react-core';
 import { memo, useMemo, useState } from 'react';
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
 import { boundForKvm } from '../../../planner/vmware/planInput.ts';
@@ -40,25 +41,22 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   const [carry, setCarry] = useState<Carry | null>(null);
   const all = usePolicyHosts(cluster);
   const hosts = useMemo(() => all.map(({ name }) => name), [all]);
-  // Nothing takes over from a single Linux host.
-  const mayFail = useMemo(
-    () => all.filter(({ isEsxi }) => isEsxi || !cluster.view.alone),
-    [all, cluster.view.alone],
-  );
-  const isAlone = mayFail.length === 0;
+  const { failsOver } = siteAbilities(cluster);
+  const mayFail = useMemo(() => all.filter(({ isEsxi }) => isEsxi || failsOver), [all, failsOver]);
+  const hasFailover = mayFail.length > 0;
   const running = useMemo(() => runningByHost(vms.rows), [vms.rows]);
   // As text, so that new load figures do not ask for a new forecast.
   const failing = failedHosts(state.failed, mayFail, running).join('\n');
   const failed = useMemo(() => (failing === '' ? [] : failing.split('\n')), [failing]);
-  const ofVmware = useConsole((now) => selectVmware(now)[cluster.key]);
-  const toKvm = boundForKvm(ofVmware?.hosts ?? [], Object.keys(ofVmware?.settings.toKvm ?? {}));
+  const vmware = useConsole((now) => selectVmware(now)[cluster.key]);
+  const toKvm = boundForKvm(vmware?.hosts ?? [], Object.keys(vmware?.settings.toKvm ?? {}));
   const carriedTo = carry?.change ?? null;
   const preview = useMemo(() => {
     if (carriedTo === null) return policy;
     const applied = applyChange(policy, carriedTo);
     return 'policy' in applied ? applied.policy : policy;
   }, [policy, carriedTo]);
-  const whatIf = useForecast(isAlone ? null : cluster.id, preview, inForce.policy, failed);
+  const whatIf = useForecast(hasFailover ? cluster.id : null, preview, inForce.policy, failed);
   const aboutCarried = () => {
     if (carry === null || carriedTo === null) return null;
     const moved = common.vms(carry.vms, vms.nameOf);
@@ -68,9 +66,9 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   };
   const about = aboutCarried() ?? (edited ? texts.about.draft : texts.about.current);
   return (
-    <div className={isAlone ? 'mm-prio-screen mm-prio-alone' : 'mm-prio-screen'}>
+    <div className={hasFailover ? 'mm-prio-screen' : 'mm-prio-screen mm-prio-alone'}>
       <div className="mm-panel mm-prio-main">
-        <TabStrip tab={tab} setTab={setTab} isAlone={isAlone} />
+        <TabStrip tab={tab} setTab={setTab} hasFailover={hasFailover} />
         <section id={PANEL} role="tabpanel" aria-label={common.parts[tab]} className="mm-prio-tabpanel">
           {tab === 'order' ? (
             <PriorityList
@@ -93,7 +91,7 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
           )}
         </section>
       </div>
-      {isAlone ? null : (
+      {hasFailover && (
         <WhatIfPanel
           whatIf={whatIf}
           policy={policy}
@@ -113,16 +111,16 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
 const TabStrip = memo(function TabStrip({
   tab,
   setTab,
-  isAlone,
+  hasFailover,
 }: {
   tab: TabName;
   setTab: (tab: TabName) => void;
-  isAlone: boolean;
+  hasFailover: boolean;
 }) {
   return (
     <Tabs aria-label={texts.tabs} activeKey={tab} onSelect={(_event, key) => setTab(key as TabName)}>
       {Object.entries(common.parts)
-        .filter(([key]) => !isAlone || key !== 'failover')
+        .filter(([key]) => hasFailover || key !== 'failover')
         .map(([key, name]) => (
           <Tab key={key} eventKey={key} tabContentId={PANEL} title={<TabTitleText>{name}</TabTitleText>} />
         ))}

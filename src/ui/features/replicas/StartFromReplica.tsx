@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
-import { type HeldReplica } from '../../../contract/vm/replicas.ts';
+import { platformAbilities } from '../../../health/site/abilities.ts';
+import { type StartableReplica, startableReplicas } from '../../../health/site/startableReplicas.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
@@ -11,7 +12,6 @@ import { texts } from './texts.ts';
 import { useReplicas } from './useReplicas.ts';
 
 const words = texts.start;
-type Offered = HeldReplica & { node: string; on?: string | undefined };
 
 /** A button for each of these VMs whose host is out of touch, and of which another has a replica. */
 export function StartFromReplica({
@@ -24,31 +24,13 @@ export function StartFromReplica({
   uuids: readonly string[];
 }) {
   const sections = useReplicas(clusterKey);
-  const [chosen, setChosen] = useState<Offered | null>(null);
+  const [chosen, setChosen] = useState<StartableReplica | null>(null);
   const vmware = useConsole((state) => selectVmware(state)[clusterKey]);
-  const onEsxi = (vmware?.vms ?? []).flatMap(({ uuid, lastUuid, name, host, replica }) =>
-    replica?.lossS === undefined || host.live
-      ? []
-      : {
-          uuid: lastUuid ?? uuid,
-          name,
-          from: host.name,
-          ofVmware: true as const,
-          on: replica.host,
-          node: vmware?.keeper?.name ?? '',
-        },
-  );
-  const all = sections
-    .flatMap(({ host, held }) => held.map((each) => ({ ...each, node: host })))
-    .filter(
-      ({ lossS, from, ofVmware }) =>
-        !ofVmware && lossS !== undefined && !sections.some(({ host }) => host === from),
-    )
-    .toSorted((one, other) => (one.lossS ?? 0) - (other.lossS ?? 0));
+  const all = startableReplicas(sections, vmware);
   return (
     <>
       {uuids
-        .flatMap((uuid) => [...all, ...onEsxi].find((each) => each.uuid === uuid) ?? [])
+        .flatMap((uuid) => all.find((each) => each.uuid === uuid) ?? [])
         .map((replica) => (
           <Button key={replica.uuid} variant="secondary" size="sm" onClick={() => setChosen(replica)}>
             {words.button(replica.name)}
@@ -63,13 +45,14 @@ export function StartFromReplica({
 
 function StartDialog({
   clusterId,
-  replica: { uuid, name, node, from, on = node, ofVmware },
+  replica,
   close,
 }: {
   clusterId: string;
-  replica: Offered;
+  replica: StartableReplica;
   close: () => void;
 }) {
+  const { uuid, name, node, from, on = node } = replica;
   const call = useCall();
   const start = (acceptedS?: number) => call('replica.start', { clusterId, node, uuid, acceptedS });
   const { answer, error } = useAnswer(() => start(), uuid);
@@ -88,7 +71,7 @@ function StartDialog({
         <ErrorNotice error={error} />
       )}
       {answer?.warning === undefined ? (
-        <p>{words.otherwise(from, ofVmware === true)}</p>
+        <p>{words.otherwise(from, platformAbilities(replica).dropsOldDisks)}</p>
       ) : (
         <Status tone="warning">{answer.warning}</Status>
       )}

@@ -44,8 +44,8 @@ export const texts = {
     title: (vm: string, host: string) => `Start ${vm} from its replica on ${host}?`,
     asking: 'Finding out what that would lose.',
     loss: (seconds: number) => `It loses up to ${lossInWords(seconds)} of its last writes.`,
-    otherwise: (host: string, isEsxi: boolean) =>
-      `To lose nothing, bring ${host} back instead. If it returns later, it keeps the old disks${isEsxi ? '' : ' for a week'}.`,
+    otherwise: (host: string, dropsThem: boolean) =>
+      `To lose nothing, bring ${host} back instead. If it returns later, it keeps the old disks${dropsThem ? ' for a week' : ''}.`,
     action: 'Accept the loss and start',
   },
   old: {

@@ -87,9 +87,9 @@ function hostOf({ id, name, address }: HostIdentity, clusters: readonly Cluster[
 }
 
 function esxiOf({ key, name: cluster }: Cluster, vmware: ClusterVmware | undefined): Findable[] {
-  const choice: Choice = { kind: 'go', route: { screen: 'cluster', key, tab: 'hosts' } };
+  const choiceOf = (name: string): Choice => ({ kind: 'go', route: { screen: 'vmware-host', key, name } });
   return (vmware?.hosts ?? []).map(({ name, known }) =>
-    entry('hosts', name, words.esxi(cluster), choice, [known.address]),
+    entry('hosts', name, words.esxi(cluster), choiceOf(name), [known.address]),
   );
 }
 

@@ -1,5 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { selectOpenProblems } from '../../../health/problems/concerns.ts';
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import { selectClusters } from '../../../health/site/clusters.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { useTour } from './TourContext.tsx';
@@ -13,10 +14,11 @@ export function TourOffer() {
     selectOpenProblems(state).some(({ finding }) => finding.severity === 'error'),
   );
   // The tour is about failover.
-  const isAlone = useConsole(
-    (state) => selectClusters(state).length > 0 && selectClusters(state).every(({ view }) => view.alone),
-  );
-  if (seen || at !== null || isUrgent || isAlone) return null;
+  const applies = useConsole((state) => {
+    const sites = selectClusters(state);
+    return sites.length === 0 || sites.some((site) => siteAbilities(site).failsOver);
+  });
+  if (seen || at !== null || isUrgent || !applies) return null;
   return (
     <p className="mm-tour-offer">
       <span>{texts.offer}</span>

@@ -12,6 +12,7 @@ import type { Handlers } from '../../testing/scriptedBridge.ts';
 import { choose, click, confirm, dialog, giveHeights, openMenu, rowOf, type } from '../../testing/steps.ts';
 import { PointsScreen } from '../backups/points/PointsScreen.tsx';
 import { ClusterHostsScreen } from '../hosts/ClusterHostsScreen.tsx';
+import { VmwareHostScreen } from '../hosts/VmwareHostScreen.tsx';
 import { ImportButton } from '../vm-import/ImportButton.tsx';
 import { VmsScreen } from '../vms/VmsScreen.tsx';
 import { FoundEsxiDialog } from './hosts/FoundEsxiDialog.tsx';
@@ -62,6 +63,13 @@ it('never shows a silent host or its VMs as healthy, and offers nothing that the
   expect(problems()).toContain('vmware-host-silent');
   await openMenu('accounting');
   expect(screen.getByText('esxi-1 has not passed its probe').closest('button')?.disabled).toBe(true);
+});
+
+it('shows a host with its own VMs and problems', async () => {
+  await show(fixtures.vmwareTroubled(), (cluster) => <VmwareHostScreen cluster={cluster} name="esxi-2" />);
+  expect(screen.getByRole('row', { name: /phones/ }).textContent).toContain('was running');
+  expect(screen.queryByText('accounting')).toBeNull();
+  expect(screen.getByRole('region', { name: 'Problems' }).textContent).toContain('esxi-2');
 });
 
 it('knows nothing about the hosts while their keeper is out of reach', async () => {

@@ -86,6 +86,7 @@ const tabOfScreen: Partial<Record<Route['screen'], ClusterTab>> = {
   host: 'hosts',
   'host-log': 'hosts',
   'host-terminal': 'hosts',
+  'vmware-host': 'hosts',
   vm: 'vms',
   'vm-view': 'vms',
   'restore-points': 'backups',

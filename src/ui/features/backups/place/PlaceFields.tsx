@@ -19,8 +19,8 @@ interface PlaceFieldsProps {
   takenDisks: readonly string[];
   /** Embedded hosts cannot reach other machines, and have no disks for backups. */
   isEmbedded: boolean;
-  /** A single host has no disks that Pacemaker mounts. */
-  isAlone: boolean;
+  /** True if several hosts must reach it. Only then can Pacemaker mount a disk for it. */
+  isShared: boolean;
   change: (part: Partial<PlaceForm>) => void;
 }
 
@@ -28,7 +28,7 @@ const kinds: PlaceForm['kind'][] = ['folder', 'disk', 'machine'];
 
 /** Asks where to create a repository. */
 export function PlaceFields(props: PlaceFieldsProps) {
-  const { clusterId, hostId, isRecovery, takenDisks, form, problems, isEmbedded, isAlone, change } = props;
+  const { clusterId, hostId, isRecovery, takenDisks, form, problems, isEmbedded, isShared, change } = props;
   const isMachine = form.kind === 'machine';
   const folder = {
     label: words.folder,
@@ -42,11 +42,11 @@ export function PlaceFields(props: PlaceFieldsProps) {
       {isEmbedded ? null : (
         <RadioGroup label={words.where}>
           {kinds
-            .filter((kind) => !isAlone || kind !== 'disk')
+            .filter((kind) => isShared || kind !== 'disk')
             .map((kind) => (
               <Radio
                 key={kind}
-                {...(isAlone && kind === 'folder' ? words.folderAlone : words.kinds[kind])}
+                {...(!isShared && kind === 'folder' ? words.folderAlone : words.kinds[kind])}
                 isChecked={form.kind === kind}
                 onChange={() => change({ kind })}
               />
@@ -97,8 +97,8 @@ export function PlaceFields(props: PlaceFieldsProps) {
           {...folder}
           on={{ hostId }}
           use={isRecovery ? 'restore' : 'backups'}
-          proposes={isAlone || isRecovery}
-          help={isEmbedded ? words.folderEmbedded : isAlone ? words.folderHereAlone : words.folderHere}
+          proposes={!isShared || isRecovery}
+          help={isEmbedded ? words.folderEmbedded : isShared ? words.folderHere : words.folderHereAlone}
         />
       )}
     </>

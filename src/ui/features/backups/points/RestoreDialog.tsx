@@ -6,6 +6,7 @@ import {
   type PointView,
   type RestoreStart,
 } from '../../../../contract/backups/backupWork.ts';
+import { platformAbilities } from '../../../../health/site/abilities.ts';
 import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
@@ -76,13 +77,13 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const now = useNow();
   const moment = momentWord(point.at, now);
   const targets = point.disks.map(({ target }) => target);
-  const ofVmware = point.ofVmware === true;
+  const { hasKvmPlace, restoresOnVmware } = platformAbilities(point);
   const original = vmware?.vms.find(({ uuid }) => uuid === vm.uuid);
   const esxi = useEsxiPlace(vmware, original);
   const networks = useNetworks(portGroupsOf(vmware, original), vmware?.settings.networks ?? {}, false);
   const kinds = restoreChoices({
     ...{ name: vm.name, isGone, isOnEsxi, moment, age: formatSpan(now - point.at) },
-    esxi: ofVmware ? esxi : undefined,
+    esxi: restoresOnVmware ? esxi : undefined,
   });
   // What changes nothing that exists. A rollback discards what the VM has written since.
   const [selected, setSelected] = useState<{ kind: RestoreForm['kind']; isGone: boolean }>({
@@ -94,7 +95,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const kind = isUnsafe || !kinds.some((each) => each.kind === selected.kind) ? 'new-vm' : selected.kind;
   const choice = kinds.find((each) => each.kind === kind);
   const isToKvm = kind === 'in-place' || kind === 'new-vm';
-  const hasNetworks = ofVmware && isToKvm;
+  const hasNetworks = !hasKvmPlace && isToKvm;
   /** Null until the admin selects it. */
   const [chosenStart, setStart] = useState<RestoreStart | null>(null);
   // A copy may have the IP address of the VM, and do its work a second time.
@@ -112,7 +113,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
     setProblems({});
   };
   const { disks, name, folder, format } = form;
-  const of = { targets, isGone, ofVmware };
+  const of = { targets, isGone, needsFolder: !hasKvmPlace };
   const canBePlaced = hasPlaceChoice({ kind }, of);
   const hasDisks = hasDiskChoice({ kind }, of);
   const isRollback = kind === 'in-place' && !isGone;
@@ -228,17 +229,17 @@ export function RestoreDialog(props: RestoreDialogProps) {
           <FolderField
             on={{ clusterId, node }}
             needed={point.disks.reduce((sum, { size }) => sum + size, 0)}
-            proposes={ofVmware}
+            proposes={!hasKvmPlace}
             label={kind === 'images' ? words.imagesFolder : words.folder}
-            isRequired={kind === 'images' || ofVmware}
+            isRequired={kind === 'images' || !hasKvmPlace}
             value={folder}
             problem={problems.folder}
             help={
               kind === 'images'
                 ? words.imagesFolderHelp
-                : ofVmware
-                  ? words.kvmFolderHelp
-                  : words.folderHelp(vm.name, isGone)
+                : hasKvmPlace
+                  ? words.folderHelp(vm.name, isGone)
+                  : words.kvmFolderHelp
             }
             onChange={(value) => change({ folder: value })}
           />

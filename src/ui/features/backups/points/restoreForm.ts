@@ -33,8 +33,8 @@ export interface RestoreProblems {
 interface OfVm {
   targets: readonly string[];
   isGone: boolean;
-  /** True if the point was made on ESXi, so its disks have no folder on KVM. */
-  ofVmware?: boolean;
+  /** True if its disks have no folder on KVM yet. */
+  needsFolder?: boolean;
 }
 
 export const isToEsxi = (kind: RestoreForm['kind']): boolean => kind.startsWith('esxi-');
@@ -58,7 +58,7 @@ export function readRestore(
 ): { value: RestoreTarget } | { problems: RestoreProblems } {
   const { kind, disks, name, folder, format, start, decrypt, basicHardware, recreate } = form;
   const isWanted =
-    hasPlaceChoice(form, vm) && (kind === 'images' || vm.ofVmware === true || folder.trim() !== '');
+    hasPlaceChoice(form, vm) && (kind === 'images' || vm.needsFolder === true || folder.trim() !== '');
   const path = isWanted ? folderSchema.safeParse(folder) : undefined;
   const isPart = hasDiskChoice(form, vm) && disks.length < vm.targets.length;
   const to = restoreTargetSchema.safeParse({

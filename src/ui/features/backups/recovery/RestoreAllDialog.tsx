@@ -192,7 +192,7 @@ const vmChoice = ({ uuid, name, last, doubt, wasOff }: ProposedVm, now: number, 
 function doubtText(doubt: Doubt, now: number): string {
   switch (doubt.kind) {
     case 'vmware':
-      return words.ofVmware;
+      return words.wasOnVmware;
     case 'name':
       return words.nameTaken;
     case 'deleted':

@@ -3,6 +3,7 @@ import { type RepositorySurvey } from '../../../../contract/backups/backupWork.t
 import { isSameObject, type OfferedObject, type SiteRecord } from '../../../../contract/backups/site.ts';
 import { type NotificationView, notificationViewSchema } from '../../../../contract/cluster/notifications.ts';
 import { type Policy, policySchema } from '../../../../contract/cluster/policy.ts';
+import { platformAbilities } from '../../../../health/site/abilities.ts';
 import { compareText } from '../../../../planner/restartOrder.ts';
 import { dayMs } from '../../../../util/units.ts';
 
@@ -73,7 +74,7 @@ export function propose({ stored, lost, present, now, siteId }: Situation): Prop
   const doubtOf = (vm: StoredVm): Doubt | undefined => {
     // The record lists the VMs of KVM. One that is off there may be an outdated copy.
     const hasMoved = listed.get(vm.uuid)?.isOn === true && (site?.at ?? 0) > timeOf(vm);
-    if (vm.ofVmware === true && !hasMoved) return { kind: 'vmware' };
+    if (!platformAbilities(vm).hasKvmPlace && !hasMoved) return { kind: 'vmware' };
     const own = siteOf(vm);
     if (own !== undefined && !listed.has(vm.uuid)) {
       if (own !== site) return { kind: 'other-site', site: own.name };

@@ -91,7 +91,8 @@ export const recovery = {
   action: (vms: number) => `Restore ${count(vms, 'VM')}`,
   vm: (name: string, moment: string, host?: string) =>
     `${name}, as of ${moment}${host === undefined ? '' : `, on ${host}`}`,
-  ofVmware: 'It was on VMware, and may still run there. Add that host first; this would restore it on KVM.',
+  wasOnVmware:
+    'It was on VMware, and may still run there. Add that host first; this would restore it on KVM.',
   folder: 'Folder for their disks',
   start: 'Start each one when it is restored',
   isDrill:

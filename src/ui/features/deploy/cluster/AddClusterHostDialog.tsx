@@ -3,7 +3,8 @@ import { PlusCircleIcon } from '@patternfly/react-icons';
 import { useRef, useState } from 'react';
 import type { HostFacts } from '../../../../contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { type Cluster, selectFreeHosts } from '../../../../health/site/clusters.ts';
+import { selectFreeHosts } from '../../../../health/site/clusters.ts';
+import { type ClusterDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
@@ -19,17 +20,11 @@ import { memberProblems } from './memberProblems.ts';
 
 const words = texts.newHost;
 
-interface AddClusterHostDialogProps {
-  cluster: Cluster;
-  clusterId: string;
-  close: () => void;
-}
-
 /**
  * Adds a host to a running cluster. Asks for the host, its name and addresses, its quorum disk and its fence
  * parameters.
  */
-export function AddClusterHostDialog({ cluster, clusterId, close }: AddClusterHostDialogProps) {
+export function AddClusterHostDialog({ cluster, clusterId, close }: ClusterDialogProps) {
   const { store, call } = useConsoleClient();
   const [hostId, setHostId] = useState('');
   // The selected host stays while its connection is interrupted: the field would show another one.

@@ -1,6 +1,7 @@
-import type { Cluster } from '../../../../health/site/clusters.ts';
+import { siteAbilities } from '../../../../health/site/abilities.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
+import { type ClusterDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
@@ -8,15 +9,9 @@ import { ReplicasStay } from './ReplicasStay.tsx';
 
 const words = texts.removal;
 
-interface RemoveClusterDialogProps {
-  cluster: Cluster;
-  clusterId: string;
-  close: () => void;
-}
-
-export function RemoveClusterDialog({ cluster, clusterId, close }: RemoveClusterDialogProps) {
+export function RemoveClusterDialog({ cluster, clusterId, close }: ClusterDialogProps) {
   const call = useCall();
-  const isAlone = cluster.view.alone === true;
+  const own = words[siteAbilities(cluster).noun];
   const absent = cluster.hosts.filter(({ host }) => host?.freshness !== 'live').map(({ name }) => name);
   const esxi = useConsole((state) => selectVmware(state)[cluster.key]?.hosts) ?? [];
   const silent = esxi.filter(({ live }) => !live).map(({ name }) => name);
@@ -26,16 +21,15 @@ export function RemoveClusterDialog({ cluster, clusterId, close }: RemoveCluster
   };
   return (
     <ConfirmByTyping
-      title={(isAlone ? words.aloneTitle : words.clusterTitle)(cluster.name)}
+      title={own.title(cluster.name)}
       expected={cluster.name}
-      expectedIs={isAlone ? words.hostName : words.clusterName}
-      action={isAlone ? texts.actions.removeAlone : words.clusterAction}
+      expectedIs={own.name}
+      action={own.action}
       perform={remove}
       close={close}
     >
       <p>
-        {isAlone ? words.alone : words.cluster(cluster.hosts.length)}{' '}
-        <strong>{isAlone ? words.aloneLoss : words.unprotected}</strong>
+        {own.what(cluster.hosts.length)} <strong>{own.loss}</strong>
       </p>
       {absent.length === 0 ? null : (
         <p>

@@ -34,7 +34,7 @@ export function RemoveFromClusterDialog({
       close={close}
     >
       <p>
-        {words.host(node)} <strong>{words.unprotected}</strong>
+        {words.host(node)} <strong>{words.cluster.loss}</strong>
       </p>
       <ReplicasStay clusterId={clusterId} node={node} />
     </ConfirmByTyping>

@@ -1,6 +1,6 @@
 import { useState } from 'react';
-import type { Cluster } from '../../../../health/site/clusters.ts';
 import { ConfirmByTyping } from '../../../components/dialogs/ConfirmByTyping.tsx';
+import { type ClusterDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -9,15 +9,7 @@ import { ReplicasStay } from './ReplicasStay.tsx';
 
 const words = texts.shrink;
 
-export function ShrinkDialog({
-  cluster,
-  clusterId,
-  close,
-}: {
-  cluster: Cluster;
-  clusterId: string;
-  close: () => void;
-}) {
+export function ShrinkDialog({ cluster, clusterId, close }: ClusterDialogProps) {
   const call = useCall();
   const [node, setNode] = useState(cluster.hosts.find(({ host }) => host?.freshness === 'live')?.name ?? '');
   const shrink = async () => {
@@ -28,7 +20,7 @@ export function ShrinkDialog({
     <ConfirmByTyping
       title={words.title(cluster.name)}
       expected={cluster.name}
-      expectedIs={texts.removal.clusterName}
+      expectedIs={texts.removal.cluster.name}
       action={words.action}
       perform={shrink}
       close={close}

@@ -1,4 +1,5 @@
 import { useEffect, useRef } from 'react';
+import { canGrow } from '../../../../health/site/abilities.ts';
 import { type Cluster, selectClusters, selectFreeHosts } from '../../../../health/site/clusters.ts';
 import { type Action, useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole, useConsoleClient } from '../../../store/ConsoleContext.tsx';
@@ -19,7 +20,7 @@ export function useProposal(): Action<[]> {
   );
   const hostIds = useDeploy(({ draft }) => draft.hostIds);
   // Of several single hosts, only the admin knows which one is to bring its backups into the cluster.
-  const alone = clusters.flatMap(({ view, viewFrom }) => (view.alone ? viewFrom : []));
+  const alone = clusters.filter(canGrow).map(({ viewFrom }) => viewFrom);
   const proposed = JSON.stringify(
     proposedHosts([...(alone.length === 1 ? alone : []), ...free], bareEmbedded, hostIds),
   );
@@ -58,7 +59,7 @@ function useFacts() {
     const known = client.store.getState();
     const isChosen = (cluster: Cluster): boolean =>
       cluster.hosts.some(({ host }) => host !== null && hostIds.includes(host.id));
-    const repaired = selectClusters(known).find((cluster) => !cluster.view.alone && isChosen(cluster));
+    const repaired = selectClusters(known).find((cluster) => !canGrow(cluster) && isChosen(cluster));
     const address = repaired?.view.witness?.address;
     const hostId = selectFreeHosts(known).find((host) => host.address === address)?.id ?? '';
     store.setState((state) => ({

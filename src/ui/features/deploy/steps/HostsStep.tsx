@@ -1,6 +1,7 @@
 import { Alert } from '@patternfly/react-core';
 import { PlusCircleIcon } from '@patternfly/react-icons';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
+import { canGrow } from '../../../../health/site/abilities.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import { type HostIdentity, selectHosts } from '../../../../health/site/hosts.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
@@ -95,7 +96,7 @@ function HostChoice({ host, isChosen, choose }: HostChoiceProps) {
       <Td dataLabel={columns.eligible}>
         {reason !== null ? (
           <Status tone={isChosen ? 'error' : 'off'}>{words.notEligible(reason)}</Status>
-        ) : cluster === undefined || cluster.view.alone ? (
+        ) : cluster === undefined || canGrow(cluster) ? (
           <Status tone="ok">{words.eligible}</Status>
         ) : (
           <Status tone="info">{words.eligibleAgain(cluster.name)}</Status>

@@ -5,14 +5,11 @@ export const actions = {
   readOnly: 'You can look, but not change anything: its hosts are read-only here.',
   update: 'Update host program',
   verify: 'Verify',
-  menu: 'Cluster',
+  menu: { cluster: 'Cluster', singleHost: 'Minime' },
   addHost: 'Add a host',
   testFencing: 'Test fencing',
-  remove: 'Remove cluster',
   shrink: 'Shrink to one host',
-  menuAlone: 'Minime',
   grow: 'Grow into a cluster',
-  removeAlone: 'Remove Minime',
 };
 
 export const shrink = {
@@ -69,16 +66,22 @@ export const fenceHost = {
 };
 
 export const removal = {
-  clusterTitle: (cluster: string) => `Remove the cluster ${cluster}?`,
-  aloneTitle: (host: string) => `Remove Minime from ${host}?`,
-  alone:
-    'Everything that Minime installed there is removed, with the jobs and the history. VMs keep running, and restore points stay where they are.',
-  aloneLoss: 'No more backups are made.',
-  clusterName: 'the name of the cluster',
-  clusterAction: 'Remove cluster',
-  cluster: (hosts: number) =>
-    `Corosync, Pacemaker and SBD stop on ${count(hosts, 'host')}, and everything that deployment installed there is removed, including the records of failovers. VMs keep running where they are. Those that used to start with their host will do so again.`,
-  unprotected: 'They are no longer protected.',
+  cluster: {
+    title: (cluster: string) => `Remove the cluster ${cluster}?`,
+    name: 'the name of the cluster',
+    action: 'Remove cluster',
+    what: (hosts: number) =>
+      `Corosync, Pacemaker and SBD stop on ${count(hosts, 'host')}, and everything that deployment installed there is removed, including the records of failovers. VMs keep running where they are. Those that used to start with their host will do so again.`,
+    loss: 'They are no longer protected.',
+  },
+  singleHost: {
+    title: (host: string) => `Remove Minime from ${host}?`,
+    name: 'its name in Minime',
+    action: 'Remove Minime',
+    what: () =>
+      'Everything that Minime installed there is removed, with the jobs and the history. VMs keep running, and restore points stay where they are.',
+    loss: 'No more backups are made.',
+  },
   absent: (hosts: readonly string[]) => `Not connected: ${hosts.join(', ')}.`,
   absentHint: 'What is on them stays until they are connected and the removal is run again.',
   esxi: (hosts: readonly string[]) =>

@@ -2,6 +2,7 @@ import { Button } from '@patternfly/react-core';
 import { Table, Th, Thead, Tr } from '@patternfly/react-table';
 import { useMemo, useState } from 'react';
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
+import { platformAbilities } from '../../../../health/site/abilities.ts';
 import { formatDuration } from '../../../components/format.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
@@ -76,7 +77,7 @@ export function RecordVmsPanel({ record, isRunning }: RecordVmsPanelProps) {
               index={index}
               plan={record.plan?.vms.find(({ uuid }) => uuid === row.vm.uuid) ?? null}
               isRunning={isRunning}
-              hasQuorumDisk={record.ofVmware === undefined}
+              hasQuorumDisk={platformAbilities(record).hasQuorumDisk}
               isOpen={open.has(row.vm.uuid)}
               toggle={() => toggle(row.vm.uuid)}
             />

@@ -1,5 +1,6 @@
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
 import { downSince, durationOf, summaryOf } from '../../../../contract/cluster/failover.ts';
+import { platformAbilities } from '../../../../health/site/abilities.ts';
 import { inOwnTime } from '../../../components/time/moment.ts';
 import { type StepId, texts } from './texts.ts';
 
@@ -43,17 +44,16 @@ function knownSteps(record: FailoverRecord): Known[] {
   const runningAt = record.vms.flatMap((vm) =>
     vm.outcome === 'running' && vm.runningAt !== undefined ? [vm.runningAt] : [],
   );
-  const ofFailover: Known[] = [
-    { id: 'detected', name: words.steps.detected, at: times.detected },
-    { id: 'fenced', name: words.steps.fenced, at: times.fenced },
-    { id: 'mounted', name: words.steps.mounted, at: times.mounted },
-  ];
+  const { fencesFirst, hasQuorumDisk } = platformAbilities(record);
+  const has = { detected: true, fenced: fencesFirst, mounted: hasQuorumDisk };
+  const ofFailover = (['detected', 'fenced', 'mounted'] as const)
+    .filter((id) => has[id])
+    .map((id) => ({ id, name: words.steps[id], at: times[id] }));
   return [
     ...(times.lastSeen === undefined
       ? []
       : [{ id: 'seen' as const, name: words.steps.seen, at: times.lastSeen }]),
-    // An ESXi host has no quorum disk, and is fenced later, if at all.
-    ...(kind === 'failover' ? ofFailover.slice(0, record.ofVmware ? 1 : undefined) : []),
+    ...(kind === 'failover' ? ofFailover : []),
     { id: 'begun', name: kind === 'failover' ? words.steps.begun : words.rejoinBegun, at: times.begun },
     { id: 'planned', name: words.steps.planned, at: times.planned },
     ...startsAndEnd(runningAt, times.ended),

@@ -1,5 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
+import { siteAbilities } from '../../../../health/site/abilities.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
@@ -17,7 +18,7 @@ export function HostButtons({ host, cluster }: { host: HostIdentity; cluster: Cl
   return (
     <>
       {canConnect(host) ? <ConnectButton hostId={host.id} /> : null}
-      {cluster === null || cluster.id === null || cluster.view.alone ? null : (
+      {typeof cluster?.id === 'string' && siteAbilities(cluster).hostActions.includes('maintenance') && (
         <MaintenanceButton host={host} clusterKey={cluster.key} clusterId={cluster.id} />
       )}
       <HostMenu host={host} cluster={cluster} onPage />

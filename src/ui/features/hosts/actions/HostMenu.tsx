@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
+import { siteAbilities } from '../../../../health/site/abilities.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ActionMenu, type ActionMenuItem } from '../../../components/ActionMenu.tsx';
@@ -34,10 +35,10 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
   const sync = useAction(() => call('hosts.sync', { hostId: host.id }));
   const error = connect.error ?? disconnect.error ?? sync.error;
   const close = () => setDialog(null);
-  const isAlone = cluster?.view.alone === true;
+  const { hostActions, hasQuorum } = siteAbilities(cluster);
   const clusterId = cluster?.id ?? null;
   const former = useConsole((state) => selectFormerCluster(state, host.id));
-  const leaves = isAlone ? null : (cluster ?? former);
+  const leaves = cluster === null || hostActions.includes('leave') ? (cluster ?? former) : null;
   const nodeName = useConsole((state) => state.entries[host.id]?.pinned?.nodeName);
   const live = host.freshness === 'live';
   const item = (isOffered: boolean, offered: ActionMenuItem) => (isOffered ? [offered] : []);
@@ -48,7 +49,7 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
   });
   const items = [
     ...item(!onPage && canConnect(host), { label: words.connect, onClick: () => void connect.run() }),
-    ...item(live && cluster !== null && !isAlone, { label: words.sync, onClick: () => void sync.run() }),
+    ...item(live && hostActions.includes('sync'), { label: words.sync, onClick: () => void sync.run() }),
     ...item(live && clusterId !== null, asks(words.reboot, 'reboot')),
     ...item(live && clusterId !== null, asks(words.shutDown, 'shut-down', true)),
     ...item(canDisconnect(host), { label: words.disconnect, onClick: () => void disconnect.run() }),
@@ -66,7 +67,7 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
       {dialog === 'remove-from-console' ? (
         <RemoveFromConsoleDialog
           host={host}
-          inCluster={cluster !== null && !isAlone}
+          inCluster={hasQuorum}
           close={close}
           removed={onPage ? () => navigate({ screen: 'start' }) : undefined}
         />

@@ -8,7 +8,7 @@ import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { type HostStatus, hostStatus, isDown } from '../../host-connection/hostStatus.ts';
 import { esxiStatus } from '../../vmware/hosts/esxiStatus.ts';
 import { ofHost } from '../../vmware/texts/failover.ts';
-import { hosts as ofVmware } from '../../vmware/texts/hosts.ts';
+import { hosts as vmwareWords } from '../../vmware/texts/hosts.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.list;
@@ -60,12 +60,13 @@ export function linuxRow(
       const { cpuPercent, memoryFree, memoryTotal } = sections.load[id] ?? {};
       const { distribution, hypervisor, bootedAt } = sections.system[id] ?? {};
       const vms = sections.vms[id]?.vms;
+      const counted = vms?.some(({ state }) => state === 'unknown') ? undefined : vms && runningCount(vms);
       return {
         cpuPercent,
         memoryFree,
         memoryTotal,
         bootedAt,
-        running: vms && (host !== null && isDown(host, member) ? 0 : runningCount(vms)),
+        running: vms && (host !== null && isDown(host, member) ? 0 : counted),
         defined: vms && countedVms(vms).length,
         system: distribution?.prettyName,
         hypervisor:
@@ -87,14 +88,14 @@ function vmwareRow(host: EsxiHost, key: string): InventoryHost {
     defined: vms.length,
     bootedAt: state.bootedAt,
     system: `${state.product} ${state.version}`,
-    hypervisor: ofVmware.build(state.build, state.freeLicence),
+    hypervisor: vmwareWords.build(state.build, state.freeLicence),
   };
   return {
     key: `vmware ${name}`,
     name,
     address: known.address,
     platform: platformOf(host),
-    href: routeHref({ screen: 'cluster', key, tab: 'vmware' }),
+    href: routeHref({ screen: 'vmware-host', key, name }),
     status: esxiStatus(host),
     staleSince: live || state === undefined ? undefined : host.staleSince,
     labels: (['protected', 'stopped', 'board'] as const).flatMap((what) => (known[what] ? ofHost[what] : [])),

@@ -1,6 +1,5 @@
-import { problemsOfHost, selectProblems } from '../../../../health/problems/problems.ts';
+import { type NamedHost, problemsOfHost, selectProblems } from '../../../../health/problems/problems.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
-import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { FindingLine } from '../../../components/findings/FindingLine.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { StaleBadge } from '../../../components/status/StaleBadge.tsx';
@@ -8,8 +7,8 @@ import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { ProblemActions } from '../../problems/ProblemActions.tsx';
 import { texts } from '../texts/index.ts';
 
-export function HostProblems({ host, cluster }: { host: HostIdentity; cluster: Cluster | null }) {
-  const problems = problemsOfHost(useConsole(selectProblems), host);
+export function HostProblems({ host, cluster }: { host: NamedHost; cluster: Cluster | null }) {
+  const problems = problemsOfHost(useConsole(selectProblems), host, cluster?.key ?? null);
   if (problems.length === 0) return null;
   return (
     <Panel title={texts.problems.title}>

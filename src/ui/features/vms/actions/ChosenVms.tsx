@@ -1,5 +1,4 @@
-import { Dropdown, MenuToggle } from '@patternfly/react-core';
-import { useState } from 'react';
+import { ActionMenu } from '../../../components/ActionMenu.tsx';
 import { type InventoryVm } from '../rows/inventoryVm.ts';
 
 import { texts } from '../texts/actions.ts';
@@ -12,29 +11,11 @@ const words = texts.menu;
  * the pointer.
  */
 export function ChosenVms({ rows }: { rows: readonly InventoryVm[] }) {
-  const [open, setOpen] = useState(false);
   const { length } = rows;
+  const text = length === 0 ? words.title : words.titleOf(length);
   return (
-    <Dropdown
-      isOpen={open}
-      onOpenChange={setOpen}
-      onSelect={() => setOpen(false)}
-      shouldFocusFirstItemOnOpen
-      shouldFocusToggleOnSelect
-      popperProps={{ position: 'right', appendTo: 'inline' }}
-      toggle={(ref) => (
-        <MenuToggle
-          ref={ref}
-          aria-label={words.ofChosen(length)}
-          isDisabled={length === 0}
-          isExpanded={open}
-          onClick={() => setOpen(!open)}
-        >
-          {length === 0 ? words.title : words.titleOf(length)}
-        </MenuToggle>
-      )}
-    >
-      <ActionItems key={String(open)} rows={rows} />
-    </Dropdown>
+    <ActionMenu text={text} label={words.ofChosen(length)} isDisabled={length === 0}>
+      <ActionItems rows={rows} />
+    </ActionMenu>
   );
 }

@@ -31,7 +31,10 @@ export function vmwareRows(
   ...linux: Linux
 ): InventoryVm[] {
   if (site === undefined) return [];
-  const href = routeHref({ screen: 'cluster', key: clusterKey, tab: 'hosts' });
+  const linkTo = (name: string) => ({
+    name,
+    href: routeHref({ screen: 'vmware-host', key: clusterKey, name }),
+  });
   const failed = new Map(incidents.flatMap(({ vms }) => vms.map((vm) => [vm.uuid, vm])));
   const all = site.hosts.map(siteHostOf);
   // Most VMs of a host need the same, and this runs at each poll.
@@ -63,7 +66,7 @@ export function vmwareRows(
       platform: platformOf(host),
       home: host.name,
       awaySince: null,
-      runningOn: state === 'running' && down === undefined ? [{ name: host.name, href }] : [],
+      runningOn: state === 'running' && down === undefined ? [linkTo(host.name)] : [],
       status: copy === undefined ? (down ?? statusOf(vm)) : copyStatus(copy, runsNow(vm)),
       failsOver: live && protection.tone !== 'warning',
       leavesPlatform: places.hosts.length === 0,

@@ -1,6 +1,7 @@
 import { Button, FormGroup, List, ListItem } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { FoundEsxi } from '../../../../contract/console-api/calls/vmwareCalls.ts';
+import { siteAbilities } from '../../../../health/site/abilities.ts';
 import { type Cluster, selectClusters } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
@@ -106,9 +107,9 @@ function SetUp({
         <SelectField
           label={words.cluster}
           value={cluster?.key ?? ''}
-          options={clusters.map(({ key: value, name, view }) => [
-            value,
-            view.alone ? words.alone(name) : name,
+          options={clusters.map((site) => [
+            site.key,
+            siteAbilities(site).hasQuorum ? site.name : words.alone(site.name),
           ])}
           onChange={setKey}
         />

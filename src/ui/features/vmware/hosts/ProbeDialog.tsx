@@ -7,7 +7,7 @@ import {
   type ProbeReport,
   probeSteps,
 } from '../../../../contract/vmware/probe.ts';
-import type { EsxiHost } from '../../../../health/site/vmware.ts';
+import { type VmwareHostDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { ViewDialog } from '../../../components/dialogs/ViewDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatDuration } from '../../../components/format.ts';
@@ -25,15 +25,7 @@ const tones = { passed: 'ok', failed: 'error', skipped: 'off' } as const;
 const titles = new Map<string, string>(Object.entries(probeSteps));
 
 /** What a host has proved, and what is offered for it as a result. */
-export function ProbeDialog({
-  clusterId,
-  host,
-  close,
-}: {
-  clusterId: string;
-  host: EsxiHost;
-  close: () => void;
-}) {
+export function ProbeDialog({ clusterId, host, close }: VmwareHostDialogProps) {
   const call = useCall();
   const { name, known } = host;
   const { probe } = known;

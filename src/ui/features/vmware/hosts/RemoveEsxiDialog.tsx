@@ -1,22 +1,14 @@
 import { List, ListItem } from '@patternfly/react-core';
 import { useState } from 'react';
 import { countedVms } from '../../../../health/site/vmCounts.ts';
-import type { EsxiHost } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { type VmwareHostDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { remove, removeWorkstation } from '../texts/hosts.ts';
 
 /** Undoes what adding the host has done. */
-export function RemoveEsxiDialog({
-  clusterId,
-  host,
-  close,
-}: {
-  clusterId: string;
-  host: EsxiHost;
-  close: () => void;
-}) {
+export function RemoveEsxiDialog({ clusterId, host, close }: VmwareHostDialogProps) {
   const call = useCall();
   const [force, setForce] = useState(false);
   const [hasFailed, setFailed] = useState(false);

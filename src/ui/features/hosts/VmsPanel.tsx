@@ -3,14 +3,16 @@ import { Panel } from '../../components/layout/Panel.tsx';
 import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
-import { texts } from '../hosts/texts/index.ts';
 import { useInventory, vmRoute } from '../vms/rows/inventory.ts';
+import { texts } from './texts/index.ts';
 
 const { title, columns, more } = texts.vms;
-const mostShown = 12;
 
-export function VmsPanel({ clusterKey }: { clusterKey: string }) {
-  const rows = useInventory(clusterKey);
+export function VmsPanel({ clusterKey, vmwareHost }: { clusterKey: string; vmwareHost?: string }) {
+  const rows = useInventory(clusterKey).filter(
+    ({ vmware }) => !vmwareHost || vmware?.host.name === vmwareHost,
+  );
+  const mostShown = vmwareHost ? 50 : 12;
   return (
     <Panel title={title}>
       <DataTable label={title} columns={[columns.name, columns.state, columns.host]}>

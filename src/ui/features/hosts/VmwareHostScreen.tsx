@@ -1,0 +1,25 @@
+import type { Cluster } from '../../../health/site/clusters.ts';
+import { Screen } from '../../components/layout/Screen.tsx';
+import { routeHref } from '../../routes/routes.ts';
+import { UnknownPlace } from '../../routes/UnknownPlace.tsx';
+import { DatastoresPanel } from '../vmware/hosts/DatastoresPanel.tsx';
+import { HostsTable } from './list/HostsTable.tsx';
+import { useHosts } from './list/inventoryHost.ts';
+import { HostProblems } from './panels/HostProblems.tsx';
+import { VmsPanel } from './VmsPanel.tsx';
+
+export function VmwareHostScreen({ cluster, name }: { cluster: Cluster; name: string }) {
+  const row = useHosts(cluster).find(({ vmware }) => vmware?.name === name);
+  if (row?.vmware === undefined) return <UnknownPlace what="host" />;
+  const list = routeHref({ screen: 'cluster', key: cluster.key, tab: 'hosts' });
+  return (
+    <Screen title={name} context={<a href={list}>{cluster.name}</a>}>
+      <div className="mm-panel mm-scroll-x">
+        <HostsTable label={name} rows={[row]} cluster={cluster} />
+      </div>
+      <HostProblems host={{ name }} cluster={cluster} />
+      <VmsPanel clusterKey={cluster.key} vmwareHost={name} />
+      <DatastoresPanel hosts={[row.vmware]} />
+    </Screen>
+  );
+}
