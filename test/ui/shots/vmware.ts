@@ -26,7 +26,7 @@ export const vmwareShots: readonly Shot[] = [
     name: 'vmware-host',
     scenario: 'vmwareTroubled',
     hash: hosts,
-    prepare: (page) => page.getByRole('main').getByRole('link', { name: 'esxi-2' }).click(),
+    act: (page) => page.getByRole('main').getByRole('link', { name: 'esxi-2' }).click(),
   },
   { name: 'vmware-thousands', scenario: 'vmwareThousands', hash: vms },
   { name: 'vmware-overview', scenario: 'vmwareTroubled', hash: `#/clusters/${CLUSTER}/overview` },
