@@ -152,6 +152,7 @@ describe('backups of VMware VMs', () => {
         site.esxi.snapshot('web', 'before the update');
         const { point } = await site.backUp('web');
         expect(point.leftOut).toMatchObject([{ target: 'sdb', why: expect.stringContaining('independent') }]);
+        expect(point.slots).toEqual({ sda: 'scsi0:0', sdb: 'scsi0:1' });
         await expectExactPoint(site);
         expect(site.esxi.state('e1').vms[0]?.snapshots).toMatchObject([{ name: 'before the update' }]);
       },

@@ -28,6 +28,8 @@ export const pointSummarySchema = z.object({
   stored: bytes,
   /** The disks that it holds: vda, sdb, … Absent up to 0.3.0. */
   targets: z.array(z.string()).optional(),
+  /** On VMware: where each disk was attached, by its name. Absent up to 0.4.0. */
+  slots: z.record(z.string(), z.string()).optional(),
   /** Disks and media of the VM that it does not hold. Absent if there are none. */
   leftOut: z.array(leftOutSchema).optional(),
   /** Present for a point in a vault. */

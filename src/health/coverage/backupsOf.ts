@@ -7,6 +7,7 @@ import { memoize } from '../site/memoize.ts';
 import { type SiteState } from '../site/state.ts';
 import { type EsxiVm, selectVmware } from '../site/vmware.ts';
 import { sharesStorage } from './besideVms.ts';
+import { lackingDisks, type PresentDisk } from './lackingDisks.ts';
 
 /** `doubt`: why its last point may not bring the VM back, although the job is up to date. */
 export type JudgedBackup = BackupRow & { doubt: string | undefined };
@@ -51,13 +52,8 @@ const whySameMachine = (
     ? 'It is on the same machine as the VM, perhaps on the same disk.'
     : undefined;
 
-/** `disks`: those that the VM has now. */
-function whyIncomplete({ last }: BackupRow, disks: readonly string[] = []): string | undefined {
-  const added = disks.filter(
-    (disk) => last?.targets?.includes(disk) === false && !last.leftOut?.some(({ target }) => target === disk),
-  );
-  return added.length === 0 ? undefined : `It lacks what was added since: ${added.join(', ')}.`;
-}
+const whyIncomplete = (lacking: readonly string[]): string | undefined =>
+  lacking.length === 0 ? undefined : `It lacks what was added since: ${lacking.join(', ')}.`;
 
 const selectOnVmware = memoize(
   [selectVmware] as const,
@@ -86,12 +82,14 @@ export const selectVmBackups = memoize(
         isUntraced: Boolean(view.sameDisk?.unknown.length),
       };
     };
-    const disksOf = ({ host, uuid }: BackupRow): readonly string[] | undefined =>
-      onVmware.get(uuid)?.disks ??
+    const disksOf = ({ host, uuid }: BackupRow): readonly PresentDisk[] | undefined =>
+      onVmware
+        .get(uuid)
+        ?.disks?.map((target, index) => ({ target, slot: onVmware.get(uuid)?.slots?.[index] })) ??
       vms[host.id]?.vms
         .find((vm) => vm.uuid === uuid)
         ?.disks.flatMap(({ target, source }) =>
-          source === undefined || /\.iso$/i.test(source) ? [] : target,
+          source === undefined || /\.iso$/i.test(source) ? [] : { target },
         );
     // Only one host checks a vault. All know it by its ID.
     const atRisk = new Map(
@@ -113,7 +111,7 @@ export const selectVmBackups = memoize(
           whyUnplaced(view) ??
           whySameMachine(row, view, onVmware.get(row.uuid)) ??
           (view?.vault && atRisk.get(view.id)) ??
-          whyIncomplete(row, disksOf(row));
+          whyIncomplete(lackingDisks(row, disksOf(row) ?? [], settings));
         const safeUntil = safeUntilOf(view?.vault, row);
         const isInVault = isVaultJob(settings, row);
         if (row.from === undefined) own.rows.push({ ...row, ...storage, doubt });

@@ -141,7 +141,7 @@ async function copyInto(
   }: { limiter: Limiter } & Pick<CopyOptions, 'onProgress'> & Pick<Manifest, 'madeBy'>,
 ): Promise<CopyReport> {
   const { points, point, signal } = source;
-  const { name, vm, host, consistency, whyCrash, definition, leftOut, disks } = point.manifest;
+  const { name, vm, host, consistency, whyCrash, slots, definition, leftOut, disks } = point.manifest;
   const total = disks.reduce((sum, { size }) => sum + blockCount(size), 0);
   const copied: ManifestDisk[] = [];
   let read = 0;
@@ -172,6 +172,7 @@ async function copyInto(
     host,
     consistency,
     whyCrash,
+    slots,
     definition,
     leftOut,
     madeBy,

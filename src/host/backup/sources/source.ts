@@ -73,6 +73,8 @@ export interface DiskSnapshot {
   consistent: boolean;
   /** Why they were not, although the guest has an agent. */
   whyCrash?: string | undefined;
+  /** VMware's slots, by target. */
+  slots?: Record<string, string>;
   /** Rejects with `storage`, `unsupported`, `not-found` or `not-permitted` if only this disk cannot be read. */
   open(target: string, what: 'changes' | 'all'): Promise<DiskView>;
   /**

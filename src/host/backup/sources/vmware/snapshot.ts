@@ -58,6 +58,7 @@ export async function snapshotOf(
       `${known.name} refuses to measure the free space of ${unmeasured.name}, so a backup may not end in time before that is full. Keep ample room there.`,
     );
   const { wanted, leftOut } = choose(vm, targets, options.excluded);
+  const slots = Object.fromEntries([...targets].map(([slot, target]) => [target, slot]));
   try {
     const frozen = await freeze(reached, vm, options.freeze);
     const disks = new Map([...wanted].map(([target, slot]) => [target, frozenDisk(frozen, slot)]));
@@ -70,7 +71,7 @@ export async function snapshotOf(
     }
     return {
       definition,
-      snapshot: reading(reached, { frozen, disks, changes, room, warnings }, { leftOut, doubt }),
+      snapshot: reading(reached, { frozen, disks, changes, room, warnings }, { leftOut, doubt, slots }),
     };
   } catch (error) {
     await thaw(reached, uuid);
@@ -116,7 +117,7 @@ interface Taken {
 function reading(
   reached: Reached,
   { frozen, disks, changes, room, warnings }: Taken,
-  facts: Pick<DiskSnapshot, 'leftOut' | 'doubt'>,
+  facts: Pick<DiskSnapshot, 'leftOut' | 'doubt' | 'slots'>,
 ): DiskSnapshot {
   const { host, vmware, known } = reached;
   const { vm, snapshot } = frozen;

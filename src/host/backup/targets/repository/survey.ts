@@ -15,7 +15,7 @@ import { isLost, withExplainedErrors } from './trouble.ts';
 const sampledPoints = 4;
 
 export function summaryOf({
-  manifest: { name, consistency, disks, takes, leftOut = [] },
+  manifest: { name, consistency, disks, takes, slots, leftOut = [] },
   seal,
 }: Pick<Point, 'manifest' | 'seal'>): PointSummary {
   const stored = takes ?? disks.reduce((sum, disk) => sum + disk.stored, 0);
@@ -25,6 +25,7 @@ export function summaryOf({
     consistency,
     stored,
     targets: disks.map(({ target }) => target),
+    slots,
     seal,
     leftOut: leftOut.length === 0 ? undefined : leftOut,
   };

@@ -184,7 +184,7 @@ function LastPoint(props: {
 }
 
 /** When a restore point was last verified, and last booted. `point`: the newest. */
-function Proofs({ clusterId, backups, row, point }: Site & { row: BackupRow; point: string }) {
+function Proofs({ clusterId, backups, row, point }: Site & { row: JudgedBackup; point: string }) {
   const call = useCall();
   const now = useNow();
   const { uuid, name, repository, host } = row;
@@ -194,7 +194,7 @@ function Proofs({ clusterId, backups, row, point }: Site & { row: BackupRow; poi
     { clusterId, node: through?.name ?? null, folder, vm: uuid },
     `${point} ${tasks.map(({ endedAt }) => endedAt).join()}`,
   );
-  const ask = useAction((kind: 'verify' | 'test-boot') =>
+  const ask = useAction((kind: 'verify' | 'test-boot' | 'back-up') =>
     call('backups.ask', {
       clusterId,
       node: host.name,
@@ -225,6 +225,16 @@ function Proofs({ clusterId, backups, row, point }: Site & { row: BackupRow; poi
   };
   return (
     <>
+      {(row.late || row.doubt) && tasks.every(({ endedAt }) => endedAt) && (
+        <Button
+          variant="secondary"
+          size="sm"
+          isDisabled={ask.pending}
+          onClick={() => void ask.run('back-up')}
+        >
+          {words.backUpNow}
+        </Button>
+      )}
       {points && line('verify', verified?.at, verified?.problems.length === 0)}
       {points && line('test-boot', boot?.at, boot?.outcome === 'booted')}
       <ErrorNotice error={error ?? ask.error} />

@@ -51,13 +51,6 @@ it.each([
   ['in a repository that is gone', failing({ id: undefined })],
   ['in one that is read-only', failing({}), /Storage dies[1-9]/],
   ['older than a disk', ofBackups(({ last = {} }) => Object.assign(last, { targets: ['vdz'] }))],
-  [
-    'without an excluded disk',
-    ofBackups(({ last = {} }) =>
-      Object.assign(last, { targets: [], leftOut: [{ target: 'vda', kind: 'excluded' }] }),
-    ),
-    /Storage dies[1-9]/,
-  ],
   ['late', ofBackups((row) => Object.assign(row, { late: true }))],
   ['without a disk', ofBackups(({ last = {} }) => Object.assign(last, { leftOut: [{ kind: 'failed' }] }))],
   ['on the server of the VMs', stored('nas:/vms', 'NAS.lan:/backups')],

@@ -112,6 +112,7 @@ const losses = {
   unread: (names: string[]) =>
     `There may be more restore points in what cannot be read now: ${names.join(', ')}`,
   deletable: 'Whoever takes over a host can delete this copy.',
+  backUpNow: 'Back up now',
   toVault: 'Copy it to a vault…',
 };
 

@@ -125,6 +125,8 @@ export const manifestSchema = z.object({
   disks: z.array(diskSchema),
   /** Disks and media of the VM that are not in this point. Absent in points of 0.2.0 and before, which do not tell. */
   leftOut: z.array(leftOutSchema).optional(),
+  /** On VMware, where names shift when a disk is added: the slot of each disk of the VM, by its name. Absent up to 0.4.0. */
+  slots: z.record(targetSchema, z.string().max(32)).optional(),
   /** Why the guest agent did not freeze the file systems, although there is one. */
   whyCrash: z.string().optional(),
   /** What an admin must know of this backup, in sentences. */
