@@ -65,6 +65,7 @@ export function endedMessage(record: FailoverRecord): Message {
       ...outdatedLines(record),
       ...lossLines(record),
       ...leftLines(record),
+      ...placeLines(record),
     ],
     record,
   };
@@ -75,6 +76,14 @@ function downtimeLines({ times, vms: all }: FailoverRecord): string[] {
   if (times.lastSeen === undefined || starts.length === 0) return [];
   const span = lossInWords(Math.ceil((Math.max(...starts) - downSince(times)) / 1000));
   return [`The restarted VMs were down for up to ${span} since the last sign of life, plus their boot.`];
+}
+
+function placeLines({ vms: all }: FailoverRecord): string[] {
+  const running = all.filter(({ outcome }) => outcome === 'running');
+  return [...new Set(running.flatMap(({ host }) => host ?? []))].map((host) => {
+    const names = running.filter((vm) => vm.host === host).map(({ name }) => name);
+    return `Now on ${host}: ${firstOf(names, mostVms)}.`;
+  });
 }
 
 const lossLines = ({ vms: all }: FailoverRecord): string[] =>

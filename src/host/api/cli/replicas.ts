@@ -66,7 +66,7 @@ export function addReplicaCommands(program: Command, context: HostContext): void
   const yes = ['--yes', 'do it; without this, only show what it would lose'] as const;
   const replica = program
     .command('replica')
-    .description('copies of local disks on another host, for a failover without shared storage');
+    .description('copies of local disks on another host, from which a VM can start without shared storage');
 
   replica
     .command('list')

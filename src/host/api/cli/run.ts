@@ -17,13 +17,14 @@ export async function runVmcl(
 ): Promise<void> {
   const program = vmclProgram(host, finish, terminal, options);
   await addMore?.(program);
-  const wantsHelp = argv.every((word) => ['help', '--help', '-h'].includes(word));
+  const wantsHelp = argv.every((word) => ['backup', 'help', '--help', '-h'].includes(word));
   // Only root may read the configuration.
   if (wantsHelp && (await configIfGood(host).then(isAlone, () => false)))
-    program.configureHelp({
-      visibleCommands: (command) =>
-        new Help().visibleCommands(command).filter((each) => !ofClusters.includes(each.name())),
-    });
+    for (const parent of [program, ...program.commands])
+      parent.configureHelp({
+        visibleCommands: (command) =>
+          new Help().visibleCommands(command).filter((each) => !ofClusters.includes(each.name())),
+      });
   await runProgram(program, argv, { host, terminal, finish });
 }
 
@@ -37,5 +38,7 @@ const ofClusters = [
   'disk',
   'fence',
   'confirm-off',
-  'replica',
+  'disks',
+  'add-disk',
+  'remove-disk',
 ];

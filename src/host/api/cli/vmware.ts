@@ -198,7 +198,7 @@ function addFailoverCommands(vmware: Command, context: HostContext): void {
   vmware
     .command('keep-autostart <vm>')
     .description(
-      'let ESXi itself start a VM on a local datastore, because the cluster needs it in order to start',
+      'let ESXi itself start a VM on a local datastore, because a Linux host needs it in order to start',
     )
     .option('--off', 'let Minime start it again')
     .action((vm: string, { off }: { off?: boolean }) =>

@@ -19,8 +19,10 @@ export function vmwareLines({ settings, moves, keeper, problems }: VmwareSection
   const hosts = keeper?.hosts.flatMap(hostLines) ?? [
     `${settings.hosts.map(({ name }) => name).join(', ')}: ask ${settings.home}, or the host that has its quorum disk.`,
   ];
+  const guarded = settings.hosts.filter((each) => each.protected).map(({ name }) => name);
   return [
     ...hosts,
+    ...(guarded.length === 0 ? [] : [`protected: ${guarded.join(', ')}`]),
     ...moves.flatMap((move) => moveLines(move, keeper?.progress[move.uuid])),
     ...problems.map(
       ({ severity, title, cause, remedy }) => `${severity}: ${sentences(title, cause, remedy)}`,

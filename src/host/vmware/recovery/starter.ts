@@ -99,7 +99,8 @@ export class Starter {
     if (isFirst) {
       const recorded = recordEntryOf(failover, vm);
       recorded.attempts = [...recorded.attempts.slice(-19), { host, startedAt: observation.now }];
-      recorded.planned ??= { host, position: failover.down.indexOf(vm) + 1 };
+      const { vms = [] } = failover.incidents.find(({ record }) => record.id === vm.incident)?.record ?? {};
+      recorded.planned ??= { host, position: vms.filter(({ planned }) => planned).length + 1 };
       failover.stale = failover.stale.filter((each) => each.host !== host || each.vm.vmx !== vm.vmx);
       setPhase(observation, vm, 'starting', `on ${host}`, host);
       vm.takesReplica = takesReplica;

@@ -22,7 +22,8 @@ export const unreachable = (service: string, said: string): MinimeError =>
     said,
   );
 
-const whenSlow = 'Look for high load on that host, or for a datastore that no longer answers.';
+const whenSlow =
+  'Check that the host runs. If it does, look for high load, or for a datastore that no longer answers.';
 
 const slowly = (service: string, ms: number): string =>
   `${service} gave no answer within ${Math.round(ms / 1000)} s.`;
