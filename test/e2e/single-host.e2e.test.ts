@@ -222,7 +222,7 @@ test('the cluster shrinks to that host again', async () => {
   await click('Shrink');
   await expect.poll(() => shell('n2', 'vmcl status --json 2>&1; true')).toContain('"alone":true');
   await expect
-    .poll(() => page.getByRole('region', { name: 'Tasks of all clusters' }).innerText())
+    .poll(() => page.getByRole('region', { name: 'Tasks of all hosts' }).innerText())
     .toMatch(/Shrink e2e to n2\s+Done/);
   await openTab(page, 'Overview');
   await seen('Single host');

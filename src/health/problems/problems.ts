@@ -192,7 +192,8 @@ export interface NamedHost {
 export function problemsOfHost(problems: Problem[], host: NamedHost, key: string | null): Problem[] {
   return problems.filter(
     ({ hostId, clusterKey, finding }) =>
-      hostId === host.id || (finding.host === host.name && (key === null || clusterKey === key)),
+      hostId === host.id ||
+      ([finding.host, finding.copy?.host].includes(host.name) && (key === null || clusterKey === key)),
   );
 }
 

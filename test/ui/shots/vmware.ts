@@ -24,9 +24,9 @@ export const vmwareShots: readonly Shot[] = [
   { name: 'vmware-troubled', scenario: 'vmwareTroubled', hash },
   {
     name: 'vmware-host',
-    scenario: 'vmwareTroubled',
+    scenario: 'esxiFailed',
     hash: hosts,
-    act: (page) => page.getByRole('main').getByRole('link', { name: 'esxi-2' }).click(),
+    act: (page) => page.getByRole('main').getByRole('link', { name: 'esxi-1' }).click(),
   },
   { name: 'vmware-thousands', scenario: 'vmwareThousands', hash: vms },
   { name: 'vmware-overview', scenario: 'vmwareTroubled', hash: `#/clusters/${CLUSTER}/overview` },

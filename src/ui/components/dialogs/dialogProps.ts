@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../health/site/clusters.ts';
-import type { EsxiHost } from '../../../health/site/vmware.ts';
+import type { ClusterVmware, EsxiHost, EsxiVm } from '../../../health/site/vmware.ts';
 
 interface SiteDialogProps {
   clusterId: string;
@@ -8,3 +8,4 @@ interface SiteDialogProps {
 
 export type ClusterDialogProps = SiteDialogProps & { cluster: Cluster };
 export type VmwareHostDialogProps = SiteDialogProps & { host: EsxiHost };
+export type VmwareVmDialogProps = ClusterDialogProps & { vm: EsxiVm; vmware: ClusterVmware };

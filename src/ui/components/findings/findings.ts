@@ -52,5 +52,5 @@ export function isNamed(text: string, name: string): boolean {
 }
 
 /** The title, with the name of its host in front unless it names that itself. */
-export const titleWithHost = ({ title, host }: Pick<Finding, 'title' | 'host'>): string =>
-  host === undefined || isNamed(title, host) ? title : `${host}: ${title}`;
+export const titleWithHost = ({ title, host, copy }: Pick<Finding, 'title' | 'host' | 'copy'>): string =>
+  host === undefined || isNamed(title, copy?.host ?? host) ? title : `${host}: ${title}`;

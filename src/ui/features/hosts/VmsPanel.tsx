@@ -15,7 +15,10 @@ export function VmsPanel({ clusterKey, vmwareHost }: { clusterKey: string; vmwar
   const mostShown = vmwareHost ? 50 : 12;
   return (
     <Panel title={title}>
-      <DataTable label={title} columns={[columns.name, columns.state, columns.host]}>
+      <DataTable
+        label={title}
+        columns={[columns.name, columns.state, vmwareHost ? columns.protection : columns.host]}
+      >
         {rows.slice(0, mostShown).map((row) => (
           <Tr key={row.key}>
             <Td>
@@ -24,7 +27,9 @@ export function VmsPanel({ clusterKey, vmwareHost }: { clusterKey: string; vmwar
             <Td>
               <Status tone={row.status.tone}>{row.status.word}</Status>
             </Td>
-            <Td>{row.home}</Td>
+            <Td>
+              {vmwareHost ? <Status tone={row.protection.tone}>{row.protection.word}</Status> : row.home}
+            </Td>
           </Tr>
         ))}
       </DataTable>

@@ -26,7 +26,7 @@ const flaws: Record<QuorumDiskRow['flaws'][number]['state'], string> = {
 
 /** The strip at the top. */
 const facts = {
-  title: 'Cluster at a glance',
+  title: 'At a glance',
   quorum: 'Quorum',
   notRunning: 'Not running',
   quorate: 'Quorate',

@@ -1,5 +1,5 @@
 export const texts = {
-  label: 'Tasks of all clusters',
+  label: 'Tasks of all hosts',
   title: 'Tasks',
   titleRunning: (tasks: number) => `Tasks (${tasks} running)`,
   none: 'Nothing is running',

@@ -1,8 +1,8 @@
 import { Fragment, useState } from 'react';
 import { MinimeError } from '../../../contract/errors.ts';
 import { type ImportedVm, type VmImport, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
 import { formatBytes } from '../../../util/words.ts';
+import { type ClusterDialogProps } from '../../components/dialogs/dialogProps.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
@@ -23,11 +23,8 @@ export interface StartedImport {
   name: string;
 }
 
-interface ImportDialogProps {
-  cluster: Cluster;
-  clusterId: string;
+interface ImportDialogProps extends ClusterDialogProps {
   started: (task: StartedImport) => void;
-  close: () => void;
 }
 
 interface Fields {

@@ -69,7 +69,8 @@ it('shows a host with its own VMs and problems', async () => {
   await show(fixtures.vmwareTroubled(), (cluster) => <VmwareHostScreen cluster={cluster} name="esxi-2" />);
   expect(screen.getByRole('row', { name: /phones/ }).textContent).toContain('was running');
   expect(screen.queryByText('accounting')).toBeNull();
-  expect(screen.getByRole('region', { name: 'Problems' }).textContent).toContain('esxi-2');
+  expect(screen.getByRole('region', { name: /is wrong/ }).textContent).toContain('esxi-2');
+  expect(screen.getByRole('region', { name: 'Datastores' }).textContent).toContain('esxi-1, esxi-2');
 });
 
 it('knows nothing about the hosts while their keeper is out of reach', async () => {

@@ -117,6 +117,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
   const canBePlaced = hasPlaceChoice({ kind }, of);
   const hasDisks = hasDiskChoice({ kind }, of);
   const isRollback = kind === 'in-place' && !isGone;
+  const needed = point.disks.reduce((sum, { size }) => sum + size, 0);
   const { needs } = point;
   const isNew = !isGone || kind === 'new-vm';
   // Without an answer, the admin chooses the host.
@@ -228,7 +229,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
           <HostSelect label={words.host} value={host} hosts={hosts} onChange={setHost} />
           <FolderField
             on={{ clusterId, node }}
-            needed={point.disks.reduce((sum, { size }) => sum + size, 0)}
+            needed={needed}
             proposes={!hasKvmPlace}
             label={kind === 'images' ? words.imagesFolder : words.folder}
             isRequired={kind === 'images' || !hasKvmPlace}
@@ -245,7 +246,7 @@ export function RestoreDialog(props: RestoreDialogProps) {
           />
         </>
       ) : null}
-      {isToEsxi(kind) ? <EsxiPlaceFields place={esxi} /> : null}
+      {isToEsxi(kind) ? <EsxiPlaceFields place={esxi} needed={needed} /> : null}
       {hasNetworks ? <NetworkFields on={{ clusterId, node }} form={networks} isShared /> : null}
       {!isToKvm ? null : (
         <StartChoice

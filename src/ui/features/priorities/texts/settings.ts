@@ -7,13 +7,13 @@ const overCpuOptions: Record<OverCpu, { label: string; description: string }> = 
   },
   'leave-down': {
     label: 'Leave it down',
-    description: 'Even if CPU use is high only for a moment while the failover is planned.',
+    description: 'Even if CPU use is high only for a moment while the restart is planned.',
   },
 };
 
 const thresholds = {
   meaning:
-    'Hosts that take over VMs keep at least this much memory free, and stay below this CPU use where possible. Running VMs are never moved to make room.',
+    'When VMs are restarted, a host keeps at least this much memory free, and stays below this CPU use where possible. Running VMs are never moved to make room.',
   host: 'Host',
   memory: 'Memory to keep free',
   cpu: 'Highest CPU use',

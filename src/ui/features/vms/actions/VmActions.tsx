@@ -4,6 +4,7 @@ import { actionWords } from '../../../../contract/vm/vmPower.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { type ClusterDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Bounded } from '../../../components/lists/Bounded.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -81,12 +82,9 @@ export function VmActions({ cluster, children }: { cluster: Cluster; children: R
   );
 }
 
-interface DialogProps {
-  cluster: Cluster;
-  clusterId: string;
+interface DialogProps extends ClusterDialogProps {
   asking: OfferedAction;
   perform: () => Promise<void>;
-  close: () => void;
 }
 
 function Dialog(props: DialogProps) {

@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { EsxiHost } from '../../../../health/site/vmware.ts';
+import { type VmwareHostDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
@@ -10,11 +11,8 @@ import { useCall } from '../../../store/ConsoleContext.tsx';
 import { board as words } from '../texts/failover.ts';
 import { type BoardForm, type BoardProblems, boardForm, readBoard } from './boardForm.ts';
 
-interface BoardDialogProps {
-  clusterId: string;
-  host: EsxiHost;
+interface BoardDialogProps extends VmwareHostDialogProps {
   all: readonly EsxiHost[];
-  close: () => void;
 }
 
 /** Enters, tests or removes the board by which a host is fenced. */

@@ -2,9 +2,9 @@ import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { folderSchema } from '../../../../contract/folder.ts';
 import { noReplicas, shortestVmwareIntervalS, type VmwareWish } from '../../../../contract/vm/replicas.ts';
-import { type Cluster } from '../../../../health/site/clusters.ts';
-import { type ClusterVmware, type EsxiVm, siteHostOf } from '../../../../health/site/vmware.ts';
+import { siteHostOf } from '../../../../health/site/vmware.ts';
 import { whyNoPeer } from '../../../../planner/vmware/replicaPeers.ts';
+import { type VmwareVmDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -17,16 +17,8 @@ import { useReplicas } from '../../replicas/useReplicas.ts';
 import { useWishFields } from '../../replicas/useWishFields.tsx';
 import { toKvm, replica as words } from '../texts/failover.ts';
 
-interface ReplicaDialogProps {
-  cluster: Cluster;
-  clusterId: string;
-  vmware: ClusterVmware;
-  vm: EsxiVm;
-  close: () => void;
-}
-
 /** Gives a VM on a local datastore a replica, on another ESXi host or on a Linux host. */
-export function ReplicaDialog({ cluster, clusterId, vmware, vm, close }: ReplicaDialogProps) {
+export function ReplicaDialog({ cluster, clusterId, vmware, vm, close }: VmwareVmDialogProps) {
   const [call, id] = [useCall(), useId()];
   const settings = useReplicas(cluster.key)[0]?.settings ?? noReplicas;
   const before = settings.vmware?.[vm.uuid];

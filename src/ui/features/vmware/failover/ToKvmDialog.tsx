@@ -1,6 +1,5 @@
 import { useState } from 'react';
-import type { Cluster } from '../../../../health/site/clusters.ts';
-import type { ClusterVmware, EsxiVm } from '../../../../health/site/vmware.ts';
+import { type VmwareVmDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { formatSpan } from '../../../components/format.ts';
@@ -10,16 +9,8 @@ import { useCall } from '../../../store/ConsoleContext.tsx';
 import { KvmTargetFields, useKvmTarget } from '../moves/KvmTargetFields.tsx';
 import { toKvm as words } from '../texts/failover.ts';
 
-interface ToKvmDialogProps {
-  cluster: Cluster;
-  clusterId: string;
-  vmware: ClusterVmware;
-  vm: EsxiVm;
-  close: () => void;
-}
-
 /** Lets a VM start on KVM if no ESXi host can take it, and says what it would lose. */
-export function ToKvmDialog({ cluster, clusterId, vmware, vm, close }: ToKvmDialogProps) {
+export function ToKvmDialog({ cluster, clusterId, vmware, vm, close }: VmwareVmDialogProps) {
   const call = useCall();
   const now = useNow();
   const saved = vmware.settings.toKvm?.[vm.uuid];

@@ -19,12 +19,13 @@ interface Seen extends Datastore {
   host: EsxiHost;
 }
 
-/** Each datastore once, however many hosts share it. */
-export function DatastoresPanel({ hosts }: { hosts: readonly EsxiHost[] }) {
+/** Each datastore once, however many hosts share it. `of`: only those of this host. */
+export function DatastoresPanel({ hosts, of }: { hosts: readonly EsxiHost[]; of?: string }) {
   const byId = new Map<string, Seen[]>();
   for (const host of hosts)
     for (const each of host.state?.datastores ?? [])
       byId.set(each.id, [...(byId.get(each.id) ?? []), { ...each, host }]);
+  for (const [id, seen] of byId) if (of && !seen.some(({ host }) => host.name === of)) byId.delete(id);
   if (byId.size === 0) return null;
   return (
     <Panel title={words.title}>

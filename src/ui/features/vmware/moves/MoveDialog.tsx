@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'react';
-import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
+import { type ClusterDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -10,13 +10,10 @@ import { prepare as words } from '../texts/moves.ts';
 import { KvmTargetFields, useKvmTarget } from './KvmTargetFields.tsx';
 import { listed, whyNotMovable } from './movable.ts';
 
-interface MoveDialogProps {
-  cluster: Cluster;
-  clusterId: string;
+interface MoveDialogProps extends ClusterDialogProps {
   vmware: ClusterVmware;
   /** UUIDs that are selected at first. */
   first: readonly string[];
-  close: () => void;
 }
 
 /** Begins to copy VMs to KVM. The list of moves shows how it goes on. */
