@@ -63,7 +63,15 @@ beforeEach(async () => {
   unmounted = undefined;
   verdict = (point) => ({ points: 1, problems: [{ point, problem: 'The disk vda is damaged.' }] });
   const summaries = () =>
-    points.map((at) => ({ name: nameAt(at), at, consistency: 'clean' as const, stored: 1 })).reverse();
+    points
+      .map((at, index) => ({
+        name: nameAt(at),
+        at,
+        isFirst: index === 0 || undefined,
+        consistency: 'clean' as const,
+        stored: 1,
+      }))
+      .reverse();
   fake.backupWork = async (name, params) => {
     if (unmounted !== undefined) throw unmounted;
     if (name === 'survey') {

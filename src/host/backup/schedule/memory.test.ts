@@ -16,6 +16,11 @@ const pointAt = (at: number) => ({
   consistency: 'crash' as const,
 });
 
+const withFirst = (at) => ({
+  ...surveyOf(),
+  vms: [{ uuid: 'web', points: 1, last: { ...pointAt(at), isFirst: true } }],
+});
+
 describe('what a host knows of backups', () => {
   let host: Host;
   let elapsed: number;
@@ -41,6 +46,9 @@ describe('what a host knows of backups', () => {
   it.each([
     ['the folder of the VM is gone', surveyOf(), ['web']],
     ['that folder is empty', { ...surveyOf(), vms: [{ uuid: 'web', points: 0 }] }, ['web']],
+    ['a shell has made a first point since', withFirst(3000), ['web']],
+    ['only the first point is left', withFirst(1000), []],
+    ['a newer point has replaced it', surveyOf(3000), []],
     ['an older point is left', surveyOf(1000), []],
     ['the name is now that of another repository', { ...surveyOf(), id: 'other' }, []],
   ])('tells after a reboot whether all points are lost: %s', async (_case, survey, emptied) => {

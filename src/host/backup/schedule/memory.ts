@@ -144,7 +144,8 @@ export class BackupMemory {
       const before = this.known(repository, uuid);
       const at = found?.last?.at ?? 0;
       const hadPoints = hadPointsElsewhere || (isSameRepository && isMissedIfGone(before.last));
-      if (hadPoints && !found?.points) emptied.push(uuid);
+      if ((hadPoints && !found?.points) || (isSameRepository && beginsAnew(found?.last, before.last)))
+        emptied.push(uuid);
       if (at > 0 || (before.last ?? before.upToDateAt ?? before.error ?? before.unfinished) !== undefined)
         times.push(at);
       const isNews = at > (before.last?.at ?? 0) && isPlausible(at, this.#host.clock.now());
@@ -271,6 +272,10 @@ export class BackupMemory {
 /** A vault has a check of its own, and its copies expire. */
 const isMissedIfGone = (last: PointSummary | undefined): boolean =>
   last !== undefined && last.seal === undefined;
+
+/** True if `before` and all older points were gone when `point` was made. */
+export const beginsAnew = (point: PointSummary | undefined, before: PointSummary | undefined): boolean =>
+  isMissedIfGone(before) && point?.isFirst === true && point.at > (before?.at ?? 0);
 
 const fileOf = (host: Host): string => join(host.paths.state, 'backups.json');
 const keyOf = (repository: string, uuid: string): string => `${repository}/${uuid}`;

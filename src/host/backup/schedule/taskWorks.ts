@@ -22,7 +22,7 @@ import { notifyInBackground } from '../../notify/send.ts';
 import { policyForFailover } from '../../policy/policyInForce.ts';
 import { CloningAhead } from './cloningAhead.ts';
 import type { BackedUpVm } from './due.ts';
-import type { BackupMemory } from './memory.ts';
+import { type BackupMemory, beginsAnew } from './memory.ts';
 import { tellEmptied } from './news.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
 import { type OwnVm, ownVms } from './ownVms.ts';
@@ -227,10 +227,9 @@ export class TaskFactory {
   async #tellIfEmptied(
     vm: BackedUpVm,
     repository: string,
-    { point, points, deleted }: BackupWorkResult<'back-up' | 'copy'>,
+    { point }: BackupWorkResult<'back-up' | 'copy'>,
   ): Promise<void> {
-    const { last } = this.#memory.known(repository, vm.uuid);
-    if (last === undefined || last.name === point.name || points + deleted > 1) return;
+    if (!beginsAnew(point, this.#memory.known(repository, vm.uuid).last)) return;
     const folder = this.#settings().repositories.find(({ name }) => name === repository)?.folder;
     if (folder !== undefined && this.#wasReadAt(repository, folder))
       await tellEmptied(this.#host, repository, [vm]);

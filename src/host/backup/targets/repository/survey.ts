@@ -15,7 +15,7 @@ import { isLost, withExplainedErrors } from './trouble.ts';
 const sampledPoints = 4;
 
 export function summaryOf({
-  manifest: { name, consistency, disks, takes, slots, leftOut = [] },
+  manifest: { name, number, consistency, disks, takes, slots, leftOut = [] },
   seal,
 }: Pick<Point, 'manifest' | 'seal'>): PointSummary {
   const stored = takes ?? disks.reduce((sum, disk) => sum + disk.stored, 0);
@@ -25,6 +25,7 @@ export function summaryOf({
     consistency,
     stored,
     targets: disks.map(({ target }) => target),
+    isFirst: number === 1 || undefined,
     slots,
     seal,
     leftOut: leftOut.length === 0 ? undefined : leftOut,
