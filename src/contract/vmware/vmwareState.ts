@@ -163,4 +163,4 @@ export const takesFiles = ({ accessible, readOnly, maintenance, type }: Datastor
 export const datastoreOf = (
   { datastores }: Pick<VmwareState, 'datastores'>,
   file: string,
-): Datastore | undefined => datastores.find((datastore) => file.startsWith(`${datastore.path}/`));
+): Datastore | undefined => datastores.find(({ path }) => file[path.length] === '/' && file.startsWith(path));

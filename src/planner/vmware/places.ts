@@ -21,21 +21,20 @@ export interface Places {
 /** Of a valid VM. */
 export function needsOf(state: VmwareState, vm: VmwareVm): VmwareNeeds {
   const stores = [vm.vmx, ...vm.disks.map(({ file }) => file)].map((file) => datastoreOf(state, file));
-  const ties = [
-    ...vm.passedDevices.map((device) => `it uses a device of its host, ${device}`),
-    ...(vm.encrypted ? ['it is encrypted'] : []),
-    ...(stores.every((store) => ['vmfs', 'nfs', 'nfs41', 'folder'].includes(store?.type ?? ''))
-      ? []
-      : ['not all its files are on VMFS, on NFS, or in the folders of Workstation']),
-  ];
-  return {
-    datastores: [...new Set(stores.flatMap((store) => store?.id ?? []))],
-    hardwareVersion: vm.hardwareVersion,
-    // The locks of Workstation never lapse, so they cannot tell a dead host from one that lives.
-    ...(vm.disks.some(({ shared }) => shared) || stores[0]?.type === 'folder' ? { unlocked: true } : {}),
-    ...(ties[0] === undefined ? {} : { tie: ties[0] }),
-  };
+  // This runs for each of 2,000 VMs in each round, where spreads and `flatMap` count.
+  const needs: VmwareNeeds = { datastores: [], hardwareVersion: vm.hardwareVersion };
+  for (const store of stores)
+    if (store !== undefined && !needs.datastores.includes(store.id)) needs.datastores.push(store.id);
+  // The locks of Workstation never lapse, so they cannot tell a dead host from one that lives.
+  if (vm.disks.some(({ shared }) => shared) || stores[0]?.type === 'folder') needs.unlocked = true;
+  if (vm.passedDevices.length > 0) needs.tie = `it uses a device of its host, ${vm.passedDevices[0]}`;
+  else if (vm.encrypted) needs.tie = 'it is encrypted';
+  else if (!stores.every((store) => portableStores.has(store?.type ?? '')))
+    needs.tie = 'not all its files are on VMFS, on NFS, or in the folders of Workstation';
+  return needs;
 }
+
+const portableStores = new Set(['vmfs', 'nfs', 'nfs41', 'folder']);
 
 /** Where a VM of `home` can start. `isOff`: that host is confirmed to be off, so it needs no board. */
 export function placesOf(vm: Needing, home: SiteHost, all: readonly SiteHost[], isOff = false): Places {
