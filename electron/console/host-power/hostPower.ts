@@ -8,6 +8,7 @@ import { restartOrder } from '../../../src/planner/restartOrder.ts';
 import { ask } from '../clusters/ask.ts';
 import type { OperationContext } from '../operations/operations.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
+import { START_MS, startVms } from './startVms.ts';
 import type { SwitchHost } from './switchHost.ts';
 import { until } from './until.ts';
 
@@ -20,7 +21,6 @@ const EVACUATION_MS = 12 * 60 * 60_000;
 const DOWN_MS = 30 * 60_000;
 const RETURN_MS = 60 * 60_000;
 const SETTLE_MS = 2 * 60_000;
-const START_MS = 15 * 60_000;
 
 export interface HostPowerOrder {
   session: HostSession;
@@ -138,7 +138,12 @@ async function runAlone(
       switchHost(session, action, { node, signal }),
     );
   } catch (error) {
-    await start(order, { ...operation, signal: new AbortController().signal }, wanted);
+    await startVms(order, { ...operation, signal: new AbortController().signal }, wanted).catch(
+      (thrown: unknown) => {
+        // Those VMs have their findings. The error must say why the host stays up.
+        if (toErrorInfo(thrown).kind !== 'conflict') throw thrown;
+      },
+    );
     throw error;
   }
   if (action === 'shut-down') return;
@@ -146,7 +151,7 @@ async function runAlone(
     const back = () =>
       isBack(session.view(), bootedAt) && session.view().sections.system?.hypervisor.reachable === true;
     await until(back, { withinMs: RETURN_MS, signal }, `${node} has not come back.`);
-    await start(order, operation, wanted);
+    await startVms(order, operation, wanted);
   });
 }
 
@@ -166,30 +171,7 @@ async function startAgain(
     ({ uuid, state, copy }) =>
       isOff(state) && copy === undefined && isOf(takenDown, uuid) && !isOf(failover?.movedAway, uuid),
   );
-  await start(order, operation, off);
-}
-
-async function start(
-  { session, node, by }: HostPowerOrder,
-  { finding, signal }: OperationContext,
-  off: readonly VmOnHost[],
-): Promise<void> {
-  if (off.length === 0) return;
-  const order = { uuids: off.map(({ uuid }) => uuid), action: 'start', by } as const;
-  const { results } = await ask(session, 'vm.power', order, { signal, timeoutMs: START_MS });
-  for (const { uuid, problem } of results) {
-    if (problem === undefined) continue;
-    const name = off.find((vm) => vm.uuid === uuid)?.name ?? uuid;
-    finding({
-      id: 'vm-not-started-again',
-      severity: 'warning',
-      host: node,
-      subject: name,
-      title: `${name} went down with ${node} and was not started again.`,
-      cause: problem.message,
-      remedy: problem.remedy,
-    });
-  }
+  await startVms(order, operation, off);
 }
 
 /** Resolves with the VMs that are still on the host and will go down with it. */
