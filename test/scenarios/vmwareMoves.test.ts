@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RestoreTarget } from '../../src/contract/backups/backupWork.ts';
+import { MinimeError } from '../../src/contract/errors.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { register } from '../../src/embedded/esxi/registry.ts';
 import {
@@ -7,6 +8,7 @@ import {
   localStores,
   moved,
   order,
+  prepare,
   protectHosts,
   runsOn,
   small,
@@ -14,6 +16,7 @@ import {
   web,
 } from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
+import * as booting from '../../src/host/backup/restore/kvm/boot/testBoot.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
 import * as restarts from '../../src/host/vmware/hosts/restarts.ts';
 import { actingDisk, readKeeperState } from '../../src/host/vmware/keeperState.ts';
@@ -118,3 +121,25 @@ describe('Track changes under the free licence', () => {
       expect(runsOn(site)).toEqual(['e1']);
     }));
 });
+
+it.each([
+  ['for a moment', 3, 'ready'],
+  ['for good', Number.POSITIVE_INFINITY, 'failed'],
+])('a move whose host is too busy for its test boot %s', (_case, refusals, phase) =>
+  VmwareSite.run({ ...small, vms: [web] }, async (site) => {
+    const { testBoot } = booting;
+    let tries = 0;
+    const spy = vi
+      .spyOn(booting, 'testBoot')
+      .mockImplementation((...all) =>
+        tries++ < refusals
+          ? Promise.reject(new MinimeError({ kind: 'busy', message: 'This host is starting a VM.' }))
+          : testBoot(...all),
+      );
+    onTestFinished(() => spy.mockRestore());
+    await order(site, prepare);
+    if (phase === 'failed') await site.wait(600);
+    await site.phase('web', phase);
+    expect(tries).toBeGreaterThan(3);
+  }),
+);

@@ -2,7 +2,7 @@ import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
 import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
-import { MiB } from '../../../util/units.ts';
+import { MiB, minuteMs } from '../../../util/units.ts';
 import { trackingMissed } from '../../backup/run/readDisks.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { getsPasses } from '../../replicas/settings.ts';
@@ -30,18 +30,30 @@ export async function pass(
 ): Promise<BackupWorkResult<'back-up'> & { seconds: number }> {
   const { host, move, signal, show } = step;
   const params = { folder: await repositoryOf(step), vm: move.uuid, limit: 0, freeze, readAll };
-  for (;;) {
+  return await onceNotBusy(step, async () => {
     show(what);
     const start = host.clock.elapsed();
+    const result = await host.backupWork.do('back-up', params, {
+      signal,
+      onProgress: ({ share }) => show(what, share),
+    });
+    return { ...result, seconds: (host.clock.elapsed() - start) / 1000 };
+  });
+}
+
+/** Work on a repository gives way to other work, and to each start of a VM. */
+async function onceNotBusy<T>(
+  { host, signal, show }: Step,
+  work: () => Promise<T>,
+  withinMs = Number.POSITIVE_INFINITY,
+): Promise<T> {
+  const until = host.clock.elapsed() + withinMs;
+  for (;;) {
     try {
-      const result = await host.backupWork.do('back-up', params, {
-        signal,
-        onProgress: ({ share }) => show(what, share),
-      });
-      return { ...result, seconds: (host.clock.elapsed() - start) / 1000 };
+      return await work();
     } catch (error) {
       const { kind, message } = toErrorInfo(error);
-      if (kind !== 'busy') throw error;
+      if (kind !== 'busy' || host.clock.elapsed() > until) throw error;
       show(message);
       await host.clock.sleep(2000, signal);
     }
@@ -61,6 +73,8 @@ export async function whyReadWhole(step: Step, point: string): Promise<(string |
 
 /** To unregister the VM, and to define and start it on KVM. */
 const switchS = 5;
+/** A host without the memory for a test boot is busy too, and may stay so. */
+const bootWaitMs = 10 * minuteMs;
 
 /** Copies the VM while it runs, until little changes, and test-boots it. Changes nothing about the VM. */
 export async function copy(step: Step): Promise<void> {
@@ -110,10 +124,12 @@ export async function copy(step: Step): Promise<void> {
       ...(await notesOfRestore(step, at)),
     ];
     show('Testing whether it boots');
-    const boot = await host.backupWork.do('test-boot', at, {
-      signal,
-      onProgress: ({ share }) => show('Testing whether it boots', share),
-    });
+    const onProgress = ({ share }: { share: number }): void => show('Testing whether it boots', share);
+    const boot = await onceNotBusy(
+      step,
+      () => host.backupWork.do('test-boot', at, { signal, onProgress }),
+      bootWaitMs,
+    );
     const lateS = late.reduce((sum, { size }) => sum + size, 0) / Math.max(rate, 20 * MiB);
     await advance(host, move, {
       phase: 'ready',
