@@ -146,8 +146,11 @@ describe('the backup keeper', () => {
     ['are in the folder that the name stood for before', '/srv/new', [], 0],
   ])('tells of a loss after a requested backup if the older points %s', async (_case, place, left, told) => {
     await look();
+    unmounted = new MinimeError({ kind: 'not-found', message: 'It is not mounted.' });
+    pass(hour);
+    await look();
+    unmounted = undefined;
     points = left;
-    pass(60_000);
     const settings = { repositories: [{ name: 'Main', folder: place }], jobs: [job] };
     await setBackupSettings(fake.host, settings, { revision: 1, by: 'anna' });
     const id = await askForBackup(

@@ -70,7 +70,7 @@ export class BackupKeeper {
       host,
       memory,
       () => this.#settings,
-      (name, folder) => this.#repositories.wasReadAt(name, folder),
+      (name, folder) => this.#repositories.hasMoved(name, folder),
     );
     const onChange = (what: 'tasks' | 'progress'): void =>
       what === 'tasks' ? void this.#show() : this.#display.progress(() => this.#shown());

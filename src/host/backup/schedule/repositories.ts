@@ -34,6 +34,8 @@ export interface UsersOfPoints {
 export class Repositories {
   readonly #host: Host;
   readonly #looks = new Map<string, Look>();
+  /** The folder in which each was last read. */
+  readonly #readAt = new Map<string, string>();
   #expiredAt = Number.NEGATIVE_INFINITY;
 
   constructor(host: Host) {
@@ -68,6 +70,7 @@ export class Repositories {
         try {
           const survey = await this.#host.backupWork.do('survey', { folder });
           this.#looks.set(name, { folder, at: now, survey });
+          this.#readAt.set(name, folder);
           await onSurvey(name, survey, now);
         } catch (error) {
           const failingSince = this.#looks.get(name)?.failingSince ?? now;
@@ -101,9 +104,9 @@ export class Repositories {
     )[0];
   }
 
-  /** False if what is remembered under this name may be about another place. */
-  wasReadAt(name: string, folder: string): boolean {
-    return this.isUsable(name) && this.#looks.get(name)?.folder === folder;
+  /** True if what is remembered under this name is about another place. */
+  hasMoved(name: string, folder: string): boolean {
+    return (this.#readAt.get(name) ?? folder) !== folder;
   }
 
   isUsable(name: string): boolean {

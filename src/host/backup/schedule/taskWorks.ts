@@ -68,15 +68,15 @@ export class TaskFactory {
   readonly #host: Host;
   readonly #memory: BackupMemory;
   readonly #settings: () => BackupSettings;
-  readonly #wasReadAt: Repositories['wasReadAt'];
+  readonly #hasMoved: Repositories['hasMoved'];
 
   constructor(
     host: Host,
     memory: BackupMemory,
     settings: () => BackupSettings,
-    wasReadAt: Repositories['wasReadAt'] = () => true,
+    hasMoved: Repositories['hasMoved'] = () => false,
   ) {
-    this.#wasReadAt = wasReadAt;
+    this.#hasMoved = hasMoved;
     this.cloning = new CloningAhead(host);
     this.#host = host;
     this.#memory = memory;
@@ -231,7 +231,7 @@ export class TaskFactory {
   ): Promise<void> {
     if (!beginsAnew(point, this.#memory.known(repository, vm.uuid).last)) return;
     const folder = this.#settings().repositories.find(({ name }) => name === repository)?.folder;
-    if (folder !== undefined && this.#wasReadAt(repository, folder))
+    if (folder !== undefined && !this.#hasMoved(repository, folder))
       await tellEmptied(this.#host, repository, [vm]);
   }
 

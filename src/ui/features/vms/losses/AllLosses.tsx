@@ -1,4 +1,5 @@
 import { selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
+import { selectBackups } from '../../../../health/site/backups.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { Fact, FactDetail } from '../../../components/layout/Fact.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
@@ -20,6 +21,8 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
   const rows = useInventory(key).filter(({ copy }) => copy === undefined);
   const backups = useConsole(selectVmBackups)[key];
   const readiness = useConsole((state) => state.readiness[id ?? '']);
+  const jobs = useConsole(selectBackups)[key]?.settings.jobs ?? [];
+  const unreported = jobs.length > 0 && !backups?.size && <Status tone="unknown">{words.unreported}</Status>;
   const now = useNow(60_000);
   if (id === null || rows.length === 0) return null;
   const plans = new Map(readiness?.hosts.flatMap(({ plan }) => plan?.vms.map((vm) => [vm.uuid, vm]) ?? []));
@@ -59,10 +62,16 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
           {sum(words.sums.host(active.filter((row) => awaitsAdmin(row, cluster)).length), active, restarts)}
         </Fact>
         <Fact name={words.ofAll.storage}>
-          {sum(words.sums.storage, rows, ({ uuid }) => (backups?.get(uuid)?.survivesStorageUntil ?? 0) > now)}
+          {unreported ||
+            sum(
+              words.sums.storage,
+              rows,
+              ({ uuid }) => (backups?.get(uuid)?.survivesStorageUntil ?? 0) > now,
+            )}
         </Fact>
         <Fact name={words.site}>
-          {sum(words.sums.site, rows, ({ uuid }) => (backups?.get(uuid)?.survivesSiteUntil ?? 0) > now)}
+          {unreported ||
+            sum(words.sums.site, rows, ({ uuid }) => (backups?.get(uuid)?.survivesSiteUntil ?? 0) > now)}
         </Fact>
       </div>
     </Panel>

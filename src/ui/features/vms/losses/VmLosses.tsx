@@ -1,5 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { type ReactNode, useState } from 'react';
+import { isVaultJob } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { type JudgedBackup, noVmBackups, selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
@@ -57,7 +58,9 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
   if (cluster.id === null || backups === undefined) return null;
   const site = { cluster, clusterId: cluster.id, backups, vms };
   const hasVaultCopy = copies.some(({ isInVault }) => isInVault);
-  const job = backups.settings.jobs.find((each) => each.from === undefined && isChosen(each.vms, row))?.name;
+  const jobs = backups.settings.jobs.filter((each) => isChosen(each.vms, row));
+  const job = jobs.find(({ from }) => from === undefined)?.name;
+  const awaitsVault = job && rows.length === 0 && jobs.some((each) => isVaultJob(backups.settings, each));
   const unused = backups.repositories.find(
     ({ name, folder }) => !isVaultPlace(folder) && !rows.some(({ repository }) => repository === name),
   )?.name;
@@ -107,7 +110,9 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
           </DialogButton>
         </Fact>
         <Fact name={words.site}>
-          {hasVaultCopy ? null : <Status tone="warning">{words.noVault}</Status>}
+          {hasVaultCopy ? null : (
+            <Status tone="warning">{awaitsVault ? words.unreported : words.noVault}</Status>
+          )}
           {keptIn(true)}
           {copies.map((each) => (
             <LastPoint

@@ -51,6 +51,7 @@ it.each([
   ['in a repository that is gone', failing({ id: undefined })],
   ['in one that is read-only', failing({}), /Storage dies[1-9]/],
   ['older than a disk', ofBackups(({ last = {} }) => Object.assign(last, { targets: ['vdz'] }))],
+  ['not reported yet', ({ sections }) => (sections.backups.vms = []), /Storage diesNot known/],
   ['late', ofBackups((row) => Object.assign(row, { late: true }))],
   ['without a disk', ofBackups(({ last = {} }) => Object.assign(last, { leftOut: [{ kind: 'failed' }] }))],
   ['on the server of the VMs', stored('nas:/vms', 'NAS.lan:/backups')],

@@ -107,6 +107,7 @@ const losses = {
   untraced: 'Its host cannot tell whether they share a physical disk with it.',
   verify: { passed: 'Verified', other: 'Found damaged', never: 'Never verified', button: 'Verify now' },
   'test-boot': { passed: 'Booted', other: 'Not seen to boot', never: 'Never booted', button: 'Test boot' },
+  unreported: 'Not known: no host reports backups now',
   noVault: 'No job copies it to a vault',
   kept: (repository: string, age: string) => `${repository} has a point of ${age}`,
   unread: (names: string[]) =>
