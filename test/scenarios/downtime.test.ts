@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { downSince, durationOf } from '../../src/contract/cluster/failover.ts';
 import { setDiskFault } from '../../src/embedded/breakage.ts';
+import { allowKvm, localStores, protectHosts, small, web } from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { withSite } from '../esxi-disasters/withSite.ts';
 import { parseCommands } from './run/commands.ts';
@@ -88,3 +89,18 @@ it('the downtime survives the loss of the quorum disk that the keeper had', () =
       expect([since <= cutAt, since > cutAt - 360_000]).toEqual([true, true]);
     },
   ));
+
+it('a failover to KVM tells the age of its backup, and the same downtime as its record', () =>
+  VmwareSite.run({ ...small, vms: [web], datastores: localStores }, async (site) => {
+    await protectHosts(site);
+    await allowKvm(site);
+    await site.wait(300);
+    site.esxi.cutPower('e1');
+    await site.phase('web', 'moved');
+    await site.wait(30);
+    const { history, vmware } = (await site.order('n1', 'status', {})).sections;
+    expect(vmware.moves[0].offAt).toBe(downSince(history.failovers.find(({ ofVmware }) => ofVmware)));
+    expect(site.letters.map(({ text }) => text).join()).toMatch(
+      /from its backup, and has lost up to [67] min/,
+    );
+  }));

@@ -21,8 +21,10 @@ export const startAttemptSchema = z.object({
    * result.
    */
   outcome: z.enum(['running', 'failed', 'hung', 'unknown']).optional(),
-  /** Set if it started from a replica: the seconds of its last writes that are lost, at most. */
+  /** Set if it started from a replica or a restore point: the seconds of its last writes that are lost, at most. */
   lostS: z.number().optional(),
+  /** Set if that was a restore point. */
+  fromBackup: z.literal(true).optional(),
   /** Why it failed, in words for the admin. */
   reason: z.string().optional(),
 });
@@ -206,7 +208,7 @@ const failedOverVmSchema = failoverVmSchema
     startingOn: z.string().optional(),
     /** Set if a rule of the policy leaves it down, so that it is not reported as missing. */
     byRule: z.literal(true).optional(),
-    /** If it runs from a replica: the seconds of writes that are lost at most. */
+    /** If it runs from a replica or a restore point: the seconds of writes that are lost at most. */
     lostS: z.number().optional(),
     /** Set if it cannot start because its disk or its definition is gone. */
     isLost: z.literal(true).optional(),

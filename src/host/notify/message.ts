@@ -88,10 +88,10 @@ function placeLines({ vms: all }: FailoverRecord): string[] {
 
 const lossLines = ({ vms: all }: FailoverRecord): string[] =>
   all.flatMap(({ name, attempts }) =>
-    attempts.flatMap(({ lostS }) =>
+    attempts.flatMap(({ lostS, fromBackup }) =>
       lostS === undefined
         ? []
-        : `${name} continues from its replica, and has lost up to ${lossInWords(lostS)}.`,
+        : `${name} continues from its ${fromBackup ? 'backup' : 'replica'}, and has lost up to ${lossInWords(lostS)}.`,
     ),
   );
 

@@ -71,7 +71,7 @@ export function failoverFindings(
           title: `${name} cannot fail over to KVM: no Linux host can take it.`,
           cause: noRoom.get(uuid),
           remedy:
-            'Make room on a Linux host that has its replica or can read its repository, or lower the memory threshold.',
+            'A Linux host must have its replica or be able to read its repository. If it lacks memory, make room or lower the threshold.',
         });
     found.push(...unseenVms(observation, host, wanted));
     const cutOff = wanted.flatMap((vm) => (vm.cutOff === true ? vm.name : []));

@@ -8,7 +8,7 @@ import { type Facts, type FailoverState, factsOf, type HostEntry, type PendingVm
 export type LostVm = Facts & Pick<PendingVm, 'ignoresMark' | 'held' | 'unread' | 'crashed' | 'nextTry'>;
 
 const causes = {
-  failover: { why: 'does not answer', fencing: "not responding; VMware's locks guard shared disks" },
+  failover: { why: 'does not answer', fencing: 'not responding; only VMs guarded by disk locks may start' },
   rejoin: { why: 'is back, and does not run it', fencing: 'it is back' },
   end: { why: 'shows that it has crashed', fencing: undefined },
 };

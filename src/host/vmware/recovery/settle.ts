@@ -1,3 +1,4 @@
+import { timeOf } from '../../../contract/backups/retention.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { Generation } from '../../../contract/vm/copies.ts';
 import { isOutdatedOnVmware, vmxOfCopy } from '../../copies/entry.ts';
@@ -13,6 +14,7 @@ import {
   noteFailure,
   type PendingVm,
   recordEntryOf,
+  recordOf,
 } from './state.ts';
 
 /** Only what a host shows ends a failover of a VM: the result of a call may be lost. */
@@ -115,6 +117,12 @@ function settleOnKvm(
     markStale(failover, vm.from, vm, true);
     const current = observation.copies.get(vm.uuid)?.current;
     if (current?.lostS !== undefined) noteLoss(failover, vm, current);
+    else if (move.point !== undefined) {
+      // A host that was only cut off has run it until it was fenced.
+      const endedAt = recordOf(failover, vm)?.times.fenced ?? move.since;
+      const lostS = Math.max(0, (endedAt - timeOf(move.point)) / 1000);
+      Object.assign(recordEntryOf(failover, vm).attempts.at(-1) ?? {}, { lostS, fromBackup: true });
+    }
     const host = error === undefined ? to : runningOnKvm.get(vm.uuid);
     if (host !== undefined) close(failover, observation, vm, 'running', { host, reasons: notes });
     else

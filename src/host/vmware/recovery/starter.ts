@@ -12,7 +12,7 @@ import type { Journal } from './journal.ts';
 import { kvmTurn, type Observation } from './observation.ts';
 import { type Moment, reportDown, retryAt, setPhase } from './phase.ts';
 import { noteResult } from './startResult.ts';
-import { entryOf, type PendingVm, recordEntryOf } from './state.ts';
+import { entryOf, type PendingVm, recordEntryOf, recordOf } from './state.ts';
 import type { Steps } from './steps.ts';
 import { handToKvm } from './toKvm.ts';
 
@@ -99,7 +99,7 @@ export class Starter {
     if (isFirst) {
       const recorded = recordEntryOf(failover, vm);
       recorded.attempts = [...recorded.attempts.slice(-19), { host, startedAt: observation.now }];
-      const { vms = [] } = failover.incidents.find(({ record }) => record.id === vm.incident)?.record ?? {};
+      const { vms = [] } = recordOf(failover, vm) ?? {};
       recorded.planned ??= { host, position: vms.filter(({ planned }) => planned).length + 1 };
       failover.stale = failover.stale.filter((each) => each.host !== host || each.vm.vmx !== vm.vmx);
       setPhase(observation, vm, 'starting', `on ${host}`, host);
@@ -208,7 +208,8 @@ export class Starter {
         const isSaved = await this.#journal.save();
         const mayGo = (): boolean =>
           isSaved && vm.phase === 'to-kvm' && entryOf(failover, vm.from)?.off !== undefined;
-        const { to, loss } = await handToKvm(this.#host, vm, { target, observation, arriving }, () =>
+        const offAt = recordOf(failover, vm)?.times.lastSeen ?? vm.since;
+        const { to, loss } = await handToKvm(this.#host, vm, { target, observation, arriving, offAt }, () =>
           this.#steps.check(mayGo),
         );
         const recorded = recordEntryOf(failover, vm);

@@ -1,6 +1,10 @@
 import { z } from 'zod';
 import { drillSchema } from '../../../contract/cluster/drill.ts';
-import { type FailoverVm, failoverRecordSchema } from '../../../contract/cluster/failover.ts';
+import {
+  type FailoverRecord,
+  type FailoverVm,
+  failoverRecordSchema,
+} from '../../../contract/cluster/failover.ts';
 import { vmwareVmViewSchema } from '../../../contract/host-api/vmwareSection.ts';
 import { retryPauseMs } from '../../recovery/retry.ts';
 
@@ -205,11 +209,12 @@ export const entryOf = ({ hosts }: FailoverState, name: string): HostEntry | und
   hosts.find((host) => host.name === name);
 
 /** The entry of a VM in the record of its failover. */
-export function recordEntryOf({ incidents }: FailoverState, { incident, id, name }: PendingVm): FailoverVm {
-  const recorded = incidents
-    .find(({ record }) => record.id === incident)
-    ?.record.vms.find(({ uuid }) => uuid === id);
-  if (recorded === undefined) throw new RangeError(`${name} is in no record.`);
+export const recordOf = ({ incidents }: FailoverState, { incident }: PendingVm): FailoverRecord | undefined =>
+  incidents.find(({ record }) => record.id === incident)?.record;
+
+export function recordEntryOf(failover: FailoverState, vm: PendingVm): FailoverVm {
+  const recorded = recordOf(failover, vm)?.vms.find(({ uuid }) => uuid === vm.id);
+  if (recorded === undefined) throw new RangeError(`${vm.name} is in no record.`);
   return recorded;
 }
 

@@ -56,10 +56,13 @@ export async function handToKvm(
     target,
     observation,
     arriving,
+    offAt,
   }: {
     target: KvmFallback & Pick<KvmMove, 'replica'>;
     observation: Observation;
     arriving: readonly Arriving[];
+    /** Its last sign of life. */
+    offAt: number;
   },
   check: () => Promise<void>,
 ): Promise<{ to: string; loss: string }> {
@@ -106,7 +109,7 @@ export async function handToKvm(
     vmx,
     point: point?.name,
     notes: [loss],
-    offAt: vm.since,
+    offAt,
     since: host.clock.now(),
   };
   const autostart = await hasAutostart(host, { vmx, autostart: false });

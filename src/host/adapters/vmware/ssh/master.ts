@@ -41,7 +41,7 @@ export const sshOf = ({ name }: Pick<VmwareAddress, 'name'>): string => `SSH on 
 export function sshFailure({ name }: Pick<VmwareAddress, 'name'>, said: string): MinimeError {
   const last = said.trim().split('\n').at(-1) ?? '';
   if (last.includes('Permission denied'))
-    return failure('auth-failed', `${name} does not accept the SSH key of this cluster.`, addAgain, last);
+    return failure('auth-failed', `${name} does not accept the SSH key of Minime.`, addAgain, last);
   if (last.includes('Host key verification failed'))
     return failure(
       'host-key-changed',

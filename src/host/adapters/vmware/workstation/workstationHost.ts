@@ -85,7 +85,7 @@ export function workstationHost(
       if (isInFolder && posix.basename(path).startsWith(prefix)) return await files.removeFolder(path);
       throw new MinimeError({
         kind: 'not-permitted',
-        message: `${path} on ${address.name} is not a folder of this cluster, so Minime does not remove it.`,
+        message: `${path} on ${address.name} is not a folder of this installation, so Minime does not remove it.`,
       });
     },
     register: async (vmx) => {

@@ -44,7 +44,7 @@ export function refusal(name: string, said: string): MinimeError {
   if (said.includes('Permission denied'))
     return new MinimeError({
       kind: 'auth-failed',
-      message: `${name} does not accept the key of this cluster.`,
+      message: `${name} does not accept the key of this host.`,
       ...cause,
       remedy: setUpAgain,
     });

@@ -30,7 +30,7 @@ export function RecordVmRow({
 }: RecordVmRowProps) {
   const { vm, planned, afterMs } = row;
   const standing = recordVmStatus(vm, isRunning);
-  const lostS = vm.attempts.findLast((attempt) => attempt.lostS !== undefined)?.lostS;
+  const { lostS, fromBackup } = vm.attempts.findLast((attempt) => attempt.lostS !== undefined) ?? {};
   const elsewhere = vm.host !== undefined && planned !== undefined && vm.host !== planned.host;
   return (
     <Tbody isExpanded={isOpen}>
@@ -59,7 +59,7 @@ export function RecordVmRow({
         </Td>
         <Td dataLabel={words.outcome}>
           <Status tone={standing.tone}>{standing.word}</Status>
-          {lostS === undefined ? null : <div className="mm-dim">{words.lost(lostS)}</div>}
+          {lostS === undefined ? null : <div className="mm-dim">{words.lost(lostS, fromBackup)}</div>}
         </Td>
         <Td dataLabel={words.after} className="mm-figure">
           {afterMs === null ? <span className="mm-dim">–</span> : formatDuration(afterMs)}

@@ -78,7 +78,8 @@ function attemptLines({ attempts }: FailoverVm): string[] {
       startedAt,
       outcome,
       lostS,
-      reason = lostS === undefined ? undefined : texts.vms.lost(lostS),
+      fromBackup,
+      reason = lostS === undefined ? undefined : texts.vms.lost(lostS, fromBackup),
     }) => {
       const result = outcome === undefined ? texts.reasons.notRecorded : texts.attempts[outcome];
       const text = words.attempt(clock(startedAt), host, result);

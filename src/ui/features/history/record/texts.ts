@@ -88,7 +88,8 @@ const vms = {
   planned: 'Planned',
   runsOn: 'Runs on',
   notAsPlanned: 'not as planned',
-  lost: (seconds: number) => `from its replica: lost up to ${lossInWords(seconds)}`,
+  lost: (s: number, isBackup?: true) =>
+    `from its ${isBackup ? 'backup' : 'replica'}: lost up to ${lossInWords(s)}`,
   outcome: 'Outcome',
   after: 'Running after',
   starts: 'Starts',

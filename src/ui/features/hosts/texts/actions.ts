@@ -72,7 +72,7 @@ export const power = {
   stopping: (vms: number) =>
     `Minime shuts down ${count(vms, 'running VM')}. While the host is down, it backs up and watches nothing.`,
   stuck: (vms: readonly string[]) =>
-    `Paused, suspended or transient, so not started again: ${vms.join(', ')}.`,
+    `Paused, suspended or transient, so not started again: ${vms.join(', ')}. Resume them, or tick the box.`,
   workstation: (vms: string[]) => `First shut down its VMs in Workstation yourself: ${vms.join(', ')}.`,
   forcedHint: 'A guest that ignores its shutdown then loses what it has not written to its disks.',
   withVmsHint:

@@ -37,7 +37,7 @@ export const places = {
   sameMachine: (host: string) => `${host} is the same machine.`,
   elseKvm: (host: string) => `Else on ${host} (KVM)`,
   point: (when: string) => `From its restore point of ${when}`,
-  noPoint: 'This copy has no restore point yet.',
+  noPoint: 'No restore point of this copy is known.',
 };
 
 export const ofHost = {

@@ -72,5 +72,5 @@ export async function removeAccount(shell: Shell, { user, role }: Account, publi
     [ $? -le 1 ] || exit
     if [ -n "$others" ]; then printf '%s\\n' "$others"; fi >${keysFile} || exit
     ${saveSettings}`;
-  await must(shell, 'remove the key of this cluster', script, { timeoutMs });
+  await must(shell, "remove Minime's key", script, { timeoutMs });
 }

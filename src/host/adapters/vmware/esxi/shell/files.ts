@@ -88,7 +88,7 @@ export const filesOf = (shell: Shell, jobs: Jobs, ownPrefix: string): Files => (
     if (datastore === undefined || name?.startsWith(ownPrefix) !== true)
       throw new MinimeError({
         kind: 'not-permitted',
-        message: `${path} on ${shell.name} is not a folder of this cluster, so Minime does not remove it.`,
+        message: `${path} on ${shell.name} is not a folder of this installation, so Minime does not remove it.`,
       });
     await jobs.killGroup(path);
     // On a datastore that is not there, every folder seems to be gone.
