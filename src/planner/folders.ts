@@ -1,6 +1,7 @@
 import { type HostPlaces } from '../contract/console-api/hostGlance.ts';
 
-export type FolderUse = 'disks' | 'backups' | 'vault' | 'restore' | 'import';
+/** `shared-backups`: of several hosts, for which a system disk is refused. */
+export type FolderUse = 'disks' | 'backups' | 'shared-backups' | 'vault' | 'restore' | 'import';
 type Folder = HostPlaces['folders'][number];
 
 /** The folders of a host that suit a use, and the one to propose, if nothing speaks against it. `needed`: bytes. */
@@ -9,6 +10,12 @@ export function foldersFor(
   all: readonly Folder[],
   needed: number,
 ): { offered: Folder[]; best: string | undefined } {
+  if (use === 'shared-backups')
+    return foldersFor(
+      'backups',
+      all.filter(({ path }) => path !== '/'),
+      needed,
+    );
   const those = (kind: Folder['kind']): Folder[] =>
     all.filter((each) => each.kind === kind).sort((one, other) => (other.free ?? -1) - (one.free ?? -1));
   const fits = ({ free, isFat }: Folder): boolean => !isFat && free !== null && free > needed;

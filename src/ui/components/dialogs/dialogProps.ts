@@ -1,7 +1,7 @@
 import type { Cluster } from '../../../health/site/clusters.ts';
 import type { ClusterVmware, EsxiHost, EsxiVm } from '../../../health/site/vmware.ts';
 
-interface SiteDialogProps {
+export interface SiteDialogProps {
   clusterId: string;
   close: () => void;
 }

@@ -6,6 +6,7 @@ import { Nothing } from '../../components/layout/Nothing.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { download } from '../../components/lists/download.ts';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
+import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { kindOf } from '../../routes/site.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -50,7 +51,7 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
   const [dialog, setDialog] = useState<'set-up' | 'recovery' | null>(null);
   const [vault, setVault] = useState<{ purpose: Purpose; repository?: Repository | undefined } | null>(null);
   const { id } = cluster;
-  const [stored] = useStored(id ?? '', backups?.repositories ?? []);
+  const [stored, unread] = useStored(id ?? '', backups?.repositories ?? []);
   if (id === null) {
     return <Nothing title={words.notManaged}>{words.notManagedWhy}</Nothing>;
   }
@@ -92,6 +93,7 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
       ) : (
         <>
           <VmBackupsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
+          {unread.length > 0 && <Status tone="unknown">{texts.lostVms.unread(unread)}</Status>}
           <LostVmsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
           {vms.rows.length === 0 ? null : (
             <LostSettingsPanel cluster={cluster} clusterId={id} backups={backups} stored={stored} />

@@ -5,6 +5,7 @@ import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { GiB } from '../../../util/units.ts';
 import { afterLoss, backedUp, restorePoints, storedIn } from '../../testing/fixtures/backups.ts';
+import { CLUSTER_ID } from '../../testing/fixtures/cluster.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import { BackupsScreen } from './BackupsScreen.tsx';
 import { RestoreDialog } from './points/RestoreDialog.tsx';
@@ -162,7 +163,7 @@ it('offers a single VM the network that its host lacks', async () => {
   );
 });
 
-it('offers the jobs of the lost site although its VMs are back already', async () => {
+it.each(['old', CLUSTER_ID])('offers the jobs of the site %s although its VMs are back', async (id) => {
   const snapshot = backedUp();
   const backups = snapshot.hosts[0]?.sections.backups?.settings;
   for (const { sections } of snapshot.hosts)
@@ -172,12 +173,12 @@ it('offers the jobs of the lost site although its VMs are back already', async (
     renderConsole(content, snapshot, {
       'backups.stored': ({ folder }) => {
         const found = storedIn(folder);
-        const vms = found.vms.slice(0, 1).map((vm) => ({ ...vm, origin: { site: 'old', host: 'h' } }));
+        const vms = found.vms.slice(0, 1).map((vm) => ({ ...vm, origin: { site: id, host: 'h' } }));
         const writtenTo = { id: found.id, folder };
         return {
           ...found,
           vms,
-          sites: [{ id: 'old', name: 'old', at: 0, hosts: ['h'], vms: [], writtenTo, backups }],
+          sites: [{ id, name: 'old', at: 0, hosts: ['h'], vms: [], writtenTo, backups }],
         };
       },
       'backups.set': ({ settings }) => ({ revision: saved.push(...settings.jobs.map(({ name }) => name)) }),

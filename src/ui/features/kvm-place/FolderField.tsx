@@ -33,7 +33,7 @@ interface FolderFieldProps extends ComponentProps<typeof TextField> {
 export function FolderField({ on, use = 'disks', needed: given, proposes, ...field }: FolderFieldProps) {
   const id = useId();
   const { places, error } = usePlaces(on);
-  const needed = given ?? (use === 'backups' ? places?.vmBytes : undefined) ?? 0;
+  const needed = given ?? (use.endsWith('backups') ? places?.vmBytes : undefined) ?? 0;
   const { offered, best } = foldersFor(use, places?.folders ?? [], needed);
   const box = useRef<HTMLDivElement>(null);
   const propose = useEffectEvent((path: string) => {

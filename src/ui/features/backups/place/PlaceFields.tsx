@@ -29,6 +29,7 @@ const kinds: PlaceForm['kind'][] = ['folder', 'disk', 'machine'];
 /** Asks where to create a repository. */
 export function PlaceFields(props: PlaceFieldsProps) {
   const { clusterId, hostId, isRecovery, takenDisks, form, problems, isEmbedded, isShared, change } = props;
+  const here = isRecovery ? words.folderToOpen : isShared ? words.folderHere : words.folderHereAlone;
   const isMachine = form.kind === 'machine';
   const folder = {
     label: words.folder,
@@ -96,9 +97,9 @@ export function PlaceFields(props: PlaceFieldsProps) {
         <FolderField
           {...folder}
           on={{ hostId }}
-          use={isRecovery ? 'restore' : 'backups'}
+          use={isRecovery ? 'restore' : isShared ? 'shared-backups' : 'backups'}
           proposes={!isShared || isRecovery}
-          help={isEmbedded ? words.folderEmbedded : isShared ? words.folderHere : words.folderHereAlone}
+          help={isEmbedded ? words.folderEmbedded : here}
         />
       )}
     </>

@@ -8,6 +8,7 @@ import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { FolderField } from '../../kvm-place/FolderField.tsx';
+import { type BackupSite } from '../backupSite.ts';
 import { texts } from '../texts/index.ts';
 import { type Doubt, mayStillRun, objectsOf, type ProposedVm, propose, restoreOf } from './proposal.ts';
 import {
@@ -23,11 +24,11 @@ import {
 } from './Tick.tsx';
 import { usePlacement } from './usePlacement.tsx';
 import { type Preview, usePreviews } from './usePreviews.ts';
-import { type NewSite, useSiteSettings } from './useSiteSettings.tsx';
+import { useSiteSettings } from './useSiteSettings.tsx';
 
 const words = texts.recovery;
 
-interface RestoreAllDialogProps extends NewSite {
+interface RestoreAllDialogProps extends BackupSite {
   found: Pick<Parameters<typeof propose>[0], 'stored' | 'lost' | 'present'> & { withCopy: string[] };
   close: () => void;
 }
@@ -174,7 +175,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
 }
 
 /** In a cluster, only VMs on shared storage can fail over. */
-function useFolder({ cluster, backups }: NewSite) {
+function useFolder({ cluster, backups }: BackupSite) {
   const told = useConsole((state) => state.sections.system[backups.from.id]?.sharedFolders);
   const shared = cluster.hosts.length > 1 ? (told ?? []) : [];
   const [folder, setFolder] = useState(shared[0] ?? '/var/lib/libvirt/images');

@@ -2,10 +2,10 @@ import { type ReactNode, useEffect, useState } from 'react';
 import { type PointView } from '../../../../contract/backups/backupWork.ts';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { type BackupSite } from '../backupSite.ts';
 import { texts } from '../texts/index.ts';
 import { placeVms } from './placement.ts';
 import { type ProposedVm } from './proposal.ts';
-import { type NewSite } from './useSiteSettings.tsx';
 
 const words = texts.recovery;
 
@@ -20,7 +20,7 @@ interface Placement {
 }
 
 /** The hosts on which these VMs come back. */
-export function usePlacement(site: NewSite, vms: readonly ProposedVm[]): Placement {
+export function usePlacement(site: BackupSite, vms: readonly ProposedVm[]): Placement {
   const { cluster, backups } = site;
   const [chosen, choose] = useState('');
   // As it was at first: the VMs must not change hosts while the admin reads.
@@ -73,7 +73,7 @@ export function usePlacement(site: NewSite, vms: readonly ProposedVm[]): Placeme
 }
 
 /** By UUID, read one VM at a time. Undefined if a point cannot be read: its preview says why. */
-function useLastPoints({ clusterId, backups }: NewSite, vms: readonly ProposedVm[]) {
+function useLastPoints({ clusterId, backups }: BackupSite, vms: readonly ProposedVm[]) {
   const call = useCall();
   const [read, setRead] = useState<ReadonlyMap<string, PointView | undefined>>(new Map());
   const next = vms.find(({ uuid }) => !read.has(uuid));

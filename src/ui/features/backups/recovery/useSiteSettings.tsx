@@ -1,11 +1,10 @@
 import { type ReactNode, useState } from 'react';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { webhookUrlSchema } from '../../../../contract/cluster/notifications.ts';
-import { type ClusterBackups } from '../../../../health/site/backups.ts';
-import { type Cluster } from '../../../../health/site/clusters.ts';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectPolicies } from '../../../store/selectors/policy.ts';
+import { type BackupSite } from '../backupSite.ts';
 import { scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 import { useSettings } from '../useSettings.ts';
@@ -22,12 +21,6 @@ import { type Choice, isTicked, Tick, TickGroup, type Ticks } from './Tick.tsx';
 
 const words = texts.recovery;
 
-export interface NewSite {
-  cluster: Cluster;
-  clusterId: string;
-  backups: ClusterBackups;
-}
-
 // A job sends VMs to its repository, so one that the admin has not added is never proposed.
 const jobChoice = ({ job, adds }: RecoveredJob): Choice => ({
   key: `job/${job.name}`,
@@ -38,7 +31,7 @@ const jobChoice = ({ job, adds }: RecoveredJob): Choice => ({
 
 /** Offers the jobs, priorities and notifications of the lost site. `apply` resolves with false if a field is invalid. */
 export function useSiteSettings(
-  { cluster, clusterId, backups }: NewSite,
+  { cluster, clusterId, backups }: BackupSite,
   proposal: Proposal,
   ticks: Ticks,
 ): { fields: ReactNode; isAnyTicked: boolean; lacksSecrets: boolean; apply: () => Promise<boolean> } {
@@ -47,14 +40,15 @@ export function useSiteSettings(
   const inForce = useConsole((state) => selectPolicies(state)[cluster.key]);
   const [secrets, setSecrets] = useState<Secrets>({});
   const [problems, setProblems] = useState<Secrets>({});
-  // The settings that a site has now are newer than its own record of them.
-  const isOwn = proposal.site?.id === clusterId;
-  const jobs = isOwn ? [] : recoveredJobs(proposal, backups.settings);
-  const { policy, notifications: view } = isOwn ? {} : proposal;
   const revisions = {
     policy: inForce?.policy.revision ?? 0,
     notifications: inForce?.section.notifications?.revision ?? 0,
   };
+  // What a site has set is newer than its own record. After a removal, the same machines get the same ID.
+  const isOwn = proposal.site?.id === clusterId;
+  const jobs = isOwn && backups.settings.jobs.length > 0 ? [] : recoveredJobs(proposal, backups.settings);
+  const policy = isOwn && revisions.policy > 0 ? undefined : proposal.policy;
+  const view = isOwn && revisions.notifications > 0 ? undefined : proposal.notifications;
   const choice = (key: keyof typeof revisions, what: string): Choice => ({
     key,
     label: words[key],

@@ -47,6 +47,8 @@ export const vms = {
 /** VMs that exist only in the repositories. */
 export const lostVms = {
   title: 'Only in backups',
+  unread: (names: string[]) => `Deleted VMs may be in what cannot be read now: ${names.join(', ')}`,
+  unknown: 'Some VMs are in backups and on no host that answers. They are listed once all hosts do.',
   strandedTitle: 'On hosts that are down',
   stranded: (vms: number, cluster: string) => `${count(vms, 'VM')} on no running host of ${cluster}`,
   table: 'VMs that are only in backups',

@@ -95,6 +95,7 @@ export const place = {
   port: 'Port',
   portHelp: 'Leave empty to use ~/.ssh/config or 22.',
   folder: 'Folder',
+  folderToOpen: 'If the repository is not listed, mount its disk or share, or type its folder.',
   folderThere:
     'On that machine. It is created if it does not exist. Minime logs in once to set it up; the hosts get a key for this folder only.',
   folderEmbedded:

@@ -7,8 +7,8 @@ import { isVaultPlace, storeKindOf, usbDisksOf, vaultNameOf } from '../../../../
 import { type WatchedVault } from '../../../../contract/console-api/calls/vaultCalls.ts';
 import { type Finding } from '../../../../contract/finding.ts';
 import { problemsOf, selectProblems } from '../../../../health/problems/problems.ts';
-import { type ClusterBackups, type Repository } from '../../../../health/site/backups.ts';
-import { type Cluster, selectClusters } from '../../../../health/site/clusters.ts';
+import { type Repository } from '../../../../health/site/backups.ts';
+import { selectClusters } from '../../../../health/site/clusters.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
@@ -19,6 +19,7 @@ import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { type BackupSite } from '../backupSite.ts';
 import { RemoveRepositoryDialog } from '../place/RemoveRepositoryDialog.tsx';
 import { SetUpAgainDialog } from '../place/SetUpAgainDialog.tsx';
 import { texts } from '../texts/index.ts';
@@ -28,10 +29,7 @@ import { WatchDialog } from './WatchDialog.tsx';
 const words = texts.vaults;
 const { columns } = words;
 
-interface VaultsPanelProps {
-  cluster: Cluster;
-  clusterId: string;
-  backups: ClusterBackups;
+interface VaultsPanelProps extends BackupSite {
   edit: (purpose: Purpose, repository?: Repository) => void;
 }
 

@@ -1,6 +1,4 @@
 import { Td, Tr } from '@patternfly/react-table';
-import type { ClusterBackups } from '../../../../health/site/backups.ts';
-import type { Cluster } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
@@ -13,6 +11,7 @@ import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { useClusterVms } from '../../../store/useClusterVms.ts';
 import { useOutdatedCopies } from '../../../store/useOtherCopies.ts';
 import { useReplicas } from '../../replicas/useReplicas.ts';
+import { type BackupSite } from '../backupSite.ts';
 import type { StoredVm } from '../recovery/proposal.ts';
 import { RestoreAllDialog } from '../recovery/RestoreAllDialog.tsx';
 import { texts } from '../texts/index.ts';
@@ -20,10 +19,7 @@ import { texts } from '../texts/index.ts';
 const words = texts.lostVms;
 const { columns } = words;
 
-interface LostVmsPanelProps {
-  cluster: Cluster;
-  clusterId: string;
-  backups: ClusterBackups;
+interface LostVmsPanelProps extends BackupSite {
   vms: BackupVms;
   stored: readonly StoredVm[];
 }
@@ -52,7 +48,8 @@ export function LostVmsPanel({ vms, stored, ...site }: LostVmsPanelProps) {
   const withoutCopy = lost.filter(
     ({ uuid }) => !kvm.has(uuid) && ![...outdated, ...replicas].some((copy) => copy.uuid === uuid),
   );
-  if (lost.length === 0) return null;
+  const isUnsure = stored.some(({ uuid, last }) => last !== undefined && !vms.byUuid.has(uuid));
+  if (lost.length === 0) return isUnsure && <p className="mm-dim">{words.unknown}</p>;
   const withCopy = [...new Set(lost.flatMap((vm) => (withoutCopy.includes(vm) ? [] : vm.name)))];
   const found = { stored, lost: withoutCopy, present: vms.rows, withCopy };
   return (

@@ -1,13 +1,13 @@
 import { SearchInput } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
 import { type ReactNode, useState } from 'react';
-import { type BackupRow, type ClusterBackups, isUpToDate } from '../../../../health/site/backups.ts';
-import type { Cluster } from '../../../../health/site/clusters.ts';
+import { type BackupRow, isUpToDate } from '../../../../health/site/backups.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import type { BackupVm, BackupVms } from '../../../store/useBackupVms.ts';
+import { type BackupSite } from '../backupSite.ts';
 import { worstFirst } from '../backupWords.ts';
 import type { StoredVm } from '../recovery/proposal.ts';
 import { texts } from '../texts/index.ts';
@@ -17,10 +17,7 @@ import { sizesOf } from './trend.ts';
 const words = texts.vms;
 const { columns } = words;
 
-interface VmBackupsPanelProps {
-  cluster: Cluster;
-  clusterId: string;
-  backups: ClusterBackups;
+interface VmBackupsPanelProps extends BackupSite {
   vms: BackupVms;
   stored: readonly StoredVm[];
 }

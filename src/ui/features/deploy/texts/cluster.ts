@@ -85,7 +85,7 @@ export const removal = {
   absent: (hosts: readonly string[]) => `Not connected: ${hosts.join(', ')}.`,
   absentHint: 'What is on them stays until they are connected and the removal is run again.',
   esxi: (hosts: readonly string[]) =>
-    `First, Minime removes its key and any account of its own from ${firstOf(hosts, 8)}. VMs on VMware keep running.`,
+    `First, Minime removes its key and any account of its own from ${firstOf(hosts, 8)}. VMs on VMware keep running. Replicas on those hosts must be deleted before.`,
   esxiSilent: (hosts: readonly string[]) => `Not answering: ${firstOf(hosts, 8)}.`,
   replicas: (vms: readonly string[]) =>
     `The replicas of ${firstOf(vms, 8)} stay as files, in .minime-replicas beside the disks. To free that room, delete them first on the pages of their VMs.`,

@@ -3,18 +3,12 @@ import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/actions.ts';
 import { ChooseHostDialog } from './ChooseHostDialog.tsx';
 import { Refusals } from './Refusals.tsx';
-import { addressOf, type Target } from './targets.ts';
+import { addressOf, type Target, type TargetsDialogProps } from './targets.ts';
 
 const words = texts.migrate;
 
-interface MigrateDialogProps {
-  clusterId: string;
-  vms: readonly Target[];
-  close: () => void;
-}
-
 /** Selects the host to which VMs migrate. VMs that it cannot take stay where they are. */
-export function MigrateDialog({ clusterId, vms, close }: MigrateDialogProps) {
+export function MigrateDialog({ clusterId, vms, close }: TargetsDialogProps) {
   const call = useCall();
   const what = vms.length === 1 ? (vms[0]?.name ?? '') : texts.confirm.vms(vms.length);
   const perform = ({ host, refused }: MigrationTarget) => {

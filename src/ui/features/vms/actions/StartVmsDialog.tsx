@@ -3,18 +3,12 @@ import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/actions.ts';
 import { ChooseHostDialog } from './ChooseHostDialog.tsx';
 import { Refusals } from './Refusals.tsx';
-import { addressOf, type Target } from './targets.ts';
+import { addressOf, type Target, type TargetsDialogProps } from './targets.ts';
 
 const words = texts.startVms;
 
-interface StartVmsDialogProps {
-  clusterId: string;
-  vms: readonly Target[];
-  close: () => void;
-}
-
 /** Starts several VMs that are off: each on the host that the planner finds for it, or all on one host. */
-export function StartVmsDialog({ clusterId, vms, close }: StartVmsDialogProps) {
+export function StartVmsDialog({ clusterId, vms, close }: TargetsDialogProps) {
   const call = useCall();
   const perform = ({ starts }: StartChoice) => {
     const placed = vms.flatMap((vm) => {

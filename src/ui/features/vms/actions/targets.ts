@@ -1,4 +1,5 @@
 import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
+import { type SiteDialogProps } from '../../../components/dialogs/dialogProps.ts';
 import { type Ability, type InventoryVm } from '../rows/inventoryVm.ts';
 import type { VmAction } from '../texts/actions.ts';
 
@@ -23,6 +24,8 @@ export interface Target extends Ability {
   uuid: string;
   name: string;
 }
+
+export type TargetsDialogProps = SiteDialogProps & { vms: readonly Target[] };
 
 export const addressOf = ({ node, uuid, onVmware }: Target) => ({ node, uuid, onVmware });
 

@@ -4,7 +4,7 @@ import { isVaultJob } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { type JudgedBackup, noVmBackups, selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
-import { type BackupRow, type ClusterBackups, selectBackups } from '../../../../health/site/backups.ts';
+import { type BackupRow, selectBackups } from '../../../../health/site/backups.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
@@ -18,6 +18,7 @@ import { useAction } from '../../../components/useAction.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { type BackupVms, useBackupVms } from '../../../store/useBackupVms.ts';
+import { type BackupSite } from '../../backups/backupSite.ts';
 import { backupWord, copiedWord, reasonOf } from '../../backups/backupWords.ts';
 import { JobDialog } from '../../backups/jobs/JobDialog.tsx';
 import { usePoints } from '../../backups/points/usePoints.ts';
@@ -132,10 +133,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm 
   );
 }
 
-interface Site {
-  cluster: Cluster;
-  clusterId: string;
-  backups: ClusterBackups;
+interface Site extends BackupSite {
   vms: BackupVms;
 }
 
