@@ -116,3 +116,12 @@ it('a single host warns of a VM that it may not restart, without a word of other
       expect(await titles(false)).toEqual(['1 running VM may not be started again']);
     },
   ));
+
+it('calls no VM protected on the last host that is up', () =>
+  VmwareSite.run(both, async (site) => {
+    await site.wait(60);
+    const { wiki } = await shown(site, ([, n2]) => {
+      for (const member of n2.status.sections.cluster.members) member.online = member.name === 'n2';
+    });
+    expect(wiki.protection).toMatchObject({ tone: 'warning', word: 'no other host is up' });
+  }));

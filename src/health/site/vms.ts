@@ -64,6 +64,8 @@ export interface VmRow {
   tried: TriedOn[];
   /** Names of the other hosts that have not tried it. */
   untried: string[];
+  /** True if its host is the only one of its cluster that is online. */
+  isOnLastHost: boolean;
   /** Set if it is down together with its host: only the quorum disk of that host has it. */
   left: StrandedVm | null;
   /** Set if it should run and does not, although its host is up. */
@@ -128,6 +130,7 @@ export const selectListedVmRows = memoize(
     const told = new Map<string, [HostIdentity, readonly Vm[]]>();
     for (const host of Object.values(hosts)) told.set(host.id, [host, vmSections[host.id]?.vms ?? []]);
     const members = new Map<string | null, string[]>();
+    const lastHosts = new Set<string | null>();
     const resting = new Map<string | null, string[]>();
     const heard = new Set(
       Object.values(hosts).flatMap(({ id, freshness }) =>
@@ -139,11 +142,14 @@ export const selectListedVmRows = memoize(
       // What a dead host could have started protects nothing.
       if (freshness !== 'live' && heard.has(key)) continue;
       members.set(key, [...(members.get(key) ?? []), name]);
+      const { members: all = [], quorate } = clusters[id] ?? {};
+      if (quorate && all.length > 1 && all.filter(({ online }) => online).length === 1) lastHosts.add(key);
       if (policies[id] !== undefined) resting.set(key, Object.keys(policies[id].maintenance));
     }
     const groups = new Map<string, Parameters<typeof mergeVm>>();
     for (const [hostId, instances] of instancesOf(told)) {
       const key = clusterKey(clusters[hostId]);
+      const isLast = lastHosts.has(key);
       for (const instance of instances) {
         const { uuid } = instance.vm;
         const id = `${key ?? hostId}/${uuid}`;
@@ -164,6 +170,7 @@ export const selectListedVmRows = memoize(
             alone,
             resting.get(key),
             failedStarts.get(id),
+            isLast,
           ]);
         } else group[1].push(instance);
       }
@@ -279,6 +286,7 @@ function mergeVm(
   stranded: StrandedVm | undefined,
   inMaintenance: readonly string[] = [],
   whyDown?: string,
+  isOnLastHost = false,
 ): VmRow | null {
   const { instances, alone } = countedCopies(copies, stranded);
   const living = instances.filter(({ host }) => host.freshness === 'live');
@@ -334,6 +342,7 @@ function mergeVm(
     findings: obstacle === null ? protection.findings : [obstacle, ...protection.findings],
     tried,
     untried,
+    isOnLastHost,
     left,
     whyDown: living.length > 0 && running.length === 0 ? whyDown : undefined,
   };

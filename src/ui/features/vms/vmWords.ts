@@ -91,6 +91,7 @@ export function protectionStatus(row: VmRow): VmStatus {
   if (!row.protected) return { tone: 'warning', word: texts.unprotected };
   if (!row.live) return { tone: 'unknown', word: texts.wasProtected };
   if ([row.sync, row.state].includes('unknown')) return { tone: 'unknown', word: texts.protectionUnknown };
+  if (row.isOnLastHost) return { tone: 'warning', word: texts.protectedLater };
   if (row.sync === 'stale') return { tone: 'warning', word: texts.protectedOlder };
   // A failover does not start a VM that is off, so no host tries it.
   return (isActive(row.state) ? trialStatus(row) : null) ?? { tone: 'ok', word: texts.protected };
