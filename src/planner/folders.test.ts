@@ -22,3 +22,8 @@ it.each([
 ])('for %s, among %j, proposes %s', (use, more, best) =>
   expect(foldersFor(use, [...unfit, ...more], 100).best).toBe(best),
 );
+
+it('offers several hosts no system disk for their backups', () => {
+  const { offered } = foldersFor('shared-backups', [mount('/', 900, 'vms'), mount('/nas', 900)], 1);
+  expect(offered.map(({ path }) => path)).toEqual(['/nas/minime-backups']);
+});
