@@ -142,8 +142,8 @@ export const selectListedVmRows = memoize(
       // What a dead host could have started protects nothing.
       if (freshness !== 'live' && heard.has(key)) continue;
       members.set(key, [...(members.get(key) ?? []), name]);
-      const { members: all = [], quorate } = clusters[id] ?? {};
-      if (quorate && all.length > 1 && all.filter(({ online }) => online).length === 1) lastHosts.add(key);
+      const all = clusters[id]?.quorate ? clusters[id].members : [];
+      if (all.length > 1 && all.filter(({ online }) => online).length === 1) lastHosts.add(key);
       if (policies[id] !== undefined) resting.set(key, Object.keys(policies[id].maintenance));
     }
     const groups = new Map<string, Parameters<typeof mergeVm>>();
