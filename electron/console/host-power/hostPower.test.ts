@@ -112,7 +112,8 @@ it.each([
   ['a guest ignores its shutdown', { problem: { message: 'db runs on.' } }, 'stays up'],
   ['it refuses the reboot', {}, 'refused'],
   ['the admin cancels', { cancels: true }, 'abort'],
-])('a single host starts its VMs again if %s', async (_, { problem, cancels }, error) => {
+  ['it refuses the reboot, and tells if it refuses that too', { isStuck: true }, 'No start.'],
+])('a single host starts its VMs again if %s', async (_, { problem, cancels, isStuck }, error) => {
   const cancel = new AbortController();
   const vms = [
     { uuid: 'db', state: 'running', protection: { findings: [] } },
@@ -122,6 +123,7 @@ it.each([
   const call = async (_name, { action, uuids }, { signal }) => {
     signal?.throwIfAborted();
     orders.push(`${action} ${uuids}`);
+    if (isStuck && action === 'start') throw new MinimeError({ kind: 'conflict', message: 'No start.' });
     if (cancels) cancel.abort();
     return { results: [{ uuid: 'db', problem }] };
   };

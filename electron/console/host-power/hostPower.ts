@@ -8,7 +8,7 @@ import { restartOrder } from '../../../src/planner/restartOrder.ts';
 import { ask } from '../clusters/ask.ts';
 import type { OperationContext } from '../operations/operations.ts';
 import type { HostSession } from '../sessions/hostSession.ts';
-import { START_MS, startVms } from './startVms.ts';
+import { START_MS, startVms, tryToStart } from './startVms.ts';
 import type { SwitchHost } from './switchHost.ts';
 import { until } from './until.ts';
 
@@ -138,12 +138,8 @@ async function runAlone(
       switchHost(session, action, { node, signal }),
     );
   } catch (error) {
-    await startVms(order, { ...operation, signal: new AbortController().signal }, wanted).catch(
-      (thrown: unknown) => {
-        // Those VMs have their findings. The error must say why the host stays up.
-        if (toErrorInfo(thrown).kind !== 'conflict') throw thrown;
-      },
-    );
+    // A VM that stays off gets a finding. The error must say why the host stays up.
+    await tryToStart(order, { ...operation, signal: new AbortController().signal }, wanted);
     throw error;
   }
   if (action === 'shut-down') return;

@@ -7,12 +7,12 @@ import type { HostSession } from '../sessions/hostSession.ts';
 export const START_MS = 15 * 60_000;
 const AGAIN_MS = 2000;
 
-/** Starts the VMs that went down with a host. Rejects if one stays off. */
-export async function startVms(
+/** Starts the VMs that went down with a host. Resolves with the names of those that stay off, each with a finding. */
+export async function tryToStart(
   { session, node, by }: { session: HostSession; node: string; by: string },
   { finding, signal }: OperationContext,
   vms: readonly { uuid: string; name: string }[],
-): Promise<void> {
+): Promise<string[]> {
   const off: string[] = [];
   let uuids = vms.map(({ uuid }) => uuid);
   for (let waitedMs = 0; uuids.length > 0; waitedMs += AGAIN_MS) {
@@ -38,6 +38,13 @@ export async function startVms(
       });
     }
   }
+  return off;
+}
+
+/** Rejects if one stays off. */
+export async function startVms(...given: Parameters<typeof tryToStart>): Promise<void> {
+  const [{ node }] = given;
+  const off = await tryToStart(...given);
   if (off.length > 0)
     throw new MinimeError({
       kind: 'conflict',
