@@ -26,8 +26,8 @@ export const pointSummarySchema = z.object({
   consistency: z.enum(['clean', 'crash']),
   /** Bytes that it added to the repository. */
   stored: bytes,
-  /** Set if its VM had no point in this repository when it was made. Absent up to 0.4.0. */
-  isFirst: z.literal(true).optional(),
+  /** Higher than that of every point that its VM had in this repository when it was made. Absent up to 0.4.0. */
+  number: z.number().optional(),
   /** The disks that it holds: vda, sdb, … Absent up to 0.3.0. */
   targets: z.array(z.string()).optional(),
   /** On VMware: where each disk was attached, by its name. Absent up to 0.4.0. */

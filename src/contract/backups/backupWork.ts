@@ -84,6 +84,8 @@ const storedVmSchema = z.object({
   uuid: z.string(),
   name: z.string(),
   points: count,
+  /** When its oldest point was taken. Absent up to 0.4.0. */
+  oldestAt: z.number().optional(),
   last: pointSummarySchema.optional(),
   /** What its latest points stored, oldest first. Present only if requested. */
   recent: z.array(bytes).optional(),
@@ -247,6 +249,8 @@ const atOnce = { atOnce: count.optional() };
 const afterwards = {
   points: count,
   deleted: count,
+  /** When the oldest was taken, before any was deleted. Absent up to 0.4.0. */
+  oldestAt: z.number().optional(),
   /** Why points that the retention no longer keeps are still there. */
   notDeleted: z.string().optional(),
   /** Names of points that the retention does not keep either, but that no job of this cluster has made. */

@@ -67,7 +67,7 @@ beforeEach(async () => {
       .map((at, index) => ({
         name: nameAt(at),
         at,
-        isFirst: index === 0 || undefined,
+        number: index + 1,
         consistency: 'clean' as const,
         stored: 1,
       }))
@@ -76,7 +76,8 @@ beforeEach(async () => {
     if (unmounted !== undefined) throw unmounted;
     if (name === 'survey') {
       const [last] = summaries();
-      const vms = last === undefined ? [] : [{ uuid, name: 'web', points: points.length, last }];
+      const vms =
+        last === undefined ? [] : [{ uuid, name: 'web', points: points.length, oldestAt: points[0], last }];
       return { id: 'r', size: 100, free: 50, clones: true, perDay: 0, vms, users };
     }
     if (name === 'finish-restore') return await finishing();
@@ -85,7 +86,7 @@ beforeEach(async () => {
     if (name === 'test-boot') return boot;
     if (fails !== undefined) throw fails;
     points.push(fake.now);
-    return { point: summaries()[0], read: 1, points: points.length, deleted: 0 };
+    return { point: summaries()[0], read: 1, points: points.length, oldestAt: points[0], deleted: 0 };
   };
   const settings = { repositories: [{ name: 'Main', folder: '/srv/backup' }], jobs: [job] };
   await setBackupSettings(fake.host, settings, { revision: 0, by: 'anna' });

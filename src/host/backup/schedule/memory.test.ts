@@ -16,9 +16,9 @@ const pointAt = (at: number) => ({
   consistency: 'crash' as const,
 });
 
-const withFirst = (at) => ({
+const numbered = (number, points, oldestAt, at = 9000) => ({
   ...surveyOf(),
-  vms: [{ uuid: 'web', points: 1, last: { ...pointAt(at), isFirst: true } }],
+  vms: [{ uuid: 'web', points, oldestAt, last: { ...pointAt(at), number } }],
 });
 
 describe('what a host knows of backups', () => {
@@ -46,13 +46,17 @@ describe('what a host knows of backups', () => {
   it.each([
     ['the folder of the VM is gone', surveyOf(), ['web']],
     ['that folder is empty', { ...surveyOf(), vms: [{ uuid: 'web', points: 0 }] }, ['web']],
-    ['a shell has made a first point since', withFirst(3000), ['web']],
-    ['only the first point is left', withFirst(1000), []],
-    ['a newer point has replaced it', surveyOf(3000), []],
+    ['a shell has made a first point since', numbered(1, 1, 9000), ['web']],
+    ['a shell has made more than there were', numbered(5, 5, 3000), ['web']],
+    ['a shell has made two, and pruned one', numbered(2, 1, 9000), ['web']],
+    ['only the newest was deleted before the next', numbered(3, 3, 1000), []],
+    ['the retention keeps only two newer ones', numbered(5, 2, 3000), []],
+    ['only the first point is left', numbered(1, 1, 1000, 1000), []],
+    ['a newer point has replaced it', numbered(4, 1, 9000), []],
     ['an older point is left', surveyOf(1000), []],
     ['the name is now that of another repository', { ...surveyOf(), id: 'other' }, []],
   ])('tells after a reboot whether all points are lost: %s', async (_case, survey, emptied) => {
-    await (await BackupMemory.read(host)).learn('Main', surveyOf(2000), ['web'], 0);
+    await (await BackupMemory.read(host)).learn('Main', numbered(3, 3, 1000, 2000), ['web'], 0);
     expect(await (await BackupMemory.read(host)).learn('Main', survey, ['web'], 1)).toEqual(emptied);
   });
 

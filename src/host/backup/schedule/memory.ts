@@ -144,7 +144,10 @@ export class BackupMemory {
       const before = this.known(repository, uuid);
       const at = found?.last?.at ?? 0;
       const hadPoints = hadPointsElsewhere || (isSameRepository && isMissedIfGone(before.last));
-      if ((hadPoints && !found?.points) || (isSameRepository && beginsAnew(found?.last, before.last)))
+      if (
+        (hadPoints && !found?.points) ||
+        (isSameRepository && beginsAnew(found ?? { points: 0 }, before.last))
+      )
         emptied.push(uuid);
       if (at > 0 || (before.last ?? before.upToDateAt ?? before.error ?? before.unfinished) !== undefined)
         times.push(at);
@@ -273,9 +276,17 @@ export class BackupMemory {
 const isMissedIfGone = (last: PointSummary | undefined): boolean =>
   last !== undefined && last.seal === undefined;
 
-/** True if `before` and all older points were gone when `point` was made. */
-export const beginsAnew = (point: PointSummary | undefined, before: PointSummary | undefined): boolean =>
-  isMissedIfGone(before) && point?.isFirst === true && point.at > (before?.at ?? 0);
+/**
+ * True if `before` and all older points were lost. A retention deletes them too, but only after the next point has got
+ * a higher number.
+ */
+export function beginsAnew(
+  { last, points, oldestAt = 0 }: Pick<RepositorySurvey['vms'][number], 'last' | 'points' | 'oldestAt'>,
+  before: PointSummary | undefined,
+): boolean {
+  if (before === undefined || !isMissedIfGone(before) || last?.number === undefined) return false;
+  return oldestAt > before.at && last.number - points < (before.number ?? 1);
+}
 
 const fileOf = (host: Host): string => join(host.paths.state, 'backups.json');
 const keyOf = (repository: string, uuid: string): string => `${repository}/${uuid}`;

@@ -28,7 +28,8 @@ import type { OpenRestore, OpenRestores } from './openRestores.ts';
 import { type OwnVm, ownVms } from './ownVms.ts';
 import { type Repositories } from './repositories.ts';
 import { endOfRound, lastDue, nextDue } from './schedule.ts';
-import type { StepAside, TaskProgress, TaskWork } from './tasks.ts';
+import type { TaskWork } from './tasks.ts';
+import { type WaitingTask, whenItsTurn } from './waiting.ts';
 import {
   backedUpText,
   cannotStart,
@@ -46,20 +47,9 @@ import {
   verifiedText,
 } from './words.ts';
 
-const busyMs = 15_000;
-const busyTries = 20;
 /** VMs take turns at a vault. The first of each round is short, so daily changes do not wait for full copies. */
 const turnMs = 60 * minuteMs;
 const firstTurnMs = 10 * minuteMs;
-
-interface Waiting {
-  vm: BackedUpVm;
-  /** Name of the repository to which the backup is written. */
-  repository: string;
-  signal: AbortSignal;
-  onProgress: (progress: TaskProgress) => void;
-  stepAside: StepAside;
-}
 
 /** The work of each kind of backup task. It uses the current settings, also after it has waited. */
 export class TaskFactory {
@@ -195,7 +185,7 @@ export class TaskFactory {
   #backUp(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
     return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
       const waiting = { vm, repository, signal, onProgress, stepAside };
-      const result = await this.#onceNotBusy(waiting, async () => {
+      const result = await this.#inTurn(waiting, async () => {
         const { runsFrom } = await this.#mustBeDue(vm, isDue);
         if (runsFrom !== undefined) throw new IsRestored(vm.name);
         const jobs = this.#jobsOf(vm, repository);
@@ -227,9 +217,10 @@ export class TaskFactory {
   async #tellIfEmptied(
     vm: BackedUpVm,
     repository: string,
-    { point }: BackupWorkResult<'back-up' | 'copy'>,
+    { point: last, points, deleted, oldestAt }: BackupWorkResult<'back-up' | 'copy'>,
   ): Promise<void> {
-    if (!beginsAnew(point, this.#memory.known(repository, vm.uuid).last)) return;
+    const found = { last, points: points + deleted, oldestAt };
+    if (!beginsAnew(found, this.#memory.known(repository, vm.uuid).last)) return;
     const folder = this.#settings().repositories.find(({ name }) => name === repository)?.folder;
     if (folder !== undefined && !this.#hasMoved(repository, folder))
       await tellEmptied(this.#host, repository, [vm]);
@@ -262,7 +253,7 @@ export class TaskFactory {
   #copy(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
     return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
       const waiting = { vm, repository, signal, onProgress, stepAside };
-      const result = await this.#onceNotBusy(waiting, async () => {
+      const result = await this.#inTurn(waiting, async () => {
         // Its new host makes the copy then, and may have begun.
         if (isDue !== undefined) await this.#mustBeDue(vm, isDue);
         const jobs = this.#jobsOf(vm, repository);
@@ -295,7 +286,7 @@ export class TaskFactory {
     const { clock, backupWork } = this.#host;
     const queuedAt = clock.now();
     return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
-      const result = await this.#onceNotBusy({ vm, repository, signal, onProgress, stepAside }, async () => {
+      const result = await this.#inTurn({ vm, repository, signal, onProgress, stepAside }, async () => {
         if (isDue !== undefined) await this.#mustBeDue(vm, isDue);
         const jobs = this.#jobsOf(vm, repository);
         const job = jobs.find((each) => endOfRound(each.schedule, queuedAt) > clock.now()) ?? jobs[0];
@@ -334,65 +325,12 @@ export class TaskFactory {
     };
   }
 
-  /**
-   * Retries `work` while a failover or a migration takes precedence, or while enough other backups are written to
-   * the repository. Rejects with `busy` if the former takes too long.
-   */
-  async #onceNotBusy<T>(waiting: Waiting, work: () => Promise<T>): Promise<T> {
-    await this.cloning.untilDone(waiting.repository, waiting.vm.uuid, waiting.signal);
-    let hasWaited = false;
-    try {
-      for (let tries = 1; ; tries++) {
-        try {
-          return await work();
-        } catch (error) {
-          const { kind, message } = toErrorInfo(error);
-          if (kind !== 'busy' || error instanceof IsRestored) throw error;
-          hasWaited = true;
-          if (tries === busyTries) throw error;
-          waiting.onProgress({ waitsFor: message });
-          await this.#untilItsTurn(waiting);
-        }
-      }
-    } catch (error) {
-      // Its place would hold up others for minutes. If the VM has moved, its new host has taken the place over.
-      if (hasWaited && !(error instanceof HasMoved)) await this.#leaveQueue(waiting);
-      throw error;
-    }
-  }
-
-  async #untilItsTurn(waiting: Waiting): Promise<void> {
-    const pause = (): Promise<void> => this.#host.clock.sleep(busyMs, waiting.signal);
-    await pause();
-    if (!(await this.#isQueued(waiting))) return;
-    await waiting.stepAside(async () => {
-      do await pause();
-      while (await this.#isQueued(waiting));
-    });
-  }
-
-  /** Never rejects: without it, the place expires. */
-  async #leaveQueue({ vm, repository }: Waiting): Promise<void> {
-    try {
-      const params = { folder: this.#folderOf(repository), vm: vm.uuid };
-      await this.#host.backupWork.do('leave-queue', params);
-    } catch (error) {
-      this.#host.log.info(
-        { error, vm: vm.name },
-        'cannot leave the queue of a repository; the place expires in some minutes',
-      );
-    }
-  }
-
-  /** True while enough other backups to the repository come first. */
-  async #isQueued({ vm, repository }: Waiting): Promise<boolean> {
-    const { folder, atOnce = backupDefaults.maxConcurrent } = this.#repository(repository);
-    try {
-      return (await this.#host.backupWork.do('queue', { folder, vm: vm.uuid })).ahead >= atOnce;
-    } catch {
-      // The backups that come first may have slowed it down. If it is something else, the next attempt reports it.
-      return false;
-    }
+  async #inTurn<T>(
+    { repository, ...task }: WaitingTask & { repository: string },
+    work: () => Promise<T>,
+  ): Promise<T> {
+    await this.cloning.untilDone(repository, task.vm.uuid, task.signal);
+    return await whenItsTurn({ ...task, host: this.#host, target: () => this.#repository(repository) }, work);
   }
 
   #jobsOf(vm: BackedUpVm, repository: string): BackupJob[] {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { Retention } from '../../../contract/backups/backup.ts';
 import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
+import { timeOf } from '../../../contract/backups/retention.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import { parseJson } from '../../util/json.ts';
@@ -47,7 +48,8 @@ async function applyRetention(
   const { repository, ...points } = await allPoints(storage, folder, vm);
   // Embedded hosts would make whole copies.
   const isSlow = images.fill !== undefined && isSlowToClone(points.good.map(({ manifest }) => manifest));
-  const found = { points: points.good.length, deleted: 0, isSlowToClone: isSlow || undefined };
+  const [oldestAt] = points.good.map(({ manifest }) => timeOf(manifest.name)).sort((a, b) => a - b);
+  const found = { points: points.good.length, deleted: 0, oldestAt, isSlowToClone: isSlow || undefined };
   if (retention === undefined) return found;
   try {
     // The next backup deletes them.

@@ -6,6 +6,7 @@ import { MiB, minuteMs } from '../../../util/units.ts';
 import { trackingMissed } from '../../backup/run/readDisks.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { getsPasses } from '../../replicas/settings.ts';
+import { onceNotBusy } from '../../util/onceNotBusy.ts';
 import { whyLeftOut } from '../hosts/obstacles.ts';
 import { vmIn, withHost } from '../hosts/reach.ts';
 import type { HostWatch } from '../hostWatch.ts';
@@ -30,7 +31,7 @@ export async function pass(
 ): Promise<BackupWorkResult<'back-up'> & { seconds: number }> {
   const { host, move, signal, show } = step;
   const params = { folder: await repositoryOf(step), vm: move.uuid, limit: 0, freeze, readAll };
-  return await onceNotBusy(step, async () => {
+  return await givingWay(step, async () => {
     show(what);
     const start = host.clock.elapsed();
     const result = await host.backupWork.do('back-up', params, {
@@ -42,22 +43,17 @@ export async function pass(
 }
 
 /** Work on a repository gives way to other work, and to each start of a VM. */
-async function onceNotBusy<T>(
+async function givingWay<T>(
   { host, signal, show }: Step,
   work: () => Promise<T>,
   withinMs = Number.POSITIVE_INFINITY,
 ): Promise<T> {
   const until = host.clock.elapsed() + withinMs;
-  for (;;) {
-    try {
-      return await work();
-    } catch (error) {
-      const { kind, message } = toErrorInfo(error);
-      if (kind !== 'busy' || host.clock.elapsed() > until) throw error;
-      show(message);
-      await host.clock.sleep(2000, signal);
-    }
-  }
+  return await onceNotBusy(work, async (error) => {
+    if (host.clock.elapsed() > until) throw error;
+    show(toErrorInfo(error).message);
+    await host.clock.sleep(2000, signal);
+  });
 }
 
 /** For each disk of a point: why it was read whole, or undefined if its change tracking was trusted. */
@@ -125,7 +121,7 @@ export async function copy(step: Step): Promise<void> {
     ];
     show('Testing whether it boots');
     const onProgress = ({ share }: { share: number }): void => show('Testing whether it boots', share);
-    const boot = await onceNotBusy(
+    const boot = await givingWay(
       step,
       () => host.backupWork.do('test-boot', at, { signal, onProgress }),
       bootWaitMs,

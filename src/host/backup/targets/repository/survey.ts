@@ -25,7 +25,7 @@ export function summaryOf({
     consistency,
     stored,
     targets: disks.map(({ target }) => target),
-    isFirst: number === 1 || undefined,
+    number,
     slots,
     seal,
     leftOut: leftOut.length === 0 ? undefined : leftOut,
@@ -59,6 +59,7 @@ export async function survey(
         uuid,
         name,
         points: names.length,
+        oldestAt: names[0] === undefined ? undefined : timeOf(names[0]),
         ...(newest?.manifest.files.some(({ path }) => path.startsWith('vmware/')) === true
           ? { ofVmware: true }
           : {}),
