@@ -85,6 +85,8 @@ export interface RoundVm {
   definedOn?: string[];
   /** Set if it is known to have run on `host`. Otherwise it may only have been about to start there. */
   hasRun?: true;
+  /** The target of a migration that had not finished. A process there may be the VM, or only half of it. */
+  migratingTo?: string;
   /**
    * Since when it has to be checked, how long it must stay unseen before that proves anything, and when to
    * look for it next.

@@ -55,6 +55,7 @@ export async function apply(
       delete vm.mayComeUpOn;
       delete vm.retry;
       delete vm.lock;
+      delete vm.migratingTo;
       await notes.write(homes, { what: ours ? 'started' : 'elsewhere', uuid, host });
       return;
     }
@@ -82,6 +83,7 @@ export async function apply(
           return;
         }
         delete vm.mayComeUpOn;
+        delete vm.migratingTo;
         setPhase(world.log, vm, 'to-plan', `${mayComeUpOn} is confirmed to run nothing`);
         return;
       }
@@ -170,6 +172,7 @@ export function free(log: Log, vm: RoundVm, why: string): void {
   if (vm.host !== undefined) vm.lostFrom = vm.host;
   delete vm.host;
   delete vm.hasRun;
+  delete vm.migratingTo;
   delete vm.check;
   delete vm.mayComeUpOn;
   if (vm.definition === undefined) {

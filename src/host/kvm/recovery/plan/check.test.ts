@@ -84,3 +84,19 @@ it('starts a VM that only this owner has announced', () => {
   const answer = answerOf('n1', { rejoin: ['web'] });
   expect(seenBy({ host: 'n1', job: 'rejoin' }, answer, answerOf('n2', { rejoin: [] })).kind).toBe('free');
 });
+
+describe('a VM that was migrating to a host whose libvirt does not answer', () => {
+  const process = { uuid: 'web', name: 'web', memory: 0, vcpus: 1, starting: false };
+  const blind = (...running) => ({ ...answerOf('n2', {}, running), defined: undefined });
+  const vm = { ...web, phase: 'to-check', host: 'n2', hasRun: true, migratingTo: 'n2' };
+
+  it.each([
+    ['may be only half there', [blind(process)], 'uncertain'],
+    ['runs if another host says so', [blind(process), answerOf('n3', {}, [process])], 'runs'],
+    ['runs once libvirt says so', [answerOf('n2', {}, [process])], 'runs'],
+    ['is free once its process has ended', [blind()], 'free'],
+    ['is not free if that host falls silent', [], 'uncertain'],
+  ])('%s', (_case, surveys, kind) => {
+    expect(check(vm, { surveys, silent: [] }, new Set(), 0, { host: 'n1', job: 'failover' }).kind).toBe(kind);
+  });
+});

@@ -40,6 +40,7 @@ export interface Owner {
  * |---|---|---|
  * | finds it | | runs |
  * | finds it paused | its start there was given up, and it could not be stopped | uncertain |
+ * | finds only its process | it was migrating there, and libvirt does not answer | uncertain |
  * | finds it starting | | the start is requested there again |
  * | does not find it | another owner has announced it | announced |
  * | does not find it | another owner asked a host to start it, and that host does not answer | uncertain |
@@ -60,11 +61,19 @@ export function check(
   self: Owner,
 ): Verdict {
   const found = surveys
-    .flatMap(({ host, running }) =>
-      running.filter(({ uuid }) => uuid === vm.uuid).map((one) => ({ host, one })),
+    .flatMap(({ host, running, defined }) =>
+      running
+        .filter(({ uuid }) => uuid === vm.uuid)
+        .map((one) => ({ host, one, mayBeHalf: defined === undefined && vm.migratingTo === host })),
     )
-    .sort((a, b) => Number(a.one.starting) - Number(b.one.starting));
+    .sort(
+      (a, b) => Number(a.mayBeHalf) - Number(b.mayBeHalf) || Number(a.one.starting) - Number(b.one.starting),
+    );
   const [best] = found;
+  if (best?.mayBeHalf === true) {
+    const reason = `It is not known whether its migration to ${best.host} has finished: libvirt does not answer there.`;
+    return { kind: 'uncertain', host: best.host, reason };
+  }
   if (best !== undefined) {
     const last = vm.attempts.findLast(({ host }) => host === best.host);
     if (best.one.paused === true && last?.outcome === 'hung') {

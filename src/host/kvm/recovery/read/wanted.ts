@@ -123,6 +123,7 @@ function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
       ...(host === undefined ? {} : { host }),
       ...(crashedAt === undefined ? {} : { crashedAt }),
       ...(hasRun === true ? { hasRun } : {}),
+      ...(mayRun && leaving.has(uuid) ? { migratingTo: lastHost } : {}),
       ...(phase === 'handed' && journaled?.handedAt !== undefined
         ? { runningAt: runningAtOf(journaled) ?? journaled.handedAt }
         : {}),

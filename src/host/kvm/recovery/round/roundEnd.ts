@@ -118,8 +118,10 @@ class EndNotifier {
   async tell(state: RoundState, record: FailoverRecord, first: boolean): Promise<void> {
     const { vms, world } = state;
     const now = world.clock.elapsed();
+    // Only a rejoin is sure to end again. A failover makes no further try while no host has room.
     const isNews = (vm: RoundVm): boolean =>
-      !this.#told.has(vm.uuid) && (!isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
+      !this.#told.has(vm.uuid) &&
+      (!state.atHome || !isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
     const down = vms.filter((vm) => isDown(state, vm));
     const message = outcomeMessage(record, {
       isFirstEnd: first && state.byAdmin !== true,

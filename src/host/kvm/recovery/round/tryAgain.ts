@@ -96,6 +96,7 @@ async function freeFromDeadHosts({ world, vms, members }: RoundState, now: numbe
       if (mayComeUpOn !== host || retry === undefined || !isWaiting(vm)) continue;
       closeOpen(vm, world.clock.now(), undefined, `${host} is down.`);
       delete vm.mayComeUpOn;
+      delete vm.migratingTo;
       vm.retry = { ...retry, at: now };
     }
   }
@@ -180,8 +181,11 @@ async function withHost(
   });
   const { placed } = place(inRound, placeView(state, excludingRejoining(surveyed)));
   const startable = new Set(placed.filter(({ outcome }) => outcome === 'start').map(({ uuid }) => uuid));
+  // One that has turned out to run needs no room.
+  const hasComeUp = ({ uuid, mayComeUpOn }: RoundVm): boolean =>
+    answers.some(({ host, running }) => host === mayComeUpOn && running.some((one) => one.uuid === uuid));
   return {
-    able: certain.filter(({ uuid }) => startable.has(uuid)),
+    able: certain.filter((vm) => startable.has(vm.uuid) || hasComeUp(vm)),
     soon: surveyed.surveys.some(({ rejoining }) => rejoining === true),
     refused: new Map(placed.map(({ uuid, reasons }) => [uuid, reasons])),
   };
@@ -190,13 +194,14 @@ async function withHost(
 /** True if the VM can no longer come up where its start was last seen, or has already done so. */
 async function isCertain(
   { world, members }: RoundState,
-  { uuid, mayComeUpOn: host }: RoundVm,
+  { uuid, migratingTo, mayComeUpOn: host }: RoundVm,
   surveys: readonly HostSurvey[],
 ): Promise<boolean> {
   if (host === undefined) return true;
   const answer = surveys.find((one) => one.host === host);
   if (answer !== undefined) {
     const there = answer.running.find((one) => one.uuid === uuid);
+    if (migratingTo === host && answer.defined === undefined) return there === undefined;
     // A hypervisor that does not answer may still carry out the start.
     const answers = answer.defined !== undefined || there !== undefined;
     return answers && answer.rejoining !== true && there?.starting !== true && there?.paused !== true;
@@ -226,6 +231,8 @@ async function reopenJournals({ world, notes, losses, kind, vms }: RoundState): 
 function whereabouts(vm: RoundVm): JournalEvent[] {
   const { uuid, name, host, mayComeUpOn, deaths = [] } = vm;
   const died = diedOf(uuid, deaths);
+  // No start was requested there. The next owner finds the migration on the quorum disk.
+  if (mayComeUpOn !== undefined && mayComeUpOn === vm.migratingTo) return died;
   if (mayComeUpOn !== undefined) return [...died, { what: 'starting', uuid, name, host: mayComeUpOn }];
   return homesToHandOver(vm).length > 0 && host !== undefined ? [{ what: 'elsewhere', uuid, host }] : died;
 }
