@@ -104,7 +104,3 @@ function withVmsDown(state: SiteState): SiteVm[] {
 /** Errors and warnings. */
 export const troublesOf = ({ problems }: SiteHealth): Finding[] =>
   problems.filter(({ severity }) => severity !== 'info');
-
-/** Many titles say "this host", which a reader of the whole list cannot place. */
-export const titleWithHost = ({ host, title }: Finding): string =>
-  host === undefined || title.includes(host) ? title : `${host}: ${title}`;

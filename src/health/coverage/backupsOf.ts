@@ -9,8 +9,8 @@ import { type EsxiVm, selectVmware } from '../site/vmware.ts';
 import { sharesStorage } from './besideVms.ts';
 import { lackingDisks, type PresentDisk } from './lackingDisks.ts';
 
-/** `doubt`: why its last point may not bring the VM back, although the job is up to date. */
-export type JudgedBackup = BackupRow & { doubt: string | undefined };
+/** `doubt`: why its last point may not bring the VM back, although the job is up to date. `needsNew`: a new point would help. */
+export type JudgedBackup = BackupRow & { doubt: string | undefined; needsNew: boolean };
 
 /** What would bring a VM back. */
 export interface VmBackups {
@@ -53,7 +53,7 @@ const whySameMachine = (
     : undefined;
 
 const whyIncomplete = (lacking: readonly string[]): string | undefined =>
-  lacking.length === 0 ? undefined : `It lacks what was added since: ${lacking.join(', ')}.`;
+  lacking.length === 0 ? undefined : `It lacks disks that the next one will have: ${lacking.join(', ')}.`;
 
 const selectOnVmware = memoize(
   [selectVmware] as const,
@@ -106,16 +106,18 @@ export const selectVmBackups = memoize(
         found.set(row.uuid, own);
         const storage = storageOf(row);
         const view = viewOf(row);
+        const lacking = lackingDisks(row, disksOf(row) ?? [], settings);
+        const needsNew = whyUnreadable(view) === undefined && (!isUpToDate(row) || lacking.length > 0);
         const doubt =
           whyUnreadable(view) ??
           whyUnplaced(view) ??
           whySameMachine(row, view, onVmware.get(row.uuid)) ??
           (view?.vault && atRisk.get(view.id)) ??
-          whyIncomplete(lackingDisks(row, disksOf(row) ?? [], settings));
+          whyIncomplete(lacking);
         const safeUntil = safeUntilOf(view?.vault, row);
         const isInVault = isVaultJob(settings, row);
-        if (row.from === undefined) own.rows.push({ ...row, ...storage, doubt });
-        else own.copies.push({ ...row, isInVault, safeUntil, doubt });
+        if (row.from === undefined) own.rows.push({ ...row, ...storage, doubt, needsNew });
+        else own.copies.push({ ...row, isInVault, safeUntil, doubt, needsNew });
         if (!isUpToDate(row) || doubt !== undefined || row.last?.leftOut?.some(isGap)) continue;
         const until =
           row.host.freshness === 'live' ? Number.POSITIVE_INFINITY : (row.last?.at ?? 0) + row.interval;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { titleWithHost } from './findings.ts';
+import { titleWithHost } from './titles.ts';
 
 it('names the host unless the title does, and does not take n10 for n1', () => {
   expect(titleWithHost({ host: 'n1', title: 'The heartbeat to n10 was lost.' })).toBe(

@@ -1,7 +1,8 @@
 import type { BackupsSection, RepositoryView, VmBackup } from '../../contract/backups/backupStatus.ts';
 import { lockText } from '../../contract/backups/vault.ts';
 import { namesOf } from '../../health/coverage/risk.ts';
-import { titleWithHost, troublesOf } from '../../health/judge.ts';
+import { troublesOf } from '../../health/judge.ts';
+import { titleWithHost } from '../../health/problems/titles.ts';
 import { dayMs, hourMs } from '../../util/units.ts';
 import { vaultModeTexts } from '../../util/vaultPlanText.ts';
 import { count, formatBytes } from '../../util/words.ts';

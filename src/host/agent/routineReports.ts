@@ -1,4 +1,4 @@
-import { titleWithHost } from '../../health/judge.ts';
+import { titleWithHost } from '../../health/problems/titles.ts';
 import { lastDue } from '../backup/schedule/schedule.ts';
 import { type Judged, readHealth } from '../health/readHealth.ts';
 import type { Host } from '../host.ts';

@@ -1,5 +1,5 @@
 import type { ClusterSection } from '../../../contract/cluster/clusterState.ts';
-import { titleWithHost } from '../../../health/judge.ts';
+import { titleWithHost } from '../../../health/problems/titles.ts';
 import { count } from '../../../util/words.ts';
 import type { Judged } from '../../health/readHealth.ts';
 import { vmsOfSelf } from '../monitoring/observed.ts';

@@ -1,7 +1,8 @@
 import { type Finding, inSentences } from '../../../contract/finding.ts';
 import { isOfFamily } from '../../../contract/findingIds.ts';
 import { printable } from '../../../contract/printable.ts';
-import { titleWithHost, troublesOf } from '../../../health/judge.ts';
+import { troublesOf } from '../../../health/judge.ts';
+import { titleWithHost } from '../../../health/problems/titles.ts';
 import { count } from '../../../util/words.ts';
 import type { Judged } from '../../health/readHealth.ts';
 import { hasOtherHosts, observedVms, vmsOfSelf } from './observed.ts';

@@ -1,10 +1,11 @@
 import type { ReactNode } from 'react';
 import type { Finding } from '../../../contract/finding.ts';
+import { titleWithHost } from '../../../health/problems/titles.ts';
 import { CopyButton } from '../CopyButton.tsx';
 import { StatusIcon } from '../status/Status.tsx';
 import { texts } from '../texts.ts';
 import { inOwnTime } from '../time/moment.ts';
-import { findingText, findingTone, severityWord, titleWithHost } from './findings.ts';
+import { findingText, findingTone, severityWord } from './findings.ts';
 
 interface FindingLineProps {
   finding: Finding;

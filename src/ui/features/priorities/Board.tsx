@@ -44,6 +44,7 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   const { failsOver } = siteAbilities(cluster);
   const mayFail = useMemo(() => all.filter(({ isEsxi }) => isEsxi || failsOver), [all, failsOver]);
   const hasFailover = mayFail.length > 0;
+  const hasRules = tab === 'rules' || policy.rules.groups.length + Object.keys(policy.rules.vms).length > 0;
   const running = useMemo(() => runningByHost(vms.rows), [vms.rows]);
   // As text, so that new load figures do not ask for a new forecast.
   const failing = failedHosts(state.failed, mayFail, running).join('\n');
@@ -68,7 +69,7 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   return (
     <div className={hasFailover ? 'mm-prio-screen' : 'mm-prio-screen mm-prio-alone'}>
       <div className="mm-panel mm-prio-main">
-        <TabStrip tab={tab} setTab={setTab} hasFailover={hasFailover} />
+        <TabStrip tab={tab} setTab={setTab} hasFailover={hasFailover} hasRules={hasRules} />
         <section id={PANEL} role="tabpanel" aria-label={common.parts[tab]} className="mm-prio-tabpanel">
           {tab === 'order' ? (
             <PriorityList
@@ -108,19 +109,18 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   );
 }
 
-const TabStrip = memo(function TabStrip({
-  tab,
-  setTab,
-  hasFailover,
-}: {
+interface TabStripProps {
   tab: TabName;
   setTab: (tab: TabName) => void;
   hasFailover: boolean;
-}) {
+  hasRules: boolean;
+}
+
+const TabStrip = memo(function TabStrip({ tab, setTab, hasFailover, hasRules }: TabStripProps) {
   return (
     <Tabs aria-label={texts.tabs} activeKey={tab} onSelect={(_event, key) => setTab(key as TabName)}>
       {Object.entries(common.parts)
-        .filter(([key]) => hasFailover || key !== 'failover')
+        .filter(([key]) => hasFailover || (key === 'rules' ? hasRules : key !== 'failover'))
         .map(([key, name]) => (
           <Tab key={key} eventKey={key} tabContentId={PANEL} title={<TabTitleText>{name}</TabTitleText>} />
         ))}

@@ -119,7 +119,11 @@ function useSteps(): Record<Goal, Step[]> {
     repositories.length > 0 && rows.every(({ last }) => last) && (rows.length > 0 || vms.length === 0);
   const restores = tasks.filter(({ kind }) => kind === 'restore');
   const restored = restores.flatMap(({ vm, state }) => (state === 'done' ? vm.uuid : []));
-  const isRestored = restores.length > 0 && restores.every(({ vm }) => restored.includes(vm.uuid));
+  // Tasks from before the loss are still listed.
+  const isBack = vms.some(({ uuid, name }) =>
+    restores.some(({ vm }) => vm.uuid === uuid || vm.name === name),
+  );
+  const isRestored = isBack && restores.every(({ vm }) => restored.includes(vm.uuid));
   return {
     backup: [linux, place(words.place, false), [words.firstBackup, isBackedUp, leads('backups')], notify],
     vmware: [

@@ -1,6 +1,6 @@
 import { type FailoverRecord, type FailoverVm, summaryOf } from '../../../../contract/cluster/failover.ts';
 import { refusalText, staysDownText } from '../../../../contract/cluster/planText.ts';
-import { titleWithHost } from '../../../components/findings/findings.ts';
+import { titleWithHost } from '../../../../health/problems/titles.ts';
 import { formatDuration } from '../../../components/format.ts';
 import type { ExportFile } from '../../../components/lists/download.ts';
 import { countsText, titleOf } from '../failoverWords.ts';

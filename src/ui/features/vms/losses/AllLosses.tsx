@@ -1,3 +1,4 @@
+import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
 import { selectBackups } from '../../../../health/site/backups.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
@@ -22,7 +23,8 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
   const backups = useConsole(selectVmBackups)[key];
   const readiness = useConsole((state) => state.readiness[id ?? '']);
   const jobs = useConsole(selectBackups)[key]?.settings.jobs ?? [];
-  const unreported = jobs.length > 0 && !backups?.size && <Status tone="unknown">{words.unreported}</Status>;
+  const isAwaited = !backups?.size && rows.some((row) => jobs.some(({ vms }) => isChosen(vms, row)));
+  const unreported = isAwaited && <Status tone="unknown">{words.unreported}</Status>;
   const now = useNow(60_000);
   if (id === null || rows.length === 0) return null;
   const plans = new Map(readiness?.hosts.flatMap(({ plan }) => plan?.vms.map((vm) => [vm.uuid, vm]) ?? []));

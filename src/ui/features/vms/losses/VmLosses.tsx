@@ -228,7 +228,7 @@ function Proofs({ clusterId, backups, row, point }: Site & { row: JudgedBackup; 
   };
   return (
     <>
-      {(row.late || row.doubt) && tasks.every(({ endedAt }) => endedAt) && (
+      {row.needsNew && tasks.every(({ endedAt }) => endedAt) && (
         <Button
           variant="secondary"
           size="sm"

@@ -1,6 +1,6 @@
 import type { ClusterEvent } from '../../../../contract/cluster/events.ts';
 import type { FailoverRecord, FailoverVm } from '../../../../contract/cluster/failover.ts';
-import { isNamed } from '../../../components/findings/findings.ts';
+import { isNamed } from '../../../../health/problems/titles.ts';
 
 /** Something that happened to one VM, from an event or from the record of a failover. */
 export type StoryEntry =
