@@ -156,7 +156,8 @@ async function undo(reached: Reached): Promise<void> {
     throw new MinimeError({
       kind: 'busy',
       message: `Minime is working on ${known.name}, or cleaning up there: ${left.join(', ')}.`,
-      remedy: 'Try again when its backups, restores and probe have ended.',
+      remedy:
+        'Try again when its backups, restores and probe have ended. A deleted replica takes some minutes to go.',
     });
   }
   await vmware.tearDown();

@@ -41,6 +41,7 @@ export const vms = {
   restore: 'Restore…',
   restoreVm: (vm: string) => `Restore ${vm}`,
   noJob: 'Not in any backup job',
+  unreported: 'In a job, but no host reports its backups now',
   pointsIn: (points: number, repository: string) => `${count(points, 'restore point')} in ${repository}`,
 };
 

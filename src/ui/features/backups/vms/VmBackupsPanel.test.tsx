@@ -59,4 +59,5 @@ it('leads to the restore points of a VM that no job writes there, as after a rec
       .getAllByRole('link', { name: /restore points? in / })[0]
       .getAttribute('href'),
   ).toContain('/backups/');
+  expect(mail.textContent).toContain('In a job, but no host reports');
 });

@@ -1,7 +1,8 @@
 import { SearchInput } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
 import { type ReactNode, useState } from 'react';
-import { type BackupRow, isUpToDate } from '../../../../health/site/backups.ts';
+import { isChosen } from '../../../../contract/backups/chosenVms.ts';
+import { isUpToDate } from '../../../../health/site/backups.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -29,7 +30,11 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
   const rows = worstFirst(backups.rows.filter(({ name }) => fits(name)));
   const covered = new Set(backups.rows.map(({ uuid }) => uuid));
   const bare = vms.rows.filter(({ uuid, name }) => !covered.has(uuid) && fits(name));
-  const without = vms.rows.filter(({ uuid }) => !covered.has(uuid)).length;
+  const hasJob = (vm: BackupVm) => backups.settings.jobs.some((job) => !job.from && isChosen(job.vms, vm));
+  const unlisted = vms.rows.filter(({ uuid }) => !covered.has(uuid));
+  const awaited = unlisted.filter(hasJob).length;
+  const good = new Set(backups.rows.filter(isUpToDate).map(({ uuid }) => uuid));
+  const summary = words.summary(good.size, covered.size + awaited, unlisted.length - awaited);
   const label = words.table(cluster.name);
   const jobs = new Set(
     [...backups.rows, ...backups.copies].map(({ uuid, repository }) => `${uuid}/${repository}`),
@@ -51,9 +56,9 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
   return (
     <Panel
       title={words.title}
-      summary={<Summary rows={backups.rows} without={without} />}
+      summary={<span className="mm-dim">{summary}</span>}
       actions={
-        backups.rows.length + without > 12 ? (
+        backups.rows.length + unlisted.length > 12 ? (
           <SearchInput
             aria-label={words.filter}
             placeholder={columns.name}
@@ -100,25 +105,19 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
           />
         ))}
         {bare.map((vm) => (
-          <BareLine key={vm.uuid} vm={vm} otherPoints={otherPoints(vm.uuid)} />
+          <BareLine key={vm.uuid} vm={vm} hasJob={hasJob(vm)} otherPoints={otherPoints(vm.uuid)} />
         ))}
       </DataTable>
     </Panel>
   );
 }
 
-function Summary({ rows, without }: { rows: readonly BackupRow[]; without: number }) {
-  const good = new Set(rows.filter(isUpToDate).map(({ uuid }) => uuid));
-  const all = new Set(rows.map(({ uuid }) => uuid)).size;
-  return <span className="mm-dim">{words.summary(good.size, all, without)}</span>;
-}
-
-function BareLine({ vm, otherPoints }: { vm: BackupVm; otherPoints: ReactNode }) {
+function BareLine({ vm, hasJob, otherPoints }: { vm: BackupVm; hasJob: boolean; otherPoints: ReactNode }) {
   return (
     <Tr>
       <Td dataLabel={columns.name}>{vm.name}</Td>
       <Td dataLabel={columns.backup} colSpan={5}>
-        <Status tone="off">{words.noJob}</Status>
+        <Status tone={hasJob ? 'unknown' : 'off'}>{hasJob ? words.unreported : words.noJob}</Status>
         {otherPoints}
       </Td>
     </Tr>

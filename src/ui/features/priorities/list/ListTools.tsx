@@ -46,9 +46,11 @@ export type Tool = 'move' | 'rules' | 'group' | 'tier';
 /** Actions on the selected VMs that need no dragging. */
 export const ListTools = memo(function ListTools({
   chosen,
+  hosts,
   open,
 }: {
   chosen: number;
+  hosts: number;
   open: (tool: Tool) => void;
 }) {
   const button = (tool: Tool, label: string, least: number) => (
@@ -60,7 +62,7 @@ export const ListTools = memo(function ListTools({
     <div className="mm-prio-tools">
       {button('move', words.move, 1)}
       {button('rules', words.rules, 1)}
-      {button('group', words.group, 2)}
+      {hosts > 1 && button('group', words.group, 2)}
       {button('tier', words.tier, 0)}
       <span className="mm-dim" role="status">
         {chosen === 0 ? '' : words.chosen(chosen)}

@@ -111,7 +111,7 @@ export function PriorityList(props: PriorityListProps) {
         shown={shown}
         total={total}
       />
-      {readOnly ? null : <ListTools chosen={chosen.length} open={openTool} />}
+      {readOnly ? null : <ListTools chosen={chosen.length} hosts={hosts.length} open={openTool} />}
       <ListGrid
         label={texts.title}
         scroller={list.scroller}

@@ -204,6 +204,7 @@ function Proofs({ clusterId, backups, row, point }: Site & { row: JudgedBackup; 
       request: { kind, vm: { uuid, name }, repository, point },
     }),
   );
+  const isBackingUp = tasks.some(({ kind, endedAt }) => kind === 'back-up' && endedAt === undefined);
   const newestFirst = points?.points.toSorted((one, other) => other.at - one.at);
   const verified = newestFirst?.find((each) => each.verified)?.verified;
   const boot = newestFirst?.find((each) => each.boot)?.boot;
@@ -228,11 +229,12 @@ function Proofs({ clusterId, backups, row, point }: Site & { row: JudgedBackup; 
   };
   return (
     <>
-      {row.needsNew && tasks.every(({ endedAt }) => endedAt) && (
+      {row.needsNew && (
         <Button
           variant="secondary"
           size="sm"
-          isDisabled={ask.pending}
+          isDisabled={ask.pending || isBackingUp}
+          isLoading={isBackingUp}
           onClick={() => void ask.run('back-up')}
         >
           {words.backUpNow}
