@@ -25,7 +25,7 @@ import { ownReadOptions } from './read/ownHome.ts';
 import { type ReadOptions, readHome } from './read/readHome.ts';
 import { WaitNotifier } from './read/waits.ts';
 import { readHomes } from './read/wanted.ts';
-import { closeOrphans } from './round/closeRecord.ts';
+import { closeEnded, closeOrphans } from './round/closeRecord.ts';
 import { Round } from './round/round.ts';
 import { worldOf } from './world.ts';
 
@@ -178,6 +178,7 @@ class Rejoin {
       if (await endAlarm(world, world.self))
         world.notify(backMessage(world.self, view.record.state === 'good'));
       if (!back) await this.#noteBack(world, unknown);
+      await closeEnded(world, journal);
       // If the quorum disk failed during an earlier rejoin, that rejoin could not report its end.
       await closeOrphans(world, world.self, undefined, await onlineMembers(world.engine));
     };

@@ -57,7 +57,7 @@ export async function beginRound(
     unreadable.push(finding);
     watch?.again(home);
   });
-  await closeEnded(world, read);
+  for (const { contents } of read) await closeEnded(world, contents.journal);
   const wished = await world.pendingRetries();
   const due = read.filter((one) => !isIdle(one, { policy, wasHandledHere, requestedByAdmin: wished }));
   for (const { home } of read) if (!due.some((one) => one.home === home)) watch?.done(home);

@@ -92,19 +92,16 @@ export const isComplete = ({ times, vms }: FailoverRecord): boolean =>
   times.ended !== undefined &&
   vms.every(({ attempts }) => attempts.every(({ outcome }) => outcome !== undefined));
 
-/** Completes the records of failovers that have ended, if the owner died before it sent the final record. */
-export async function closeEnded(world: FailoverWorld, read: readonly ReadReady[]): Promise<void> {
-  for (const { contents } of read) {
-    const { journal } = contents;
-    if (journal?.ended !== true) continue;
-    const record = await world.storedRecord(journal.id);
-    if (record === undefined || isComplete(record)) continue;
-    const others = await otherMembers(world);
-    // The host that ended the failover has the most accurate record.
-    const known = (await recordsElsewhere(world, journal.id, others)).find(isComplete);
-    if (known !== undefined) await world.saveRecord(known);
-    else await sendFinalRecord(world, closedRecord(record, journal, world.clock.now()), others);
-  }
+/** Completes the record of a failover that has ended, if the owner died or was cut off before it sent the final one. */
+export async function closeEnded(world: FailoverWorld, journal: JournalState | undefined): Promise<void> {
+  if (journal?.ended !== true) return;
+  const record = await world.storedRecord(journal.id);
+  if (record === undefined || isComplete(record)) return;
+  const others = await otherMembers(world);
+  // The host that ended the failover has the most accurate record.
+  const known = (await recordsElsewhere(world, journal.id, others)).find(isComplete);
+  if (known !== undefined) await world.saveRecord(known);
+  else await sendFinalRecord(world, closedRecord(record, journal, world.clock.now()), others);
 }
 
 /**
