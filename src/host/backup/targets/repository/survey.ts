@@ -59,7 +59,7 @@ export async function survey(
         uuid,
         name,
         points: names.length,
-        oldestAt: names[0] === undefined ? undefined : timeOf(names[0]),
+        oldestAt: names.map(timeOf).find(Number.isFinite),
         ...(newest?.manifest.files.some(({ path }) => path.startsWith('vmware/')) === true
           ? { ofVmware: true }
           : {}),
