@@ -23,6 +23,21 @@ const hostFolders = ['/etc/minime', '/var/lib/minime', '/run/minime', '/etc/coro
 const which = (tool: string): string =>
   execFileSync('sh', ['-c', 'command -v "$0"', tool], { encoding: 'utf8' }).trim();
 
+/**
+ * Sets the clock of a program to `now`, and the boot of its machine to an hour earlier. The program compares the two,
+ * so neither may come from the machine that runs the test. It adds the start of init to the boot of the kernel.
+ */
+const clockScript = (now: number): string => `
+const realNow = Date.now, back = realNow() - ${now};
+Date.now = () => realNow() - back;
+const fs = require('node:fs'), read = fs.readFileSync;
+fs.readFileSync = (path, ...rest) => {
+  if (path !== '/proc/stat') return read(path, ...rest);
+  const initS = Math.floor(read('/proc/1/stat', 'utf8').split(') ').at(-1).split(' ')[19] / 100);
+  return read(path, 'utf8').replace(/^btime .*/m, 'btime ' + (${Math.floor(now / 1000) - 3600} - initS));
+};
+`;
+
 /** The host program of this checkout, kept away from this machine: its folders and tools are below `folder`. */
 export class Program {
   /** The bundle as it was built. */
@@ -45,8 +60,7 @@ export class Program {
       moved = moved.replaceAll(from, from === toolPath ? join(folder, 'bin') : join(folder, 'host', from));
     }
     writeFileSync(path, moved);
-    const clock = `const now = Date.now, back = now() - ${now}; Date.now = () => now() - back;`;
-    writeFileSync(join(folder, 'clock.cjs'), clock);
+    writeFileSync(join(folder, 'clock.cjs'), clockScript(now));
     mkdirSync(join(folder, 'bin'));
     return new Program(folder, text);
   }
