@@ -1,9 +1,10 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
+import { engineFlags } from '../../support/engineFlags.ts';
+import { folderForTests } from '../../support/temporaryFiles.ts';
 import type { Outcome } from './play.ts';
 import type { Request } from './worker.ts';
 
@@ -19,7 +20,7 @@ export class Players {
 
   /** Bundles the code, which then starts and runs faster, and may be edited during a long run. */
   static async start(): Promise<Players> {
-    const folder = await mkdtemp(join(tmpdir(), 'minime-disasters-'));
+    const folder = await mkdtemp(join(folderForTests(), 'minime-disasters-'));
     await build({
       entryPoints: [join(import.meta.dirname, 'worker.ts')],
       outfile: join(folder, 'worker.cjs'),
@@ -63,7 +64,7 @@ export class Players {
 
   #fork(): ChildProcess {
     const child = fork(join(this.#folder, 'worker.cjs'), {
-      execArgv: ['--max-semi-space-size=32'],
+      execArgv: engineFlags,
       env: { ...process.env, TZ: 'UTC', TMPDIR: this.#folder },
       stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
     });
