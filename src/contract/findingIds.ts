@@ -26,6 +26,7 @@ export type FindingId =
   | 'backup-settings-unreadable' | 'backup-beside-vms' | 'backup-job-idle' | 'backup-job-lost-vms' | 'backup-no-job'
   | 'backup-vms-foreign' | 'backup-vms-in-no-job' | 'backup-vms-passed-over' | 'backup-vms-waiting'
   | 'foreign-vms-unknown' | 'host-not-judged' | 'notifications-off' | 'vms-reported-down'
+  | 'vms-on-host-in-maintenance'
   | 'vms-not-autostarted' | 'vms-state-unknown' | 'vms-untried' | 'vmware-vms-halted'
   | 'autostart-withheld' | 'confinement-rules-missing'
   | 'access-denied' | 'migration-blocked' | 'migration-ports' | 'ports-to-open' | 'storage-heartbeat' | 'storage-heartbeat-unheard'

@@ -19,6 +19,7 @@ import { selectVmRows, vmRowsOf } from '../site/vms.ts';
 import { connectionProblem } from './connectionProblem.ts';
 import { findDisagreements } from './disagreements.ts';
 import { LINK_DOWN, linkFindings } from './linkFindings.ts';
+import { vmsOnHostsInMaintenance } from './maintenanceProblems.ts';
 import { readinessProblems } from './readinessProblems.ts';
 import { RUNNING_TWICE, vmProblems } from './vmProblems.ts';
 import { selectVmwareProblems } from './vmwareProblems.ts';
@@ -127,7 +128,11 @@ export const selectProblems = memoize(
           sink.add(finding, key, host, { resume });
       }
       for (const { finding, acceptable } of risks[key] ?? []) sink.add(finding, key, null, { acceptable });
-
+      for (const finding of vmsOnHostsInMaintenance(cluster, vmRowsOf(rows, key), {
+        policy: policies,
+        failover: failovers,
+      }))
+        sink.add(finding, key, null);
       for (const finding of openAlarms(cluster, policies, sink)) sink.add(finding, key, null);
     }
     for (const { finding, host } of vmProblems(vmRowsOf(rows, null))) {

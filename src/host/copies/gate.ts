@@ -4,6 +4,7 @@ import type { Copy, CopyEntry, Sighting } from '../../contract/vm/copies.ts';
 import type { AutostartEntry } from '../../contract/vmware/vmwareState.ts';
 import { pause } from '../../util/time.ts';
 import { type Host, nodeNameOf } from '../host.ts';
+import { readMaintenance } from '../policy/notes.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { mustKeepPledge } from '../survey/pledges.ts';
 import type { Reached } from '../vmware/hosts/reach.ts';
@@ -73,6 +74,27 @@ async function mustRunNowhereElse(host: Host, { uuid, name }: NamedVm, copy: Cop
     kind: 'conflict',
     message: `${name} was not started on ${copy.host}, because another copy of it runs on ${other.host}.`,
     remedy: `Shut that one down first. To keep it instead, ${chooseRemedy}`,
+  });
+}
+
+/**
+ * Rejects with `conflict` if the Linux host `target`, by default this one, is in maintenance. Each order that would add a
+ * running VM to a host asks this when it begins, and again when its long work has ended. A failover asks in its survey.
+ */
+export async function mustAcceptVms(host: Host, vmName: string, target?: string): Promise<void> {
+  const config = await host.config();
+  if (config === undefined) return;
+  const name = target ?? config.nodeName;
+  // A restore must work after a disaster that has also stopped the cluster engine.
+  const maintenance = await readMaintenance(host).catch((error: unknown) => {
+    host.log.warn({ error }, 'cannot read which hosts are in maintenance');
+    return {};
+  });
+  if (!Object.hasOwn(maintenance, name)) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${vmName} cannot start on ${name}, because ${name} is in maintenance.`,
+    remedy: `End the maintenance of ${name} first.`,
   });
 }
 

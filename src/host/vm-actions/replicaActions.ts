@@ -1,6 +1,7 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { type HostCallParams, type HostCallResult } from '../../contract/host-api/hostProtocol.ts';
 import { lossInWords } from '../../contract/vm/replicas.ts';
+import { mustAcceptVms } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { poll } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
@@ -23,6 +24,7 @@ export async function startReplica(
     lossS,
     held: { from },
   } = await previewReplica(host, vm);
+  await mustAcceptVms(host, vm.name);
   const { id } = (await knownCopies(host)).get(uuid)?.current?.copy ?? {};
   const newer = (await locateCopies(host, uuid)).copies.find((copy) => copy.id === id && copy.host !== from);
   if (newer !== undefined)

@@ -25,7 +25,7 @@ import { needsOf } from '../restore/kvm/pointContent.ts';
 import { restore } from '../restore/kvm/restore.ts';
 import { trialStart } from '../restore/kvm/trialStart.ts';
 import { isOfVmware } from '../restore/kvm/vmwareContent.ts';
-import { notStarted, startUnlessOn } from '../restore/kvm/whileOff.ts';
+import { notStarted, startIfAccepted } from '../restore/kvm/whileOff.ts';
 import { restoreToVmware } from '../restore/vmware/restoreToVmware.ts';
 import { backUp } from '../run/backUp.ts';
 import { compareVmware } from '../run/compareVmware.ts';
@@ -255,7 +255,7 @@ export function workers(platform: Platform): Workers {
         };
       }
       if (to.kind === 'new-vm')
-        await startUnlessOn(host, vm).catch((error: unknown) =>
+        await startIfAccepted(host, vm).catch((error: unknown) =>
           Promise.reject(notStarted(vm.name, replaced, error)),
         );
       return { ...result, started: true };

@@ -4,7 +4,7 @@ import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
 import { standingOf, vmwareCopyId } from '../../copies/entry.ts';
-import { mustBeTheVm } from '../../copies/gate.ts';
+import { mustAcceptVms, mustBeTheVm } from '../../copies/gate.ts';
 import { type Located, locateCopies } from '../../copies/locate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { mustHaveNoOrder } from '../../copies/order.ts';
@@ -117,6 +117,7 @@ export async function mustBeSwitchable(host: Host, move: KvmMove): Promise<void>
     vmwareSettings.read(host.engine),
     repositoryOf({ host, move }),
     mustHaveNoOrder(host, move),
+    mustAcceptVms(host, name, to),
   ]);
   if (!cluster?.hosts.includes(to) || found.off.includes(to) || found.silent.some((each) => each.host === to))
     throw refuse(

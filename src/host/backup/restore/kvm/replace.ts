@@ -1,7 +1,8 @@
 import { dirname } from 'node:path';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { isActive } from '../../../../contract/vm/vm.ts';
 import { isOutdatedOnKvm, kvmCopyId } from '../../../copies/entry.ts';
-import { autostartOnKvm, handOnAutostart } from '../../../copies/gate.ts';
+import { autostartOnKvm, handOnAutostart, mustAcceptVms } from '../../../copies/gate.ts';
 import { keptAutostartNotes } from '../../../copies/notes.ts';
 import { type HeldOrder, withOrder } from '../../../copies/order.ts';
 import { mustBeReplaceable } from '../../../copies/replaceable.ts';
@@ -32,7 +33,7 @@ import {
 import { unshared } from './unshared.ts';
 import { type Define, useRestored } from './useRestored.ts';
 import { contentHere, isOfVmware } from './vmwareContent.ts';
-import { mustStartAgain, notStarted, startUnlessOn, whileOff } from './whileOff.ts';
+import { mustStartAgain, notStarted, startIfAccepted, startUnlessOn, whileOff } from './whileOff.ts';
 
 export interface Replacement extends Restored {
   /** Disk files that the VM used until now. They are left unchanged. */
@@ -88,6 +89,10 @@ export async function planReplacement(
   const { notes: others = [], hadAutostart = false } = replacing.isMove
     ? {}
     : await mustBeReplaceable(host, vm, replacing);
+  // A VM that is down only for a move or a roll-back must come up again, even on a host in maintenance.
+  const addsRunningVm =
+    options.start === true && !replacing.isMove && (present === undefined || !isActive(present.state));
+  if (addsRunningVm) await mustAcceptVms(host, vm.name);
   const partly = options.disks !== undefined;
   const isArriving = present === undefined && isOfVmware(source.point);
   if (!partly && all.some(({ uuid, name }) => name === vm.name && uuid !== vm.uuid)) throw nameInUse(vm.name);
@@ -196,12 +201,19 @@ export async function planReplacement(
     };
     const to = { id: kvmCopyId(order.mark), host: await nodeNameOf(host) };
     let toStart = options.start === true;
-    const switchOver = (define: Define): Promise<void> =>
-      order.switchTo({
+    // The agent fulfils a recorded wish to start, so a host in maintenance must not record one.
+    const isAccepted = async (): Promise<boolean> =>
+      !addsRunningVm ||
+      (await mustAcceptVms(host, vm.name).then(
+        () => true,
+        () => false,
+      ));
+    const switchOver = async (define: Define): Promise<void> =>
+      await order.switchTo({
         to,
         point: source.point.manifest.name,
         overwrites: present && kvmCopyId(present.spec.copyMark),
-        toStart,
+        toStart: toStart && (await isAccepted()),
         make: () => make(define),
       });
     const user = { ...vm, cluster: await clusterHosts(host) };
@@ -221,7 +233,7 @@ export async function planReplacement(
     });
     // From here on the restored disks are those of the VM, so they stay even if it does not start.
     const failure = toStart
-      ? await startUnlessOn(host, vm).then(
+      ? await (addsRunningVm ? startIfAccepted : startUnlessOn)(host, vm).then(
           () => undefined,
           (error: unknown) => notStarted(vm.name, result.replaced, error).info,
         )

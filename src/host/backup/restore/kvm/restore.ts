@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { inClearText, leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { type OfferedObject } from '../../../../contract/backups/site.ts';
+import { mustAcceptVms } from '../../../copies/gate.ts';
 import { clusterHosts, type Host } from '../../../host.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import { readdir } from '../../../util/files.ts';
@@ -38,6 +39,7 @@ export async function restore(
   to: RestoreTo,
   { preview = false, recreate, ...options }: ReplacementOptions & { recreate?: Recreate | undefined },
 ): Promise<Restored & Partial<Replacement> & { lacking?: OfferedObject[] }> {
+  if (to.kind === 'new-vm' && options.start === true) await mustAcceptVms(host, to.name);
   if (!preview) await keepForRestore(source.point, host.clock.now());
   const isWholeVm = to.kind === 'new-vm' || (to.kind === 'in-place' && options.disks === undefined);
   // First, since the disks may go to the folder of a pool.

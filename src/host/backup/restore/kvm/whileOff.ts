@@ -1,6 +1,6 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
-import { startOnKvm } from '../../../copies/gate.ts';
+import { mustAcceptVms, startOnKvm } from '../../../copies/gate.ts';
 import type { HeldOrder } from '../../../copies/order.ts';
 import type { Host } from '../../../host.ts';
 import { explained } from '../../../linux/libvirt/explained.ts';
@@ -75,6 +75,15 @@ export const startUnlessOn = (host: Host, vm: Vm): Promise<void> =>
       throw error;
     });
   });
+
+/** Starts a restored VM that did not run on this host before. The host may have entered maintenance meanwhile. */
+export async function startIfAccepted(host: Host, vm: Vm): Promise<void> {
+  await mustAcceptVms(host, vm.name).catch(async (error: unknown) => {
+    await noteFailedStart(host, vm, error);
+    throw error;
+  });
+  await startUnlessOn(host, vm);
+}
 
 async function turnOff(host: Host, uuid: string): Promise<void> {
   const { hypervisor, clock } = host;
