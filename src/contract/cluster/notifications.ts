@@ -174,6 +174,8 @@ export const notificationKinds = [
   'vms-down',
   /** All VMs that were reported as down are running. */
   'vms-run-again',
+  /** Minime no longer waits for the VMs that were reported as down, but not all of them are seen running. */
+  'vms-left-off',
   /** A VM runs on two hosts at the same time. */
   'vm-runs-twice',
   /** A host has an outdated copy of a VM, or a restore has failed or was interrupted. */

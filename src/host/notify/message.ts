@@ -129,8 +129,23 @@ export const runAgainMessage = (record: FailoverRecord): Message => ({
   record,
 });
 
+/** Takes the place of `allRun` if the VMs `names` were reported as down, and are no longer waited for. */
+export const leftOffMessage = (
+  hosts: readonly string[],
+  names: readonly string[],
+  allRun: Message,
+): Message => ({
+  ...allRun,
+  kind: 'vms-left-off',
+  title: `Minime has no more VMs of ${listed(hosts)} to restart. It does not see ${firstOf(names, 3)} running.`,
+  lines: [
+    `These VMs may have been left off, restored or removed: ${firstOf(names, mostVms)}. Start those that should run.`,
+    ...allRun.lines,
+  ],
+});
+
 export const backMessage = (host: string, hasRunRecord = true): Message => ({
-  kind: 'vms-run-again',
+  kind: hasRunRecord ? 'vms-run-again' : 'vms-left-off',
   title: hasRunRecord
     ? `${host} is back, and its VMs are running.`
     : `${host} is back, but it is not known which of its VMs should run.`,

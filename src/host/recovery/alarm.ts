@@ -1,5 +1,8 @@
+import { z } from 'zod';
 import { hostDocuments } from '../../contract/cluster/documents.ts';
+import type { NamedVm } from '../copies/entry.ts';
 import type { Host } from '../host.ts';
+import { parseJson } from '../util/json.ts';
 
 interface World {
   engine: Pick<Host['engine'], 'createDocument' | 'documents' | 'removeDocument'>;
@@ -8,31 +11,46 @@ interface World {
 
 const nameOf = hostDocuments.alarm;
 
+const alarmSchema = z.object({ vms: z.array(z.object({ uuid: z.string(), name: z.string() })) });
+
+/** Returns undefined if there is no alarm. Up to release 0.4.1, an alarm is the word "told", and names no VM. */
+async function reportedVms({ engine }: World, home: string): Promise<NamedVm[] | undefined> {
+  const text = (await engine.documents(nameOf(home))).get(nameOf(home));
+  return text === undefined ? undefined : (alarmSchema.safeParse(parseJson(text)).data?.vms ?? []);
+}
+
 /**
- * Notes in the cluster that the admins were notified of VMs of `home` being down. Whichever host restarts
- * them can then report that too. Never rejects.
+ * Notes in the cluster that the admins were notified of VMs of `home` being down, and which VMs were named. Whichever
+ * host restarts them can then report that too. Never rejects.
  */
-export async function raiseAlarm({ engine, log }: World, home: string): Promise<void> {
+export async function raiseAlarm(world: World, home: string, vms: readonly NamedVm[] = []): Promise<void> {
+  const { engine, log } = world;
+  const create = (all: readonly NamedVm[]): Promise<boolean> =>
+    engine.createDocument(nameOf(home), JSON.stringify(alarmSchema.parse({ vms: all })));
   try {
-    await engine.createDocument(nameOf(home), 'told');
+    if (await create(vms)) return;
+    const before = (await reportedVms(world, home)) ?? [];
+    const added = vms.filter(({ uuid }) => !before.some((vm) => vm.uuid === uuid));
+    if (added.length === 0) return;
+    await engine.removeDocument(nameOf(home));
+    await create([...before, ...added]);
   } catch (error) {
     log.warn({ error, home }, 'cannot record in the cluster which notifications were sent');
   }
 }
 
 /**
- * Call this when all VMs of `home` that should run do. True if the admins were notified that VMs are down,
- * and have not been notified since that they run. Never rejects.
+ * Call this when no VM of `home` is waited for any more. Resolves with the VMs that were reported as down, which need not
+ * run, or with undefined if there was no alarm. Never rejects.
  */
-export async function endAlarm({ engine, log }: World, home: string): Promise<boolean> {
+export async function endAlarm(world: World, home: string): Promise<NamedVm[] | undefined> {
   try {
-    const name = nameOf(home);
-    if (!(await engine.documents(name)).has(name)) return false;
-    await engine.removeDocument(name);
-    return true;
+    const reported = await reportedVms(world, home);
+    if (reported !== undefined) await world.engine.removeDocument(nameOf(home));
+    return reported;
   } catch (error) {
-    log.warn({ error, home }, 'cannot read which notifications were sent');
-    return false;
+    world.log.warn({ error, home }, 'cannot read which notifications were sent');
+    return undefined;
   }
 }
 

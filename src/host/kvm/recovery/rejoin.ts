@@ -25,6 +25,7 @@ import { ownReadOptions } from './read/ownHome.ts';
 import { type ReadOptions, readHome } from './read/readHome.ts';
 import { WaitNotifier } from './read/waits.ts';
 import { readHomes } from './read/wanted.ts';
+import { notifyEndOfAlarm } from './round/allClear.ts';
 import { closeEnded, closeOrphans } from './round/closeRecord.ts';
 import { Round } from './round/round.ts';
 import { worldOf } from './world.ts';
@@ -175,8 +176,14 @@ class Rejoin {
     const idle = vms.every(({ phase }) => phase === 'not-wanted' || phase === 'handed');
     const isBack = async (): Promise<void> => {
       await onSettled();
-      if (await endAlarm(world, world.self))
-        world.notify(backMessage(world.self, view.record.state === 'good'));
+      const reported = await endAlarm(world, world.self);
+      if (reported !== undefined)
+        await notifyEndOfAlarm(
+          world,
+          [world.self],
+          reported,
+          backMessage(world.self, view.record.state === 'good'),
+        );
       if (!back) await this.#noteBack(world, unknown);
       await closeEnded(world, journal);
       // If the quorum disk failed during an earlier rejoin, that rejoin could not report its end.

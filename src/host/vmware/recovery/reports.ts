@@ -131,11 +131,11 @@ function messageOf(
   const message =
     outcomeMessage(record, { isFirstEnd: told === 'begun', hasNewlyDown: hasDown }) ??
     runAgainMessage(record);
-  return { ...message, title: titleOf(record, message), lines: [...message.lines, ...left.slice(0, 30)] };
+  return { ...message, ...headOf(record, message), lines: [...message.lines, ...left.slice(0, 30)] };
 }
 
 /** A VM that was restored, or shut down, leaves the failover without running. */
-function titleOf(record: FailoverRecord, { kind, title }: Message): string {
+function headOf(record: FailoverRecord, { kind, title }: Message): Pick<Message, 'kind' | 'title'> {
   const left = record.vms.flatMap(({ name, outcome, reasons }) =>
     outcome === 'not-wanted' && reasons.length > 0 ? name : [],
   );
@@ -143,11 +143,14 @@ function titleOf(record: FailoverRecord, { kind, title }: Message): string {
     left.length === 0 ||
     record.vms.some(({ outcome }) => outcome === 'stays-down' || outcome === 'refused')
   )
-    return title;
+    return { kind, title };
   const failed = record.failed.join(', ');
   const end =
     kind === 'failover-ended'
       ? `The failover of ${failed} has ended.`
       : `Minime has no more VMs of ${failed} to restart.`;
-  return `${end} It has not restarted ${firstOf(left, 3)}.`;
+  return {
+    kind: kind === 'vms-run-again' ? 'vms-left-off' : kind,
+    title: `${end} It has not restarted ${firstOf(left, 3)}.`,
+  };
 }

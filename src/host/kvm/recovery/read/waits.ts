@@ -61,7 +61,12 @@ export class WaitNotifier {
     wait.named = new Set(missing);
     wait.newsSince = undefined;
     this.#world.notify(withMissingVms(waitsMessage(title, cause, remedy), vms));
-    if (host !== undefined) void raiseAlarm(this.#world, host);
+    if (host !== undefined)
+      void raiseAlarm(
+        this.#world,
+        host,
+        vms.filter((vm) => vm.host === host),
+      );
   }
 }
 

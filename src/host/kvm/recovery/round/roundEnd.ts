@@ -8,6 +8,7 @@ import { isWaiting } from '../model/again.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, isDown, type RoundState, recordNow } from '../model/roundState.ts';
 import { homesToHandOver, isSettled, type RoundVm } from '../model/roundVm.ts';
+import { notifyEndOfAlarm } from './allClear.ts';
 import type { RoundOptions } from './beginRound.ts';
 
 /** After this time the failover counts as ended, although handing over continues. */
@@ -131,15 +132,22 @@ class EndNotifier {
     if (down.length > 0) {
       if (message === undefined) return;
       this.#told = new Set(down.map(({ uuid }) => uuid));
-      for (const home of record.failed) await raiseAlarm(world, home);
+      for (const home of record.failed)
+        await raiseAlarm(
+          world,
+          home,
+          down.filter(({ homes }) => homes.includes(home)).map(({ figures }) => figures),
+        );
       return;
     }
     this.#told = new Set();
     const over = await Promise.all(record.failed.map((home) => endAlarm(world, home)));
-    if (message !== undefined || !over.includes(true)) return;
+    if (message !== undefined || over.every((each) => each === undefined)) return;
+    const started = new Set(vms.filter(({ phase }) => phase === 'running').map(({ uuid }) => uuid));
+    const unsure = over.flatMap((each) => each ?? []).filter(({ uuid }) => !started.has(uuid));
     const heirs = await heirsWithVmsDown(state, record);
-    for (const heir of heirs) await raiseAlarm(world, heir);
-    if (heirs.length === 0) world.notify(runAgainMessage(record));
+    for (const heir of heirs) await raiseAlarm(world, heir, unsure);
+    if (heirs.length === 0) await notifyEndOfAlarm(world, record.failed, unsure, runAgainMessage(record));
   }
 }
 

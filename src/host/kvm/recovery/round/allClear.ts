@@ -1,0 +1,23 @@
+import type { NamedVm } from '../../../copies/entry.ts';
+import { leftOffMessage, type Message } from '../../../notify/message.ts';
+import { onlineMembers } from '../../../survey/members.ts';
+import { survey } from '../../../survey/survey.ts';
+import type { FailoverWorld } from '../model/deps.ts';
+
+/**
+ * Tells the admins that the alarm of `homes` has ended. It also ends when a VM is left off, restored or removed, so
+ * `allRun` is sent only if each VM that was `reported` as down is seen running.
+ */
+export async function notifyEndOfAlarm(
+  world: Pick<FailoverWorld, 'peers' | 'clock' | 'engine' | 'notify'>,
+  homes: readonly string[],
+  reported: readonly NamedVm[],
+  allRun: Message,
+): Promise<void> {
+  // The alarm is gone, so this message must go out even if the engine does not answer.
+  const members = reported.length === 0 ? [] : await onlineMembers(world.engine).catch(() => homes);
+  const { surveys } = await survey(world.peers, world.clock, members);
+  const running = new Set(surveys.flatMap((each) => each.running.map(({ uuid }) => uuid)));
+  const off = new Set(reported.filter(({ uuid }) => !running.has(uuid)).map(({ name }) => name));
+  world.notify(off.size === 0 ? allRun : leftOffMessage(homes, [...off], allRun));
+}
