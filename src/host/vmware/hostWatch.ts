@@ -5,6 +5,7 @@ import { minuteMs } from '../../util/units.ts';
 import type { Reached } from './hosts/reach.ts';
 import type { KeptFiles } from './keptFiles.ts';
 import { type Leftover, Leftovers } from './leftovers.ts';
+import { StoppedVms } from './stoppedVms.ts';
 
 const pollEveryMs = 3000;
 const choresEveryMs = 2 * minuteMs;
@@ -27,6 +28,7 @@ export class HostWatch {
   choreError: ErrorInfo | undefined;
   readonly #files: KeptFiles;
   readonly #leftovers: Leftovers;
+  readonly #stopped: StoppedVms;
   readonly #end = new AbortController();
   readonly #ended: Promise<void>;
   /** By `clock.elapsed`: when the poll that is under way counts as missed. */
@@ -39,6 +41,7 @@ export class HostWatch {
     this.reached = reached;
     this.#files = files;
     this.#leftovers = new Leftovers(reached);
+    this.#stopped = new StoppedVms(reached);
     this.#ended = this.#run();
   }
 
@@ -67,6 +70,7 @@ export class HostWatch {
     const state = await this.reached.vmware.state();
     if (askedAt >= this.answeredAt) {
       this.state = state;
+      this.#stopped.notice(state);
       this.silent = undefined;
       this.answeredAt = askedAt;
       this.#tookMs = clock.elapsed() - askedAt;
@@ -91,6 +95,7 @@ export class HostWatch {
     const { host, known } = this.reached;
     const { signal } = this.#end;
     this.state = await this.#files.lastState().catch(() => undefined);
+    if (this.state !== undefined) this.#stopped.notice(this.state);
     try {
       const seen = await this.#files.lastSeen();
       this.lastSeen ??= seen;
@@ -128,6 +133,7 @@ export class HostWatch {
       // What has failed waits for the next full round.
       isDue || this.choreError === undefined ? this.#files.keepVmx(this.reached, state, isDue) : undefined,
       this.#leftovers.remove(state, isDue),
+      this.#stopped.report(state),
     ]);
     const failure = results.find((result) => result.status === 'rejected');
     if (failure !== undefined) this.choreError = toErrorInfo(failure.reason);

@@ -11,9 +11,8 @@ import { dropRestarts, type PendingRestart } from './hosts/restarts.ts';
 import type { HostWatch } from './hostWatch.ts';
 import { registered, restart, restartLockOf } from './power.ts';
 import { hasFiles } from './recovery/observation.ts';
+import { isSameBoot } from './vmEnd.ts';
 
-/** The time of a boot shifts a little with the host's clock. */
-const sameBootMs = 30_000;
 const retryMs = 30_000;
 
 interface Situation {
@@ -81,8 +80,7 @@ export class Restarter {
     if (entry?.valid === true && entry.power !== 'off') {
       // Until the journal has the VM, only the pending restart says that it should run.
       if (recorded?.vms.some((vm) => vm.vmx === vmx && vm.valid && vm.power !== 'off') !== true) return;
-      if (pending.wasOff === true || Math.abs(bootedAt - pending.bootedAt) > sameBootMs)
-        await this.#drop(pending);
+      if (pending.wasOff === true || !isSameBoot(bootedAt, pending.bootedAt)) await this.#drop(pending);
       else if (this.#host.clock.now() - pending.since > dayMs)
         await this.#drop(pending, 'Its guest has not shut down within a day. If it does now, it stays off.');
       return;

@@ -5,6 +5,7 @@ import { type VmwareReplica } from '../../contract/vm/replicas.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { datastoreOf } from '../../contract/vmware/vmwareState.ts';
 import { needsOf } from '../../planner/vmware/places.ts';
+import { firstOf } from '../../util/words.ts';
 import { targetsOf } from '../../vmware/drives.ts';
 import { type CopyRecord, isOutdatedOnVmware } from '../copies/entry.ts';
 import { findingOf } from '../util/findingOf.ts';
@@ -187,7 +188,18 @@ function hostProblems(
   const of = { host: known.name };
   if (silent !== undefined) {
     const isPassing = ['unreachable', 'timeout'].includes(silent.error.kind) && now - silent.since < silentMs;
-    const { message: title, cause, remedy = checkHost } = silent.error;
+    const { message: title, remedy = checkHost } = silent.error;
+    // The failover reports the VMs of a protected host.
+    const ran =
+      known.protected === true ? [] : (state?.vms ?? []).filter((vm) => vm.power === 'on' && !isProbeVm(vm));
+    const names = firstOf(
+      ran.map(({ name }) => name),
+      100,
+    );
+    const cause =
+      ran.length === 0
+        ? silent.error.cause
+        : [silent.error.cause, `These VMs ran there, and may be down: ${names}.`].join(' ').trim();
     const severity = known.stopped !== undefined || state?.maintenance === true ? 'warning' : 'error';
     return isPassing ? [] : [{ id: 'vmware-host-silent', severity, host: known.name, title, cause, remedy }];
   }

@@ -1,12 +1,12 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
-import { limits } from '../../../contract/limits.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
-import { isOn, parseVmx } from '../../../vmware/vmx.ts';
+import { parseVmx } from '../../../vmware/vmx.ts';
 import { registerOnVmware, startOnVmware } from '../../copies/gate.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { hasNoLocks } from '../keptFiles.ts';
+import { type Mark, markIn, markOf, readUnlessLocked } from '../vmEnd.ts';
 import { entryIn, hasLostLock } from './observation.ts';
-import type { Facts, PendingVm } from './state.ts';
+import type { PendingVm } from './state.ts';
 
 /**
  * `open`: the host may still start it. After the others it will not. `unlocked`: it turns out to have no locks.
@@ -98,35 +98,11 @@ async function validEntry(watch: HostWatch, vm: PendingVm, gate: Gate): Promise<
   }
 }
 
-const readUnlessLocked = ({ reached }: HostWatch, { vmx }: Facts): Promise<Buffer | undefined> =>
-  reached.vmware.readFile(vmx, limits.vmxFile.value).catch((error: unknown) => {
-    if (['busy', 'invalid-input'].includes(toErrorInfo(error).kind)) return undefined;
-    throw error;
-  });
-
 /** If so, it is no sign of a lock that a host calls the VM invalid. */
 function isDamaged(bytes: Buffer): boolean {
   try {
     return parseVmx(bytes).get('virtualHW.version') === undefined;
   } catch {
     return true;
-  }
-}
-
-type Mark = 'clean' | 'unclean' | 'none';
-
-/** What its `.vmx` says about how the VM has ended. */
-export async function markOf(watch: HostWatch, vm: Facts): Promise<Mark> {
-  const bytes = await readUnlessLocked(watch, vm);
-  return bytes === undefined ? 'none' : markIn(bytes);
-}
-
-/** A file that cannot be understood says nothing. */
-function markIn(bytes: Buffer): Mark {
-  try {
-    const vmx = parseVmx(bytes);
-    return isOn(vmx, 'cleanShutdown') ? 'clean' : isOn(vmx, 'cleanShutdown', true) ? 'none' : 'unclean';
-  } catch {
-    return 'none';
   }
 }

@@ -2,7 +2,7 @@ import { hasPassed } from '../../../contract/vmware/probe.ts';
 import { pause } from '../../../util/time.ts';
 import { nextRestartAt, rememberedMs } from '../../recovery/crashes.ts';
 import type { HostWatch } from '../hostWatch.ts';
-import { markOf } from './attempt.ts';
+import { markOf } from '../vmEnd.ts';
 import { entryIn, type Observation } from './observation.ts';
 import { close, setPhase } from './phase.ts';
 import type { Ended, FailoverState, PendingVm } from './state.ts';

@@ -2,6 +2,7 @@ import type { VmwareState, VmwareVm } from '../../../contract/vmware/vmwareState
 import { needsOf } from '../../../planner/vmware/places.ts';
 import { isOutdatedOnVmware } from '../../copies/entry.ts';
 import { isProbeVm } from '../hosts/ownThings.ts';
+import { isSameBoot } from '../vmEnd.ts';
 import { afterEnd, isUnread } from './crashes.ts';
 import { type LostVm, openIncident } from './incident.ts';
 import {
@@ -26,9 +27,6 @@ import {
   isMeant,
   isStale,
 } from './state.ts';
-
-/** The time of a boot shifts a little with the host's clock. */
-const sameBootMs = 30_000;
 
 /** Brings the state up to date with what the hosts say, or no longer say. Changes nothing else. */
 export function observe(failover: FailoverState, observation: Observation): void {
@@ -108,7 +106,7 @@ function takeRestarts(failover: FailoverState, observation: Observation, entry: 
 }
 
 const isNewBoot = (entry: HostEntry, state: VmwareState): boolean =>
-  Math.abs(state.bootedAt - entry.bootedAt) > sameBootMs;
+  !isSameBoot(state.bootedAt, entry.bootedAt);
 
 const isFree = (
   failover: FailoverState,

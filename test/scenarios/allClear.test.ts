@@ -1,0 +1,78 @@
+import { describe, expect, test } from 'vitest';
+import { setStartFault } from '../../src/embedded/breakage.ts';
+import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { boot, kill, restore, uuid, withWeb } from './run/web.ts';
+
+const endsOfAlarms = (site: VmwareSite) =>
+  site.mails.filter((subject) => /running again|is back|no more VMs/.test(subject));
+const leftOff = '[embedded] Minime has no more VMs of n3 to restart. It does not see web running.';
+
+describe('after web was reported as down', () => {
+  const withWebDown = (work: (site: VmwareSite) => Promise<void>) =>
+    withWeb({}, async (site) => {
+      for (const host of ['n1', 'n2']) setStartFault(site.cluster, 'web', host, { kind: 'fails' });
+      await kill(site, 'n3');
+      await work(site);
+    });
+
+  test('the admins hear that it runs again', () =>
+    withWebDown(async (site) => {
+      await boot(site, 'n3');
+      expect(endsOfAlarms(site)).toEqual([expect.stringContaining('are running')]);
+    }));
+
+  test('an admin who leaves it off gets no word that it runs', () =>
+    withWebDown(async (site) => {
+      await site.order('n1', 'vm.decide', { uuids: [uuid], what: 'leave-off' });
+      await site.wait(90);
+      expect(endsOfAlarms(site)).toEqual([leftOff]);
+    }));
+
+  test('neither does one who restores it without a start', () =>
+    withWebDown(async (site) => {
+      await restore(site, 'n1', 'no');
+      await boot(site, 'n3');
+      expect(endsOfAlarms(site)).toEqual([leftOff]);
+    }));
+});
+
+describe('on an ESXi host that is not protected', () => {
+  const withSite = (autostart: boolean, work: (site: VmwareSite) => Promise<void>) =>
+    VmwareSite.run(
+      { linux: { hosts: ['n1'], single: true }, vms: [{ name: 'web', host: 'e1', autostart }] },
+      work,
+    );
+  const aboutWeb = (site: VmwareSite) => site.mails.filter((subject) => subject.includes('web'));
+
+  test('the mail about its silence names the VMs that ran there', () =>
+    withSite(false, async (site) => {
+      site.esxi.cutPower('e1');
+      await site.wait(60);
+      expect(site.letters.at(-1)?.text).toContain('These VMs ran there, and may be down: web.');
+    }));
+
+  test.each([
+    [false, ['[embedded] web stopped on e1 without a clean shutdown.']],
+    [true, []],
+  ])('a VM that a short power cut leaves off is reported once (autostart: %s)', (autostart, mails) =>
+    withSite(autostart, async (site) => {
+      site.esxi.cutPower('e1');
+      site.esxi.powerOn('e1', 10_000);
+      await site.wait(700);
+      expect(aboutWeb(site)).toEqual(mails);
+    }),
+  );
+
+  test('a crash is reported, and a shutdown is not', () =>
+    withSite(false, async (site) => {
+      await site.wait(120);
+      site.esxi.shutDownVm('web');
+      await site.wait(60);
+      expect(aboutWeb(site)).toEqual([]);
+      site.esxi.startVm('web', 'e1');
+      await site.wait(30);
+      site.esxi.crashVm('web', 'e1');
+      await site.wait(60);
+      expect(aboutWeb(site)).toHaveLength(1);
+    }));
+});
