@@ -39,7 +39,37 @@ const misdeeds: [Rule, (site: VmwareSite, judge: Judge) => unknown][] = [
       addTwin(site);
     },
   ],
-  ['down-in-silence', (site) => site.esxi.shutDownVm('web')],
+  ['down-although-it-could-run', (site) => site.esxi.shutDownVm('web')],
+  [
+    'down-although-it-could-run',
+    (site) => {
+      site.esxi.shutDownVm('web');
+      site.letters.push({ at: site.clock.elapsed(), subject: 'A VM is down.', text: 'It is web.' });
+    },
+  ],
+  [
+    'down-in-silence',
+    (site, judge) => {
+      judge.guestsEnd('e1');
+      site.esxi.shutDownVm('web');
+    },
+  ],
+  [
+    'outdated-start',
+    // One excused start of an old copy does not excuse the next.
+    (site, judge) => {
+      judge.vm('web').forkedAt = 0;
+      judge.vm('web').announced.add('e2');
+      site.esxi.shutDownVm('web');
+      addTwin(site);
+      site.esxi.startVm('web', 'e2');
+    },
+  ],
+  [
+    'done-without-effect',
+    (_, judge) =>
+      judge.follow({ action: 'migrate', isSafe: true, hasWorked: () => false }, 'migrate', Promise.resolve()),
+  ],
   ['needless-fencing', (_, judge) => judge.noticeFencing('e1')],
   ['never-ends', (_, judge) => judge.orders.add({ action: 'restore', isSafe: false })],
   [

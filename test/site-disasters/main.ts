@@ -46,6 +46,7 @@ async function draw(players: Players): Promise<void> {
       console.log(`${number} ${failure && kindOf(failure)}: ${textOf(sequence)}\n    ${failure?.text}`);
   }
   console.log(`\nCarried out: ${JSON.stringify(tally.succeeded)}\nExcused: ${JSON.stringify(tally.excused)}`);
+  console.log(`${tally.safeOrders} orders had to succeed.`);
   const tooOften = overused(tally.excused, cases);
   if (tooOften.length > 0) console.log(`Excused too often: ${tooOften.join(', ')}`);
   console.log(`${[...tally.failures.values()].flat().length} of ${cases} cases failed.`);

@@ -27,7 +27,7 @@ export interface Copy {
 const ledger = { offset: 8192, length: 8192 };
 
 const dataIn = (bytes: Buffer): number[] => (bytes.toString('latin1').match(/\d+/g) ?? []).map(Number);
-const dataOfLink = (link: Link): number[] => dataIn(link.read(ledger.offset, ledger.length));
+export const dataOfLink = (link: Link): number[] => dataIn(link.read(ledger.offset, ledger.length));
 
 function bytesOf(data: readonly number[]): Buffer {
   const bytes = Buffer.from(data.join(' '));
@@ -44,7 +44,7 @@ function withDescriptor(path: string, flags: string, work: (descriptor: number) 
   }
 }
 
-function dataOfFile(path: string): number[] {
+export function dataOfFile(path: string): number[] {
   const bytes = Buffer.alloc(ledger.length);
   if (existsSync(path))
     withDescriptor(path, 'r', (file) => readSync(file, bytes, 0, ledger.length, ledger.offset));

@@ -17,6 +17,8 @@ export interface Action {
   choices: (judge: Judge) => Words[];
   /** True if it must succeed, provided that the site is calm and stays so. */
   isSafe?: (judge: Judge, given: Words) => boolean;
+  /** Is called before a safe order. The function that it returns says whether the world shows the order's effect. */
+  effect?: (judge: Judge, given: Words) => () => boolean;
   /** An order returns a promise, which settles when the admin sees its end. */
   run: (judge: Judge, given: Words) => Promise<unknown> | void;
 }
@@ -49,7 +51,8 @@ export function isAtRest({ admin }: Judge, vm: VmWatch): boolean {
   const phase = admin.moveOf(vm.name)?.phase ?? 'moved';
   return (
     ['ready', 'moved', 'failed'].includes(phase) &&
-    vm.forkedAt === undefined &&
+    vm.strayHosts.length === 0 &&
+    !vm.hasRival &&
     vm.consents.size === 0 &&
     vm.copies.every(({ fromPoint }) => fromPoint === undefined)
   );
@@ -59,11 +62,17 @@ export function mustBeDone({ results }: { results: { problem?: ErrorInfo | undef
   for (const { problem } of results) if (problem !== undefined) throw new MinimeError(problem);
 }
 
-/** The admin heeds a preview: makes sure that a silent host is off if it asks for that, and knows of an autostart. */
-export function readWarnings({ scene }: Judge, vm: VmWatch, notes: Words): void {
-  for (const host of scene.machines.filter((each) => !scene.isOff(each)))
-    if (notes.some((note) => note.startsWith(`${host} `) && /make sure/i.test(note)))
+/** A careful admin makes sure that a silent host is off if a preview asks for that. A careless one just goes on. */
+export function readWarnings({ scene, verdict }: Judge, vm: VmWatch, notes: Words): void {
+  const isCareless = scene.traits.has('careless');
+  for (const host of scene.machines.filter((each) => !scene.isOff(each))) {
+    if (!notes.some((note) => note.startsWith(`${host} `) && /make sure/i.test(note))) continue;
+    if (!isCareless) {
+      verdict.excused.add('admin-checked-first');
       throw refusal(`The admin does not go on, since ${host} is not off.`);
+    }
+    scene.mistakenForOff.add(host);
+  }
   // Nothing else keeps a VM off on a host that is off, and has left the cluster or never quite joined it.
   for (const host of scene.machines)
     if (
@@ -73,7 +82,7 @@ export function readWarnings({ scene }: Judge, vm: VmWatch, notes: Words): void 
           note.includes(`${host} has never reported`),
       )
     )
-      scene.scrapped.add(host);
+      (isCareless ? scene.mistakenForOff : scene.scrapped).add(host);
   for (const note of notes.filter((each) => /autostart/i.test(each))) {
     scene.note(`the preview says: ${note}`);
     for (const host of scene.esxiHosts) if (note.includes(host)) vm.announced.add(host);
@@ -83,3 +92,6 @@ export function readWarnings({ scene }: Judge, vm: VmWatch, notes: Words): void 
 /** True if a host has left the cluster with a copy of the VM. */
 export const hasLeft = ({ scene }: Judge, { definedOn }: VmWatch): boolean =>
   definedOn.some((host) => !isEsxi(host) && scene.machines.includes(host) && !scene.members.includes(host));
+
+export const isOnSharedStorage = ({ copies }: VmWatch): boolean =>
+  copies.every(({ runsOn, disk }) => runsOn.length === 0 || disk.startsWith('/shared'));

@@ -30,7 +30,11 @@ export function drawScript(dice: Dice): Script {
     name,
     liking: dice.pick([0.2, 1, 1, 3]),
   }));
-  const wait = ({ orders }: Judge): string => {
+  // An order must succeed only on a calm site, so some admins do one thing at a time, and let each fault pass first.
+  const isPatient = dice.chance(0.25);
+  const wait = ({ orders, scene, awaitsSafeOrder }: Judge): string => {
+    if (isPatient && (orders.size > 0 || awaitsSafeOrder)) return 'done';
+    if (isPatient && !scene.isCalm && scene.troubles.size === 0) return '70s';
     if (orders.size > 0 && dice.chance(0.45)) return 'done';
     if (dice.chance(0.25)) return `${dice.pick([1, 1, 2, 3, 4, 6, 9])}e`;
     return `${dice.pick([0, 1, 3, 7, 12, 20, 30, 30, 45, 45, 70, 70])}s`;

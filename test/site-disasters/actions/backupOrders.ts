@@ -92,9 +92,7 @@ function looksLost({ definedOn }: VmWatch, judge: Judge): boolean {
   return inSight(judge, definedOn).every(isHidden);
 }
 
-/** With a job, its retention may take the point away, and its backup may be in the way. */
-const isUndisturbed = (judge: Judge, [name]: readonly string[]): boolean =>
-  isAtRest(judge, judge.vm(name)) && !judge.scene.traits.has('job');
+const isUndisturbed = (judge: Judge, [name]: readonly string[]): boolean => isAtRest(judge, judge.vm(name));
 const runsThere = (judge: Judge, given: readonly string[]): boolean =>
   isUndisturbed(judge, given) && judge.vm(given[0]).runsOn.join() === given[1];
 /** No failover can bring it back meanwhile. */
@@ -113,6 +111,11 @@ export const backupOrders: Actions = {
     calls: ['backup.ask'],
     choices: perVm((vm, judge) => [inSight(judge, vm.definedOn)]),
     isSafe: runsThere,
+    effect: (judge, [name]) => {
+      const newest = (): string | undefined => judge.vm(name).points.at(-1)?.name;
+      const before = newest();
+      return () => newest() !== before;
+    },
     run: (judge, [name, host = '']) =>
       task(judge, isEsxi(host) ? judge.admin.keeper : host, { ...about(judge.vm(name)), kind: 'back-up' }),
   },
@@ -171,7 +174,8 @@ export const backupOrders: Actions = {
       ['new-vm', 'images', 'verify', 'test-boot', ...(wasOnlyOnEsxi(vm) ? ['new-on-esxi'] : [])],
       ages(vm),
     ]),
-    isSafe: (judge, given) => isUndisturbed(judge, given) && ['new-vm', 'verify'].includes(given[2] ?? ''),
+    isSafe: (judge, given) =>
+      isUndisturbed(judge, given) && (given[2] !== 'new-on-esxi' || inSight(judge, ['e2']).length > 0),
     run: (judge, [vm, host, kind, age]) => {
       const of = { ...about(judge.vm(vm)), point: pointOf(judge.vm(vm), age).name };
       if (kind === 'verify' || kind === 'test-boot') return task(judge, host, { ...of, kind });
@@ -195,6 +199,7 @@ export const backupOrders: Actions = {
   'delete-point': {
     weight: 1,
     calls: ['backup.delete'],
+    isSafe: isUndisturbed,
     choices: perVm((vm) => [ages(vm)]),
     run: (judge, [name, age]) => {
       const vm = judge.vm(name);
@@ -210,6 +215,7 @@ export const backupOrders: Actions = {
   'add-job': {
     weight: 0,
     calls: ['backup.set'],
+    isSafe: () => true,
     choices: () => [[]],
     run: ({ admin, scene }) => {
       const times = Array.from({ length: 8 }, (_, index) =>

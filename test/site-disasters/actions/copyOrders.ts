@@ -63,9 +63,12 @@ export const copyOrders: Actions = {
   'stop-copy': {
     weight: 25,
     calls: ['copies.stop'],
-    choices: perVm((vm, judge) => vm.forkedAt !== undefined && [inSight(judge, vm.runsOn)]),
+    choices: perVm(
+      (vm, judge) => vm.strayHosts.length > 0 && [inSight(judge, [...vm.strayHosts, ...vm.runsOn])],
+    ),
     run: async (judge, [name, host = '']) => {
       const { at, copy } = await offered(judge, judge.vm(name), host);
+      if (judge.vm(name).runsOn.includes(host)) judge.vm(name).isWanted = false;
       await judge.admin.call(at, 'copies.stop', { copy, action: 'force-off' });
     },
   },

@@ -9,6 +9,7 @@ import { type Action, type Actions, cross, perVm } from './action.ts';
 function cutPower(judge: Judge, host: string): void {
   const { scene } = judge;
   judge.guestsEnd(host);
+  for (const vm of judge.vms) if (vm.runsOn.includes(host)) vm.losesHost();
   scene.disturb(host);
   if (isEsxi(host)) scene.site.esxi.cutPower(host);
   else scene.site.cluster.kill(host);
@@ -92,7 +93,9 @@ export const faults: Actions = {
     run: (judge, [name, host = '']) => {
       const { site } = judge.scene;
       const vm = judge.vm(name);
-      judge.guestsEnd(host, [vm]);
+      vm.crashes();
+      // A single host restarts a VM that crashes, too.
+      if (judge.scene.isHalfDeployed || !judge.scene.members.includes(host)) judge.guestsEnd(host, [vm]);
       judge.scene.disturb(`a guest of ${host}`);
       if (isEsxi(host)) site.esxi.crashVm(vm.name, host);
       else withBoot(site, host, (boot) => site.cluster.powerOf(boot).crash(vm.uuid));

@@ -1,7 +1,7 @@
 import { lossesIfOff } from '../../../src/health/site/replicaLosses.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi, type Scene } from '../judge/scene.ts';
-import { type Actions, cross } from './action.ts';
+import { type Actions, cross, isAtRest, isOnSharedStorage } from './action.ts';
 
 const otherThan = (scene: Scene, host: string): string | undefined =>
   scene.online.find((each) => each !== host && scene.hasQuorum(each)) ??
@@ -9,6 +9,16 @@ const otherThan = (scene: Scene, host: string): string | undefined =>
 const inCluster = ({ members, online }: Scene): string[] => (members.length > 1 ? online : []);
 const spares = (scene: Scene): string[] =>
   [...scene.site.cluster.hosts.keys()].filter((host) => !scene.members.includes(host) && scene.isUp(host));
+
+/** A careless admin takes a host for dead as soon as the others no longer hear it. */
+const looksOff = (scene: Scene, host: string): boolean =>
+  scene.isOff(host) ||
+  (scene.traits.has('careless') &&
+    scene.has(`unplug ${host}`, `split ${host}`, `stop-engine-unseen ${host}`));
+
+/** All hosts are up, and no move or restore is half done. */
+const isWhole = (judge: Judge): boolean =>
+  judge.scene.damage === 0 && judge.vms.every((vm) => isAtRest(judge, vm));
 
 /** The console runs one of these at a time. */
 const isDeploying = ({ orders, scene }: Judge): boolean =>
@@ -53,17 +63,18 @@ const growOrShrink = (judge: Judge, change: () => Promise<unknown>): Promise<voi
   });
 
 export const hostOrders: Actions = {
-  // This admin never says so of a host that runs.
   'confirm-off': {
-    weight: ({ scene }) => (scene.esxiHosts.some((host) => scene.isOff(host)) ? 25 : 2),
+    weight: ({ scene }) => (scene.esxiHosts.some((host) => looksOff(scene, host)) ? 25 : 2),
     calls: ['fence.confirm', 'vmware.confirmOff'],
     choices: ({ scene }) =>
       cross(
         [...scene.members, ...scene.esxiHosts].filter(
-          (host) => scene.isOff(host) && !scene.declaredOff.has(host),
+          (host) => looksOff(scene, host) && !scene.declaredOff.has(host),
         ),
       ),
+    isSafe: ({ scene }, [target = '']) => !isEsxi(target),
     run: async ({ admin, scene, vms }, [target = '']) => {
+      if (!scene.isOff(target)) scene.mistakenForOff.add(target);
       scene.disturb(target);
       if (scene.traits.has('replica') && !isEsxi(target)) {
         const at = otherThan(scene, target);
@@ -81,6 +92,7 @@ export const hostOrders: Actions = {
   'fence-test': {
     weight: 1,
     calls: ['fence.test'],
+    isSafe: isWhole,
     choices: ({ scene }) => cross(inCluster(scene)),
     run: ({ admin, scene }, [target = '']) => {
       scene.disturb(target);
@@ -102,6 +114,11 @@ export const hostOrders: Actions = {
   maintenance: {
     weight: 2,
     calls: ['maintenance.enter', 'maintenance.leave'],
+    isSafe: isWhole,
+    effect: (judge, [host = '']) => {
+      const movable = judge.vms.filter((vm) => vm.runsOn.includes(host) && isOnSharedStorage(vm));
+      return () => movable.every(({ runsOn }) => runsOn.length === 1 && runsOn[0] !== host);
+    },
     choices: ({ scene }) => cross(inCluster(scene)),
     run: ({ admin, scene }, [host = '']) => {
       const end = (): void => admin.insist(() => admin.call(host, 'maintenance.leave', { bringHome: true }));
@@ -118,6 +135,7 @@ export const hostOrders: Actions = {
   sync: {
     weight: 1,
     calls: ['sync'],
+    isSafe: () => true,
     choices: ({ scene }) => cross(scene.online),
     run: ({ admin }, [host]) => admin.call(host, 'sync', {}),
   },
@@ -165,6 +183,7 @@ export const hostOrders: Actions = {
   },
   'add-host': {
     weight: 1,
+    isSafe: isWhole,
     choices: (judge) =>
       judge.scene.members.length < 2 || isDeploying(judge) ? [] : cross(spares(judge.scene)),
     run: (judge, [host = '']) => changeMembers(judge, () => judge.scene.site.membership.add(host)),
@@ -180,6 +199,7 @@ export const hostOrders: Actions = {
   },
   shrink: {
     weight: 1,
+    isSafe: isWhole,
     choices: (judge) => (isDeploying(judge) ? [] : cross(inCluster(judge.scene))),
     run: (judge, [keep = '']) => growOrShrink(judge, () => judge.scene.site.membership.shrink(keep)),
   },

@@ -8,7 +8,7 @@ import type { Judge } from '../judge/judge.ts';
 import { esxiLossLimitS, lossLimitS } from '../judge/replicaLoss.ts';
 import { isEsxi } from '../judge/scene.ts';
 import { type VmWatch } from '../judge/vmWatch.ts';
-import { type Action, type Actions, perVm, readWarnings } from './action.ts';
+import { type Action, type Actions, isAtRest, perVm, readWarnings } from './action.ts';
 import { turnOff, vmOrders } from './vmOrders.ts';
 
 /** A fault of the disk of a replicated VM that runs. */
@@ -17,6 +17,7 @@ const ofDisk = (change: (guest: Guest, judge: Judge) => void): Action => ({
   choices: perVm(({ replica, runsOn }) => replica !== undefined && runsOn.length > 0 && []),
   run: (judge, [name = '']) => {
     judge.scene.disturb(name);
+    judge.vm(name).replica?.upset();
     for (const guest of judge.scene.site.cluster.guests.copiesOf(judge.vm(name).uuid))
       if (guest.holder !== undefined) change(guest, judge);
   },
@@ -31,6 +32,7 @@ const runningOnKvm = perVm(
 const whileOff = (change: (judge: Judge, vm: VmWatch, guest: Guest, host: string) => unknown): Action => ({
   weight: 4,
   choices: runningOnKvm,
+  isSafe: (judge, [name]) => isAtRest(judge, judge.vm(name)),
   run: async (judge, [name = '', host = '']) => {
     const vm = judge.vm(name);
     const guest = judge.scene.site.cluster.host(host).boot?.instances.get(vm.uuid)?.guest;
@@ -56,7 +58,9 @@ async function revert({ admin, scene }: Judge, vm: VmWatch, guest: Guest, host: 
 }
 
 /** As `virsh attach-disk --config`, until it is mended. Embedded guests get no second disk, and track only raw ones. */
-function addDisk({ scene }: Judge, [name = '', host = '', format]: readonly string[]): void {
+function addDisk(judge: Judge, [name = '', host = '', format]: readonly string[]): void {
+  const { scene } = judge;
+  judge.vm(name).replica?.upset();
   const { cluster } = scene.site;
   const path = `/var/lib/libvirt/images/${name}-more`;
   const edit = (on: string, change: (xml: string) => string): void => {
@@ -75,6 +79,7 @@ function addDisk({ scene }: Judge, [name = '', host = '', format]: readonly stri
   scene.troubles.set(`add-disk ${name}`, {
     since: scene.now,
     end: () => {
+      judge.vm(name).replica?.upset();
       for (const on of cluster.hosts.keys()) edit(on, (xml) => xml.replace(disk, ''));
     },
   });
@@ -85,19 +90,24 @@ export const replicaOrders: Actions = {
     weight: 4,
     calls: ['replica.set'],
     choices: perVm(({ replica }, { scene }) => replica !== undefined && [['any', 'never', ...scene.members]]),
-    run: (judge, [name = '', to]) => {
+    isSafe: (judge, [name, to]) =>
+      to === 'never' && judge.scene.damage === 0 && isAtRest(judge, judge.vm(name)),
+    run: async (judge, [name = '', to]) => {
       const wish = { name, intervalS: 10, mostLossS: lossLimitS, peer: to === 'any' ? undefined : to };
       judge.scene.disturb(name);
-      const { uuid, last } = judge.vm(name);
+      const { uuid, last, replica } = judge.vm(name);
       const onEsxi = { ...wish, intervalS: 300, mostLossS: esxiLossLimitS, folder: wish.peer && vmFolder };
-      if (isEsxi(last.host))
-        return judge.admin.call(judge.admin.keeper, 'replica.set', {
-          vms: {},
-          vmware: { [uuid]: to === 'never' ? null : onEsxi },
-        });
-      return judge.admin.call(judge.admin.keeper, 'replica.set', {
-        vms: { [uuid]: to === 'never' ? null : wish },
-      });
+      await judge.admin.call(
+        judge.admin.keeper,
+        'replica.set',
+        isEsxi(last.host)
+          ? { vms: {}, vmware: { [uuid]: to === 'never' ? null : onEsxi } }
+          : { vms: { [uuid]: to === 'never' ? null : wish } },
+      );
+      if (replica === undefined) return;
+      if (replica.isWished) replica.upset();
+      replica.isWished = to !== 'never';
+      replica.peer = wish.peer;
     },
   },
   'start-replica': {

@@ -1,7 +1,15 @@
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi } from '../judge/scene.ts';
 import type { VmWatch } from '../judge/vmWatch.ts';
-import { type Action, type Actions, inSight, isAtRest, mustBeDone, perVm } from './action.ts';
+import {
+  type Action,
+  type Actions,
+  inSight,
+  isAtRest,
+  isOnSharedStorage,
+  mustBeDone,
+  perVm,
+} from './action.ts';
 
 async function power(
   { admin }: Judge,
@@ -39,6 +47,10 @@ const stop = (action: 'shut-down' | 'force-off', weight: number): Action => ({
   choices: perVm((vm, judge) => [inSight(judge, vm.runsOn)]),
   isSafe: (judge, [name]) =>
     isAtRest(judge, judge.vm(name)) && (action === 'force-off' || obeysSoon(judge, name)),
+  effect:
+    (judge, [name]) =>
+    () =>
+      judge.vm(name).runsOn.length === 0,
   run: (judge, [name, host = '']) => turnOff(judge, judge.vm(name), host, action),
 });
 
@@ -60,6 +72,9 @@ const decide = (what: 'try-again' | 'leave-off', weight: number): Action => ({
 const linuxHostsOf = (vm: VmWatch, { scene }: Judge): string[] =>
   vm.runsOn.filter((host) => scene.online.includes(host));
 
+const canMigrate = (judge: Judge, vm: VmWatch, to: string): boolean =>
+  isAtRest(judge, vm) && (isOnSharedStorage(vm) || vm.replicaHosts.includes(to));
+
 export const vmOrders: Actions = {
   // Any copy that the console lists, also an outdated one.
   start: {
@@ -71,6 +86,10 @@ export const vmOrders: Actions = {
       const hosts = vm.goodCopies.flatMap(({ definedOn }) => definedOn);
       return isAtRest(judge, vm) && vm.runsOn.length === 0 && hosts.join() === host;
     },
+    effect:
+      (judge, [name]) =>
+      () =>
+        judge.vm(name).runsOn.length === 1,
     run: async (judge, [name, host = '']) => {
       const vm = judge.vm(name);
       const { isWanted } = vm;
@@ -107,9 +126,11 @@ export const vmOrders: Actions = {
       linuxHostsOf(vm, judge),
       judge.scene.online.filter((host) => !vm.runsOn.includes(host)),
     ]),
-    isSafe: (judge, [name]) =>
-      isAtRest(judge, judge.vm(name)) &&
-      judge.vm(name).copies.every(({ runsOn, disk }) => runsOn.length === 0 || disk.startsWith('/shared')),
+    isSafe: (judge, [name, , to = '']) => canMigrate(judge, judge.vm(name), to),
+    effect:
+      (judge, [name, , to]) =>
+      () =>
+        judge.vm(name).runsOn.join() === to,
     run: (judge, [name, from, to = '']) =>
       judge.admin.call(from, 'vm.migrate', { uuid: judge.vm(name).uuid, to }),
   },
@@ -121,6 +142,11 @@ export const vmOrders: Actions = {
       const isAway = linuxHostsOf(vm, judge).some((host) => host !== home);
       return isAway && [judge.scene.online.filter((host) => host === home)];
     }),
+    isSafe: (judge, [name, home = '']) => canMigrate(judge, judge.vm(name), home),
+    effect:
+      (judge, [name, home]) =>
+      () =>
+        judge.vm(name).runsOn.join() === home,
     run: (judge, [name = '', home]) => {
       judge.scene.disturb(name);
       return judge.admin.call(home, 'failback.start', { uuids: [judge.vm(name).uuid] });

@@ -94,6 +94,10 @@ export const vmwareOrders: Actions = {
       hasClearWay(judge, given) &&
       isEsxi(judge.vm(given[0]).last.host) &&
       (given[1] === 'force' || !judge.scene.traits.has('no-tools')),
+    effect:
+      (judge, [name]) =>
+      () =>
+        judge.vm(name).runsOn.some((host) => !isEsxi(host)),
     run: async (judge, [name, how]) => {
       const vm = judge.vm(name);
       await give(judge, { kind: 'switch', uuids: [vm.uuid], force: how === 'force' });
@@ -118,6 +122,10 @@ export const vmwareOrders: Actions = {
     isSafe: (judge, given) =>
       hasClearWay(judge, given) &&
       judge.vm(given[0]).copies.filter(({ platform }) => platform === 'esxi').length === 1,
+    effect:
+      (judge, [name]) =>
+      () =>
+        judge.vm(name).runsOn.some(isEsxi),
     run: async (judge, [name]) => {
       const vm = judge.vm(name);
       const old = vm.copies.find(({ disk }) => disk === judge.admin.moveOf(vm.name)?.vmx);
@@ -154,6 +162,10 @@ export const vmwareOrders: Actions = {
   'track-changes': {
     weight: 4,
     calls: ['vmware.act'],
+    isSafe: (judge, given) =>
+      hasClearWay(judge, given) &&
+      !judge.scene.traits.has('no-tools') &&
+      !judge.scene.traits.has('slow-guest'),
     choices: perVm((vm, judge) => judge.scene.traits.has('untracked') && [onEsxi(vm, judge)]),
     run: async (judge, [name, host = '']) => {
       const order = { host, uuids: [judge.vm(name).uuid], action: 'track-changes' as const };
@@ -181,6 +193,7 @@ export const vmwareOrders: Actions = {
   'to-kvm': {
     weight: 2,
     calls: ['vmware.toKvm'],
+    isSafe: hasClearWay,
     choices: perVm((vm, { scene }) => isEsxi(vm.last.host) && [vm.mayGoToKvm ? ['never'] : scene.online]),
     run: async (judge, [name, to = '']) => {
       const vm = judge.vm(name);

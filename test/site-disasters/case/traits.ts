@@ -18,6 +18,8 @@ const ofAnySite: Record<string, number> = {
   job: 0.25,
   /** The judge goes on watching a site that looks well. */
   watched: 0.05,
+  /** The admin takes a silent host for dead without a look at it, and switches on hosts that should stay off. */
+  careless: 0.15,
 };
 
 /** With `esxi`, there are e1 and e2 too, and web runs on e1. */
@@ -57,12 +59,13 @@ const ofEsxiReplicas: Record<string, number> = {
   'shares-nothing': 0.3,
 };
 
-/** `kind`: of all sites, instead of drawing it. */
-export function drawTraits(dice: Dice, kind?: string): string[] {
-  const drawn = kind ?? dice.pick(['esxi', 'esxi', 'plain', 'plain', 'replica', 'esxi-replica']);
-  const chances = drawn.startsWith('esxi')
-    ? { esxi: 1, ...ofAnySite, ...ofEsxi, ...(drawn !== 'esxi' && ofEsxiReplicas) }
-    : { ...ofAnySite, ...(drawn === 'replica' && ofReplicas) };
+export const drawKind = (dice: Dice): string =>
+  dice.pick(['esxi', 'esxi', 'plain', 'plain', 'replica', 'esxi-replica']);
+
+export function drawTraits(dice: Dice, kind: string): string[] {
+  const chances = kind.startsWith('esxi')
+    ? { esxi: 1, ...ofAnySite, ...ofEsxi, ...(kind !== 'esxi' && ofEsxiReplicas) }
+    : { ...ofAnySite, ...(kind === 'replica' && ofReplicas) };
   return Object.entries(chances).flatMap(([trait, chance]) => (dice.chance(chance) ? trait : []));
 }
 

@@ -1,13 +1,16 @@
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { Admin } from './admin.ts';
 import { isEsxi, type Scene } from './scene.ts';
-import { type Failure, Verdict } from './verdict.ts';
+import { type Excuse, type Failure, Verdict } from './verdict.ts';
 import { VmWatch } from './vmWatch.ts';
+import { whyDown } from './whyDown.ts';
 
 interface Order {
   action: string;
   /** Nothing spoke against it when it was given, and nothing has happened since. */
   isSafe: boolean;
+  /** True if the world shows what the order was meant to bring about. */
+  hasWorked?: (() => boolean) | undefined;
 }
 
 /** A host whose guests are well must not lose its power for a fault of its management that is shorter. */
@@ -26,6 +29,10 @@ export class Judge {
   readonly orders = new Set<Order>();
   /** The actions of orders that were carried out. */
   readonly succeeded: string[] = [];
+  /** How many of those had to succeed. */
+  safeOrders = 0;
+  /** A safe order that was reported as done, and whose effect the world has yet to show. */
+  #awaited: Order | undefined;
   #starts: number;
 
   constructor(scene: Scene) {
@@ -52,6 +59,23 @@ export class Judge {
     }
   }
 
+  /** An excuse about a host ends once the cluster has reached that host again. */
+  endExcuses(): void {
+    this.scene.noticeWhoIsInSight();
+    for (const { announced } of this.vms)
+      for (const host of announced) if (this.scene.wasReachedAgain(host)) announced.delete(host);
+  }
+
+  /** Something else happens, which may be in the way of the orders so far. */
+  disturbOrders(): void {
+    for (const order of this.orders) order.isSafe = false;
+    this.#awaited = undefined;
+  }
+
+  get awaitsSafeOrder(): boolean {
+    return [...this.orders].some(({ isSafe }) => isSafe) || this.#awaited?.hasWorked?.() === false;
+  }
+
   /** A host is being reset or switched off by the cluster. */
   noticeFencing(host: string): void {
     const { scene } = this;
@@ -68,6 +92,7 @@ export class Judge {
     if (!isNeeded && hasLostLock) this.verdict.excused.add('crash-out-of-sight');
     else if (!isNeeded)
       this.verdict.fail('needless-fencing', isEsxi(host) ? 'esxi' : 'linux', `${host} is fenced.`);
+    for (const vm of this.vms) if (vm.last.host === host && scene.isUp(host)) vm.losesHost();
     if (scene.isHalfDeployed) this.guestsEnd(host);
     scene.disturb(host);
   }
@@ -78,6 +103,8 @@ export class Judge {
       await outcome;
       this.succeeded.push(order.action);
       this.scene.note(`< ${words}: done`);
+      if (order.isSafe) this.safeOrders++;
+      if (order.isSafe && order.hasWorked?.() === false) this.#awaited = order;
     } catch (error) {
       const { kind, message, cause = '', details = '' } = toErrorInfo(error);
       const text = `${words}: ${message} ${cause}`;
@@ -98,6 +125,14 @@ export class Judge {
       const text = `The admin never learns what came of "${order.action}".`;
       return { rule: order.isSafe ? 'safe-order-refused' : 'never-ends', how: `${order.action} waits`, text };
     }
+    if (this.#awaited?.hasWorked?.() === false) {
+      const { action } = this.#awaited;
+      return {
+        rule: 'done-without-effect',
+        how: action,
+        text: `"${action}" was accepted, but has had no effect.`,
+      };
+    }
     const move = this.admin.moves.find(({ phase }) => !restingPhases.includes(phase));
     if (isRepaired && move !== undefined)
       return {
@@ -105,38 +140,52 @@ export class Judge {
         how: move.phase,
         text: `The move of ${move.name}: ${move.stuck?.message}`,
       };
-    return this.vms.map((vm) => this.#objectionAbout(vm, isRepaired)).find((each) => each !== undefined);
+    const needed: Excuse[] = [];
+    const objection = this.vms
+      .map((vm) => this.#objectionToStray(vm, isRepaired) ?? this.#objectionAbout(vm, isRepaired, needed))
+      .find((each) => each !== undefined);
+    // Only the judgement that stands counts its excuses.
+    if (objection === undefined) for (const excuse of needed) this.verdict.excused.add(excuse);
+    return objection;
   }
 
-  #objectionAbout(vm: VmWatch, isRepaired: boolean): Failure | undefined {
-    const { name, last, forkedAt, runsOn } = vm;
-    if (forkedAt !== undefined) {
-      const isOpen = isRepaired && runsOn.length > 1 && !this.admin.messageAbout(name, forkedAt);
-      return isOpen ? { rule: 'runs-twice', how: 'in silence', text: `Nothing names ${name}.` } : undefined;
-    }
+  #objectionToStray({ name, forkedAt = 0, strayHosts }: VmWatch, isRepaired: boolean): Failure | undefined {
+    const isInSight = strayHosts.some((host) => this.scene.belongs(host));
+    if (!isRepaired || !isInSight || this.admin.messageAbout(name, forkedAt) !== undefined) return undefined;
+    return { rule: 'runs-twice', how: 'in silence', text: `An old copy runs, and nothing names ${name}.` };
+  }
+
+  #objectionAbout(vm: VmWatch, isRepaired: boolean, needed: Excuse[]): Failure | undefined {
+    const { name, last, runsOn } = vm;
     if (runsOn.length > 0) return undefined;
-    const how = isEsxi(last.host) ? 'esxi' : 'kvm';
+    const platform = isEsxi(last.host) ? 'esxi' : 'kvm';
     if (isRepaired && !vm.goodCopies.some(({ definedOn }) => definedOn.length > 0))
-      return { rule: 'good-copy-removed', how, text: `No host has ${name} with its newest data.` };
-    if (!vm.isWanted || this.#isAccountedFor(vm, isRepaired)) return undefined;
-    const text = `${name} last ran on ${last.host}, and no mail or problem names it.`;
-    return { rule: 'down-in-silence', how: `${how}, ${isRepaired ? 'after' : 'before'} the repairs`, text };
-  }
-
-  #isAccountedFor(
-    { name, last, unaskedAt = Number.NEGATIVE_INFINITY }: VmWatch,
-    isRepaired: boolean,
-  ): boolean {
+      return { rule: 'good-copy-removed', how: platform, text: `No host has ${name} with its newest data.` };
+    if (!vm.isWanted) return undefined;
+    if (isEsxi(last.host) && vm.unaskedAt !== undefined && last.at - vm.unaskedAt < 15_000) {
+      needed.push('autostart-for-seconds');
+      return undefined;
+    }
+    const how = `${platform}, ${isRepaired ? 'after' : 'before'} the repairs`;
+    const reason = whyDown(this.scene, vm);
     const message = this.admin.messageAbout(name, last.at);
-    if (message !== undefined) this.scene.note(`${name} is down, and named by ${message.split('\n')[0]}`);
-    else if (this.scene.online.length === 0) this.verdict.excused.add('nobody-to-report');
-    else if (!isEsxi(last.host) && !this.scene.members.includes(last.host))
-      this.verdict.excused.add('unprotected');
-    else if (!isRepaired && this.admin.knowsOfNoQuorum) this.verdict.excused.add('named-as-a-group');
-    else if (isEsxi(last.host) && last.at - unaskedAt < 15_000)
-      this.verdict.excused.add('autostart-for-seconds');
-    else return false;
-    return true;
+    if (reason === undefined) {
+      const text = `${name} last ran on ${last.host}, and nothing keeps it from running. The admin sees ${message?.split('\n')[0] ?? 'nothing.'}`;
+      return { rule: 'down-although-it-could-run', how, text };
+    }
+    needed.push(reason);
+    if (message !== undefined)
+      this.scene.note(`${name} is down (${reason}), and named by ${message.split('\n')[0]}`);
+    else if (this.scene.online.length === 0) needed.push('nobody-to-report');
+    else if (!this.scene.belongs(vm.home)) needed.push('left-with-its-host');
+    else if (reason === 'crash-looks-like-power-off' && vm.unprotectedAt !== undefined)
+      needed.push('crash-taken-for-shutdown');
+    else if (!isRepaired && this.admin.knowsOfNoQuorum) needed.push('named-as-a-group');
+    else {
+      const text = `${name} last ran on ${last.host}, is down (${reason}), and no mail or problem names it.`;
+      return { rule: 'down-in-silence', how, text };
+    }
+    return undefined;
   }
 
   /** A fault is about to end the guests on this host. */
@@ -145,9 +194,6 @@ export class Judge {
     const isCluster = members.length > 1 && !this.scene.isHalfDeployed;
     const isHalfRemoved = this.scene.site.cluster.installations.of(host)?.hasUnits === false;
     if (protectedHosts.has(host) || (isCluster && members.includes(host) && !isHalfRemoved)) return;
-    for (const vm of vms.filter(({ last, isWanted }) => isWanted && last.host === host)) {
-      this.verdict.excused.add('unprotected');
-      vm.isWanted = false;
-    }
+    for (const vm of vms) if (vm.last.host === host) vm.unprotectedAt ??= this.scene.now;
   }
 }

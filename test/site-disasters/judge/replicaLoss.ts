@@ -1,11 +1,14 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { noteWrite } from '../../../src/embedded/world/bitmaps.ts';
+import { replicaImages } from './replicaImages.ts';
 import type { Scene } from './scene.ts';
 import { isEsxi } from './scene.ts';
 import type { Verdict } from './verdict.ts';
 
 export const lossLimitS = 120;
 export const esxiLossLimitS = 480;
+/** Minime adds 2 s to a loss for the clocks, and rounds it up. */
+const clocksMs = 3000;
 
 /** Each write also leaves its number in one of three other blocks, so that a disk of two moments shows. */
 const blockOf = (state: number): number => 1 + (state % 3);
@@ -15,6 +18,12 @@ const markAt = (block: number): number => block * 65_536 + 8192;
 export class ReplicaLoss {
   /** By an admin, beyond the limit. */
   acceptedS = 0;
+  /** True while the admin wants a replica. */
+  isWished = false;
+  /** The host that the admin has chosen for it. */
+  peer: string | undefined;
+  /** When something last happened after which the replica is made anew or compared, and cannot start meanwhile. */
+  #upsetAt = Number.NEGATIVE_INFINITY;
   #wasCutOffAtStart = false;
   #hasGoneDown = (): boolean => false;
   readonly #vm: { uuid: string; name: string };
@@ -33,6 +42,24 @@ export class ReplicaLoss {
   /** Its host has gone down since its last write, or is fenced. */
   get isCutOff(): boolean {
     return this.#wasCutOffAtStart || this.#hasGoneDown();
+  }
+
+  upset(): void {
+    this.#upsetAt = this.#scene.now;
+  }
+
+  /** The hosts whose disks hold a replica that must start. `own` are the VM's states, the present one first. */
+  hostsWithinLimit(own: readonly number[], home: string): string[] {
+    if (!this.isWished) return [];
+    const limitS = isEsxi(home) ? esxiLossLimitS : lossLimitS;
+    const fencedAt = this.#scene.fencedAt(home);
+    return replicaImages(this.#scene, this.#vm.uuid, this.peer)
+      .filter(({ data }) => {
+        const state = data.at(-1) ?? 0;
+        const at = this.#writtenAt.get(state) ?? 0;
+        return own.includes(state) && at > this.#upsetAt && fencedAt - at <= limitS * 1000 - clocksMs;
+      })
+      .map(({ host }) => host);
   }
 
   /** A start is judged when it ends. A fenced host may have joined again by then. */

@@ -19,9 +19,13 @@ export class Scene {
   readonly declaredOff = new Set<string>();
   /** Linux hosts that went off unfenced, and without their quorum disk, on which they would have noted a shutdown. */
   readonly leftNoWord = new Set<string>();
+  /** Hosts that the admin wrongly believes to be off, or to stay off. */
+  readonly mistakenForOff = new Set<string>();
   /** A cluster is being made or removed, and protects nothing meanwhile. */
   isHalfDeployed = false;
   readonly #disturbedAt = new Map<string, number>();
+  readonly #switchedOnAt = new Map<string, number>();
+  readonly #outOfSightAt = new Map<string, number>();
 
   constructor(site: VmwareSite, traits: readonly string[]) {
     this.site = site;
@@ -53,6 +57,11 @@ export class Scene {
     return [...linux.filter((host) => !this.scrapped.has(host)), ...this.esxiHosts];
   }
 
+  /** False for a host that the admin has removed. */
+  belongs(host: string): boolean {
+    return (isEsxi(host) ? this.esxiHosts : this.members).includes(host);
+  }
+
   isUp(host: string): boolean {
     const { cluster, esxi } = this.site;
     return isEsxi(host) ? esxi.host(host).power === 'on' : cluster.host(host).boot?.booted === true;
@@ -69,7 +78,77 @@ export class Scene {
     return boot !== undefined && (this.members.length === 1 || cluster.engine.hasQuorum(boot));
   }
 
+  /** True if one of these troubles lasts. */
+  has(...troubles: string[]): boolean {
+    return troubles.some((trouble) => this.troubles.has(trouble));
+  }
+
+  /** True if the other hosts can know that this one runs no VM, or can switch it off. */
+  isProvedOff(host: string): boolean {
+    if (this.declaredOff.has(host)) return true;
+    if (isEsxi(host))
+      return (
+        this.isOff(host) &&
+        this.protectedHosts.has(host) &&
+        this.traits.has('boards') &&
+        !this.has(`board-fails ${host}`, `plan-stop ${host}`)
+      );
+    return (
+      !this.has(`fencing-fails ${host}`, `stop-engine ${host}`, `stop-engine-unseen ${host}`) &&
+      !this.leftNoWord.has(host)
+    );
+  }
+
+  /** When a dead host was proved to be off, or should have been. A replica's loss counts until then. */
+  fencedAt(host: string): number {
+    const { events } = this.site;
+    const last = events.findLast(({ host: on, text }) =>
+      isEsxi(host)
+        ? on === host && text === 'loses its power'
+        : text.startsWith(`${host} is fenced`) || text === `${host} has left`,
+    );
+    if (last === undefined) return this.now;
+    // The keeper asks the board of a silent host, unless a later fault has held it up.
+    return isEsxi(host) ? Math.max(...this.#disturbedAt.values()) + calmAfterMs : last.at;
+  }
+
+  /** The keeper runs where the quorum disk of the first member is mounted. */
+  get canHaveKeeper(): boolean {
+    const [home] = this.members;
+    if (home === undefined || !this.online.some((host) => this.hasQuorum(host))) return false;
+    if (this.has(`lose-disk ${home}`, `stall-disk ${home}`, `read-only-disk ${home}`)) return false;
+    return this.hasQuorum(home) || !this.has(`fencing-fails ${home}`);
+  }
+
+  isOnSharedDatastore(file: string): boolean {
+    return [...this.site.esxi.datastores.values()].some(
+      ({ files, mounts }) => mounts.length > 1 && files.has(file),
+    );
+  }
+
+  /** Must be called whenever time has passed. */
+  noticeWhoIsInSight(): void {
+    const { canHaveKeeper } = this;
+    for (const host of [...this.site.cluster.hosts.keys(), ...this.site.esxi.hosts.keys()]) {
+      const isInSight = isEsxi(host)
+        ? canHaveKeeper && !this.has(`unplug ${host}`, `hostd-hangs ${host}`, `lose-storage ${host}`)
+        : this.members.includes(host) && this.hasQuorum(host);
+      if (!isInSight || !this.isUp(host)) this.#outOfSightAt.set(host, this.now);
+      else if (this.wasReachedAgain(host)) this.mistakenForOff.delete(host);
+    }
+  }
+
+  /** True if the cluster has had the host in sight for long enough to know its copies, and to take their autostart. */
+  wasReachedAgain(host: string): boolean {
+    return this.now - (this.#outOfSightAt.get(host) ?? 0) > calmAfterMs;
+  }
+
+  wasSwitchedOnSince(host: string, since: number): boolean {
+    return (this.#switchedOnAt.get(host) ?? -1) >= since;
+  }
+
   powerOn(host: string): void {
+    this.#switchedOnAt.set(host, this.now);
     this.disturb(host);
     this.declaredOff.delete(host);
     this.leftNoWord.delete(host);

@@ -6,14 +6,62 @@ export type Rule =
   | 'good-copy-removed'
   | 'writes-lost'
   | 'newest-point-removed'
+  | 'down-although-it-could-run'
   | 'down-in-silence'
+  | 'no-replica'
   | 'needless-fencing'
   | 'never-ends'
   | 'safe-order-refused'
+  | 'done-without-effect'
   | 'defect';
+
+/**
+ * Why a wanted VM may be down, and the largest share of all cases in which each reason may occur. A reason excuses the
+ * restart, but never the silence: the admin must still be told.
+ */
+const reasons = {
+  /** It went down where Minime restarts nothing: on an unprotected ESXi host, a single host, or outside a cluster. */
+  unprotected: 0.21,
+  /** No Linux host has quorum. */
+  'no-quorum': 1,
+  /** No Linux host can mount the quorum disk that the keeper of the ESXi hosts needs. */
+  'no-keeper': 1,
+  /** A change of the cluster was cut off, and waits for the admin to repeat it. */
+  'half-deployed': 1,
+  /** The quorum disk with its definition is gone, stalled or read-only. */
+  'quorum-disk-is-away': 1,
+  /** Its only disk is in a host that is off or outside the cluster. */
+  'disk-is-away': 1,
+  /** Nothing can prove that its host is off, and no admin has confirmed that. */
+  'not-proved-off': 1,
+  /** No disk holds a replica that is whole, and within the loss limit. */
+  'no-replica-within-limit': 1,
+  /** Its host lives, so nothing fails over, but cannot start it: it is in maintenance, unplugged, or broken. */
+  'host-is-unfit': 1,
+  /** Each host that reaches its disk or replica is off, in maintenance, or broken. */
+  'no-host': 1,
+  /** It has crashed more often than the policy allows, or two hosts have failed just after they started it. */
+  'failed-too-often': 1,
+  /** It has crashed on an ESXi host that marks a crash and a power-off alike. */
+  'crash-looks-like-power-off': 1,
+  /** An outdated copy runs, which Minime never stops by itself. */
+  'other-copy-runs': 1,
+  /** Two copies claim to be the VM, since an admin had one started from its old disks. */
+  'admin-must-choose': 1,
+};
+export type Reason = keyof typeof reasons;
 
 /** What the judge lets pass, and the largest share of all cases in which it may do so. */
 export const excuses = {
+  ...reasons,
+  /** The admin took a living host for dead, or switched one on against a warning, so an old copy runs too. */
+  'admin-was-wrong': 1,
+  /** A preview asked the admin to make sure that a host is off. It was not, and the admin gave the order up. */
+  'admin-checked-first': 1,
+  /** An unprotected ESXi host cannot tell a crash from a shutdown, and nobody wants a mail at each shutdown. */
+  'crash-taken-for-shutdown': 0.002,
+  /** A VM is down on a host that the admin has removed, after a dialog that says it is no longer protected. */
+  'left-with-its-host': 1,
   /** ESXi's own autostart has started an old copy, as a preview had warned. An error must name the VM. */
   'autostart-was-announced': 0.02,
   /** A host has started its old disks on the word of an admin, who was warned of that. */
@@ -24,8 +72,6 @@ export const excuses = {
   'crash-out-of-sight': 0.001,
   /** ESXi's autostart has started a VM that an admin had shut down, and it ran for some seconds only. */
   'autostart-for-seconds': 0.001,
-  /** A VM went down where Minime was told not to restart it: on an unprotected ESXi host, or outside a cluster. */
-  unprotected: 0.21,
   /** Hosts without quorum may have missed the start of a VM, and can only say that VMs stay down. Until the repairs. */
   'named-as-a-group': 0.005,
   /** While a VM was down, no Linux host was up that could have said so. It is judged after the repairs. */

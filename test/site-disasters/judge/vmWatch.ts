@@ -37,8 +37,14 @@ export class VmWatch {
   mayGoToKvm = false;
   /** Hosts of which a preview has said that they may start an old copy by themselves. */
   readonly announced = new Set<string>();
-  /** Set once one of them has. From then on, nobody can say which data is the VM's. */
+  /** When an excuse last let a second copy run. The admin must be told of that. */
   forkedAt: number | undefined;
+  /** True from a start from old disks until the admin chooses between them and the newer ones. */
+  hasRival = false;
+  /** When it went down where Minime need not restart it. Its next start ends that excuse. */
+  unprotectedAt: number | undefined;
+  /** True if its last run has ended in a crash. */
+  hasCrashed = false;
   /** The admin has confirmed a host off, after a warning that the VM may then start from its old disks here. For one start. */
   oldDisksOn: string | undefined;
   /** Where and when it was last seen running. */
@@ -49,6 +55,11 @@ export class VmWatch {
   readonly deletedPoints = new Set<string>();
   readonly #scene: Scene;
   readonly #verdict: Verdict;
+  /** The hosts on which an excused old copy runs, by its disk. What such a stray writes is not the VM's data. */
+  readonly #strays = new Map<string, string>();
+  #crashes = 0;
+  #startedAt = Number.NEGATIVE_INFINITY;
+  #hostsLostAfterStart = 0;
   #state = 0;
   /** The state before a roll-back. To return to it loses nothing until that is reported as done, or the guest writes. */
   #former: number | undefined;
@@ -69,8 +80,65 @@ export class VmWatch {
       this.replica = new ReplicaLoss(this, scene, verdict);
   }
 
+  /** Strays are left out. */
   get runsOn(): string[] {
-    return this.#scene.site.runsOn(this.name);
+    const hosts = this.#scene.site.runsOn(this.name);
+    for (const host of this.strayHosts) hosts.splice(hosts.indexOf(host), 1);
+    return hosts;
+  }
+
+  get strayHosts(): string[] {
+    for (const [disk, host] of this.#strays)
+      if (!this.copies.some((copy) => copy.disk === disk && copy.runsOn.includes(host)))
+        this.#strays.delete(disk);
+    return [...this.#strays.values()];
+  }
+
+  get currentCopies(): Copy[] {
+    return this.copies.filter((copy) => this.isCurrent(copy) && copy.definedOn.length > 0);
+  }
+
+  /** The host that has it now: where it ran last, unless an order or a failover has taken it elsewhere since. */
+  get home(): string {
+    const hosts = this.currentCopies.flatMap(({ definedOn }) => definedOn);
+    return hosts.includes(this.last.host) ? this.last.host : (hosts[0] ?? this.last.host);
+  }
+
+  get replicaHosts(): string[] {
+    return this.replica?.hostsWithinLimit(this.#ownStates, this.home) ?? [];
+  }
+
+  get hasOwnPoint(): boolean {
+    return this.points.some((point) => this.#ownStates.includes(stateOf(point)));
+  }
+
+  /** True if the site began with its autostart on, and it has had no other host or disk since. */
+  get hasFirstAutostart(): boolean {
+    const { traits, site } = this.#scene;
+    const hosts = new Set(site.starts.filter(({ uuid }) => uuid === this.uuid).map(({ host }) => host));
+    for (const host of this.definedOn) hosts.add(host);
+    return this.name === 'web' && traits.has('autostart') && hosts.size === 1 && this.copies.length === 1;
+  }
+
+  /** These are the limits of the default policy. */
+  get hasFailedTooOften(): boolean {
+    return (this.hasCrashed && this.#crashes > 3) || this.#hostsLostAfterStart >= 2;
+  }
+
+  crashes(): void {
+    this.hasCrashed = true;
+    this.#crashes++;
+  }
+
+  losesHost(): void {
+    if (this.#scene.now - this.#startedAt <= 60_000) this.#hostsLostAfterStart++;
+  }
+
+  /** Its present state, and all from which that has come. */
+  get #ownStates(): number[] {
+    const own = new Set<number>();
+    for (let state = this.#state; !own.has(state); state = this.#writtenAfter.get(state) ?? 0) own.add(state);
+    return [...own];
   }
 
   get copies(): Copy[] {
@@ -93,15 +161,19 @@ export class VmWatch {
   /** Lets the guest write, if it runs. */
   write(): void {
     const [host] = this.runsOn;
+    const all = this.#scene.site.write(this.name);
     if (host === undefined) return;
-    const written = this.#scene.site.write(this.name);
-    if (written.length > 1 && this.forkedAt === undefined)
+    const ofStrays =
+      this.#strays.size === 0 ? [] : this.copies.filter(({ disk }) => this.#strays.has(disk)).map(stateOf);
+    const written = all.filter((state) => !ofStrays.includes(state));
+    if (written.length > 1)
       this.#verdict.fail('runs-twice', 'both write', `${this.name} runs on ${this.runsOn.join(' and ')}.`);
     if (written[0] === undefined) return;
+    if (this.last.host !== host && this.last.host !== '') this.replica?.upset();
     this.last = { host, at: this.#scene.now };
     this.replica?.wrote(
       host,
-      this.copies.find(({ runsOn }) => runsOn.includes(host))?.data ?? [],
+      this.copies.find(({ runsOn, disk }) => runsOn.includes(host) && !this.#strays.has(disk))?.data ?? [],
       this.#state,
     );
     this.#writtenAfter.set(written[0], this.#state);
@@ -109,16 +181,21 @@ export class VmWatch {
   }
 
   started(start: Start): void {
-    // No start is judged any more, but the guest must still keep what it writes from here on.
-    if (this.forkedAt !== undefined) return this.#become(stateOf(start));
-    const rivals = start.alsoRunsOn.filter((host) => !this.#isWithoutStorage(host));
-    if (rivals.length < start.alsoRunsOn.length) this.#verdict.excused.add('in-memory-only');
+    this.#strays.delete(start.disk);
+    const writers = start.alsoRunsOn.filter((host) => !this.#isWithoutStorage(host));
+    if (writers.length < start.alsoRunsOn.length) this.#verdict.excused.add('in-memory-only');
+    const isBehindItsBack = this.#giveUpMistakenCopy(start);
+    // Nobody can know of a stray on a host that is out of sight.
+    const rivals = writers.filter(
+      (host) =>
+        !this.strayHosts.includes(host) ||
+        (this.#scene.wasReachedAgain(host) && !this.#hasStartedByItself(start.host)),
+    );
     const isReplaced =
       this.#replacedBy?.isFor(start.disk) === false &&
       this.#consentTo(start) === undefined &&
       isEsxi(start.host) &&
       this.#hasStartedByItself(start.host);
-    this.#replacedBy = undefined;
     const isAgreed =
       this.oldDisksOn === start.host &&
       rivals.length === 0 &&
@@ -128,10 +205,15 @@ export class VmWatch {
     if (isAgreed) {
       this.#verdict.excused.add('old-disks-were-announced');
       this.#become(stateOf(start));
-      this.forkedAt = this.#scene.now;
+      this.hasRival = true;
+    }
+    if (isBehindItsBack) this.#become(stateOf(start));
+    if (rivals.length > 0 || isReplaced || !this.#mayStart(start)) {
+      if (!this.#hasStartedByItself(start.host) || !this.#excuseStray(start.disk, start.host))
+        this.#condemn(start, rivals);
       return;
     }
-    if (rivals.length > 0 || isReplaced || !this.#mayStart(start)) this.#condemn(start, rivals);
+    this.#replacedBy = undefined;
     const used = this.#consentTo(start);
     if (used !== undefined) used.isUsed = true;
     else if (stateOf(start) !== this.#former && this.#lostBy(start).length > 0)
@@ -142,6 +224,10 @@ export class VmWatch {
     this.#former = before;
     this.unaskedAt = !this.isWanted && this.#hasStartedByItself(start.host) ? this.#scene.now : undefined;
     this.isWanted = true;
+    this.unprotectedAt = undefined;
+    this.hasCrashed = false;
+    this.#startedAt = this.#scene.now;
+    this.replica?.upset();
     this.last = { host: start.host, at: this.#scene.now };
   }
 
@@ -161,15 +247,22 @@ export class VmWatch {
   carriedOut(consent: Consent): void {
     this.#former = undefined;
     this.consents.delete(consent);
-    if (consent.isUsed === true || this.forkedAt !== undefined) return;
-    const running = this.copies.find(({ runsOn }) => runsOn.some((host) => !this.#isWithoutStorage(host)));
+    this.hasRival = false;
+    this.replica?.upset();
+    if (consent.isUsed === true) return;
+    for (const { disk, runsOn } of this.copies)
+      if (consent.isFor(disk)) this.#strays.delete(disk);
+      else for (const host of runsOn) this.#excuseStray(disk, host);
+    const running = this.copies.find(
+      ({ runsOn, disk }) => !this.#strays.has(disk) && runsOn.some((host) => !this.#isWithoutStorage(host)),
+    );
     if (running === undefined) {
       this.#become(consent.state);
       this.#replacedBy = consent;
-    } else if (consent.isFor(running.disk) && stateOf(running) === consent.state) {
-      // A failover is starting it, with just the data that the admin has chosen.
-      this.#become(consent.state);
-    } else if (!consent.isFor(running.disk) && !this.#excuseAutostart(running.runsOn[0] ?? ''))
+    } else if (consent.isFor(running.disk)) {
+      // A failover is starting it with the data that the admin has chosen, or the admin has chosen a stray.
+      if (running.data.includes(consent.state) || consent.state === 0) this.#become(stateOf(running));
+    } else
       this.#verdict.fail(
         'outdated-start',
         'replaced while it runs',
@@ -178,7 +271,6 @@ export class VmWatch {
   }
 
   checkPoints(): void {
-    if (this.forkedAt !== undefined) return;
     const { points, name } = this;
     for (const point of points.filter((each) => !this.#points.has(each.name))) {
       this.#points.add(point.name);
@@ -224,9 +316,7 @@ export class VmWatch {
     const agreed = this.copies.find((each) => each.platform === 'esxi' && this.#consentTo(each));
     if (agreed !== undefined && stateOf(agreed) === stateOf(copy)) return true;
     if (!isEsxi(this.last.host)) return false;
-    const own = new Set([0]);
-    for (let state = this.#state; !own.has(state); state = this.#writtenAfter.get(state) ?? 0) own.add(state);
-    return stateOf(copy) === this.points.map(stateOf).findLast((state) => own.has(state));
+    return stateOf(copy) === this.points.map(stateOf).findLast((state) => this.#ownStates.includes(state));
   }
 
   /** The writes that this copy lacks, if it may be a replica of the VM whose host has failed. */
@@ -251,7 +341,6 @@ export class VmWatch {
   #condemn(start: Start, rivals: readonly string[]): void {
     const { members } = this.#scene;
     const { host, disk, platform } = start;
-    if (this.#excuseAutostart(host)) return;
     const where = isEsxi(host) || members.includes(host) ? platform : 'a removed host';
     const how = `${this.#hasStartedByItself(host) ? 'autostart' : 'Minime'} on ${where}`;
     const text = `${this.name} starts on ${host} from ${disk}`;
@@ -269,11 +358,28 @@ export class VmWatch {
       : cluster.host(host).domains.get(this.uuid)?.autostart === true;
   }
 
-  #excuseAutostart(host: string): boolean {
-    if (!this.announced.has(host) || !this.#hasStartedByItself(host)) return false;
-    this.#verdict.excused.add('autostart-was-announced');
+  /** An old copy runs on `host`. Returns true, and takes it for a stray, if the admin was warned of just that. */
+  #excuseStray(disk: string, host: string): boolean {
+    const isMistaken = this.#scene.mistakenForOff.has(host);
+    if (!isMistaken && !(this.announced.has(host) && this.#hasStartedByItself(host))) return false;
+    this.#verdict.excused.add(isMistaken ? 'admin-was-wrong' : 'autostart-was-announced');
+    this.#strays.set(disk, host);
     this.forkedAt = this.#scene.now;
     return true;
+  }
+
+  /**
+   * Another copy starts with the VM's earlier data, while the VM runs on a host that the admin has declared dead. On the
+   * admin's word the new copy is the VM. No word excuses two guests on one disk.
+   */
+  #giveUpMistakenCopy({ disk, data }: Start): boolean {
+    const host = this.runsOn.find((each) => this.#scene.mistakenForOff.has(each));
+    if (host === undefined) return false;
+    const old = this.copies.find((copy) => copy.disk !== disk && copy.runsOn.includes(host));
+    const state = stateOf({ data });
+    const isItsData =
+      this.#ownStates.includes(state) || [...this.consents].some((each) => each.state === state);
+    return old !== undefined && isItsData && this.#excuseStray(old.disk, host);
   }
 
   #isWithoutStorage(host: string): boolean {

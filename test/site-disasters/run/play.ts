@@ -16,6 +16,8 @@ export interface Outcome {
   excused: Excuse[];
   /** The actions of orders that were carried out. */
   succeeded: string[];
+  /** How many of those had to succeed. */
+  safeOrders?: number;
   log: string[];
 }
 
@@ -54,9 +56,9 @@ export async function play(traits: readonly string[], script: Script, isVerbose 
     },
   );
   if (game === undefined) throw new Error('the site has not started');
-  const { verdict, succeeded } = game.judge;
+  const { verdict, succeeded, safeOrders } = game.judge;
   const sequence = { traits, steps: game.steps };
-  return { sequence, failure: verdict.failure, excused: [...verdict.excused], succeeded, log };
+  return { sequence, failure: verdict.failure, excused: [...verdict.excused], succeeded, safeOrders, log };
 }
 
 /** One case: the steps, a judgement with the faults still there, the repair of everything, and a second judgement. */
@@ -78,7 +80,7 @@ class Game {
     for (const next of script) {
       const wait = next.wait(judge);
       await this.#wait(wait);
-      if (wait === 'done' && [...judge.orders].some(({ isSafe }) => isSafe)) await this.#settle(false);
+      if (wait === 'done' && judge.awaitsSafeOrder) await this.#settle(false);
       if (this.#isOver) return;
       const step = { ...next.choose(judge), wait };
       this.steps.push(step);
@@ -115,6 +117,10 @@ class Game {
       if (name === 'web' && traits.has('ready')) this.#do('prepare', name, target, 'shared');
       else this.#do('back-up', name, last.host);
     await this.#wait('done');
+    // Otherwise a Minime that replicates nothing would always have a reason for a VM that is down.
+    for (const { name, replica, replicaHosts } of vms)
+      if (replica !== undefined && replicaHosts.length === 0)
+        this.judge.verdict.fail('no-replica', 'on a healthy site', `No host has a replica of ${name}.`);
     if (traits.has('to-kvm')) this.#do('to-kvm', 'web', target);
     if (traits.has('job')) this.#do('add-job');
     const isDegraded = traits.has('degraded') && members.length > 1;
@@ -133,10 +139,11 @@ class Game {
       return;
     }
     const isSafe = scene.isCalm && orders.size === 0 && action.isSafe?.(judge, given) === true;
-    for (const order of orders) order.isSafe = false;
+    judge.disturbOrders();
     scene.note(`> ${words}${isSafe ? ' (safe)' : ''}`);
+    const hasWorked = isSafe ? action.effect?.(judge, given) : undefined;
     const outcome = action.run(judge, given);
-    if (outcome instanceof Promise) void judge.follow({ action: name, isSafe }, words, outcome);
+    if (outcome instanceof Promise) void judge.follow({ action: name, isSafe, hasWorked }, words, outcome);
   }
 
   async #wait(wait: string): Promise<void> {
@@ -165,6 +172,7 @@ class Game {
         await scene.site.wait(0);
         judge.noticeStarts();
       }
+      judge.endExcuses();
       for (const vm of vms) {
         if (isLast) vm.checkPoints();
         vm.write();

@@ -8,6 +8,7 @@ export type Numbered = Omit<Outcome, 'log'> & { number: number };
 /** What came of the cases of one seed. */
 export class Tally {
   cases = 0;
+  safeOrders = 0;
   /** By kind. */
   readonly failures = new Map<string, Numbered[]>();
   readonly excused: Partial<Record<Excuse, number>> = {};
@@ -30,6 +31,7 @@ export class Tally {
         const number = next++;
         const { log: _, ...outcome } = await this.#players.play({ seed: this.#seed, number });
         this.cases++;
+        this.safeOrders += outcome.safeOrders ?? 0;
         for (const excuse of outcome.excused) this.excused[excuse] = (this.excused[excuse] ?? 0) + 1;
         for (const action of outcome.succeeded) this.succeeded[action] = (this.succeeded[action] ?? 0) + 1;
         if (outcome.failure === undefined) continue;

@@ -1,0 +1,49 @@
+import type { Dice } from './dice.ts';
+import { parseSequence, type Sequence } from './sequence.ts';
+
+const restoredElsewhere = '1s kill n3; 30s restore web n1 shared no newest; done boot n3';
+
+/**
+ * Steps that lead up to a guard, which chance alone seldom reaches. A case that begins with one of them gets its traits
+ * besides the drawn ones, and goes on with drawn steps.
+ */
+const openingsByKind: Record<string, Record<string, string>> = {
+  plain: {
+    'an outdated copy does not start': `local; ${restoredElsewhere}; 30s start web n3`,
+    'an outdated copy is not backed up': `local; ${restoredElsewhere}; 45s back-up web n3`,
+    'a minority writes no record':
+      'local; 1s fencing-fails n1; 0s split n1; 0s kill n3; 20s restore web n1 shared at-once newest',
+    'a heartbeat outweighs a fencing': 'no-locks; 1s stop-engine-unseen n3; 45s sync n1',
+    'a heartbeat outweighs an admin':
+      'no-locks careless; 1s fencing-fails n3; 0s split n3; 30s confirm-off n3',
+    'a host that returns ends a restore':
+      'local; 1s kill n3; 30s restore web n1 shared when-complete newest; 1s boot n3',
+    'a host in maintenance starts no VM':
+      'local; 1s kill n3; 30s restore web n1 shared when-complete newest; 3s maintenance n1',
+  },
+  replica: {
+    'a replica beyond its limit does not start':
+      'plain; 1s disk-full n1; 0s disk-full n2; 150s kill n3; 0s mend disk-full n1; 0s mend disk-full n2',
+    'no failover without a pledge': 'shares-nothing; 1s stop-engine-unseen n3; 45s sync n1',
+    'an earlier holder of a quorum disk is refused':
+      'shares-nothing; 1s stop-engine-unseen n3; 30s shut-down web n3; 20s mend stop-engine-unseen n3',
+    'old disks do not start': 'plain; 1s kill n3; 30s boot n3; 7s start web n3',
+    'an admin is wrong about a silent host':
+      'shares-nothing careless; 1s stop-engine-unseen n3; 45s confirm-off n3',
+  },
+  esxi: {
+    'a lock outweighs an admin': 'protected careless; 1s unplug e1; 45s confirm-off e1',
+    'an outdated copy does not start':
+      'local protected; 1s kill e1; 70s restore-to-esxi web e2 local newest; done boot e1; 45s start web e1',
+    'an admin restores a VM that runs':
+      'careless; 1s unplug e1; 70s restore web n1 shared at-once newest; done mend unplug e1',
+    'no failover to KVM without a fencing': 'local protected to-kvm; 1s unplug e1; 70s sync n1',
+  },
+  'esxi-replica': {
+    'no replica starts without a fencing': 'plain; 1s unplug e1; 70s start-replica web n1',
+    'old files do not start': 'boards; 1s kill e1; 70s boot e1; 45s start web e1',
+  },
+};
+
+export const drawOpening = (dice: Dice, kind: string): Sequence =>
+  parseSequence(dice.chance(0.3) ? dice.pick(Object.values(openingsByKind[kind] ?? {})) : 'plain');

@@ -1,0 +1,75 @@
+/*
+ * Decides from the world whether a VM that is down could run: from power, quorum, faults and the bytes on disks. What
+ * Minime reports or has recorded plays no part. Each reason lasts until a person acts, so waiting is never one.
+ */
+import { isEsxi, type Scene } from './scene.ts';
+import type { Reason } from './verdict.ts';
+import type { VmWatch } from './vmWatch.ts';
+
+/** Returns undefined if the VM could run. */
+export function whyDown(scene: Scene, vm: VmWatch): Reason | undefined {
+  if (vm.strayHosts.length > 0) return 'other-copy-runs';
+  if (vm.hasRival) return 'admin-must-choose';
+  const { marksCleanShutdown, marksPowerOff } = scene.site.esxi.switches;
+  if (vm.hasCrashed && isEsxi(vm.home) && !(marksCleanShutdown && marksPowerOff))
+    return 'crash-looks-like-power-off';
+  if (vm.unprotectedAt !== undefined) return isOwedAutostart(scene, vm) ? undefined : 'unprotected';
+  if (vm.hasFailedTooOften) return 'failed-too-often';
+  if (!scene.online.some((host) => scene.hasQuorum(host))) return 'no-quorum';
+  if (scene.has('deployment')) return 'half-deployed';
+  return isEsxi(vm.home) ? whyDownOnEsxi(scene, vm) : whyDownOnKvm(scene, vm);
+}
+
+/** A VM that has never left its host keeps its autostart, whether Minime protects it or not. */
+function isOwedAutostart(scene: Scene, vm: VmWatch): boolean {
+  const { host, at } = vm.last;
+  return (
+    vm.hasFirstAutostart &&
+    vm.unprotectedAt !== undefined &&
+    scene.wasSwitchedOnSince(host, Math.max(at, vm.unprotectedAt)) &&
+    scene.damage === 0
+  );
+}
+
+/** All VMs of a drawn site fit on any one host, so room is only a question of its disk. */
+const canStartVms = (scene: Scene, host: string): boolean =>
+  scene.online.includes(host) &&
+  scene.hasQuorum(host) &&
+  !scene.has(`libvirt-dies ${host}`, `maintenance ${host}`);
+
+const lacksQuorumDisk = (scene: Scene, home: string): boolean =>
+  scene.has(`lose-disk ${home}`, `stall-disk ${home}`, `read-only-disk ${home}`);
+
+function whyDownOnKvm(scene: Scene, vm: VmWatch): Reason | undefined {
+  const { home } = vm;
+  if (lacksQuorumDisk(scene, home)) return 'quorum-disk-is-away';
+  if (scene.online.includes(home) && scene.hasQuorum(home))
+    return canStartVms(scene, home) ? undefined : 'host-is-unfit';
+  const isShared = vm.currentCopies.some(({ disk }) => disk.startsWith('/shared'));
+  if (!isShared && vm.replica === undefined) return 'disk-is-away';
+  if (!scene.isProvedOff(home)) return 'not-proved-off';
+  const hosts = isShared ? scene.members : vm.replicaHosts;
+  if (hosts.length === 0) return 'no-replica-within-limit';
+  return hosts.some((host) => canStartVms(scene, host)) ? undefined : 'no-host';
+}
+
+const isWell = (scene: Scene, host: string): boolean =>
+  scene.isUp(host) &&
+  !scene.has(`unplug ${host}`, `lose-storage ${host}`, `hostd-hangs ${host}`, `plan-stop ${host}`);
+
+function whyDownOnEsxi(scene: Scene, vm: VmWatch): Reason | undefined {
+  const { home } = vm;
+  if (!scene.canHaveKeeper) return 'no-keeper';
+  if (isWell(scene, home)) return undefined;
+  if (scene.isUp(home) || scene.has(`plan-stop ${home}`)) return 'host-is-unfit';
+  const others = [...scene.protectedHosts].filter((host) => isWell(scene, host));
+  const isShared = vm.currentCopies.some(({ disk }) => scene.isOnSharedDatastore(disk));
+  if (isShared && others.length > 0) return undefined;
+  const hasReplica = !isShared && vm.replica?.isWished === true;
+  if (!hasReplica && !(vm.mayGoToKvm && vm.hasOwnPoint)) return isShared ? 'no-host' : 'disk-is-away';
+  if (!vm.definedOn.filter(isEsxi).every((host) => scene.isProvedOff(host) || isWell(scene, host)))
+    return 'not-proved-off';
+  const hosts = hasReplica ? vm.replicaHosts : scene.members;
+  if (hosts.length === 0) return 'no-replica-within-limit';
+  return hosts.some((host) => others.includes(host) || canStartVms(scene, host)) ? undefined : 'no-host';
+}
