@@ -18,9 +18,8 @@ import { embeddedMessenger } from './ports/embeddedMessenger.ts';
 import { EmbeddedPeers } from './ports/embeddedPeers.ts';
 import { EmbeddedQuorumDisks, embeddedMounts } from './ports/embeddedQuorumDisks.ts';
 import { migrate } from './ports/migration.ts';
-import { sleepOn } from './time/worldClock.ts';
 import type { Boot } from './world/boot.ts';
-import { Life, type Program, portIn } from './world/life.ts';
+import { clockIn, Life, type Program, portIn } from './world/life.ts';
 import { addressOf } from './world/network.ts';
 
 const lockWaitS = 60;
@@ -52,11 +51,7 @@ export function hostProgram(
   const agent = () => cluster.agents.of(cluster.host(boot.host).boot);
   const host: Host = {
     version,
-    clock: portIn(life, {
-      now: () => clock.now(),
-      elapsed: () => clock.elapsed(),
-      sleep: (ms: number, signal?: AbortSignal) => sleepOn(clock, ms, signal),
-    }),
+    clock: clockIn(life, clock),
     machine: portIn(
       life,
       new EmbeddedMachine(

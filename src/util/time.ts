@@ -1,5 +1,5 @@
 import { MinimeError } from '../contract/errors.ts';
-import { noLongerNeeded, type Sleeper, timeLimit } from './timeLimit.ts';
+import { type Sleeper, timeLimit } from './timeLimit.ts';
 
 /** Rejects with `timeout` if the work takes longer. The work continues: access to dead storage cannot be interrupted. */
 export function withTimeout<T>(
@@ -29,15 +29,17 @@ export async function pause(
   { signal, woken }: { signal?: AbortSignal; woken?: Promise<void> } = {},
 ): Promise<void> {
   if (signal?.aborted === true) return;
-  const waiting = new AbortController();
-  const abort = (): void => waiting.abort(noLongerNeeded);
-  signal?.addEventListener('abort', abort);
-  const slept = clock.sleep(ms, waiting.signal).catch(() => undefined);
+  let end = (): void => undefined;
+  const slept = new Promise<void>((resolve) => {
+    end = () => resolve();
+  });
+  const limit = timeLimit(ms, end, clock);
+  signal?.addEventListener('abort', end);
   try {
     await (woken === undefined ? slept : Promise.race([slept, woken]));
   } finally {
-    signal?.removeEventListener('abort', abort);
-    abort();
+    signal?.removeEventListener('abort', end);
+    limit.cancel();
   }
 }
 

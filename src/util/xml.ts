@@ -140,11 +140,24 @@ function fromParsed(node: Parsed): XmlElement {
 export const parseAll = (documents: string, mustBeWellFormed = false): XmlElement[] =>
   (parser.parse(documents, mustBeWellFormed) as Parsed[]).map(fromParsed);
 
+/** One backup or start looks at the same definition many times. Elements are never changed, so callers can share them. */
+let recent: { document: string; roots: XmlElement[] }[] = [];
+const mostRecent = 8;
+const longestRecent = 16 * 1024;
+
+function rootsOf(document: string): XmlElement[] {
+  const known = recent.find((one) => one.document === document);
+  if (known !== undefined) return known.roots;
+  const roots = parseAll(document, true);
+  if (document.length <= longestRecent) recent = [{ document, roots }, ...recent.slice(0, mostRecent - 1)];
+  return roots;
+}
+
 /** Returns the root of a document, which must be `root`. Throws `invalid-input`. */
 export function parseXml(document: string, root: string): XmlElement {
   let found: XmlElement | undefined;
   try {
-    found = parseAll(document, true).find(({ tag }) => tag === root);
+    found = rootsOf(document).find(({ tag }) => tag === root);
   } catch (error) {
     const message = String(error).includes('Maximum nested tags')
       ? `The XML of <${root}> has more than ${limits.xmlDepth.value} levels of elements.`

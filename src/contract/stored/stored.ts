@@ -15,16 +15,17 @@ export type Stored<T> = { state: 'good'; value: T } | { state: 'newer' | 'damage
 /** A document is newer if it has a higher format, or is only invalid because of kinds that this release lacks. */
 export function readStored<T>(json: unknown, schema: z.ZodType<T>): Stored<T> {
   const parsed = schema.safeParse(json);
+  if (parsed.success && !isNewerFormat(valueAt(json, ['format'])))
+    return { state: 'good', value: parsed.data };
   const issues = parsed.error?.issues ?? [];
   const format = [['format'], ...issues.map(({ path }) => path).filter((path) => path.at(-1) === 'format')]
     .map((path) => valueAt(json, path))
-    .find((value): value is number => typeof value === 'number' && value > knownFormat);
+    .find(isNewerFormat);
   if (format !== undefined)
     return {
       state: 'newer',
       cause: `It has format ${format}; this release knows format ${knownFormat}.`,
     };
-  if (parsed.success) return { state: 'good', value: parsed.data };
   const isUnknownKind = ({ code, path }: z.core.$ZodIssue): boolean =>
     (code === 'invalid_value' || (code === 'invalid_union' && path.at(-1) === 'kind')) &&
     path.at(-1) !== 'format' &&
@@ -33,6 +34,8 @@ export function readStored<T>(json: unknown, schema: z.ZodType<T>): Stored<T> {
   if (other !== undefined) return { state: 'damaged', cause: `${other.path.join('.')}: ${other.message}` };
   return { state: 'newer', cause: `This release does not know its value of ${issues[0]?.path.join('.')}.` };
 }
+
+const isNewerFormat = (value: unknown): value is number => typeof value === 'number' && value > knownFormat;
 
 const valueAt = (json: unknown, path: readonly PropertyKey[]): unknown =>
   path.reduce((value, key) => (value as Record<PropertyKey, unknown> | null | undefined)?.[key], json);

@@ -7,9 +7,10 @@ const own = (fields: Fields, name: string): unknown =>
 
 /** As JSON: the order of fields does not count, nor do those that are undefined. */
 export function isSameJson(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((item, index) => isSameJson(item, b[index]));
-  if (!isFields(a) || !isFields(b)) return a === b;
+  if (!isFields(a) || !isFields(b)) return false;
   return (
     Object.keys(a).every((name) => isSameJson(a[name], own(b, name))) &&
     Object.keys(b).every((name) => b[name] === undefined || Object.hasOwn(a, name))

@@ -29,6 +29,14 @@ function cut(path: string, from: number): [part: string, next: number] {
   return end === -1 ? [path.slice(from), path.length + 1] : [path.slice(from, end), end + 1];
 }
 
+/** Where a path of a view leads. `quorum` applies instead of `own` while the quorum disk `home` is mounted. */
+interface Route {
+  own: Place;
+  quorum: { home: string; below: string } | undefined;
+}
+
+const mostRoutes = 5000;
+
 /**
  * The file systems of all embedded hosts:
  *
@@ -43,6 +51,8 @@ function cut(path: string, from: number): [part: string, next: number] {
 export class HostFiles implements RoutedFiles {
   readonly #options: HostFilesOptions;
   readonly #viewers = new Map<string, Viewer>();
+  /** Programs use the same few paths all the time. */
+  readonly #routes = new Map<string, Route>();
   /** Callbacks of all programs that watch a folder, by the real path of the folder. */
   readonly #watches = new Map<string, Set<(file: string) => void>>();
 
@@ -174,34 +184,42 @@ export class HostFiles implements RoutedFiles {
   #at<T>(path: string, access: Access, call: string, work: (place: Place) => Promise<T>): Promise<T> {
     const place = this.#place(path);
     if (place === undefined || place.viewer.life.over) return never();
-    return place.viewer.life.receive(withDiskFault(place, access, call, () => work(place)));
+    return place.viewer.life.receive(
+      place.disk === undefined ? work(place) : withDiskFault(place, access, call, () => work(place)),
+    );
   }
 
-  /** Called for every access to a file, so it cuts the path without taking it apart. */
-  #place(given: string): Place | undefined {
+  #place(path: string): Place | undefined {
+    let route = this.#routes.get(path);
+    if (route === undefined) {
+      route = this.#route(path);
+      if (route === undefined) return undefined;
+      if (this.#routes.size >= mostRoutes) this.#routes.clear();
+      this.#routes.set(path, route);
+    }
+    const { own, quorum } = route;
+    if (quorum === undefined || !own.viewer.boot.mounts.has(quorum.home)) return own;
+    const disk = this.#options.disks.get(quorum.home);
+    if (disk === undefined) return own;
+    const { below } = quorum;
+    const onDisk = sep === '/' ? below : below.replaceAll(sep, '/');
+    return { viewer: own.viewer, path: `${disk.folder}${sep}${below}`, disk, onDisk };
+  }
+
+  #route(given: string): Route | undefined {
     const path = sep === '/' ? given : given.replaceAll('/', sep);
-    const { viewRoot, hostsFolder, disks } = this.#options;
+    const { viewRoot, hostsFolder } = this.#options;
     const [name, inView] = cut(path, viewRoot.length + 1);
     const viewer = this.#viewers.get(name);
     if (viewer === undefined) return undefined;
-    const { host, id, mounts } = viewer.boot;
+    const { host, id } = viewer.boot;
     const [area, inArea] = cut(path, inView);
-    if (area === 'quorum') {
-      const [home, onDisk] = cut(path, inArea);
-      const disk = mounts.has(home) ? disks.get(home) : undefined;
-      if (disk !== undefined) {
-        const below = path.slice(onDisk);
-        return {
-          viewer,
-          path: `${disk.folder}${sep}${below}`,
-          disk,
-          onDisk: sep === '/' ? below : below.replaceAll(sep, '/'),
-        };
-      }
-    }
     const folder = area === 'run' ? `run${sep}${id}` : area;
     const rest = inArea > path.length ? '' : `${sep}${path.slice(inArea)}`;
-    return { viewer, path: `${hostsFolder}${sep}${host}${sep}${folder}${rest}`, onDisk: '' };
+    const own = { viewer, path: `${hostsFolder}${sep}${host}${sep}${folder}${rest}`, onDisk: '' };
+    if (area !== 'quorum') return { own, quorum: undefined };
+    const [home, onDisk] = cut(path, inArea);
+    return { own, quorum: { home, below: path.slice(onDisk) } };
   }
 
   #openFile(place: Place, file: OpenFile): OpenFile {

@@ -11,12 +11,26 @@ interface Entry {
 }
 interface FileEntry extends Entry {
   kind: 'file';
+  /** A change replaces this buffer, and never writes into it. */
   bytes: Buffer;
+  decoded?: { bytes: Buffer; text: string };
 }
 interface FolderEntry extends Entry {
   kind: 'folder';
   entries: Map<string, FileEntry | FolderEntry>;
 }
+
+/** Where the search for a path has ended: at its last part, or at the first folder on the way that is missing. */
+interface Lookup {
+  folder: FolderEntry;
+  name: string;
+  isLastPart: boolean;
+  /** Hosts look for the same missing files all the time, and creating an error takes longer than the search. */
+  missing: { call: string; rejection: Promise<never> } | undefined;
+}
+
+const noBytes = Buffer.alloc(0);
+const mostLookups = 10_000;
 
 /**
  * Files and folders in memory, with the errors of a Unix file system. Every call completes immediately, so
@@ -28,6 +42,8 @@ export class MemoryFiles implements Files {
   readonly #root: FolderEntry;
   /** Folders by path, so that they need not be looked up part by part for every file. */
   readonly #folders = new Map<string, FolderEntry>();
+  /** The paths that have been read. */
+  readonly #lookups = new Map<string, Lookup>();
 
   constructor(now: () => number) {
     this.#now = now;
@@ -40,7 +56,7 @@ export class MemoryFiles implements Files {
     let entry = folder.entries.get(name);
     if (entry === undefined) {
       if (!how.create) throw fileError('ENOENT', 'open', path);
-      entry = { kind: 'file', bytes: Buffer.alloc(0), ...this.#stamp() };
+      entry = { kind: 'file', bytes: noBytes, ...this.#stamp() };
       this.#put(folder, name, entry);
     } else if (how.exclusive) {
       throw fileError('EEXIST', 'open', path);
@@ -49,29 +65,35 @@ export class MemoryFiles implements Files {
       if (how.write) throw fileError('EISDIR', 'open', path);
       return new OpenEntry(entry, { write: false, append: false }, this.#now, path);
     }
-    if (how.truncate) this.#change(entry, Buffer.alloc(0));
+    if (how.truncate) this.#change(entry, noBytes);
     return new OpenEntry(entry, how, this.#now, path);
   }
 
   readFile(path: string): Promise<Buffer>;
   readFile(path: string, encoding: 'utf8'): Promise<string>;
-  async readFile(path: string, encoding?: 'utf8'): Promise<Buffer | string> {
-    const entry = this.#entry('open', path);
-    if (entry.kind === 'folder') throw fileError('EISDIR', 'read', path);
-    return encoding === undefined ? Buffer.from(entry.bytes) : entry.bytes.toString(encoding);
+  readFile(path: string, encoding?: 'utf8'): Promise<Buffer | string> {
+    return this.#read('open', path, async (entry) => {
+      if (entry.kind === 'folder') throw fileError('EISDIR', 'read', path);
+      const { bytes } = entry;
+      if (encoding === undefined) return Buffer.from(bytes);
+      if (entry.decoded?.bytes !== bytes) entry.decoded = { bytes, text: bytes.toString(encoding) };
+      return entry.decoded.text;
+    });
   }
 
-  async readdir(path: string): Promise<string[]> {
-    const entry = this.#entry('scandir', path);
-    if (entry.kind === 'file') throw fileError('ENOTDIR', 'scandir', path);
-    return [...entry.entries.keys()].sort();
+  readdir(path: string): Promise<string[]> {
+    return this.#read('scandir', path, async (entry) => {
+      if (entry.kind === 'file') throw fileError('ENOTDIR', 'scandir', path);
+      return [...entry.entries.keys()].sort();
+    });
   }
 
-  async stat(path: string): Promise<FileStat> {
-    return statOf(this.#entry('stat', path));
+  stat(path: string): Promise<FileStat> {
+    return this.#read('stat', path, async (entry) => statOf(entry));
   }
 
   async mkdir(path: string, { recursive = false }: { recursive?: boolean } = {}): Promise<void> {
+    if (recursive && this.#folders.has(path)) return;
     const parts = partsOf(path);
     let folder = this.#root;
     for (const [index, name] of parts.entries()) {
@@ -128,11 +150,35 @@ export class MemoryFiles implements Files {
     this.#drop(place.folder, place.name);
   }
 
-  #entry(call: string, path: string): FileEntry | FolderEntry {
-    const { folder, name } = this.#place(call, path);
-    const entry = name === '' ? folder : folder.entries.get(name);
-    if (entry === undefined) throw fileError('ENOENT', call, path);
-    return entry;
+  #read<T>(call: string, path: string, read: (entry: FileEntry | FolderEntry) => Promise<T>): Promise<T> {
+    const lookup = this.#lookups.get(path) ?? this.#lookUp(path);
+    const entry = lookup.name === '' ? lookup.folder : lookup.folder.entries.get(lookup.name);
+    if (entry === undefined) {
+      if (lookup.missing?.call !== call)
+        lookup.missing = { call, rejection: Promise.reject(fileError('ENOENT', call, path)) };
+      return lookup.missing.rejection;
+    }
+    if (lookup.isLastPart) return read(entry);
+    if (entry.kind === 'file') return Promise.reject(fileError('ENOTDIR', call, path));
+    // The missing folder has been created since.
+    this.#lookups.delete(path);
+    return this.#read(call, path, read);
+  }
+
+  #lookUp(path: string): Lookup {
+    const parts = partsOf(path);
+    let folder = this.#root;
+    let name = parts.shift() ?? '';
+    while (parts.length > 0) {
+      const next = folder.entries.get(name);
+      if (next?.kind !== 'folder') break;
+      folder = next;
+      name = parts.shift() ?? '';
+    }
+    const lookup = { folder, name, isLastPart: parts.length === 0, missing: undefined };
+    if (this.#lookups.size >= mostLookups) this.#lookups.clear();
+    this.#lookups.set(path, lookup);
+    return lookup;
   }
 
   #place(call: string, path: string): { folder: FolderEntry; name: string } {
@@ -159,7 +205,10 @@ export class MemoryFiles implements Files {
   }
 
   #drop(folder: FolderEntry, name: string): void {
-    if (folder.entries.get(name)?.kind === 'folder') this.#folders.clear();
+    if (folder.entries.get(name)?.kind === 'folder') {
+      this.#folders.clear();
+      this.#lookups.clear();
+    }
     folder.entries.delete(name);
     this.#touch(folder);
   }
@@ -216,7 +265,7 @@ class OpenEntry implements OpenFile {
   }
 
   async writeFile(data: string | Uint8Array): Promise<void> {
-    await this.write(Buffer.from(data));
+    await this.write(typeof data === 'string' ? Buffer.from(data) : data);
   }
 
   async appendFile(data: string | Uint8Array): Promise<void> {

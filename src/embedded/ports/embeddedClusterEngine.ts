@@ -19,7 +19,7 @@ import { virtualIpDocument } from '../engine/virtualIps.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';
-import { addressOf, linkCount, type Network } from '../world/network.ts';
+import { addressOf, links, type Network } from '../world/network.ts';
 import { poisonPillDisk } from '../world/sharedStorage.ts';
 
 export interface EmbeddedClusterEngineOptions {
@@ -56,16 +56,13 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     const hasPacemaker = engine.hasPacemaker(boot);
     const decides = quorate && hasPacemaker;
     const slots = hosts.map((host) => ({ host, message: 'clear' }));
-    return {
+    const state: EngineState = {
       engine: boot.engineUp ? 'running' : 'stopped',
       transport: 'knet',
-      ...(this.#options.isAlone ? { alone: true } : {}),
       clusterName,
       localNode: boot.host,
       quorate,
       votes: { expected: hosts.length, total: seen.length, needed: Math.floor(hosts.length / 2) + 1 },
-      ...(waitsFor === undefined ? {} : { waitsFor }),
-      ...(inMaintenance() ? { inMaintenance: true } : {}),
       members: hosts.map((name, index) => this.#member(name, index + 1, seen)),
       links: boot.engineUp ? this.#links() : [],
       fencing: {
@@ -82,6 +79,10 @@ export class EmbeddedClusterEngine implements ClusterEngine {
       failures: decides ? [...engine.groups.failures, ...this.#missingAgents()] : [],
       trouble: [],
     };
+    if (this.#options.isAlone) state.alone = true;
+    if (waitsFor !== undefined) state.waitsFor = waitsFor;
+    if (inMaintenance()) state.inMaintenance = true;
+    return state;
   }
 
   async fence(target: string, { onProgress }: FenceOptions): Promise<void> {
@@ -264,18 +265,14 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     const online = seen.includes(name);
     const lost = engine.lossOf(boot, name).state === 'unfenced';
     const state = online ? 'online' : lost ? 'unclean' : 'offline';
-    return {
-      name,
-      nodeId,
-      online,
-      ...(engine.hasPacemaker(boot) ? { pacemaker: { state, dc: engine.coordinator === name } } : {}),
-    };
+    if (!engine.hasPacemaker(boot)) return { name, nodeId, online };
+    return { name, nodeId, online, pacemaker: { state, dc: engine.coordinator === name } };
   }
 
   #links(): HeartbeatLink[] {
     const { boot, hosts, network, isUp } = this.#options;
     const others = hosts.filter((host) => host !== boot.host);
-    return Array.from({ length: linkCount }, (_, link) => ({
+    return links.map((link) => ({
       link,
       localAddress: addressOf(hosts.indexOf(boot.host), link),
       peers: others.map((peer) =>

@@ -3,7 +3,6 @@ import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 interface Timer {
   at: number;
   call: () => void;
-  cancelled: boolean;
 }
 
 /**
@@ -18,7 +17,7 @@ export class VirtualClock implements WorldClock {
   readonly #start: number;
   #now: number;
   #ahead = 0;
-  /** Sorted by time. Timers for the same time keep the order in which they were set. */
+  /** The next timer is the last one. Timers for the same time fire in the order in which they were set. */
   readonly #timers: Timer[] = [];
 
   constructor(start = Date.UTC(2026, 0, 1)) {
@@ -40,17 +39,18 @@ export class VirtualClock implements WorldClock {
   }
 
   after(ms: number, call: () => void): { cancel(): void } {
-    const timer: Timer = { at: this.#now + Math.max(0, Math.round(ms)), call, cancelled: false };
+    const timer: Timer = { at: this.#now + Math.max(0, Math.round(ms)), call };
     let [low, high] = [0, this.#timers.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.#timers[middle]?.at ?? 0) <= timer.at) low = middle + 1;
+      if ((this.#timers[middle]?.at ?? 0) > timer.at) low = middle + 1;
       else high = middle;
     }
     this.#timers.splice(low, 0, timer);
     return {
       cancel: () => {
-        timer.cancelled = true;
+        const index = this.#timers.indexOf(timer);
+        if (index !== -1) this.#timers.splice(index, 1);
       },
     };
   }
@@ -64,9 +64,9 @@ export class VirtualClock implements WorldClock {
     for (;;) {
       await everythingDone();
       if (stop()) return;
-      const next = this.#next();
+      const next = this.#timers.at(-1);
       if (next === undefined || next.at > end) break;
-      this.#timers.shift();
+      this.#timers.pop();
       this.#now = next.at;
       next.call();
     }
@@ -85,11 +85,6 @@ export class VirtualClock implements WorldClock {
     await this.runUntil(this.elapsed() + withinMs, () => isSettled);
     if (!isSettled) throw new Error(`nothing came of it within ${withinMs / 1000} s`);
     return await work;
-  }
-
-  #next(): Timer | undefined {
-    while (this.#timers[0]?.cancelled === true) this.#timers.shift();
-    return this.#timers[0];
   }
 }
 

@@ -43,7 +43,9 @@ export const repository = '/shared/backup';
 export const vmFolder = '/shared/vms';
 
 const usesDisk = (): boolean =>
-  process.getActiveResourcesInfo().some((kind) => /^(FSReq|CloseReq|FileHandle)/.test(kind));
+  process
+    .getActiveResourcesInfo()
+    .some((kind) => kind !== 'Immediate' && /^(FSReq|CloseReq|FileHandle)/.test(kind));
 
 /** Spins only at first: a flush takes milliseconds, and other tests need the processor. */
 async function diskAtRest(): Promise<void> {

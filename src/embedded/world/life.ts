@@ -1,4 +1,7 @@
 import type { Host } from '../../host/host.ts';
+import type { Clock } from '../../host/ports/clock.ts';
+import type { Sleeper } from '../../util/timeLimit.ts';
+import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 
 /**
  * The lifetime of a boot, or of one program on a host. Promises of a dead program never settle, so it can do
@@ -37,15 +40,14 @@ export class Life {
 
   /** Settles like `promise`, or never if this life ends first. */
   receive<T>(promise: Promise<T>): Promise<T> {
-    return promise.then(this.#value<T>, this.#error);
+    // Passing on a rejection in this way is much faster than throwing it again.
+    return new Promise((resolve, reject) => {
+      promise.then(
+        (value) => this.#over || resolve(value),
+        (error: Error) => this.#over || reject(error),
+      );
+    });
   }
-
-  // Made once for each life: everything that a program does passes through these.
-  readonly #value = <T>(value: T): T | Promise<T> => (this.#over ? never() : value);
-  readonly #error = (error: unknown): Promise<never> => {
-    if (this.#over) return never();
-    throw error as Error;
-  };
 }
 
 export const never = <T>(): Promise<T> => new Promise(() => undefined);
@@ -77,6 +79,14 @@ const methodIn = (life: Life, port: object, name: string | symbol, method: Metho
     ? method.bind(port)
     : (...given: unknown[]) =>
         life.over ? never() : life.receive(method.apply(port, given) as Promise<unknown>);
+
+/** Returns the clock of a program. Its timers do not fire once the program is dead. */
+export const clockIn = (life: Life, clock: WorldClock): Clock & Required<Sleeper> => ({
+  now: () => clock.now(),
+  elapsed: () => clock.elapsed(),
+  sleep: (ms, signal) => (life.over ? never() : life.receive(sleepOn(clock, ms, signal))),
+  after: (ms, call) => clock.after(ms, () => life.over || call()),
+});
 
 /** A program that runs on an embedded host. */
 export interface Program {

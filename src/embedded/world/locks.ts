@@ -34,18 +34,19 @@ export class Locks {
       const waiter = {
         life: turn,
         grant: (): void => {
-          timer.cancel();
+          timer?.cancel();
           lock.holder = turn;
           resolve();
         },
       };
-      const timer = clock.after(waitMs, () => {
+      const giveUp = (): void => {
         lock.waiting = lock.waiting.filter((other) => other !== waiter);
         turn.end();
         reject(stillLocked(what, waitMs));
-      });
+      };
+      const timer = lock.holder === undefined ? undefined : clock.after(waitMs, giveUp);
       turn.onEnd(() => {
-        timer.cancel();
+        timer?.cancel();
         lock.waiting = lock.waiting.filter((other) => other !== waiter);
         if (lock.holder !== turn) return;
         lock.holder = undefined;

@@ -1,5 +1,6 @@
 /** Number of heartbeat links of each embedded host. */
 export const linkCount = 2;
+export const links: readonly number[] = Array.from({ length: linkCount }, (_, link) => link);
 
 /** Heartbeat networks, from the address ranges reserved for documentation, so nothing listens there. */
 const networks = ['192.0.2', '198.51.100'];
@@ -76,12 +77,13 @@ export class Network {
 
   linkUp(link: number, a: string, b: string): boolean {
     if ((this.#sides.get(a) ?? 0) !== (this.#sides.get(b) ?? 0)) return false;
+    if (this.#cutLinks.size === 0) return true;
     return ![nameOf(link), nameOf(link, a), nameOf(link, b)].some((name) => this.#cutLinks.has(name));
   }
 
   connected(a: string, b: string): boolean {
     if (a === b) return true;
-    return Array.from({ length: linkCount }, (_, link) => link).some((link) => this.linkUp(link, a, b));
+    return links.some((link) => this.linkUp(link, a, b));
   }
 }
 

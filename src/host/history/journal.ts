@@ -43,7 +43,7 @@ const unwritten = new Map<string, EventJournal>();
 
 export async function readJournal(host: Pick<Host, 'paths'>): Promise<EventJournal> {
   const path = pathOf(host);
-  const written = await readFrom(path);
+  const written = journalIn(await readIfExists(path));
   const kept = unwritten.get(path);
   if (kept === undefined) return written;
   // Another process may have written since.
@@ -53,10 +53,8 @@ export async function readJournal(host: Pick<Host, 'paths'>): Promise<EventJourn
 /** Every sync reads the journal several times, and rarely changes it. */
 const known = new ParseCache<EventJournal>();
 
-async function readFrom(path: string): Promise<EventJournal> {
-  const text = await readIfExists(path);
-  return text === undefined ? { events: [] } : known.of(text, () => parseJournal(text));
-}
+const journalIn = (text: string | undefined): EventJournal =>
+  text === undefined ? { events: [] } : known.of(text, () => parseJournal(text));
 
 function parseJournal(text: string): EventJournal {
   const found = journalSchema.safeParse(parseJson(text)).data;
@@ -104,7 +102,10 @@ export async function changeJournal(
 /** Keeps what this release does not understand: fields, kinds, and whole events. Throws `NewerError`. */
 function journalText(before: string | undefined, journal: EventJournal, path: string): string {
   const stored = journalSchema.safeParse(parseJson(before ?? '')).data?.events ?? [];
-  const parsed = stored.map((event) => clusterEventSchema.safeParse(event).data);
+  const valid = journalIn(before).events;
+  // Usually all events are valid, and reading the journal has just parsed them.
+  const parsed =
+    valid.length === stored.length ? valid : stored.map((event) => clusterEventSchema.safeParse(event).data);
   const understood = stored.filter((_, index) => parsed[index] !== undefined);
   const others = stored.filter((_, index) => parsed[index] === undefined).slice(0, maxEvents);
   const known = parsed.filter((event) => event !== undefined);

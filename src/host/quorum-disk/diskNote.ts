@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { hostDocuments, isDiskNote } from '../../contract/cluster/documents.ts';
 import type { ClusterEngine } from '../ports/clusterEngine.ts';
-import { parseJson } from '../util/json.ts';
 import { nextText } from '../util/storedFile.ts';
+import { validJson } from '../util/validJson.ts';
 import type { HomeDefinition } from './homeDisk.ts';
 import type { FoundRecord, RunRecord } from './runRecord.ts';
 
@@ -35,7 +35,7 @@ const prefixOf = hostDocuments.diskNotes;
 export async function readDiskNote(engine: Engine, home: string): Promise<DiskNote | undefined> {
   const notes = (await notesOf(engine, home)).flatMap(([name, text]): DiskNote[] => {
     const stamp = Number(name.slice(prefixOf(home).length));
-    const { data } = schema.safeParse(parseJson(text));
+    const data = validJson(text, schema);
     if (data === undefined) return [];
     const bytes = Buffer.from(data.definitions, 'base64');
     const marks = Array.from({ length: bytes.length / markBytes }, (_, index) =>

@@ -3,8 +3,8 @@ import type { z } from 'zod';
 import { vmwareSectionSchema } from '../../contract/host-api/vmwareSection.ts';
 import type { Host } from '../host.ts';
 import { readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';
-import { parseJson } from '../util/json.ts';
 import { perHost } from '../util/perHost.ts';
+import { validJson } from '../util/validJson.ts';
 import { StatusFile } from './statusFile.ts';
 
 /** The part of the section `vmware` that the keeper provides. */
@@ -25,8 +25,7 @@ export async function readVmwareStatus(host: Host): Promise<VmwareStatus> {
   const text = await readIfExists(join(host.paths.run, vmwareStatusName));
   if (text === undefined) return notKeeper;
   const last = lastRead(host);
-  if (last.text !== text)
-    Object.assign(last, { text, status: statusSchema.safeParse(parseJson(text)).data ?? notKeeper });
+  if (last.text !== text) Object.assign(last, { text, status: validJson(text, statusSchema) ?? notKeeper });
   return last.status;
 }
 

@@ -33,7 +33,7 @@ function filesAt(path: string): Files {
 }
 
 export function routeTo(path: string): RoutedFiles | undefined {
-  for (const [folder, files] of routes) if (path.startsWith(folder)) return files;
+  for (const folder of routes.keys()) if (path.startsWith(folder)) return routes.get(folder);
   return undefined;
 }
 

@@ -8,14 +8,32 @@
 import crypto from 'node:crypto';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { Dice } from '../case/dice.ts';
 
-let dice = new Dice('');
+let draws = 0;
+const randomBytes = (length: number): Buffer =>
+  crypto.createHash('shake128', { outputLength: length }).update(` ${draws++}`).digest();
+const fraction = (): number => randomBytes(4).readUInt32BE() / 2 ** 32;
+
+/** Each atomic write draws a UUID. It depends only on the number of its draw, so later cases need not calculate it. */
+const uuids = new Map<number, string>();
+
+function randomUUID(): string {
+  const draw = draws;
+  const uuid =
+    uuids.get(draw) ??
+    randomBytes(15)
+      .toString('hex')
+      .replace(/(.{8})(.{4})(.{3})(.{3})/, '$1-$2-4$3-8$4-');
+  uuids.set(draw, uuid);
+  draws = draw + 1;
+  return uuid;
+}
+
 /** A program that dies with its host closes nothing. */
 const openFiles = new Set<OpenFile>();
 
 export async function beginCase(): Promise<void> {
-  dice = new Dice('');
+  draws = 0;
   for (const file of openFiles) await file.close();
 }
 
@@ -64,14 +82,10 @@ Object.assign(fs.promises, {
   open: async (path: string, flags = 'r', mode?: number) => new OpenFile(fs.openSync(path, flags, mode)),
 });
 Object.assign(crypto, {
-  randomBytes: (length: number) => dice.bytes(length),
+  randomBytes,
   randomInt: (first: number, end?: number) =>
-    Math.floor(end === undefined ? dice.fraction() * first : first + dice.fraction() * (end - first)),
-  randomUUID: () =>
-    dice
-      .bytes(15)
-      .toString('hex')
-      .replace(/(.{8})(.{4})(.{3})(.{3})/, '$1-$2-4$3-8$4-'),
+    Math.floor(end === undefined ? fraction() * first : first + fraction() * (end - first)),
+  randomUUID,
 });
 // A site asks this after each timer, to wait for such calls.
 process.getActiveResourcesInfo = () => [];

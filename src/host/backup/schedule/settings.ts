@@ -4,9 +4,9 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { isSamePlace, mustHaveNoJobs } from '../../../provision/unused.ts';
 import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
-import { parseJson } from '../../util/json.ts';
 import { Revisions } from '../../util/revisions.ts';
 import { nextText } from '../../util/storedFile.ts';
+import { validJson } from '../../util/validJson.ts';
 
 const revisions = new Revisions('backups');
 
@@ -30,7 +30,7 @@ export interface SettingsInForce {
 export async function readBackupSettings(host: Host): Promise<SettingsInForce> {
   const { revision, text } = await revisions.read(host.engine);
   if (text === undefined) return { revision, settings: noBackups, unreadable: false };
-  const kept = keptSchema.safeParse(parseJson(text)).data;
+  const kept = validJson(text, keptSchema);
   return kept === undefined
     ? { revision, settings: noBackups, unreadable: true }
     : { revision, ...kept, unreadable: false };

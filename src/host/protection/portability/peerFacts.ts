@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { HypervisorFacts } from '../../ports/hypervisor.ts';
-import { parseJson } from '../../util/json.ts';
+import { validJson } from '../../util/validJson.ts';
 
 /**
  * What a host publishes about itself for its peers, as a node attribute in the Pacemaker CIB: small, present
@@ -47,8 +47,8 @@ export function composeFacts(
 export function parseFacts(published: ReadonlyMap<string, string>): Map<string, PeerFacts> {
   const facts = new Map<string, PeerFacts>();
   for (const [node, text] of published) {
-    const parsed = peerFactsSchema.safeParse(parseJson(text));
-    if (parsed.success) facts.set(node, parsed.data);
+    const parsed = validJson(text, peerFactsSchema);
+    if (parsed !== undefined) facts.set(node, parsed);
   }
   return facts;
 }
