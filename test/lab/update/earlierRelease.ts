@@ -22,6 +22,8 @@ export const earlierReleases: EarlierRelease[] = [
   { commit: 'c0663645', version: '0.1.0' },
   firstWithSingleHosts,
   { commit: 'cf422c6d', version: '0.4.0' },
+  // Release 0.4.1 also got its number after its commit.
+  { commit: '01b0cc49', version: '0.4.0' },
 ];
 
 const folderOf = ({ commit }: EarlierRelease): string => `/var/cache/minime-releases/${commit}`;
