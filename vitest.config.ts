@@ -1,5 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { isAboutAbandonedFile } from './src/embedded/files/abandonedFiles.ts';
+import { boundImports } from './test/support/boundImports.ts';
+import { engineFlags } from './test/support/engineFlags.ts';
 import { TestOrder } from './test/support/order.ts';
 import { pageTimeoutMs } from './test/support/pageTimeout.ts';
 import { stallLimitS } from './test/support/progress.ts';
@@ -27,8 +29,12 @@ export default defineConfig({
       !(isAboutAbandonedFile(error) && /minime-(vmware|embedded|esxi|site)-/.test(error.message)),
     projects: [
       {
+        plugins: [boundImports],
         test: {
           name: 'unit',
+          execArgv: engineFlags,
+          // Later runs find the transformed files in node_modules, by a hash of their content.
+          experimental: { fsModuleCache: true },
           include: [
             'src/**/*.test.{ts,tsx}',
             'test/scenarios/*.test.ts',
