@@ -27,3 +27,37 @@ it.each([
   "The test VM cannot open '/usr/share/seabios/bios.bin' or /etc/libvirt/hooks/qemu.",
   'Input/output error of libvirt 11.3.0 in /var/lib/libvirt. See minime-heartbeat.service.',
 ])('keeps %s', (text) => expect(anonymous(text, names)).toBe(text));
+
+it.each([
+  ['Kvm-Zürich', 'KVM-ZÜRICH'],
+  ['Kvm-Zürich', 'kvm-zu\u0308rich'],
+  ['Kvm-Zu\u0308rich', 'kvm-zürich'],
+  ['Kvm-Zürich', 'ＫＶＭ－Zurich'],
+  ['Kvm-Zürich', 'xn--kvm-zrich-u9a'],
+  ['Straße', 'STRASSE'],
+  ['İzmir', 'izmir'],
+  ['서울', '서울'.normalize('NFD')],
+])('hides the name %s in the form %s', (name, form) =>
+  expect(anonymous(`Größe: ${form} is full.`, [name])).toBe('Größe: NAME is full.'),
+);
+
+it.each([
+  ['cannot mount nas1:/export', 'cannot mount NAME:PATH'],
+  ['cannot mount \\\\nas1\\tax or //nas1/tax', 'cannot mount PATH or PATH'],
+  ["storage pool 'tax 2026' is not active", "storage pool 'NAME' is not active"],
+  ["no network with matching name 'office'", "no network with matching name 'NAME'"],
+  ['anna@nas1, büro.müller.example, HTTPS://NAS1/tax', 'NAME, NAME, URL'],
+  ['a line that was cut: name="/home/anna m/ta', 'a line that was cut: name="PATH'],
+])('hides names that the host does not know in %s', (text, wanted) =>
+  expect(anonymous(text, [])).toBe(wanted),
+);
+
+it('lets no name uncover what overlaps it', () => {
+  expect(anonymous('10.1.2.3 target=tax, red hot tin', ['10', 'target', 'red hot', 'hot tin'])).toBe(
+    'ADDRESS NAME=NAME NAME',
+  );
+});
+
+it.each(['a-', 'a.', 'a+', 'A', "'/", 'name="', 'a:'])('gets through a long run of %s', (piece) => {
+  expect(anonymous(`${piece.repeat(100_000)}"\nkvm1 is full.`, names).slice(-14)).toBe('\nNAME is full.');
+});

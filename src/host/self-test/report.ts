@@ -1,8 +1,9 @@
 import type { StepResult } from '../../contract/host-api/selfTest.ts';
-import { configOf, type Host } from '../host.ts';
+import type { Host } from '../host.ts';
 import { readResult, type SelfTestResult } from '../run-files/selfTest.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 import { anonymous } from './anonymous.ts';
+import { siteNames } from './siteNames.ts';
 
 interface Ended {
   /** From when the test began, so that an update during the test brings another. */
@@ -12,7 +13,7 @@ interface Ended {
 }
 
 export async function resultOf(host: Host, { fingerprint, steps, hasKvm }: Ended): Promise<SelfTestResult> {
-  const names = await namesOn(host);
+  const names = await siteNames(host);
   const hide = (text: string | undefined): string | undefined => text && anonymous(text, names);
   const denials = await host.machine.denials(
     steps.reduce((sum, { milliseconds }) => sum + milliseconds, 5000),
@@ -32,22 +33,6 @@ export async function resultOf(host: Host, { fingerprint, steps, hasKvm }: Ended
       denials: denials.map(({ by, line }) => `${by}: ${hide(line)}`),
     },
   };
-}
-
-async function namesOn(host: Host): Promise<string[]> {
-  const { nodeName, clusterName, clusterId, dispatch, sharedFolders = [] } = await configOf(host);
-  const { hostname } = await host.machine.identity();
-  // A libvirt that does not answer has named no VM in its errors either.
-  const vms = (await host.hypervisor.vms().catch(() => [])).map(({ name }) => name);
-  return [
-    nodeName,
-    hostname,
-    clusterName,
-    clusterId,
-    ...Object.keys(dispatch?.hosts ?? {}),
-    ...sharedFolders,
-    ...vms,
-  ];
 }
 
 async function systemOf(host: Host, hasKvm: boolean | undefined): Promise<Record<string, string>> {
