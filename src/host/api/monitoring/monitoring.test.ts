@@ -3,7 +3,7 @@ import type { Finding } from '../../../contract/finding.ts';
 import type { Judged } from '../../health/readHealth.ts';
 import { alertRules } from './alertRules.ts';
 import { metricsOf } from './metrics.ts';
-import { pluginLine, verdictOf } from './pluginOutput.ts';
+import { pluginDetails, pluginLine, verdictOf } from './pluginOutput.ts';
 import { alone, backupOf, type Monitored, statusWith, vmNamed } from './testing/statuses.ts';
 
 const seriesOf = (status: Judged): string[] => metricsOf(status).split('\n');
@@ -67,6 +67,12 @@ describe('metrics', () => {
 });
 
 describe('the line of the Nagios plugin', () => {
+  it('is followed by one line for each problem, without performance data', () => {
+    const problem = { ...linkDown, title: 'a|b.', cause: 'c\n|d.', remedy: 'e\r|f.' };
+    const details = pluginDetails(statusWith(({ cluster }) => cluster.problems.push(problem)));
+    expect(details).toBe('warning: a/b. c /d. e /f.\n');
+  });
+
   it('sums up a healthy host', () => {
     expect(lineOf(statusWith())).toBe(
       'MINIME OK - 3 hosts online, 1 VM running, 1 backed up | hosts_online=3;;;0;3 links_up=4;;;0;4 ' +

@@ -21,7 +21,8 @@ export interface Verdict {
 const longestText = 500;
 
 /** A `|` in a name would begin the performance data, and a line break the long output. */
-const inOneLine = (text: string): string => printable(text.replace(/\s+/g, ' ').trim()).replaceAll('|', '/');
+export const inOneLine = (text: string): string =>
+  printable(text.replace(/\s+/g, ' ').trim()).replaceAll('|', '/');
 
 export function pluginLine({ state, text, performance = [] }: Verdict): string {
   const plain = inOneLine(text);

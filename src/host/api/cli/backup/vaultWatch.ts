@@ -8,6 +8,7 @@ import { watchVault } from '../../../../vault/watch.ts';
 import { wantedStore } from '../../../backup/targets/vault/planVault.ts';
 import { FolderStore } from '../../../backup/targets/vault/stores/folderStore.ts';
 import { pluginCodes } from '../../monitoring/pluginCodes.ts';
+import { inOneLine } from '../../monitoring/pluginOutput.ts';
 import { answer, type HostContext } from './context.ts';
 import { type BucketFlags, invalidOption, readAccess } from './vaultInput.ts';
 
@@ -34,7 +35,9 @@ export async function watch(context: HostContext, address: string, flags: WatchF
       context,
       flags,
       { vms, problems },
-      [`VAULT ${state} - ${title}`, ...problems.map((each) => `${each.title}. ${each.remedy}`)],
+      [`VAULT ${state} - ${title}`, ...problems.map((each) => `${each.title}. ${each.remedy}`)].map(
+        inOneLine,
+      ),
       pluginCodes[state],
     );
   } catch (thrown) {
@@ -43,7 +46,7 @@ export async function watch(context: HostContext, address: string, flags: WatchF
       context,
       flags,
       { error },
-      `VAULT UNKNOWN - ${[error.message, error.cause, error.remedy].filter(Boolean).join(' ')}`,
+      inOneLine(`VAULT UNKNOWN - ${[error.message, error.cause, error.remedy].filter(Boolean).join(' ')}`),
       pluginCodes.UNKNOWN,
     );
   }
