@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { BlockDevice, Signature } from '../contract/host-api/blockDevice.ts';
+import { withoutLineBreak } from './namesInLines.ts';
 
 interface LsblkDevice {
   /** Full path. */
@@ -62,7 +63,8 @@ const DEVICE_NODES = [
     ')',
     '-prune',
   ],
-  ...['-o', '-type', 'b', '-exec', 'stat', '--dereference', '--format=%t:%T %n', '{}', '+'],
+  ...['-o', '-type', 'b', ...withoutLineBreak],
+  ...['-exec', 'stat', '--dereference', '--format=%t:%T %n', '{}', '+'],
 ];
 
 /** Device types that can hold a poison-pill or quorum disk. */

@@ -105,3 +105,20 @@ it.each([
   const tree = '/dev/sdb\n|-/dev/mapper/vg-db\n`-/dev/mapper/vg-b\n/dev/sdc\n';
   expect(candidatesOf(storage, tree).at(-1)).toMatchObject({ path: '/b', beside });
 });
+
+it('takes no part of a name for an answer about another folder', async () => {
+  const top = mkdtempSync(`${tmpdir()}/minime-places-`);
+  onTestFinished(() => rmSync(top, { recursive: true }));
+  const [share, other] = [`${top}/share`, `${top}/other`];
+  mkdirSync(other);
+  for (const folder of ['x\n0 marker /elsewhere', 'ends with a return\r']) {
+    mkdirSync(`${share}/${folder}`, { recursive: true });
+    writeFileSync(`${share}/${folder}/repository.json`, '{"format":1}');
+  }
+  for (const name of ['x\n1 unfit\ny.ova', '\xff\n1 unfit\ny.ova', 'web.ova'])
+    writeFileSync(Buffer.concat([Buffer.from(`${share}/`), Buffer.from(name, 'latin1')]), '');
+  const exec = async ([program, ...args], { onLine }) =>
+    String(spawnSync(program, args).stdout).split('\n').map(onLine);
+  const found = await measured({ exec }, [share, other].map(mount));
+  expect(found.map(({ path }) => path)).toEqual([share, `${share}/web.ova`, other]);
+});

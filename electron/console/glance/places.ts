@@ -6,6 +6,7 @@ import { type VmsSection } from '../../../src/contract/host-api/hostState.ts';
 import { serverOf } from '../../../src/contract/host-api/sharedFileSystems.ts';
 import { storageAt } from '../../../src/contract/host-api/storage.ts';
 import { kvmNetworkSchema } from '../../../src/contract/vmware/vmwareSettings.ts';
+import { withoutLineBreak } from '../../../src/provision/namesInLines.ts';
 import { MiB } from '../../../src/util/units.ts';
 import { type HostStorage, hostStorage } from '../deploy/facts/hostStorage.ts';
 import { type RemoteHost } from '../ssh/remoteHost.ts';
@@ -77,14 +78,19 @@ export function candidatesOf(
   ];
 }
 
-/** Each folder in a process of its own, since storage may hang. A read-only one may still hold a repository. */
+const fitsInLine = withoutLineBreak.map((word) => `"${word}"`).join(' ');
+
+/**
+ * Each folder gets a process of its own, since storage may hang. A read-only one may still hold a repository. The
+ * processes share their output, so each writes whole lines: otherwise the middle of a name could begin a line.
+ */
 const script = `i=0
 for folder; do
   timeout -s KILL 5 sh -c '
     [ -d "$1" ] && [ -w "$1" ] || echo "$0 unfit"
     stat -f -c "$0 free %a %S" "$1"
-    find "$1/" -xdev -maxdepth 3 -name repository.json -type f -size -2 -exec grep -q "format.:" {} \\; -exec echo "$0 marker" {} \\;
-    find "$1/" -xdev -maxdepth 3 -type f -regextype posix-extended -iregex ".*[.](vmx|vmtx|ovf|ova)" -printf "$0 import %p\\n" | head -n ${mostFolders}
+    find "$1/" -xdev -maxdepth 3 ${fitsInLine} -name repository.json -type f -size -2 -exec grep -q "format.:" {} \\; -exec echo "$0 marker" {} \\;
+    find "$1/" -xdev -maxdepth 3 ${fitsInLine} -type f -regextype posix-extended -iregex ".*[.](vmx|vmtx|ovf|ova)" -printf "$0 import %p\\n" | grep -a --line-buffered -m ${mostFolders} ^
   ' $i "$folder" 2>/dev/null &
   i=$((i + 1))
 done
@@ -116,7 +122,10 @@ export async function measured(
     const own = { ...folder, free: blocks === undefined ? null : Number(blocks) * Number(size) };
     const repositories = said('marker')
       .slice(0, mostFolders)
-      .flatMap((file) => folderSchema.safeParse(dirname(file)).data ?? []);
+      .map((file) => dirname(file))
+      // The schema trims a path, which would then name another folder.
+      .filter((path) => path === path.trim())
+      .flatMap((path) => folderSchema.safeParse(path).data ?? []);
     return [
       ...(said('unfit').length > 0 ? [] : [own]),
       ...repositories.map((path) => ({ ...own, path, kind: 'repository' as const })),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { BlockDevice } from '../../../../src/contract/host-api/blockDevice.ts';
 import { blockDevices } from '../../../../src/provision/blockDevices.ts';
+import { withoutLineBreak } from '../../../../src/provision/namesInLines.ts';
 import { serialPorts } from '../../../../src/provision/serialPorts.ts';
 import type { RemoteHost } from '../../ssh/remoteHost.ts';
 import { QUORUM_DISK_LABEL } from '../identity.ts';
@@ -68,7 +69,7 @@ export async function networkAddresses(probe: Probe): Promise<HostFacts['address
   );
 }
 
-async function fenceAgents(probe: Probe): Promise<string[]> {
+export async function fenceAgents(probe: Probe): Promise<string[]> {
   const found = await probe.exec(
     ...[
       'find',
@@ -78,6 +79,7 @@ async function fenceAgents(probe: Probe): Promise<string[]> {
       '1',
       '-name',
       'fence_*',
+      ...withoutLineBreak,
       '-executable',
       '-printf',
       '%f\\n',

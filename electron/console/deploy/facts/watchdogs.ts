@@ -1,3 +1,4 @@
+import { withoutLineBreak } from '../../../../src/provision/namesInLines.ts';
 import type { Probe } from './probe.ts';
 
 /** Drop-in that loads the driver of a watchdog whenever SBD starts. */
@@ -32,6 +33,7 @@ async function watchdogDevices(probe: Probe): Promise<string[]> {
     '1',
     '-name',
     'watchdog*',
+    ...withoutLineBreak,
     '-type',
     'c',
   );

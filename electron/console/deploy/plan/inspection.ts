@@ -1,6 +1,7 @@
 import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { BlockDevice } from '../../../../src/contract/host-api/blockDevice.ts';
 import { blockDevices } from '../../../../src/provision/blockDevices.ts';
+import { withLineBreak } from '../../../../src/provision/namesInLines.ts';
 import type { XmlElement } from '../../../../src/util/xml.ts';
 import { parseCib } from '../cib/xml.ts';
 import type { Node } from '../context.ts';
@@ -88,8 +89,10 @@ export async function inspect(node: Node, spec: DeploymentSpec, signal: AbortSig
 const AUTOSTART = '/etc/libvirt/qemu/autostart';
 
 /** libvirt has a link there for each, and no such folder before the first. */
-const autostartOf = async (probe: Probe): Promise<string[]> =>
-  (await outputIfThere(probe, AUTOSTART, ['ls', AUTOSTART]))?.match(/^.+(?=\.xml$)/gm) ?? [];
+export async function autostartOf(probe: Probe): Promise<string[]> {
+  const listed = await outputIfThere(probe, AUTOSTART, ['ls', `--ignore=${withLineBreak}`, AUTOSTART]);
+  return listed?.split('\n').flatMap((file) => /^(.+)\.xml$/s.exec(file)?.[1] ?? []) ?? [];
+}
 
 /** Null while Pacemaker does not answer. */
 export async function liveCib(probe: Probe): Promise<XmlElement | null> {

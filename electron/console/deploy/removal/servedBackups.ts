@@ -1,4 +1,5 @@
 import { programFolder } from '../../../../src/contract/hostPaths.ts';
+import { withoutLineBreak } from '../../../../src/provision/namesInLines.ts';
 import { firstOf } from '../../../../src/util/words.ts';
 import type { DeployContext, Node } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
@@ -18,8 +19,16 @@ export async function servesBackups(
   if (homes.size === 0) return false;
   const folders = [...homes].slice(0, MOST_HOMES).map((home) => `${home}/${programFolder}`);
   // Its exit code says nothing: most of these folders do not exist.
-  const { stdout } = await probe.exec('find', ...folders, '-maxdepth', '1', '-name', 'vmcl-*.cjs');
-  const programs = stdout.match(/.+/g);
+  const { stdout } = await probe.exec(
+    'find',
+    ...folders,
+    '-maxdepth',
+    '1',
+    '-name',
+    'vmcl-*.cjs',
+    ...withoutLineBreak,
+  );
+  const programs = stdout.match(/[^\n]+/g);
   if (programs === null) return false;
   reporter.finding({
     id: 'packages-kept',

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { MinimeError } from '../../../../src/contract/errors.ts';
+import { withLineBreak } from '../../../../src/provision/namesInLines.ts';
 import { firstOf } from '../../../../src/util/words.ts';
 import { type Node } from '../context.ts';
 import { outputUnless, testPath } from '../facts/answers.ts';
@@ -10,7 +11,14 @@ const DEFINITIONS = '/etc/libvirt/qemu';
 /** Running or not, such a VM needs the host program and the cluster key. Reads libvirt's files, since a removal must work without either. */
 export async function mustHaveCopiedDisks({ name: host }: Node, probe: Probe): Promise<void> {
   if (!(await testPath(probe, '-d', DEFINITIONS))) return;
-  const argv = ['grep', '-rlF', '--include=*.xml', '/restore-points.sock', DEFINITIONS];
+  const argv = [
+    'grep',
+    '-rlF',
+    '--include=*.xml',
+    `--exclude=${withLineBreak}`,
+    '/restore-points.sock',
+    DEFINITIONS,
+  ];
   const vms = ((await outputUnless(probe, 1, argv)) ?? '')
     .split('\n')
     .filter(Boolean)

@@ -29,14 +29,28 @@ interface Extended {
   isSparse?: boolean;
 }
 
+/** Reads the records `LENGTH KEY=VALUE` by their lengths, because a name may contain line breaks. */
+function recordsIn(archive: string, content: Buffer): Map<string, string> {
+  const records = new Map<string, string>();
+  for (let at = 0; at < content.length && content[at] !== 0; ) {
+    const end = at + Number(/^\d+/.exec(textAt(content, at, 20))?.[0] ?? 0);
+    const [, key, value = ''] = /^\d+ ([^=]+)=(.*)\n$/s.exec(content.toString('utf8', at, end)) ?? [];
+    if (key === undefined || end > content.length)
+      throw damagedFile(archive, 'The extended header of one of its files cannot be read.');
+    records.set(key, value.split('\0', 1)[0] ?? '');
+    at = end;
+  }
+  return records;
+}
+
 /** What a header of GNU's type `L` or POSIX's `x` says about the next member. */
-function extendedBy(type: string, content: Buffer): Extended {
-  const text = textAt(content, 0, content.length);
-  if (type === 'L') return { name: text };
+function extendedBy(archive: string, type: string, content: Buffer): Extended {
+  if (type === 'L') return { name: textAt(content, 0, content.length) };
+  const records = recordsIn(archive, content);
   return {
-    name: /^\d+ path=(.*)$/m.exec(text)?.[1],
-    size: /^\d+ size=(\d+)$/m.exec(text)?.[1],
-    isSparse: text.includes(' GNU.sparse.'),
+    name: records.get('path'),
+    size: records.get('size')?.match(/^\d+$/)?.[0],
+    isSparse: [...records.keys()].some((key) => key.startsWith('GNU.sparse.')),
   };
 }
 
@@ -66,7 +80,8 @@ export async function archiveFiles(archive: SourceFile): Promise<SourceFiles> {
     const isSparse = type === 'S' || extended.isSparse === true;
     if (type === 'S' && header[482] === 1) at = await lastMapBlock(archive, at);
     const member = archive.part(lastPart(extended.name ?? textAt(header, 0, 100)), at + block, size);
-    extended = type === 'L' || type === 'x' ? extendedBy(type, await member.whole(limits.ovfFile)) : {};
+    extended =
+      type === 'L' || type === 'x' ? extendedBy(archive.name, type, await member.whole(limits.ovfFile)) : {};
     if (isSparse) members.set(member.name, hasHoles(archive.name));
     else if (type === '0' || type === '') {
       const { name } = member;

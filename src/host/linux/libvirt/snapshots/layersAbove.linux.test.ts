@@ -57,3 +57,14 @@ it('finds it among files with any name and content', async () => {
   const snapshots = [await image('Größe "1"\n', 200, disk), await image('z', 200, disk)];
   expect((await above(disk)).sort()).toEqual(snapshots.sort());
 });
+
+it('lets no name hide the file that is read after it', async () => {
+  const disk = await image('web.qcow2', 100);
+  const layers: string[] = [];
+  // The file system chooses the order, so there are many of both kinds.
+  for (let index = 0; index < 20; index++) {
+    await writeFile(join(folder, `${index} <==\n${'x'.repeat(50)}`), '\n==> x <==\n'.repeat(1000));
+    layers.push(await image(`${index}.snapshot`, 200, disk));
+  }
+  expect((await above(disk)).sort()).toEqual(layers.sort());
+});

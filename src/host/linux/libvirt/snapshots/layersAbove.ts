@@ -43,6 +43,8 @@ async function newerFiles(runner: Pick<Runner, 'run'>, disk: string): Promise<Ma
     '-ignore_readdir_race',
     '-type',
     'f',
+    // Such a name would end its own title early, and its content could then hide the next file.
+    ...['!', '-name', '* <==\n*'],
     '-size',
     '+8k',
     '-newer',
