@@ -13,6 +13,7 @@ if (waitFor.name !== patiently.name) vi.waitFor = patiently as typeof waitFor;
 
 // The same for `findBy…` in tests of the page.
 if ('document' in globalThis) {
+  await import('./quickScreens.ts');
   const { configure } = await import('@testing-library/react');
   configure({ asyncUtilTimeout: 30_000 });
 }
