@@ -58,8 +58,6 @@ export default defineConfig({
           hookTimeout: 60_000,
           // One for each core; Vitest's default is one less.
           maxWorkers: '100%',
-          // With more room for young objects, most of what a test makes is gone before the collector has to copy it.
-          execArgv: ['--max-semi-space-size=64'],
           // Files share their modules: loading them took as long as the tests.
           isolate: false,
         },

@@ -1,7 +1,9 @@
 import { basename, dirname, join, sep } from 'node:path';
+import { isTemporary } from '../../files/replaceFile.ts';
 import type { Files, OpenFile } from '../../host/ports/files.ts';
 import type { RoutedFiles } from '../../host/util/files.ts';
 import { readBoundedFrom } from '../../host/util/readBounded.ts';
+import type { Boot } from '../world/boot.ts';
 import { Life, never } from '../world/life.ts';
 import { quorumDiskBytes, type SharedDisk, usedBytes } from '../world/sharedStorage.ts';
 import { type Access, type Place, type Viewer, withDiskFault } from './diskFault.ts';
@@ -24,18 +26,20 @@ export interface HostFilesOptions {
  * The part of a path that begins at `from`, and where the next one begins: beyond the end if this is the last. Host
  * code passes normalised paths, so only the kind of slash may differ.
  */
-function cut(path: string, from: number): [part: string, next: number] {
+function cut(path: string, from: number): { part: string; next: number } {
   const end = path.indexOf(sep, from);
-  return end === -1 ? [path.slice(from), path.length + 1] : [path.slice(from, end), end + 1];
+  return end === -1
+    ? { part: path.slice(from), next: path.length + 1 }
+    : { part: path.slice(from, end), next: end + 1 };
 }
 
-/** Where a path of a view leads. `quorum` applies instead of `own` while the quorum disk `home` is mounted. */
+/** Where a path in a view leads. `quorum` applies instead of `own` while the quorum disk of that host is mounted. */
 interface Route {
-  own: Place;
+  own: string;
   quorum: { home: string; below: string } | undefined;
 }
 
-const mostRoutes = 5000;
+const mostRoutes = 2000;
 
 /**
  * The file systems of all embedded hosts:
@@ -51,8 +55,8 @@ const mostRoutes = 5000;
 export class HostFiles implements RoutedFiles {
   readonly #options: HostFilesOptions;
   readonly #viewers = new Map<string, Viewer>();
-  /** Programs use the same few paths all the time. */
-  readonly #routes = new Map<string, Route>();
+  /** The programs of a boot use the same few paths all the time. */
+  readonly #routes = new WeakMap<Boot, Map<string, Route>>();
   /** Callbacks of all programs that watch a folder, by the real path of the folder. */
   readonly #watches = new Map<string, Set<(file: string) => void>>();
 
@@ -189,37 +193,36 @@ export class HostFiles implements RoutedFiles {
     );
   }
 
-  #place(path: string): Place | undefined {
-    let route = this.#routes.get(path);
-    if (route === undefined) {
-      route = this.#route(path);
-      if (route === undefined) return undefined;
-      if (this.#routes.size >= mostRoutes) this.#routes.clear();
-      this.#routes.set(path, route);
-    }
-    const { own, quorum } = route;
-    if (quorum === undefined || !own.viewer.boot.mounts.has(quorum.home)) return own;
-    const disk = this.#options.disks.get(quorum.home);
-    if (disk === undefined) return own;
-    const { below } = quorum;
-    const onDisk = sep === '/' ? below : below.replaceAll(sep, '/');
-    return { viewer: own.viewer, path: `${disk.folder}${sep}${below}`, disk, onDisk };
-  }
-
-  #route(given: string): Route | undefined {
+  /** Called for every access to a file, so it cuts the path without taking it apart. */
+  #place(given: string): Place | undefined {
     const path = sep === '/' ? given : given.replaceAll('/', sep);
-    const { viewRoot, hostsFolder } = this.#options;
-    const [name, inView] = cut(path, viewRoot.length + 1);
+    const { viewRoot, disks } = this.#options;
+    const { part: name, next: inView } = cut(path, viewRoot.length + 1);
     const viewer = this.#viewers.get(name);
     if (viewer === undefined) return undefined;
-    const { host, id } = viewer.boot;
-    const [area, inArea] = cut(path, inView);
-    const folder = area === 'run' ? `run${sep}${id}` : area;
-    const rest = inArea > path.length ? '' : `${sep}${path.slice(inArea)}`;
-    const own = { viewer, path: `${hostsFolder}${sep}${host}${sep}${folder}${rest}`, onDisk: '' };
-    if (area !== 'quorum') return { own, quorum: undefined };
-    const [home, onDisk] = cut(path, inArea);
-    return { own, quorum: { home, below: path.slice(onDisk) } };
+    const { own, quorum } = this.#route(viewer.boot, path.slice(inView));
+    const disk =
+      quorum !== undefined && viewer.boot.mounts.has(quorum.home) ? disks.get(quorum.home) : undefined;
+    if (quorum === undefined || disk === undefined) return { viewer, path: own, onDisk: '' };
+    const { below } = quorum;
+    const onDisk = sep === '/' ? below : below.replaceAll(sep, '/');
+    return { viewer, path: `${disk.folder}${sep}${below}`, disk, onDisk };
+  }
+
+  #route(boot: Boot, path: string): Route {
+    const routes = this.#routes.get(boot) ?? new Map<string, Route>();
+    const known = routes.get(path);
+    if (known !== undefined) return known;
+    const { part: area, next: inArea } = cut(path, 0);
+    const { part: home, next: onDisk } = cut(path, inArea);
+    const folder = area === 'run' ? `run${sep}${boot.id}` : area;
+    const route = {
+      own: `${this.#options.hostsFolder}${sep}${boot.host}${sep}${folder}${path.slice(area.length)}`,
+      quorum: area === 'quorum' ? { home, below: path.slice(onDisk) } : undefined,
+    };
+    if (routes.size >= mostRoutes) routes.clear();
+    if (!isTemporary(path.slice(path.lastIndexOf(sep) + 1))) this.#routes.set(boot, routes.set(path, route));
+    return route;
   }
 
   #openFile(place: Place, file: OpenFile): OpenFile {

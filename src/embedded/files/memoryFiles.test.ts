@@ -98,3 +98,20 @@ describe('files in memory', () => {
     );
   });
 });
+
+it('shows every change to a path that has been read before', async () => {
+  const files = new MemoryFiles(() => 0);
+  const [folder, path] = [join('/', 'a'), join('/', 'a', 'b')];
+  const read = () => files.readFile(path, 'utf8').catch(({ code }: NodeJS.ErrnoException) => code);
+  const write = async (to: string, text: string) => (await files.open(to, 'a')).appendFile(text);
+  expect(await read()).toBe('ENOENT');
+  await files.mkdir(folder);
+  await write(path, 'one');
+  expect(await read()).toBe('one');
+  await write(path, ' two');
+  expect(await read()).toBe('one two');
+  await files.rename(folder, join('/', 'c'));
+  expect(await read()).toBe('ENOENT');
+  await write(folder, '');
+  expect(await read()).toBe('ENOTDIR');
+});

@@ -26,6 +26,7 @@ import { type Judged, readHealth } from '../../host/health/readHealth.ts';
 import type { Host } from '../../host/host.ts';
 import { setNotifications } from '../../host/notify/settings.ts';
 import type { BackupWorkOptions } from '../../host/ports/backupWork.ts';
+import { routeFiles } from '../../host/util/files.ts';
 import { plainImages } from '../backup/plainImages.ts';
 import type { EmbeddedClusterOptions, WorldEvent } from '../clusterOptions.ts';
 import { clusterDescriptionSchema, uuidOf } from '../description.ts';
@@ -37,6 +38,7 @@ import { consoleCall, onHost } from './consoleCall.ts';
 import { type Copy, copiesOf, hostsRunning, pointsOf, writeData } from './copies.ts';
 import { addEsxi } from './esxi.ts';
 import { Membership } from './membership.ts';
+import { polledFiles } from './polledFiles.ts';
 import { VirtualClock } from './virtualClock.ts';
 
 export const repository = '/shared/backup';
@@ -84,8 +86,14 @@ interface Start extends Pick<Copy, 'platform' | 'disk' | 'data'> {
 /** Each backup and restore reads all of a KVM disk. */
 const smallDiskBytes = 256 * 1024;
 
+const ids = new Map<string, string>();
+
 /** `vm`: a UUID, or the name of a described VM. */
-const idOf = (vm: string): string => vmUuidSchema.safeParse(vm).data ?? uuidOf(vm);
+const idOf = (vm: string): string => {
+  const id = ids.get(vm) ?? vmUuidSchema.safeParse(vm).data ?? uuidOf(vm);
+  ids.set(vm, id);
+  return id;
+};
 
 /**
  * Linux hosts with their VMs and the ESXi hosts that they look after, with the repository Main. Time is virtual. The
@@ -141,6 +149,7 @@ export class VmwareSite {
   static async run(description: SiteDescription, test: (site: VmwareSite) => Promise<void>): Promise<void> {
     const site = new VmwareSite(await mkdtemp(join(tmpdir(), 'minime-vmware-')), description);
     const queue = await site.#keepQueueInMemory();
+    const localDisks = routeFiles(site.cluster.at('/'), polledFiles);
     try {
       await site.#start(description);
       await test(site);
@@ -148,6 +157,7 @@ export class VmwareSite {
       site.cluster.close();
       await diskAtRest();
       queue.stop();
+      localDisks.stop();
       await rm(site.#storage, { recursive: true, force: true });
     }
   }

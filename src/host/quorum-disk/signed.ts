@@ -24,8 +24,8 @@ const sealedSchema = z.object({ body: z.unknown(), hmac: z.string().regex(/^[0-9
 /** One line of JSON with an HMAC-SHA256, made with the cluster key, over the kind and the whole body. */
 export function seal(kind: SealedKind, body: object, key: Buffer): string {
   // Values that JSON leaves out, such as undefined, must not be signed either.
-  const plain: unknown = JSON.parse(JSON.stringify(body));
-  return JSON.stringify({ body: plain, hmac: sign(kind, plain, key).toString('hex') });
+  const text = JSON.stringify(body);
+  return `{"body":${text},"hmac":"${sign(kind, JSON.parse(text), key).toString('hex')}"}`;
 }
 
 const known = new ParseCache<Opened>();

@@ -64,7 +64,8 @@ export class Players {
 
   #fork(): ChildProcess {
     const child = fork(join(this.#folder, 'worker.cjs'), {
-      execArgv: engineFlags,
+      // Nearly every function that runs here runs again in the next case, so V8 need not interpret it first.
+      execArgv: [...engineFlags, '--always-sparkplug', '--no-lazy-feedback-allocation'],
       env: { ...process.env, TZ: 'UTC', TMPDIR: this.#folder },
       stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
     });
