@@ -1,5 +1,5 @@
 import { act, fireEvent, screen, within } from '@testing-library/react';
-import { onTestFinished, vi } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 
 export const click = (element: HTMLElement) => act(async () => fireEvent.click(element));
 export const dialog = () => within(document.querySelector<HTMLElement>('[role=dialog]') ?? document.body);
@@ -31,4 +31,17 @@ export function giveHeights(row = 38): void {
     });
     onTestFinished(() => spy.mockRestore());
   }
+}
+
+/** Holds back what a dialog does after a pause in typing, however slow the machine is. `findBy…` hangs meanwhile. */
+export function holdTimers(): void {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+}
+
+/** Demands that a restore waits for its preview, and lets that arrive. Call `holdTimers` before the form changes. */
+export async function previewed(): Promise<void> {
+  expect(screen.queryByText(/^Checking what/)).not.toBeNull();
+  await act(() => vi.runOnlyPendingTimersAsync());
+  expect(screen.queryByText(/^Checking what/)).toBeNull();
 }

@@ -1,6 +1,6 @@
 // @vitest-environment happy-dom
 
-import { act, cleanup, screen, waitForElementToBeRemoved } from '@testing-library/react';
+import { act, cleanup, screen } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import { selectProblems } from '../../../health/problems/problems.ts';
@@ -9,7 +9,18 @@ import { connection } from '../../testing/fixtures/hosts.ts';
 import * as fixtures from '../../testing/fixtures/vmware.ts';
 import { type Content, renderConsole } from '../../testing/renderConsole.tsx';
 import type { Handlers } from '../../testing/scriptedBridge.ts';
-import { choose, click, confirm, dialog, giveHeights, openMenu, rowOf, type } from '../../testing/steps.ts';
+import {
+  choose,
+  click,
+  confirm,
+  dialog,
+  giveHeights,
+  holdTimers,
+  openMenu,
+  previewed,
+  rowOf,
+  type,
+} from '../../testing/steps.ts';
 import { PointsScreen } from '../backups/points/PointsScreen.tsx';
 import { ClusterHostsScreen } from '../hosts/ClusterHostsScreen.tsx';
 import { VmwareHostScreen } from '../hosts/VmwareHostScreen.tsx';
@@ -200,11 +211,12 @@ it('restores a VM of ESXi beside itself, on the keeper, and offers no rollback',
 
 it('brings the VM of a silent host back, on KVM only with a folder', async () => {
   const { orders } = await restore(fixtures.vmwareTroubled());
+  holdTimers();
   await click(dialog().getByLabelText('Bring phones back on KVM'));
   await confirm('Bring phones back on KVM');
   expect(dialog().getByText(/absolute path/)).toBeTruthy();
   await click(dialog().getByLabelText('Bring phones back on VMware'));
-  await waitForElementToBeRemoved(() => screen.queryByText(/^Checking what/), { timeout: 30_000 });
+  await previewed();
   await confirm('Bring phones back on VMware');
   expect(orders()).toMatchObject([
     { input: { request: { to: { kind: 'vmware', host: 'esxi-1', name: undefined } } } },

@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { act, cleanup, fireEvent, screen, waitForElementToBeRemoved } from '@testing-library/react';
+import { act, cleanup, fireEvent, screen } from '@testing-library/react';
 import { useState } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
@@ -7,6 +7,7 @@ import { restorePoints } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
+import { holdTimers, previewed } from '../../../testing/steps.ts';
 import { RestoreDialog } from './RestoreDialog.tsx';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -33,8 +34,6 @@ const open = async (isEmbedded: boolean, isGone = false, point = latest) => {
   const shown = await act(() => renderConsole(dialog, healthy(), { 'backups.ask': () => ({ id: 'task' }) }));
   return { ...shown, close };
 };
-const previewed = () =>
-  waitForElementToBeRemoved(() => screen.queryByText(/^Checking what/), { timeout: 30_000 });
 const chooseImages = () => act(async () => fireEvent.click(screen.getByLabelText('Disk images only')));
 const write = () =>
   act(async () => fireEvent.click(screen.getByRole('button', { name: 'Write disk images' })));
@@ -48,6 +47,7 @@ it('proposes a new VM that does not start, since that changes nothing', async ()
 });
 
 it('rolls a VM back if the admin selected that', async () => {
+  holdTimers();
   const { bridge } = await open(false);
   await act(async () => fireEvent.click(screen.getByLabelText('Roll back erp-db')));
   await previewed();

@@ -6,6 +6,7 @@ import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { backedUp, restorePoints } from '../../../testing/fixtures/backups.ts';
 import { backedUpHostDown, outdatedCopies } from '../../../testing/fixtures/copies.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
+import { holdTimers, previewed } from '../../../testing/steps.ts';
 import { PointsScreen } from './PointsScreen.tsx';
 
 vi.setConfig({ testTimeout: 60_000 });
@@ -71,6 +72,7 @@ it.each([
   ['the VM of a dead host', backedUpHostDown, 'old-wiki', 'Bring old-wiki back', 'kvm1'],
   ['the VM, not its outdated copy', withoutJobs, 'web-1', 'Roll back web-1', 'kvm2'],
 ])('restores %s, and only after the preview', async (_, snapshot, vm, label, node) => {
+  holdTimers();
   const { bridge } = await act(() =>
     renderConsole(<Shown uuid={`uuid-${vm}`} />, snapshot(), {
       'backups.points': () => restorePoints(),
@@ -82,7 +84,8 @@ it.each([
   fireEvent.click(screen.getByLabelText(label));
   const button = screen.getByRole<HTMLButtonElement>('button', { name: label });
   expect(button.disabled).toBe(true);
-  await screen.findByText('That copy becomes outdated.', {}, { timeout: 30_000 });
+  await previewed();
+  expect(screen.getByText('That copy becomes outdated.')).toBeTruthy();
   await act(async () => fireEvent.click(button));
   expect(bridge.calls.find(({ name }) => name === 'backups.ask')?.input).toMatchObject({
     node,
