@@ -30,7 +30,7 @@ interface LoadChartsProps {
 export function LoadCharts({ subject, cpuMax, memoryMax, memoryWithSpare, marks }: LoadChartsProps) {
   const [span, setSpan] = useState<LoadSpan>('hour');
   const { samples, error } = useLoadHistory(subject, span);
-  const now = Math.ceil(useNow() / stepMs) * stepMs;
+  const now = useNow(stepMs) + stepMs;
   const points = chartPoints(samples, span, now);
   const from = now - loadSpanMs[span].covers;
   const last = samples.at(-1);

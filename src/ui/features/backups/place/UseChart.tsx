@@ -11,7 +11,7 @@ const words = texts.repositories;
 /** How full a repository was, and how full it will be. Empty until it has been watched for some days. */
 export function UseChart({ repository }: { repository: Repository }) {
   // The picture changes by the day.
-  const points = curveOf(repository, Math.floor(useNow() / hourMs) * hourMs);
+  const points = curveOf(repository, useNow(hourMs));
   const [first, last] = [points[0], points.at(-1)];
   const { name, size: capacity } = repository;
   if (first === undefined || last === undefined || capacity === undefined) return null;

@@ -1,5 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
+import { minuteMs } from '../../../../util/units.ts';
 import { ActionMenu } from '../../../components/ActionMenu.tsx';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
 import { useNow } from '../../../components/time/clock.ts';
@@ -30,7 +31,7 @@ interface PointButtonsProps {
 }
 
 export function PointButtons({ point, actions, isProminent = false }: PointButtonsProps) {
-  const moment = momentWord(point.at, useNow());
+  const moment = momentWord(point.at, useNow(minuteMs));
   return (
     <div className="mm-cell-actions">
       <Button

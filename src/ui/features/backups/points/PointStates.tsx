@@ -1,5 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import type { BootReport, PointView } from '../../../../contract/backups/backupWork.ts';
+import { minuteMs } from '../../../../util/units.ts';
 import { Status, type Tone } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
@@ -30,7 +31,7 @@ interface BootStateProps {
 
 /** Whether a restore point boots. Empty if that was not tested. */
 export function BootState({ point, showScreen }: BootStateProps) {
-  const now = useNow();
+  const now = useNow(minuteMs);
   if (point.boot === undefined) return null;
   const { outcome, at } = point.boot;
   return (

@@ -9,6 +9,7 @@ import { type BackupRow, retentionOf, selectBackups, type TaskRow } from '../../
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { responsibleInstance } from '../../../../health/site/vms.ts';
 import { type ClusterVmware, selectVmware } from '../../../../health/site/vmware.ts';
+import { minuteMs } from '../../../../util/units.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
@@ -151,7 +152,7 @@ function Points(props: PointsProps) {
     props;
   const { points, error, again } = read;
   const call = useCall();
-  const now = useNow();
+  const now = useNow(minuteMs);
   const [open, setOpen] = useState<Open>(null);
   const [view, setView] = useState<PointsView>({ kind: 'timeLine', point: null });
   /** An open dialog keeps asking this host, also while another one could be asked: it would begin again. */

@@ -1,6 +1,7 @@
 import { Td, Tr } from '@patternfly/react-table';
 import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { lockText } from '../../../../contract/backups/vault.ts';
+import { minuteMs } from '../../../../util/units.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
@@ -51,7 +52,7 @@ export function PointsTable({ label, slots, actions }: PointsTableProps) {
 }
 
 function UnusableLine({ slot, remove }: { slot: Slot; remove: PointActions['remove'] }) {
-  const moment = momentWord(slot.at, useNow());
+  const moment = momentWord(slot.at, useNow(minuteMs));
   return (
     <Tr>
       <Td dataLabel={columns.taken}>
@@ -69,7 +70,7 @@ function UnusableLine({ slot, remove }: { slot: Slot; remove: PointActions['remo
 }
 
 function PointLine({ point, actions }: { point: PointView; actions: PointActions }) {
-  const now = useNow();
+  const now = useNow(minuteMs);
   const { at, host, kept, usedBy, disks, stored, consistency } = point;
   const readAll = disks.find((disk) => disk.readAll !== undefined)?.readAll;
   return (

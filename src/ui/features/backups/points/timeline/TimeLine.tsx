@@ -1,6 +1,7 @@
 import { differenceInDays, format } from 'date-fns';
 import type { SVGProps } from 'react';
 import type { Retention } from '../../../../../contract/backups/backup.ts';
+import { minuteMs } from '../../../../../util/units.ts';
 import { formatBytes } from '../../../../../util/words.ts';
 import { useNow } from '../../../../components/time/clock.ts';
 import { momentWord } from '../../../../components/time/moment.ts';
@@ -29,7 +30,7 @@ interface TimeLineProps {
  * the mouse or the arrow keys, however many there are.
  */
 export function TimeLine({ slots, retention, chosen, choose }: TimeLineProps) {
-  const now = useNow();
+  const now = useNow(minuteMs);
   const lanes = lanesOf(slots, retention);
   const width = { maxWidth: `calc(${slots.length} * ${widestSlot})` };
   const drawing = { viewBox: `0 0 ${slots.length} 1`, preserveAspectRatio: 'none', style: width };
