@@ -46,8 +46,8 @@ const repositoryPackages = (release: Release): string[] => [
   ...fencePackages[release],
   ...otherBackups[release],
   ...['ipmitool', 'resource-agents', 'nodejs', 'crmsh', 'chrony', 'nftables', 'jq', 'python3', 'watchdog'],
-  ...['psmisc', 'xfsprogs'],
-  ...(release === '13' ? ['corosync-qdevice', 'corosync-qnetd'] : ['swtpm', 'swtpm-tools']),
+  ...['psmisc', 'xfsprogs', 'swtpm', 'swtpm-tools'],
+  ...(release === '13' ? ['corosync-qdevice', 'corosync-qnetd'] : []),
 ];
 
 export const mirror = 'http://deb.debian.org';
