@@ -16,6 +16,8 @@ function compare(
   if (kindOf(now) !== kindOf(then)) return [`${path} was ${kindOf(then)}, and is ${kindOf(now)}`];
   if (typeof then !== 'object' || then === null)
     return isSame(now, then) ? [] : [`${path} was ${JSON.stringify(then)}, and is ${JSON.stringify(now)}`];
+  // UEFI variables take half a megabyte, and comparing them byte by byte takes seconds.
+  if (then instanceof Buffer && now instanceof Buffer && then.equals(now)) return [];
   return Object.entries(then).flatMap(([name, value]) =>
     compare((now as Record<string, unknown>)[name], value, `${path}.${name}`, isSame),
   );

@@ -58,10 +58,16 @@ export const backupSuites: readonly LongSuite[] = [
   },
   {
     name: 'backup-releases',
-    needs: ['lab'],
-    runs: [lab('backupReleases')],
+    needs: ['system', 'lab'],
+    runs: [lab('backupReleases', 'released')],
     minutes: 10,
-    guards: ['src/host/backup/targets/remote', 'src/host/backup/targets/repository', 'test/lab/chains'],
+    guards: [
+      'src/host/backup/targets/remote',
+      'src/host/backup/targets/repository',
+      'src/host/api/cli',
+      'test/lab/chains',
+      'test/released/make/samples',
+    ],
   },
   {
     name: 'vault',

@@ -12,7 +12,7 @@ import { writeStored } from '../util/storedFile.ts';
 import { patienceMs } from './failedAutostarts.ts';
 
 /** UUIDs. `missed`: ran before this boot, and have neither run nor been reported since. */
-const schema = z.object({
+export const lastRunningSchema = z.object({
   format: z.literal(1),
   bootId: z.string(),
   running: z.array(z.string()),
@@ -26,12 +26,12 @@ const schema = z.object({
 export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => number): () => Promise<void> {
   const path = join(host.paths.state, 'last-running.json');
   const since = host.clock.elapsed();
-  let saved: z.infer<typeof schema> | undefined;
+  let saved: z.infer<typeof lastRunningSchema> | undefined;
   let isWritten = true;
   let listedAfter: number | undefined;
-  const atStart = async (): Promise<z.infer<typeof schema>> => {
+  const atStart = async (): Promise<z.infer<typeof lastRunningSchema>> => {
     const { bootId } = await host.machine.identity();
-    const before = await readJsonIfExists(path, schema);
+    const before = await readJsonIfExists(path, lastRunningSchema);
     if (before?.bootId === bootId) return before;
     return {
       format: 1,
@@ -64,7 +64,7 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
       notifyInBackground(host, { kind: 'vms-down', title, lines: [remedy] });
       await noteEvent(host, { kind: 'vm-power', severity: 'warning', host: self, text: title });
     }
-    await writeStored(path, schema, next);
+    await writeStored(path, lastRunningSchema, next);
     isWritten = true;
   };
 }

@@ -15,7 +15,7 @@ import { surveyHost } from './ownSurvey.ts';
  * cluster engine keeps. This takes seconds, and each change makes all hosts read the engine's state again. So ask this
  * way only hosts that do not answer a call, and all of them with one question.
  */
-const questionSchema = z.object({ hosts: z.array(z.string()), vms: z.array(z.string()) });
+export const questionSchema = z.object({ hosts: z.array(z.string()), vms: z.array(z.string()) });
 const questionPrefix = 'question-';
 /** Begins with the name of the question, so that all of them can be removed in one change. */
 const answerNameOf = (question: string, host: string): string => `${question}.${host}`;

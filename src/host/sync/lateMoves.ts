@@ -14,7 +14,7 @@ type Change = (moved: readonly MovedVm[]) => readonly MovedVm[];
 const lateSchema = z.array(movedVmSchema);
 const pathOf = (host: Host): string => join(host.paths.state, 'late-moves.json');
 
-const readLate = async (host: Host): Promise<MovedVm[]> =>
+export const readLate = async (host: Host): Promise<MovedVm[]> =>
   (await readJsonIfExists(pathOf(host), lateSchema)) ?? [];
 
 async function writeLate(host: Host, moved: readonly MovedVm[]): Promise<void> {

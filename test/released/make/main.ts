@@ -97,7 +97,9 @@ rmSync(unfinished, { recursive: true, force: true });
 try {
   await make(before, work, unfinished);
   renameSync(unfinished, folder);
-  console.log(`Made ${folder}. Test it: npx vitest run test/released`);
+  console.log(
+    `Made ${folder}. Now run: npm run release:samples -- ${version} && npx vitest run test/released`,
+  );
 } finally {
   for (const path of [work, unfinished]) rmSync(path, { recursive: true, force: true });
 }

@@ -29,7 +29,7 @@ export const readMetrics = async (host: Host, readers = sectionReaders(host)): P
   metricsOf(await readHealth(host, { read: statusReader(host, readers) }));
 
 /** Undefined if the agent keeps no file. */
-async function chosenFolder(host: Host): Promise<string | undefined> {
+export async function chosenFolder(host: Host): Promise<string | undefined> {
   const text = await readIfExists(settingPath(host));
   if (text === undefined) return undefined;
   const found = readStored(parseJson(text), settingSchema);

@@ -10,7 +10,7 @@ import { mkdir } from '../../util/files.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { writeStored } from '../../util/storedFile.ts';
 
-const journalSchema = z.object({
+export const journalSchema = z.object({
   tasks: z.array(backupTaskSchema),
   ended: z.array(backupTaskSchema).optional(),
 });

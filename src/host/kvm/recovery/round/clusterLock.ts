@@ -4,7 +4,7 @@ import type { Clock } from '../../../ports/clock.ts';
 import type { ClusterEngine } from '../../../ports/clusterEngine.ts';
 
 const documentName = 'failover-lock';
-const lockSchema = z.object({
+export const lockSchema = z.object({
   owner: z.string(),
   id: z.string(),
   homes: z.array(z.string()),

@@ -1,0 +1,85 @@
+import { hostSurveySchema } from '../../../../src/contract/host-api/survey.ts';
+import { readBackupSettings } from '../../../../src/host/backup/schedule/settings.ts';
+import { readVaultSettings } from '../../../../src/host/backup/targets/vault/settings.ts';
+import { unsentRecord } from '../../../../src/host/disk-copies/unsentRecords.ts';
+import { drillOf } from '../../../../src/host/history/drillMark.ts';
+import { type Host } from '../../../../src/host/host.ts';
+import { lockSchema } from '../../../../src/host/kvm/recovery/round/clusterLock.ts';
+import { unseal } from '../../../../src/host/notify/seal.ts';
+import { readChannels } from '../../../../src/host/notify/settings.ts';
+import { readAcknowledged } from '../../../../src/host/policy/acknowledged.ts';
+import { readFenceTested, readMaintenance } from '../../../../src/host/policy/notes.ts';
+import { readPolicy } from '../../../../src/host/policy/policy.ts';
+import { readDiskNote } from '../../../../src/host/quorum-disk/diskNote.ts';
+import { alarmedHosts } from '../../../../src/host/recovery/alarm.ts';
+import { replicaDocument } from '../../../../src/host/replicas/settings.ts';
+import { questionSchema } from '../../../../src/host/survey/throughEngine.ts';
+import { heldAutostarts } from '../../../../src/host/vmware/hosts/autostart.ts';
+import { pendingRestarts } from '../../../../src/host/vmware/hosts/restarts.ts';
+import { kvmMoves, vmwareSettings } from '../../../../src/host/vmware/hosts/settings.ts';
+import { boardOf } from '../../../../src/host/vmware/recovery/bmc.ts';
+import { failoverOrders } from '../../../../src/host/vmware/recovery/orders.ts';
+import { bySchema, type Json, type NoReader, type Reader, type Sample, whole } from '../sample.ts';
+
+export const decrypted = async (host: Host, text: string): Promise<unknown> =>
+  JSON.parse(unseal(text, await host.clusterKey()) ?? '');
+
+/** Returns the host or the revision that the name of a document ends with. */
+const suffixOf = ({ stem }: Sample): string => stem.slice(stem.indexOf('-') + 1);
+
+/** Readers take the highest revision, and a moment may also have the one before it. */
+const aloneIn = ({ host, names: [, name = ''], text }: Sample): Host => ({
+  ...host,
+  engine: {
+    ...host.engine,
+    documents: async (prefix) => new Map(name.startsWith(prefix) ? [[name, text]] : []),
+  },
+});
+
+const shared = (document: { read(engine: Host['engine']): unknown }): Reader =>
+  whole((sample) => document.read(aloneIn(sample).engine));
+
+export const documentReaders = {
+  acknowledged: whole((sample) => readAcknowledged(aloneIn(sample))),
+  alarm: async (sample) => [[...(await alarmedHosts(aloneIn(sample)))], [suffixOf(sample)]],
+  backupSettings: whole((sample) => readBackupSettings(aloneIn(sample))),
+  diskNote: whole(async (sample) => {
+    const note = await readDiskNote(aloneIn(sample).engine, suffixOf(sample));
+    return note && { ...note, definitions: Buffer.from(note.definitions.join(''), 'hex').toString('base64') };
+  }),
+  drill: whole((sample) => drillOf(sample.host.engine, [suffixOf(sample)], sample.moment.at)),
+  esxiAutostart: shared(heldAutostarts),
+  esxiBoards: async (sample) => [
+    await Promise.all(sample.json.sealed.map(([name]: Json) => boardOf(aloneIn(sample), name))),
+    await Promise.all(sample.json.sealed.map(([, text]: Json) => decrypted(sample.host, text))),
+  ],
+  esxiOrders: shared(failoverOrders),
+  failoverLock: bySchema(lockSchema),
+  fenceTested: whole(({ host }) => readFenceTested(host)),
+  reportedGap: { readBy: 'nobody, since only its name counts' },
+  sentSummary: { readBy: 'nobody, since only its name counts' },
+  kvmMoves: shared(kvmMoves),
+  maintenance: whole(async (sample) => (await readMaintenance(sample.host))[suffixOf(sample)]),
+  notifications: async (sample) => [
+    await readChannels(aloneIn(sample)),
+    await decrypted(sample.host, sample.text),
+  ],
+  policy: whole((sample) => readPolicy(aloneIn(sample))),
+  question: whole(({ names, json }) =>
+    (names[1]?.includes('.') ? hostSurveySchema : questionSchema).parse(json),
+  ),
+  replicaSettings: shared(replicaDocument),
+  vmwareRestarts: shared(pendingRestarts),
+  unsentRunRecords: async (sample) => {
+    const homes = Object.entries<Json>(sample.json.homes);
+    const read = homes.map(([home, kept]) =>
+      unsentRecord(aloneIn(sample), home, { ...kept, number: kept.number - 1 }),
+    );
+    return [await Promise.all(read), homes.map(([, { signed }]): unknown => signed)];
+  },
+  vaultSettings: async (sample) => [
+    await Promise.all(sample.json.vaults.map(({ name }: Json) => readVaultSettings(aloneIn(sample), name))),
+    await Promise.all(sample.json.vaults.map(({ sealed }: Json) => decrypted(sample.host, sealed))),
+  ],
+  vmwareSettings: shared(vmwareSettings),
+} satisfies Record<string, Reader | NoReader>;
