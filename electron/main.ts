@@ -11,7 +11,6 @@ import {
   session,
   shell,
 } from 'electron';
-import pino from 'pino';
 import { z } from 'zod';
 import { settingsSchema } from '../src/contract/console-api/inventory.ts';
 import { printable } from '../src/contract/printable.ts';
@@ -30,6 +29,7 @@ import { makeShellFolder } from './shell/shellFolder.ts';
 import { startFailure } from './shell/startFailure.ts';
 import { REPORT_SWITCH, startReports } from './shell/startReport.ts';
 import { openWindow } from './shell/window.ts';
+import { consoleLogger } from './web/consoleLogger.ts';
 import { loadStaticFiles } from './web/staticFiles.ts';
 
 /** Set by the build. True only under `electron-vite dev`, so a release can never load another page. */
@@ -42,10 +42,7 @@ const appFolder = fileURLToPath(new URL('../..', import.meta.url));
 const dataFolder = defaultDataFolder();
 const devServer = __DEVELOPMENT__ ? process.env.ELECTRON_RENDERER_URL : undefined;
 const page = ownPage(devServer);
-const logger = pino(
-  { name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn', hooks: { streamWrite: printable } },
-  process.stderr,
-);
+const logger = consoleLogger(process.stderr);
 // The terminal may be gone, and Electron shows every uncaught error in a dialog that blocks the core.
 process.stderr.on('error', () => undefined);
 const isWatched = app.commandLine.hasSwitch(REPORT_SWITCH);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import pino, { type Logger } from 'pino';
+import type { Logger } from 'pino';
 import { z } from 'zod';
 import { toErrorInfo } from '../../src/contract/errors.ts';
 import { printable } from '../../src/contract/printable.ts';
@@ -18,6 +18,7 @@ import { keepAddress } from './addressFile.ts';
 import { askPassphrase } from './askPassphrase.ts';
 import { showInBrowser } from './browser.ts';
 import { chooseBrowser, nextBrowser } from './chooseBrowser.ts';
+import { consoleLogger } from './consoleLogger.ts';
 import { logStream } from './logStream.ts';
 import { type Arguments, webCommand } from './options.ts';
 import { startWebShell, type WebShell } from './webShell.ts';
@@ -41,10 +42,7 @@ async function openStorage({ passphrase }: Arguments): Promise<SecretStorage> {
 
 async function main(): Promise<void> {
   const chosen = webCommand().parse().opts<Arguments>();
-  const logger = pino(
-    { name: 'minime', level: process.env.MINIME_LOG_LEVEL ?? 'warn', hooks: { streamWrite: printable } },
-    logStream(),
-  );
+  const logger = consoleLogger(logStream());
   const { version } = z
     .object({ version: z.string() })
     .parse(JSON.parse(readFileSync(join(projectFolder, 'package.json'), 'utf8')));

@@ -1,22 +1,27 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { ZodType } from 'zod';
 import { sharedDiskSchema } from '../../src/contract/backups/backupDisk.ts';
 import { backupTaskSchema } from '../../src/contract/backups/backupStatus.ts';
+import { bootReportSchema } from '../../src/contract/backups/backupWork.ts';
+import { listingSchema, volumeSchema } from '../../src/contract/backups/pointFiles.ts';
 import { failoverRecordSchema } from '../../src/contract/cluster/failover.ts';
 import { notificationKinds, type WebhookForm } from '../../src/contract/cluster/notifications.ts';
 import { hostStatusSchema, syncReportSchema } from '../../src/contract/host-api/hostState.ts';
+import { printListing } from '../../src/host/api/cli/backup/filesCommand.ts';
 import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
 import { begunMessage, endedMessage, testMessage, webhookOf } from '../../src/host/notify/message.ts';
 import { postOf } from '../../src/host/notify/webhookForms.ts';
 import { csvExports } from './csvExports.ts';
+import { effects } from './effects.ts';
+import { FixtureFolder } from './fixtureFolder.ts';
+import { recordings } from './formats/recording.ts';
 import { helpOf, offeredBy } from './help.ts';
 import { lost, lostFields } from './lost.ts';
 import { Program } from './program.ts';
 import { Release } from './release.ts';
-import { productSources } from './sources.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'minime-offered-'));
 let program: Program;
@@ -39,13 +44,39 @@ const schemas: Record<string, ZodType> = {
   sync: syncReportSchema,
   'backup-cancel': backupTaskSchema,
   'backup-tasks': backupTaskSchema,
+  'backup-test-boot': bootReportSchema,
   'backup-disks': sharedDiskSchema,
 };
 
-const fieldsOf = (value: unknown): string[] =>
-  typeof value !== 'object' || value === null
-    ? []
-    : Object.entries(value).flatMap(([name, inner]) => [name, ...fieldsOf(inner)]);
+/** `test/lab/released.lab.test.ts` runs these commands on real hosts, and compares their output with all samples. */
+const runInLab = [...recordings('host'), ...recordings('cluster')].flatMap(({ outputs }) =>
+  Object.keys(outputs),
+);
+const listings: Record<string, string | undefined> = {
+  'backup-files-volumes': undefined,
+  'backup-files-folder': '/dev/vdb',
+};
+
+test.each(Object.entries(listings))('vmcl still prints all of %s.json', async (name, path) => {
+  const samples = new FixtureFolder(join(import.meta.dirname, '0.1.0/json'));
+  // Only libguestfs can look into a disk, so this stands for what it found.
+  const files = {
+    volumes: volumeSchema.array().parse(samples.json('backup-files-volumes.json').volumes),
+    list: async () => listingSchema.parse(samples.json('backup-files-folder.json')),
+  };
+  const lines: string[] = [];
+  await printListing(files as never, path, true, (line) => void lines.push(line));
+  expect(lost(JSON.parse(lines.join('')), samples.json(`${name}.json`))).toEqual([]);
+});
+
+test.each([...new Set(Release.all().flatMap(({ facts }) => facts.namedInSources))])(
+  '%s still has its effect',
+  async (name) => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    expect(effects, 'Add a test of it to effects.ts').toHaveProperty([name]);
+    await effects[name]?.(program);
+  },
+);
 
 describe.each(Release.all())('what $version offered', (release) => {
   const { facts } = release;
@@ -79,13 +110,6 @@ describe.each(Release.all())('what $version offered', (release) => {
     expect(notificationKinds).toEqual(expect.arrayContaining(facts.webhookKinds));
   });
 
-  test('variables and start flags are still read', () => {
-    const sources = productSources();
-    const isRead = (word: string) =>
-      sources.some(({ text }) => new RegExp(`[.']${word}(?![\\w-])`).test(text));
-    expect(facts.namedInSources.filter((word) => !isRead(word))).toEqual([]);
-  });
-
   // These commands need a cluster. The others run again in `commands.system.test.ts`.
   const samples = release
     .lines('json/commands.tsv')
@@ -98,12 +122,10 @@ describe.each(Release.all())('what $version offered', (release) => {
     expect(lost(parsed, stored)).toEqual([]);
   });
 
-  test('the program still names the fields of the other JSON samples', () => {
-    const words = new Set(program.text.match(/[A-Za-z]\w*/g));
-    const fields = samples
-      .filter((name) => !(name in schemas))
-      .flatMap((name) => fieldsOf(release.json(`json/${name}.json`)));
-    expect(fields.filter((field) => /^[a-z]+$/i.test(field) && !words.has(field))).toEqual([]);
+  test('the commands of the other JSON samples run again in the lab', () => {
+    expect(
+      samples.filter((name) => !(name in schemas || name in listings || runInLab.includes(name))),
+    ).toEqual([]);
   });
 
   test.each([

@@ -37,7 +37,12 @@ export function addFilesCommand(backup: Command, context: BackupContext): void {
         try {
           if (flags.get === true) await write(files, path, terminal.output, signal);
           else
-            await list(files, path, flags.json === true, (text) => void terminal.output.write(`${text}\n`));
+            await printListing(
+              files,
+              path,
+              flags.json === true,
+              (text) => void terminal.output.write(`${text}\n`),
+            );
         } finally {
           await files.close();
         }
@@ -46,7 +51,7 @@ export function addFilesCommand(backup: Command, context: BackupContext): void {
     });
 }
 
-async function list(
+export async function printListing(
   files: PointFiles,
   path: string | undefined,
   json: boolean,
