@@ -1,7 +1,11 @@
-import { test } from 'vitest';
-import { recordEmbedded } from '../make/samples/embeddedRun.ts';
+import { beforeAll, test } from 'vitest';
+import { stories } from '../make/samples/embeddedRun.ts';
+import { SiteRecorder } from '../make/samples/siteRecorder.ts';
 import { expectAsReleased } from './compareRun.ts';
 
-test('embedded hosts store only listed formats, and print all JSON fields of the releases', async () => {
-  expectAsReleased('embedded', await recordEmbedded());
+const recorder = new SiteRecorder();
+for (const story of stories) beforeAll(() => story(recorder));
+
+test('embedded hosts store only listed formats, and print all JSON fields of the releases', () => {
+  expectAsReleased('embedded', recorder.recording);
 });

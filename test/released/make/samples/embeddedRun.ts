@@ -17,12 +17,15 @@ const localWeb = { name: 'web', host: 'n3', local: true, autostart: true };
 const wish = { name: 'web', intervalS: 300, mostLossS: 900 };
 const by = 'admin';
 
+// Virtual time does not wait for a module to load.
+await import('../../../../src/host/backup/worker/replicaWorkers.ts');
+
+export const stories = [failover, rivalCopies, replicas, vmware, singleHost];
+
 /** Takes embedded hosts through the work and the troubles during which they store something. Time is virtual. */
 export async function recordEmbedded(): Promise<Recording> {
-  // Virtual time does not wait for a module to load.
-  await import('../../../../src/host/backup/worker/replicaWorkers.ts');
   const recorder = new SiteRecorder();
-  for (const story of [failover, rivalCopies, replicas, vmware, singleHost]) await story(recorder);
+  for (const story of stories) await story(recorder);
   return recorder.recording;
 }
 
