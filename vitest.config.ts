@@ -1,6 +1,5 @@
 import { defineConfig } from 'vitest/config';
 import { isAboutAbandonedFile } from './src/embedded/files/abandonedFiles.ts';
-import { boundImports } from './test/support/boundImports.ts';
 import { engineFlags } from './test/support/engineFlags.ts';
 import { TestOrder } from './test/support/order.ts';
 import { pageTimeoutMs } from './test/support/pageTimeout.ts';
@@ -29,7 +28,6 @@ export default defineConfig({
       !(isAboutAbandonedFile(error) && /minime-(vmware|embedded|esxi|site)-/.test(error.message)),
     projects: [
       {
-        plugins: [boundImports],
         test: {
           name: 'unit',
           execArgv: engineFlags,
