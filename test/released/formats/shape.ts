@@ -7,6 +7,7 @@ const isData = /[^a-z\d]|^[ne]\d$|^[\da-f]{8}$/i;
  */
 export function shapeOf(value: unknown, path = ''): string[] {
   if (value === null) return [];
+  if (value instanceof Buffer) return value.length === 0 ? [] : [`${path}: bytes`];
   if (typeof value !== 'object') return [`${path}: ${typeof value}`];
   const stepTo = (key: string): string => (Array.isArray(value) || isData.test(key) ? '[]' : `.${key}`);
   return [...new Set(Object.entries(value).flatMap(([key, inner]) => shapeOf(inner, path + stepTo(key))))];
