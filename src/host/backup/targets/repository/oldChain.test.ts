@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import type { Manifest } from './points/manifest.ts';
+import { expired } from './retention.ts';
+
+it('a chain expires whole once a new one has begun', () => {
+  const nameOf = (day: number): string => `2026-12-0${day}T02-00-00Z`;
+  const points = [null, nameOf(1), null, nameOf(3)].map((parent, index) => ({
+    kept: false,
+    manifest: { name: nameOf(index + 1), number: index + 1, disks: [{ image: { parent } }] } as Manifest,
+  }));
+  const old = expired(points, { last: 1, days: 0, weeks: 0, months: 0, years: 0 }, 'UTC');
+  expect(old.map(({ manifest }) => manifest.number)).toEqual([2, 1]);
+});
