@@ -1,0 +1,26 @@
+import type { Mutation } from '../mutation.ts';
+import { allIsWell } from './allIsWell.ts';
+import { esxiFailover } from './esxiFailover.ts';
+import { kvmFailover } from './kvmFailover.ts';
+import { locks } from './locks.ts';
+import { pointDeletions } from './pointDeletions.ts';
+import { protection } from './protection.ts';
+import { recordOfCopies } from './recordOfCopies.ts';
+import { replicas } from './replicas.ts';
+import { starts } from './starts.ts';
+import { verification } from './verification.ts';
+import { vmDeletions } from './vmDeletions.ts';
+
+export const mutations: Mutation[] = [
+  ...recordOfCopies,
+  ...kvmFailover,
+  ...replicas,
+  ...esxiFailover,
+  ...starts,
+  ...pointDeletions,
+  ...vmDeletions,
+  ...protection,
+  ...verification,
+  ...locks,
+  ...allIsWell,
+];

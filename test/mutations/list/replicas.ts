@@ -1,0 +1,247 @@
+import type { Mutation } from '../mutation.ts';
+
+/** These changes remove the guards of pledges, copied quorum disks and replicas. */
+export const replicas: Mutation[] = [
+  {
+    name: 'pledge-heard',
+    promise: 'Without a pledge, a failover waits for an admin.',
+    file: 'src/host/survey/pledges.ts',
+    from: 'if (!needsPledges(await host.config())) return [];',
+    to: 'if (true) return [];',
+    caughtBy: {
+      file: 'src/host/survey/pledges.test.ts',
+      name: 'the VMs of a host that has never pledged wait for an admin',
+    },
+  },
+  {
+    name: 'pledge-missing',
+    promise: 'A host that has never pledged counts as one that nothing resets.',
+    file: 'src/host/survey/pledges.ts',
+    from: '{ at: 0, vms: 1, canBeFenced: false }',
+    to: '{ at: 0, vms: 1, canBeFenced: true }',
+    caughtBy: {
+      file: 'src/host/survey/pledges.test.ts',
+      name: 'the VMs of a host that has never pledged wait for an admin',
+    },
+  },
+  {
+    name: 'pledge-late',
+    promise: 'A pledge that arrives late does not replace a newer one.',
+    file: 'src/host/survey/pledges.ts',
+    from: 'pledge.at <= at',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/survey/pledges.test.ts',
+      name: 'a pledge that arrives after it was taken back does not count',
+    },
+  },
+  {
+    name: 'pledge-kept',
+    promise: 'A host that could not keep its pledge starts no replicated VM.',
+    file: 'src/host/copies/gate.ts',
+    from: 'await mustKeepPledge(host, vm.name)',
+    to: 'undefined',
+    caughtBy: {
+      file: 'src/host/survey/pledges.test.ts',
+      name: 'a host starts a VM that may have a replica only while SBD would reset it',
+    },
+  },
+  {
+    name: 'pledge-withdrawn',
+    promise: 'Pacemaker stops only after a majority knows that the pledge has ended.',
+    file: 'src/host/disk-copies/pledging.ts',
+    from: '2 * told.length > hosts.length',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/survey/pledges.test.ts',
+      name: 'a host keeps taking its pledge back until a majority has heard that',
+    },
+  },
+  {
+    name: 'pledge-without-quorum',
+    promise: 'A host pledges only after it has had quorum under SBD.',
+    file: 'src/host/disk-copies/pledging.ts',
+    from: 'return { canBeFenced: false, vms: await runningVms(host) };',
+    to: 'return { canBeFenced: true, vms: 1 };',
+    caughtBy: {
+      file: 'src/host/survey/pledges.test.ts',
+      name: 'a host does not pledge before it has had quorum, because SBD would spare it',
+    },
+  },
+  {
+    name: 'earlier-holder',
+    promise: 'An earlier holder of a copied quorum disk is refused.',
+    file: 'src/host/disk-copies/diskCopyStore.ts',
+    from: 'isHigher(own?.promised ?? noBallot, sent.promised)',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/disk-copies/holders.test.ts',
+      name: 'an earlier holder can no longer change a quorum disk',
+    },
+  },
+  {
+    name: 'latest-quorum-disk',
+    promise: 'A mount takes the latest copy of a quorum disk.',
+    file: 'src/host/disk-copies/copiedDisks.ts',
+    from: 'isLaterContent(each, latest)',
+    to: 'latest === undefined',
+    caughtBy: {
+      file: 'src/host/disk-copies/holders.test.ts',
+      name: 'a new holder gets the last change, whichever host has missed it',
+    },
+  },
+  {
+    name: 'quorum-disk-minority',
+    promise: 'A change of a quorum disk counts only on a majority.',
+    file: 'src/host/disk-copies/copiedDisks.ts',
+    from: 'if (isMajority(asked)) return',
+    to: 'if (true) return',
+    caughtBy: {
+      file: 'src/host/disk-copies/holders.test.ts',
+      name: 'an earlier holder can no longer change a quorum disk',
+    },
+  },
+  {
+    name: 'quorum-disk-missed-partner',
+    promise: 'One of two hosts mounts no quorum disk that may be old.',
+    file: 'src/host/disk-copies/copiedDisks.ts',
+    from: 'isMajority(asked) && (await hasMissedPartner(host, asked))',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/copiedDisks.test.ts',
+      name: 'a host that cannot fetch what it has missed does not fail over by an old record',
+    },
+  },
+  {
+    name: 'loss-limit',
+    promise: 'No replica starts by itself beyond its limit of loss.',
+    file: 'src/host/replicas/loss.ts',
+    from: 'lossS > mostLossS',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/loss.test.ts',
+      name: 'a replica may start up to its limit of loss, and not beyond it',
+    },
+  },
+  {
+    name: 'incomplete-replica',
+    promise: 'An incomplete replica does not start.',
+    file: 'src/host/replicas/loss.ts',
+    from: '!held.isReady',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/loss.test.ts',
+      name: 'a replica that is not complete has no loss that an admin could accept',
+    },
+  },
+  {
+    name: 'replica-generation',
+    promise: 'A replica of an earlier generation does not start.',
+    file: 'src/host/replicas/loss.ts',
+    from: 'generationIn(copies.get(uuid)) !== held.generation',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/loss.test.ts',
+      name: 'a replica that is from before a restore has no loss that an admin could accept',
+    },
+  },
+  {
+    name: 'loss-after-shutdown',
+    promise: 'A clean shutdown of a host loses no writes.',
+    file: 'src/host/replicas/loss.ts',
+    from: 'fate?.record?.shutdown?.stoppedAt !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/loss.test.ts',
+      name: 'after a clean shutdown, a replica that lacks its snapshots waits',
+    },
+  },
+  {
+    name: 'loss-after-unproved-fencing',
+    promise: 'The loss counts until now if the host may have outlived its fencing.',
+    file: 'src/host/replicas/loss.ts',
+    from: '&& isProved &&',
+    to: '&& true &&',
+    caughtBy: {
+      file: 'src/host/replicas/loss.test.ts',
+      name: 'the loss counts until now if SBD did not run',
+    },
+  },
+  {
+    name: 'accepted-loss',
+    promise: 'A replica loses no more than the admin has accepted.',
+    file: 'src/host/vm-start/takeReplica.ts',
+    from: 'obstacle !== undefined && lossS > acceptedS',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'a replica is not taken if it would lose more than the admin has accepted',
+    },
+  },
+  {
+    name: 'replica-source-lives',
+    promise: 'A replica starts only if its source is confirmed to be off.',
+    file: 'src/host/vm-start/takeReplica.ts',
+    from: 'runsNothing(fate)',
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/replicas.test.ts',
+      name: 'a replica that is too old is named beforehand, and starts only on the word of an admin',
+    },
+  },
+  {
+    name: 'replica-of-rivals',
+    promise: 'No replica starts while two copies claim to be the VM.',
+    file: 'src/host/vm-start/takeReplica.ts',
+    from: '(entry?.rivals.length ?? 0) > 0',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'a replica is not offered while two copies claim to be the VM',
+    },
+  },
+  {
+    name: 'replica-beside-esxi-vm',
+    promise: 'A replica does not start while an ESXi host has the VM.',
+    file: 'src/host/replicas/mustBeNowhere.ts',
+    from: 'holder !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/esxiReplicas.test.ts',
+      name: 'a replica on n2 outlives the removal of its dead host',
+    },
+  },
+  {
+    name: 'replica-beside-clone',
+    promise: 'A replica does not start beside a running clone.',
+    file: 'src/host/replicas/mustBeNowhere.ts',
+    from: 'running !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/replicaRivals.test.ts',
+      name: 'on ESXi > a VM that was moved from a retired host is reported, and its replica does not displace it',
+    },
+  },
+  {
+    name: 'replica-sender',
+    promise: 'Only the host that has the VM writes to its replica.',
+    file: 'src/host/backup/targets/replica/receiver.ts',
+    from: 'await this.#mustBeSource(uuid, generation)',
+    to: 'undefined',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'a receiver takes a pass only from the host and the generation that the record names',
+    },
+  },
+  {
+    name: 'replica-after-revert',
+    promise: 'A return to a snapshot outdates the replica.',
+    file: 'src/host/vm-actions/changeSnapshot.ts',
+    from: "await renewGeneration(host, vm, 'return to a snapshot')",
+    to: 'undefined',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'a replica from before a return to a snapshot does not start',
+    },
+  },
+];

@@ -1,0 +1,291 @@
+import type { Mutation } from '../mutation.ts';
+
+/** These changes remove the guards before a definition, a disk, a replica or a snapshot is deleted. */
+export const vmDeletions: Mutation[] = [
+  {
+    name: 'undefine-other-copy',
+    promise: 'A clean-up keeps a copy that may have data of its own.',
+    file: 'src/host/copies/entry.ts',
+    from: 'here === there',
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/recordOfCopies.test.ts',
+      name: 'an admin sees an outdated copy, makes it the VM, and removes the other',
+    },
+  },
+  {
+    name: 'undefine-current',
+    promise: 'A copy that has become the VM again is not removed as outdated.',
+    file: 'src/host/copies/removeOutdated.ts',
+    from: "standingOf(entry, copyId) !== 'outdated' || entry?.order?.next !== undefined",
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/copies/orderGuards.test.ts',
+      name: 'a clean-up removes a copy only while it is outdated',
+    },
+  },
+  {
+    name: 'discard-rival',
+    promise: 'An admin cannot discard a copy that may be the VM.',
+    file: 'src/host/copy-actions/decideCopy.ts',
+    from: "standingOf(entry, id) !== 'outdated'",
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/copies/orderGuards.test.ts',
+      name: 'an admin cannot discard one of two rival copies',
+    },
+  },
+  {
+    name: 'discard-running',
+    promise: 'An admin cannot discard a copy that runs.',
+    file: 'src/host/copy-actions/decideCopy.ts',
+    from: "if (power === 'on')",
+    to: 'if (false)',
+    caughtBy: {
+      file: 'src/host/copies/orderGuards.test.ts',
+      name: 'an admin can discard an outdated copy only while it is off',
+    },
+  },
+  {
+    name: 'forget-unsaved',
+    promise: 'A host forgets a VM only if another one runs it and has saved it.',
+    file: 'src/host/stale-copies/forgetVm.ts',
+    from: 'doubt !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/stale-copies/forgetVm.test.ts',
+      name: 'the copy of a VM that another host holds > is kept if the holder does not run it',
+    },
+  },
+  {
+    name: 'undefine-last',
+    promise: 'A host that returns keeps a VM that no other host has.',
+    file: 'src/host/stale-copies/decideMoved.ts',
+    from: 'holders.some((holder) => isRedundant(entry, copy, holder))',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/stale-copies/decideMoved.test.ts',
+      name: 'a VM that moved away > is defined only here',
+    },
+  },
+  {
+    name: 'failover-handover',
+    promise: 'A failover removes a definition only after the new host has saved it.',
+    file: 'src/host/kvm/recovery/hand-over/handover.ts',
+    from: '!secured',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/kvm/recovery/owner.test.ts',
+      name: 'a failover > that breaks off leaves nothing behind that still writes to the disk',
+    },
+  },
+  {
+    name: 'migration-handover',
+    promise: 'A migration removes a definition only after the new host has saved it.',
+    file: 'src/host/migration/handover.ts',
+    from: 'reason !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/scenarios.test.ts',
+      name: 'scenarios > 26-target-killed-just-after-a-move',
+    },
+  },
+  {
+    name: 'undefine-at-home',
+    promise: 'A failed start does not remove a VM from its home host.',
+    file: 'src/host/vm-start/startVm.ts',
+    from: '!certain || (await host.config())?.nodeName === home',
+    to: '!certain || false',
+    caughtBy: {
+      file: 'src/host/vm-start/startVm.test.ts',
+      name: 'starting a VM of another host > keeps a VM of this host that failed to start',
+    },
+  },
+  {
+    name: 'mass-removal',
+    promise: 'A sync keeps definitions if most of them disappear at once.',
+    file: 'src/host/sync/decide.ts',
+    from: 'gone.length > 1 && gone.length * 2 > view.stored.length',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/sync/sync.test.ts',
+      name: 'sync > does not accept the loss of all VMs at once',
+    },
+  },
+  {
+    name: 'hidden-definition',
+    promise: 'A sync keeps a definition that libvirt has failed to load.',
+    file: 'src/host/sync/decide.ts',
+    from: '!view.hidden.has(uuid)',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/sync/decide.test.ts',
+      name: 'decideSync > keeps a definition if it is still on the host although the VM is not listed',
+    },
+  },
+  {
+    name: 'forget-member-disk',
+    promise: "The copy of a member's quorum disk is not deleted.",
+    file: 'src/host/disk-copies/diskCopyStore.ts',
+    from: '(await clusterHosts(host))?.hosts.includes(home) !== false',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/copiedDisks.test.ts',
+      name: 'the definitions of a dead host that is removed stay as plain files',
+    },
+  },
+  {
+    name: 'replica-given-up',
+    promise: 'A host without quorum or settings deletes no replica.',
+    file: 'src/host/replicas/settings.ts',
+    from: 'quorate !== true || settings === noReplicas',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'a replica counts as given up only by the settings of a cluster with quorum',
+    },
+  },
+  {
+    name: 'replica-replaced',
+    promise: 'A replica is deleted only for a newer one.',
+    file: 'src/host/replicas/unneeded.ts',
+    from: 'lossS * 1000 < ageMs',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'a replica counts as replaced only by a newer one',
+    },
+  },
+  {
+    name: 'last-replica',
+    promise: 'A replica is not given up if the VM has lost its own disks.',
+    file: 'src/host/replicas/status.ts',
+    from: "error?.kind === 'not-found' && error.host === source",
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/replicaRivals.test.ts',
+      name: 'on KVM > a VM without its disk does not revert to a snapshot',
+    },
+  },
+  {
+    name: 'old-disks-written',
+    promise: 'Disks that were written after a failover are not retired.',
+    file: 'src/host/backup/replication/oldCopies.ts',
+    from: 'Math.max(...times) > former.until + skewMs',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'an old copy is not retired if it has written after its failover',
+    },
+  },
+  {
+    name: 'old-disks-week',
+    promise: 'The disks from before a failover stay for a week.',
+    file: 'src/host/backup/replication/oldCopies.ts',
+    from: 'host.clock.now() > set.until',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'the disks from before a failover stay until their date, and while a VM has them attached',
+    },
+  },
+  {
+    name: 'old-disks-attached',
+    promise: 'The disks from before a failover stay while a VM has them attached.',
+    file: 'src/host/backup/replication/oldCopies.ts',
+    from: 'isInUse(host, file)',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'the disks from before a failover stay until their date, and while a VM has them attached',
+    },
+  },
+  {
+    name: 'shared-disk',
+    promise: 'A restore does not offer to delete a disk that another VM has.',
+    file: 'src/host/backup/restore/kvm/unshared.ts',
+    from: '!shared.includes(path)',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/backup/restore/kvm/afterRestore.test.ts',
+      name: 'a disk that another VM has is not listed as left over',
+    },
+  },
+  {
+    name: 'restored-disks-in-use',
+    promise: 'A restore that fails keeps the disks that the VM already has.',
+    file: 'src/host/backup/restore/kvm/useRestored.ts',
+    from: 'now === undefined || paths.some((path) => now.includes(path) && !before.includes(path))',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/backup/restore/restore.system.test.ts',
+      name: 'a restore > leaves the restored disks to a VM that was defined with them although libvirt reported an error',
+    },
+  },
+  {
+    name: 'esxi-foreign-snapshot',
+    promise: 'Minime removes only its own snapshots on ESXi.',
+    file: 'src/host/vmware/hosts/ownThings.ts',
+    from: 'idOf(prefix, name) !== undefined',
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/vmwareBackups.test.ts',
+      name: "backups of VMware VMs > keep the admin's snapshots, and name an independent disk",
+    },
+  },
+  {
+    name: 'esxi-foreign-folder',
+    promise: 'Minime removes only its own folders on ESXi.',
+    file: 'src/host/adapters/vmware/esxi/shell/files.ts',
+    from: 'name?.startsWith(ownPrefix) !== true',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/adapters/vmware/esxi/shell/ownFolders.test.ts',
+      name: 'only a folder of this installation is removed from a datastore',
+    },
+  },
+  {
+    name: 'esxi-leftover-in-use',
+    promise: 'A snapshot that a backup still reads is not removed as a leftover.',
+    file: 'src/host/vmware/leftovers.ts',
+    from: 'lockOf(artifact.id)',
+    to: "lockOf('other')",
+    caughtBy: {
+      file: 'test/scenarios/rareGuards.test.ts',
+      name: 'the keeper leaves the snapshot of a long backup alone',
+    },
+  },
+  {
+    name: 'mass-removal-wait',
+    promise: 'A sync accepts the loss of most definitions only after ten minutes.',
+    file: 'src/host/sync/decide.ts',
+    from: '10 * 60_000',
+    to: '1',
+    caughtBy: {
+      file: 'src/host/sync/removals.test.ts',
+      name: 'a sync removes more than half of the definitions only after ten minutes',
+    },
+  },
+  {
+    name: 'mass-removal-share',
+    promise: 'A sync removes the definitions of a few deleted VMs at once.',
+    file: 'src/host/sync/decide.ts',
+    from: 'gone.length * 2 >',
+    to: 'gone.length * 2 >=',
+    caughtBy: {
+      file: 'src/host/sync/removals.test.ts',
+      name: 'a sync removes up to half of the definitions at once',
+    },
+  },
+  {
+    name: 'unreadable-definition',
+    promise: 'A sync does not replace the definition of a VM that it cannot read.',
+    file: 'src/host/sync/decide.ts',
+    from: 'vm.hash !== undefined',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/sync/removals.test.ts',
+      name: 'a sync neither replaces nor removes the definition of a VM that cannot be read',
+    },
+  },
+];
