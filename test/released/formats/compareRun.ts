@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { Release } from '../release.ts';
 import { formatOf } from './paths.ts';
 import { type Recording, recordings } from './recording.ts';
-import { shapeOf } from './shape.ts';
+import { fieldsOf } from './shape.ts';
 
 /** Only a folder on a physical disk has this field, so it depends on the machine that runs the lab. */
 const ofMachine = /\.sameDisk/;
@@ -25,8 +25,8 @@ export function expectAsReleased(run: string, { moments, outputs }: Recording): 
   expect(recorded).not.toEqual([]);
   for (const release of [...inFolders, ...recorded])
     for (const [name, then] of Object.entries(release.outputs)) {
-      const now = shapeOf(outputs[name]);
-      const gone = shapeOf(then).filter((field) => !now.includes(field) && !ofMachine.test(field));
+      const now = fieldsOf(outputs[name]);
+      const gone = fieldsOf(then).filter((field) => !now.includes(field) && !ofMachine.test(field));
       expect.soft(gone, `${name} of ${release.name}`).toEqual([]);
     }
 }
