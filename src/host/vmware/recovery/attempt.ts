@@ -1,4 +1,5 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
+import { limits } from '../../../contract/limits.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { parseVmx } from '../../../vmware/vmx.ts';
 import { registerOnVmware, startOnVmware } from '../../copies/gate.ts';
