@@ -78,13 +78,21 @@ async function mustRunNowhereElse(host: Host, { uuid, name }: NamedVm, copy: Cop
 }
 
 /**
- * Rejects with `conflict` if the Linux host `target`, by default this one, is in maintenance. Each order that would add a
- * running VM to a host asks this when it begins, and again when its long work has ended. A failover asks in its survey.
+ * Rejects with `conflict` if the Linux host `target`, by default this one, is in maintenance or shuts down. Each order
+ * that would add a running VM to a host asks this when it begins, and again when its long work has ended. A failover
+ * asks in its survey.
  */
 export async function mustAcceptVms(host: Host, vmName: string, target?: string): Promise<void> {
   const config = await host.config();
   if (config === undefined) return;
   const name = target ?? config.nodeName;
+  // The shutdown would stop the VM at once, and no record would show that it should run.
+  if (name === config.nodeName && (await hasFlag(host, 'shutting-down')))
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${vmName} cannot start on ${name}, because ${name} is shutting down.`,
+      remedy: `Choose another host, or wait until ${name} is back.`,
+    });
   // A restore must work after a disaster that has also stopped the cluster engine.
   const maintenance = await readMaintenance(host).catch((error: unknown) => {
     host.log.warn({ error }, 'cannot read which hosts are in maintenance');
