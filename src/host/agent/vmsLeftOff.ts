@@ -33,19 +33,16 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
     const { bootId } = await host.machine.identity();
     const before = await readJsonIfExists(path, lastRunningSchema);
     if (before?.bootId === bootId) return before;
-    return {
-      format: 1,
-      bootId,
-      running: [],
-      missed: [...(before?.running ?? []), ...(before?.missed ?? [])],
-    };
+    // A cluster restarts them. Its hosts keep the list all the same, since it may shrink just before a boot.
+    // A host that grows into a cluster after this boot still owes its report.
+    const ended = isAlone(await host.config()) ? (before?.running ?? []) : [];
+    return { format: 1, bootId, running: [], missed: [...ended, ...(before?.missed ?? [])] };
   };
   return async () => {
     saved ??= await atStart();
     const events = vmEvents();
     if (events === listedAfter && isWritten && saved.missed.length === 0) return;
-    // A cluster restarts them. Its hosts keep the list all the same, since it may shrink just before a boot.
-    const missed = isAlone(await host.config()) ? saved.missed : [];
+    const { missed } = saved;
     const vms = await host.hypervisor.vms();
     listedAfter = events;
     const off = vms.filter((vm) => missed.includes(vm.uuid) && !vm.autostart && !isActive(vm.state));
