@@ -3,6 +3,7 @@ import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { ReplicasStay } from './ReplicasStay.tsx';
+import { VmsLeftAlone } from './VmsLeftAlone.tsx';
 
 const words = texts.removal;
 
@@ -36,6 +37,7 @@ export function RemoveFromClusterDialog({
       <p>
         {words.host(node)} <strong>{words.cluster.loss}</strong>
       </p>
+      <VmsLeftAlone clusterId={clusterId} isLeaving={(host) => host === node} />
       <ReplicasStay clusterId={clusterId} node={node} />
     </ConfirmByTyping>
   );

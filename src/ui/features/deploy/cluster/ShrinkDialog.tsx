@@ -6,6 +6,7 @@ import { navigate } from '../../../routes/useRoute.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { ReplicasStay } from './ReplicasStay.tsx';
+import { VmsLeftAlone } from './VmsLeftAlone.tsx';
 
 const words = texts.shrink;
 
@@ -34,6 +35,7 @@ export function ShrinkDialog({ cluster, clusterId, close }: ClusterDialogProps) 
       <p>
         {words.what(node)} <strong>{words.loss}</strong>
       </p>
+      <VmsLeftAlone clusterId={clusterId} isLeaving={(host) => host !== node} />
       <ReplicasStay clusterId={clusterId} />
     </ConfirmByTyping>
   );

@@ -87,6 +87,8 @@ export const removal = {
   esxi: (hosts: readonly string[]) =>
     `First, Minime removes its key and any account of its own from ${firstOf(hosts, 8)}. VMs on VMware keep running. Replicas on those hosts must be deleted before.`,
   esxiSilent: (hosts: readonly string[]) => `Not answering: ${firstOf(hosts, 8)}.`,
+  vmsLeftAlone: (vms: readonly string[]) =>
+    `Minime will neither restart these VMs nor notify you if they go down: ${firstOf(vms, 30)}.`,
   replicas: (vms: readonly string[]) =>
     `The replicas of ${firstOf(vms, 8)} stay as files, in .minime-replicas beside the disks. To free that room, delete them first on the pages of their VMs.`,
   esxiSilentHint: 'Key and account then stay there, until you remove them yourself.',

@@ -36,6 +36,15 @@ it('shows the most important actions at the top of the page, and the others in a
   ]);
 });
 
+it('names the VMs that nobody looks after once their host is removed', async () => {
+  await act(async () => await renderConsole(<Shown as={HostButtons} />, healthy()));
+  await press('Host');
+  await press('Remove from cluster', 'menuitem');
+  expect((await screen.findByText(/^Minime will neither restart/)).textContent).toContain(
+    'if they go down: web-1, web-2, Büro "Süd", gpu-render.',
+  );
+});
+
 it('first offers to connect if there is no connection, and nothing that needs one', async () => {
   const snapshot = healthy();
   const lost = snapshot.hosts.find(({ entry }) => entry.id === 'kvm2');
