@@ -1,12 +1,15 @@
 import { readFileSync } from 'node:fs';
-import { afterAll, expect, it } from 'vitest';
+import { availableParallelism } from 'node:os';
+import { afterAll, expect, it, vi } from 'vitest';
 import { parseSequence } from './case/sequence.ts';
 import { Players } from './run/players.ts';
 
 const players = await Players.start();
 afterAll(() => players.close());
 
-it.each(readFileSync(new URL('kept.txt', import.meta.url), 'utf8').match(/^\w.*/gm) ?? [])(
+vi.setConfig({ maxConcurrency: availableParallelism() });
+
+it.concurrent.each(readFileSync(new URL('kept.txt', import.meta.url), 'utf8').match(/^\w.*/gm) ?? [])(
   '%s',
   async (sequence) => {
     expect((await players.play(parseSequence(sequence))).failure).toBeUndefined();

@@ -1,6 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { seedOfFolder } from './case/seedOfFolder.ts';
 import { parseSequence, textOf } from './case/sequence.ts';
 import { kindOf, overused } from './judge/verdict.ts';
 import { Players } from './run/players.ts';
@@ -12,11 +14,19 @@ function whole(text: string): number {
   throw new InvalidArgumentError('Give a whole number.');
 }
 
+const seedOf = (text: string): number =>
+  text === 'source' ? seedOfFolder(join(import.meta.dirname, '../../src')) : whole(text);
+
 const command = new Command('npm run disasters --')
   .description("Draws faults and admins' actions on embedded sites, and groups the failures by kind.")
   .argument('[sequences...]', 'replay these, and print all that happens')
   .option('--cases <count>', 'how many to draw', whole, 200)
-  .option('--seed <number>', 'a new one in each run', whole, randomInt(2 ** 31))
+  .option(
+    '--seed <number>',
+    'a new one in each run; "source" derives it from the files of src',
+    seedOf,
+    randomInt(2 ** 31),
+  )
   .option('--case <number>', 'replay this one of the seed', whole)
   .addOption(
     new Option('--sites <kind>', 'draw only these').choices(['plain', 'esxi', 'replica', 'esxi-replica']),

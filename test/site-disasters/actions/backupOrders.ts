@@ -64,6 +64,7 @@ async function replace(
   };
   vm.consents.add(consent);
   const { now } = scene;
+  const wasDown = vm.runsOn.length === 0;
   const isKnown = (): boolean =>
     consent.isUsed === true || admin.messageAbout(vm.name, now, /restore of|interrupted/i) !== undefined;
   try {
@@ -77,6 +78,7 @@ async function replace(
     if (!vm.copies.some(({ disk }) => consent.isFor(disk)) && (error as MinimeError).kind !== 'unreachable')
       vm.consents.delete(consent);
     consent.isInDoubt = true;
+    consent.hasFailedWhileDown = wasDown;
     throw error;
   }
   vm.carriedOut(consent);

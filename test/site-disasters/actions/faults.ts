@@ -9,7 +9,7 @@ import { type Action, type Actions, cross, perVm } from './action.ts';
 function cutPower(judge: Judge, host: string): void {
   const { scene } = judge;
   judge.guestsEnd(host);
-  for (const vm of judge.vms) if (vm.runsOn.includes(host)) vm.losesHost();
+  for (const vm of judge.vms) if (vm.runsOn.includes(host)) vm.history.losesHost();
   scene.disturb(host);
   if (isEsxi(host)) scene.site.esxi.cutPower(host);
   else scene.site.cluster.kill(host);
@@ -93,7 +93,7 @@ export const faults: Actions = {
     run: (judge, [name, host = '']) => {
       const { site } = judge.scene;
       const vm = judge.vm(name);
-      vm.crashes();
+      vm.history.crashes();
       // A single host restarts a VM that crashes, too.
       if (judge.scene.isHalfDeployed || !judge.scene.members.includes(host)) judge.guestsEnd(host, [vm]);
       judge.scene.disturb(`a guest of ${host}`);

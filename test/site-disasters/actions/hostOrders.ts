@@ -33,6 +33,10 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
   const { scene, vms, admin } = judge;
   const { now } = scene;
   const before = scene.members;
+  // A host that leaves gives no autostart back to a VM that may run elsewhere.
+  for (const vm of vms)
+    if (vm.runsOn.length === 0 || !before.every((host) => scene.hasQuorum(host)))
+      vm.history.mayLackAutostart = true;
   try {
     await change();
   } catch (error) {
@@ -146,12 +150,14 @@ export const hostOrders: Actions = {
       const { scene, vms } = judge;
       scene.disturb(host);
       judge.guestsEnd(host);
-      if (!isEsxi(host) && scene.site.cluster.host(host).boot?.mounts.has(host) !== true)
+      if (
+        !isEsxi(host) &&
+        (scene.site.cluster.host(host).boot?.mounts.has(host) !== true || !scene.hasQuorum(host))
+      )
         scene.leftNoWord.add(host);
       if (!isEsxi(host)) {
-        // A guest whose start has begun ends too.
-        if (scene.members.length === 1)
-          scene.site.cluster.host(host).boot?.life.onEnd(() => judge.guestsEnd(host));
+        // A guest whose start has begun ends too, and the host may have left its cluster by then.
+        scene.site.cluster.host(host).boot?.life.onEnd(() => judge.guestsEnd(host));
         return void scene.site.cluster.shutDown(host);
       }
       // On ESXi it is the admin who shuts the guests down.

@@ -1,7 +1,7 @@
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { Admin } from './admin.ts';
 import { isEsxi, type Scene } from './scene.ts';
-import { type Excuse, type Failure, Verdict } from './verdict.ts';
+import { type Excuse, type Failure, type Reason, Verdict } from './verdict.ts';
 import { VmWatch } from './vmWatch.ts';
 import { whyDown } from './whyDown.ts';
 
@@ -92,7 +92,7 @@ export class Judge {
     if (!isNeeded && hasLostLock) this.verdict.excused.add('crash-out-of-sight');
     else if (!isNeeded)
       this.verdict.fail('needless-fencing', isEsxi(host) ? 'esxi' : 'linux', `${host} is fenced.`);
-    for (const vm of this.vms) if (vm.last.host === host && scene.isUp(host)) vm.losesHost();
+    for (const vm of this.vms) if (vm.last.host === host && scene.isUp(host)) vm.history.losesHost();
     if (scene.isHalfDeployed) this.guestsEnd(host);
     scene.disturb(host);
   }
@@ -162,7 +162,7 @@ export class Judge {
     if (isRepaired && !vm.goodCopies.some(({ definedOn }) => definedOn.length > 0))
       return { rule: 'good-copy-removed', how: platform, text: `No host has ${name} with its newest data.` };
     if (!vm.isWanted) return undefined;
-    if (isEsxi(last.host) && vm.unaskedAt !== undefined && last.at - vm.unaskedAt < 15_000) {
+    if (isEsxi(last.host) && vm.unaskedAt !== undefined && vm.history.ranForSeconds) {
       needed.push('autostart-for-seconds');
       return undefined;
     }
@@ -174,18 +174,28 @@ export class Judge {
       return { rule: 'down-although-it-could-run', how, text };
     }
     needed.push(reason);
-    if (message !== undefined)
+    if (message !== undefined) {
       this.scene.note(`${name} is down (${reason}), and named by ${message.split('\n')[0]}`);
-    else if (this.scene.online.length === 0) needed.push('nobody-to-report');
-    else if (!this.scene.belongs(vm.home)) needed.push('left-with-its-host');
-    else if (reason === 'crash-looks-like-power-off' && vm.unprotectedAt !== undefined)
-      needed.push('crash-taken-for-shutdown');
-    else if (!isRepaired && this.admin.knowsOfNoQuorum) needed.push('named-as-a-group');
-    else {
+      return undefined;
+    }
+    const excuse = this.#excuseForSilence(vm, reason, isRepaired);
+    if (excuse === undefined) {
       const text = `${name} last ran on ${last.host}, is down (${reason}), and no mail or problem names it.`;
       return { rule: 'down-in-silence', how, text };
     }
+    needed.push(excuse);
     return undefined;
+  }
+
+  #excuseForSilence(vm: VmWatch, reason: Reason, isRepaired: boolean): Excuse | undefined {
+    const { scene, admin } = this;
+    if (scene.online.length === 0) return 'nobody-to-report';
+    if (vm.history.ranOutside || !scene.belongs(vm.home)) return 'left-with-its-host';
+    if (!isRepaired && admin.knowsOfNoQuorum) return 'named-as-a-group';
+    if (vm.history.unprotectedAt === undefined) return undefined;
+    if (!isRepaired && scene.has('deployment')) return 'agents-half-installed';
+    if (reason === 'crash-looks-like-power-off') return 'crash-taken-for-shutdown';
+    return vm.history.ranForSeconds ? 'unprotected-for-seconds' : undefined;
   }
 
   /** A fault is about to end the guests on this host. */
@@ -194,6 +204,10 @@ export class Judge {
     const isCluster = members.length > 1 && !this.scene.isHalfDeployed;
     const isHalfRemoved = this.scene.site.cluster.installations.of(host)?.hasUnits === false;
     if (protectedHosts.has(host) || (isCluster && members.includes(host) && !isHalfRemoved)) return;
-    for (const vm of vms) if (vm.last.host === host) vm.unprotectedAt ??= this.scene.now;
+    // In a cluster that is half made, this host may have had the only list of what should run on ESXi.
+    const waitsForKeeper = (vm: VmWatch): boolean =>
+      this.scene.isHalfDeployed && host === members[0] && isEsxi(vm.last.host) && vm.runsOn.length === 0;
+    for (const vm of vms)
+      if (vm.last.host === host || waitsForKeeper(vm)) vm.history.unprotectedAt ??= this.scene.now;
   }
 }

@@ -112,6 +112,22 @@ export class Scene {
     return isEsxi(host) ? Math.max(...this.#disturbedAt.values()) + calmAfterMs : last.at;
   }
 
+  /** Such a stop waits until the other hosts know that this one can no longer be fenced. */
+  isStoppingEngine(host: string): boolean {
+    const { boot } = this.site.cluster.host(host);
+    return boot !== undefined && boot.stoppedEngineOf === boot.engineSince;
+  }
+
+  /** True if one of two hosts has failed before the other, which had just joined it, could fetch what it had missed. */
+  get hasLostPartnerAtJoin(): boolean {
+    const gone = this.members.find((host) => !this.hasQuorum(host));
+    if (this.members.length !== 2 || gone === undefined || this.declaredOff.has(gone)) return false;
+    const { events } = this.site;
+    const met = events.findLast(({ text }) => text === `members: ${this.members.join(' ')}`);
+    const parted = events.findLast(({ text }) => text === `${gone} is lost` || text === `${gone} has left`);
+    return met !== undefined && parted !== undefined && parted.at - met.at < 15_000;
+  }
+
   /** The keeper runs where the quorum disk of the first member is mounted. */
   get canHaveKeeper(): boolean {
     const [home] = this.members;

@@ -40,6 +40,12 @@ const reasons = {
   'host-is-unfit': 1,
   /** Each host that reaches its disk or replica is off, in maintenance, or broken. */
   'no-host': 1,
+  /** One of two hosts has failed seconds after they met, so the other cannot know whether its own records are old. */
+  'pair-had-just-met': 1,
+  /** An admin has started it on a host without quorum, which could record that nowhere, and has then failed. */
+  'started-without-quorum': 1,
+  /** It was down, and its restore has ended with an error after the new copy was defined. The admin starts that. */
+  'restore-has-failed': 1,
   /** It has crashed more often than the policy allows, or two hosts have failed just after they started it. */
   'failed-too-often': 1,
   /** It has crashed on an ESXi host that marks a crash and a power-off alike. */
@@ -58,9 +64,13 @@ export const excuses = {
   'admin-was-wrong': 1,
   /** A preview asked the admin to make sure that a host is off. It was not, and the admin gave the order up. */
   'admin-checked-first': 1,
+  /** A change of the cluster has failed, and has left hosts without an agent. The VM is judged again after the repairs. */
+  'agents-half-installed': 1,
+  /** An unprotected VM has run for less than the time between two looks of the agent, which so never saw it run. */
+  'unprotected-for-seconds': 1,
   /** An unprotected ESXi host cannot tell a crash from a shutdown, and nobody wants a mail at each shutdown. */
   'crash-taken-for-shutdown': 0.002,
-  /** A VM is down on a host that the admin has removed, after a dialog that says it is no longer protected. */
+  /** A VM is down on a host that the admin has removed, after a dialog that names it and says that nobody will tell. */
   'left-with-its-host': 1,
   /** ESXi's own autostart has started an old copy, as a preview had warned. An error must name the VM. */
   'autostart-was-announced': 0.02,

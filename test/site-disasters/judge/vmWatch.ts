@@ -3,6 +3,7 @@ import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { uuidOf } from '../../../src/embedded/description.ts';
 import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
 import { ReplicaLoss } from './replicaLoss.ts';
+import { RunHistory } from './runHistory.ts';
 import { isEsxi, type Scene } from './scene.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -21,6 +22,8 @@ export interface Consent {
   isUsed?: boolean;
   /** Its order has ended, and may or may not have taken effect. */
   isInDoubt?: boolean;
+  /** Its order was for a VM that was down already, and has ended with an error. */
+  hasFailedWhileDown?: boolean;
 }
 
 /** The time in the name of a restore point may be that much before or after its snapshot. */
@@ -41,10 +44,7 @@ export class VmWatch {
   forkedAt: number | undefined;
   /** True from a start from old disks until the admin chooses between them and the newer ones. */
   hasRival = false;
-  /** When it went down where Minime need not restart it. Its next start ends that excuse. */
-  unprotectedAt: number | undefined;
-  /** True if its last run has ended in a crash. */
-  hasCrashed = false;
+  readonly history: RunHistory;
   /** The admin has confirmed a host off, after a warning that the VM may then start from its old disks here. For one start. */
   oldDisksOn: string | undefined;
   /** Where and when it was last seen running. */
@@ -57,9 +57,6 @@ export class VmWatch {
   readonly #verdict: Verdict;
   /** The hosts on which an excused old copy runs, by its disk. What such a stray writes is not the VM's data. */
   readonly #strays = new Map<string, string>();
-  #crashes = 0;
-  #startedAt = Number.NEGATIVE_INFINITY;
-  #hostsLostAfterStart = 0;
   #state = 0;
   /** The state before a roll-back. To return to it loses nothing until that is reported as done, or the guest writes. */
   #former: number | undefined;
@@ -76,6 +73,7 @@ export class VmWatch {
     this.uuid = uuidOf(name);
     this.#scene = scene;
     this.#verdict = verdict;
+    this.history = new RunHistory(scene);
     if (scene.traits.has('replica') && (name === 'web' || scene.traits.has('shares-nothing')))
       this.replica = new ReplicaLoss(this, scene, verdict);
   }
@@ -100,6 +98,9 @@ export class VmWatch {
 
   /** The host that has it now: where it ran last, unless an order or a failover has taken it elsewhere since. */
   get home(): string {
+    const tried = this.history.triedOn;
+    if (tried !== undefined && this.goodCopies.some(({ definedOn }) => definedOn.includes(tried)))
+      return tried;
     const hosts = this.currentCopies.flatMap(({ definedOn }) => definedOn);
     return hosts.includes(this.last.host) ? this.last.host : (hosts[0] ?? this.last.host);
   }
@@ -115,23 +116,20 @@ export class VmWatch {
   /** True if the site began with its autostart on, and it has had no other host or disk since. */
   get hasFirstAutostart(): boolean {
     const { traits, site } = this.#scene;
+    if (this.history.mayLackAutostart) return false;
     const hosts = new Set(site.starts.filter(({ uuid }) => uuid === this.uuid).map(({ host }) => host));
     for (const host of this.definedOn) hosts.add(host);
     return this.name === 'web' && traits.has('autostart') && hosts.size === 1 && this.copies.length === 1;
   }
 
-  /** These are the limits of the default policy. */
-  get hasFailedTooOften(): boolean {
-    return (this.hasCrashed && this.#crashes > 3) || this.#hostsLostAfterStart >= 2;
+  /** True if a restore has defined its new copy, and has then failed before the start. */
+  get awaitsStartAfterRestore(): boolean {
+    return this.copies.some((copy) => copy.definedOn.length > 0 && this.#consentTo(copy)?.hasFailedWhileDown);
   }
 
-  crashes(): void {
-    this.hasCrashed = true;
-    this.#crashes++;
-  }
-
-  losesHost(): void {
-    if (this.#scene.now - this.#startedAt <= 60_000) this.#hostsLostAfterStart++;
+  beginsStart(host: string): void {
+    this.history.triedOn = host;
+    this.replica?.beginsStart();
   }
 
   /** Its present state, and all from which that has come. */
@@ -170,6 +168,7 @@ export class VmWatch {
       this.#verdict.fail('runs-twice', 'both write', `${this.name} runs on ${this.runsOn.join(' and ')}.`);
     if (written[0] === undefined) return;
     if (this.last.host !== host && this.last.host !== '') this.replica?.upset();
+    this.history.runsOn(host);
     this.last = { host, at: this.#scene.now };
     this.replica?.wrote(
       host,
@@ -224,9 +223,7 @@ export class VmWatch {
     this.#former = before;
     this.unaskedAt = !this.isWanted && this.#hasStartedByItself(start.host) ? this.#scene.now : undefined;
     this.isWanted = true;
-    this.unprotectedAt = undefined;
-    this.hasCrashed = false;
-    this.#startedAt = this.#scene.now;
+    this.history.starts(start.host);
     this.replica?.upset();
     this.last = { host: start.host, at: this.#scene.now };
   }

@@ -11,13 +11,21 @@ export function whyDown(scene: Scene, vm: VmWatch): Reason | undefined {
   if (vm.strayHosts.length > 0) return 'other-copy-runs';
   if (vm.hasRival) return 'admin-must-choose';
   const { marksCleanShutdown, marksPowerOff } = scene.site.esxi.switches;
-  if (vm.hasCrashed && isEsxi(vm.home) && !(marksCleanShutdown && marksPowerOff))
+  if (vm.history.hasCrashed && isEsxi(vm.home) && !(marksCleanShutdown && marksPowerOff))
     return 'crash-looks-like-power-off';
-  if (vm.unprotectedAt !== undefined) return isOwedAutostart(scene, vm) ? undefined : 'unprotected';
-  if (vm.hasFailedTooOften) return 'failed-too-often';
+  if (vm.history.unprotectedAt !== undefined) return isOwedAutostart(scene, vm) ? undefined : 'unprotected';
+  if (!scene.belongs(vm.home)) return 'unprotected';
   if (!scene.online.some((host) => scene.hasQuorum(host))) return 'no-quorum';
   if (scene.has('deployment')) return 'half-deployed';
-  return isEsxi(vm.home) ? whyDownOnEsxi(scene, vm) : whyDownOnKvm(scene, vm);
+  return (isEsxi(vm.home) ? whyDownOnEsxi(scene, vm) : whyDownOnKvm(scene, vm)) ?? whyLeftToAdmin(scene, vm);
+}
+
+/** Nothing is broken now, but after what has happened, Minime leaves the start to a person. */
+function whyLeftToAdmin(scene: Scene, vm: VmWatch): Reason | undefined {
+  if (vm.awaitsStartAfterRestore) return 'restore-has-failed';
+  if (vm.history.ranWithoutQuorum) return 'started-without-quorum';
+  if (vm.history.hasFailedTooOften) return 'failed-too-often';
+  return scene.hasLostPartnerAtJoin ? 'pair-had-just-met' : undefined;
 }
 
 /** A VM that has never left its host keeps its autostart, whether Minime protects it or not. */
@@ -25,8 +33,8 @@ function isOwedAutostart(scene: Scene, vm: VmWatch): boolean {
   const { host, at } = vm.last;
   return (
     vm.hasFirstAutostart &&
-    vm.unprotectedAt !== undefined &&
-    scene.wasSwitchedOnSince(host, Math.max(at, vm.unprotectedAt)) &&
+    vm.history.unprotectedAt !== undefined &&
+    scene.wasSwitchedOnSince(host, Math.max(at, vm.history.unprotectedAt)) &&
     scene.damage === 0
   );
 }
@@ -35,6 +43,7 @@ function isOwedAutostart(scene: Scene, vm: VmWatch): boolean {
 const canStartVms = (scene: Scene, host: string): boolean =>
   scene.online.includes(host) &&
   scene.hasQuorum(host) &&
+  !scene.isStoppingEngine(host) &&
   !scene.has(`libvirt-dies ${host}`, `maintenance ${host}`);
 
 const lacksQuorumDisk = (scene: Scene, home: string): boolean =>

@@ -38,7 +38,7 @@ export async function play(traits: readonly string[], script: Script, isVerbose 
       ...describeSite(traits),
       onEvent: ({ host, text }) => {
         note(host, text);
-        game?.judge.vms.find(({ name }) => text === `start ${name}`)?.replica?.beginsStart();
+        game?.judge.vms.find(({ name }) => text === `start ${name}`)?.beginsStart(host);
         if (text === (isEsxi(host) ? 'loses its power' : 'is reset')) game?.judge.noticeFencing(host);
       },
       onLog: ({ host, level, fields, message }) => {
@@ -118,8 +118,9 @@ class Game {
       else this.#do('back-up', name, last.host);
     await this.#wait('done');
     // Otherwise a Minime that replicates nothing would always have a reason for a VM that is down.
+    // The VM app is on a shared datastore, so it gets no replica.
     for (const { name, replica, replicaHosts } of vms)
-      if (replica !== undefined && replicaHosts.length === 0)
+      if (replica !== undefined && name !== 'app' && replicaHosts.length === 0)
         this.judge.verdict.fail('no-replica', 'on a healthy site', `No host has a replica of ${name}.`);
     if (traits.has('to-kvm')) this.#do('to-kvm', 'web', target);
     if (traits.has('job')) this.#do('add-job');
