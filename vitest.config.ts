@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { lengthyTests } from './scripts/test/lengthy.ts';
 import { isAboutAbandonedFile } from './src/embedded/files/abandonedFiles.ts';
 import { engineFlags } from './test/support/engineFlags.ts';
 import { TestOrder } from './test/support/order.ts';
@@ -20,6 +21,21 @@ const needPosix = [
   'electron/**/{jsonFile,passphraseSecrets,resolve,knownHosts,secretStorage,addressFile}.test.ts',
 ];
 
+const unitTests = [
+  'src/**/*.test.{ts,tsx}',
+  'test/scenarios/*.test.ts',
+  'test/site-disasters/*.test.ts',
+  'test/embedded/*.test.ts',
+  'test/support/*.test.ts',
+  'test/health/*.test.ts',
+  'test/released/**/*.test.ts',
+  'electron/**/*.test.ts',
+  'scripts/**/*.test.ts',
+];
+
+/** The steps `quick` and `lengthy` each run their part of the project `unit`. Without this variable, it is whole. */
+const part = process.env.TEST_PART;
+
 export default defineConfig({
   test: {
     sequence: { sequencer: TestOrder },
@@ -33,19 +49,10 @@ export default defineConfig({
           execArgv: engineFlags,
           // Later runs find the transformed files in node_modules, by a hash of their content.
           experimental: { fsModuleCache: true },
-          include: [
-            'src/**/*.test.{ts,tsx}',
-            'test/scenarios/*.test.ts',
-            'test/site-disasters/*.test.ts',
-            'test/embedded/*.test.ts',
-            'test/support/*.test.ts',
-            'test/health/*.test.ts',
-            'test/released/**/*.test.ts',
-            'electron/**/*.test.ts',
-            'scripts/**/*.test.ts',
-          ],
+          include: part === 'lengthy' ? [...lengthyTests] : unitTests,
           exclude: [
             '**/*.{sshd,system,slow}.test.ts',
+            ...(part === 'quick' ? lengthyTests : []),
             ...(process.platform === 'linux' ? [] : ['**/*.linux.test.ts']),
             ...(process.platform === 'win32' ? needPosix : []),
           ],

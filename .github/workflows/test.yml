@@ -28,13 +28,26 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm ci
-      - run: npm test
+      - run: npm run test:all
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: test-results
           path: test-results
           if-no-files-found: ignore
+
+  newest-node:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: lts/*
+      - run: npm ci
+      - run: npm test
 
   without-root:
     strategy:

@@ -5,10 +5,10 @@ import { longSuites } from './longSuites.ts';
 import { runProcess } from './process.ts';
 import { runSuite } from './runSuite.ts';
 import { build, type Suite } from './suites.ts';
-import { finish, named, whatCanRun } from './summary.ts';
+import { afterOption, type Earlier, finish, named, whatCanRun } from './summary.ts';
 import type { Counts } from './vitestReport.ts';
 
-/** `npm run test:full`: all that `npm test` leaves out, one suite at a time. */
+/** `npm run test:full`: all that `npm run test:all` leaves out, one suite at a time. */
 
 /** Files of commits this close to the newest one count as recently changed. */
 const recentS = 24 * 3600;
@@ -46,11 +46,13 @@ const command = new Command('npm run test:full --')
   .option('--turn <number>', 'with --seconds; by default the number of commits', wholeNumber)
   .option('--plan', 'only print which suites would run')
   .option('--passed <number>', 'add tests that passed earlier to the last line', wholeNumber)
+  .addOption(afterOption)
   .parse();
 const options = command.opts<{
   seed?: number;
   seconds?: number;
   passed?: number;
+  after?: Earlier;
   turn?: number;
   plan?: true;
 }>();
@@ -84,4 +86,4 @@ for (const suite of whileTimeLasts(suites, () => seconds - process.uptime())) {
   results.push(await runSuite(suite));
 }
 if (noTime.size > 0) console.log(`No time was left for: ${names([...noTime])}.`);
-finish(results, leftOut);
+finish(results, leftOut, options.after);

@@ -5,6 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { provide } from './needs.ts';
 import { endAllProcesses, type FinishedProcess, longestSilenceS, runProcess } from './process.ts';
 import type { Run, Suite } from './suites.ts';
+import { errorsIn } from './vitestErrors.ts';
 import { type Counts, readVitestReport } from './vitestReport.ts';
 
 /** One name for all suites of this process, so that it can remove a lab that a suite left behind. */
@@ -23,14 +24,14 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 const passed: Counts = { passed: 1, failed: 0, skipped: 0, failures: [], slowest: [] };
 const failedWith = (text: string): Counts => ({ ...passed, passed: 0, failed: 1, failures: [text] });
 
-function failureOf(argv: readonly string[], { code, output, fellSilent }: FinishedProcess): string {
-  const end = fellSilent ? `printed nothing for ${longestSilenceS} s` : `ended with exit code ${code}`;
-  return `${argv.join(' ')} ${end}\n${stripVTControlCharacters(output).slice(-12_000)}`;
-}
+const endOf = (argv: readonly string[], { code, fellSilent }: FinishedProcess): string =>
+  `${argv.join(' ')} ${fellSilent ? `printed nothing for ${longestSilenceS} s` : `ended with exit code ${code}`}`;
 
 async function runCommand(argv: readonly string[]): Promise<Counts> {
   const result = await runProcess(argv, { MINIME_LAB: labName });
-  return result.code === 0 ? passed : failedWith(failureOf(argv, result));
+  return result.code === 0
+    ? passed
+    : failedWith(`${endOf(argv, result)}\n${stripVTControlCharacters(result.output).slice(-12_000)}`);
 }
 
 async function runVitest({ project, files = [], env }: Extract<Run, { project: string }>): Promise<Counts> {
@@ -42,11 +43,12 @@ async function runVitest({ project, files = [], env }: Extract<Run, { project: s
   try {
     const reporters = ['--reporter=verbose', '--reporter=json', `--outputFile.json=${report}`];
     const result = await runProcess([...argv, ...reporters], { ...env, MINIME_LAB: labName });
-    if (!existsSync(report)) return failedWith(failureOf(argv, result));
+    const errors = `${errorsIn(result.output, project !== 'unit')}\n${endOf(argv, result)}`;
+    if (!existsSync(report)) return failedWith(`${endOf(argv, result)}\n${errorsIn(result.output)}`);
     const counts = readVitestReport(report);
     if (result.code === 0) return counts;
     // Only the output has the expected and actual values, and errors outside of a test.
-    const failures = [...counts.failures, failureOf(argv, result)];
+    const failures = [...counts.failures, errors];
     return { ...counts, failed: Math.max(1, counts.failed), failures };
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -72,8 +74,8 @@ export async function runSuite({ name, needs, runs }: Suite): Promise<Counts> {
   const counts = sum(parts);
   const seconds = Math.round((Date.now() - started) / 1000);
   console.log(`${counts.failed === 0 ? 'ok    ' : 'NOT OK'} ${name}: ${countsText(counts)} (${seconds} s)`);
-  const slow = counts.slowest.filter((test) => test.seconds >= 20);
-  for (const test of slow) console.log(`       ${test.seconds} s: ${test.name}`);
+  const slow = counts.failed > 0 ? [] : counts.slowest.filter((file) => file.seconds >= 20);
+  for (const file of slow) console.log(`       ${file.seconds} s: ${file.name}`);
   for (const failure of counts.failures) console.log(failure.replace(/^/gm, '       '));
   return { ...counts, failures: counts.failures.slice(0, counts.failed).map((text) => `${name}: ${text}`) };
 }

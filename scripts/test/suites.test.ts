@@ -3,7 +3,8 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { inOrderOfUrgency, isGuarding, minutesOf, planned, suitesOfTurn, turns } from './choose.ts';
 import { longSuites } from './longSuites.ts';
-import { busySteps, type Run, timedSteps } from './suites.ts';
+import { busySteps, quickSteps, stepsNamedBy, timedSteps } from './steps.ts';
+import type { Run } from './suites.ts';
 
 const suites = longSuites(1);
 
@@ -28,6 +29,15 @@ test('every test with hosts or a browser is in exactly one suite', () => {
     .filter((run) => !isAgainOnWindows(run))
     .flatMap((run) => ('project' in run && ['lab', 'e2e'].includes(run.project) ? (run.files ?? []) : []));
   expect(listed.toSorted()).toEqual(files.toSorted());
+});
+
+test('npm test needs nothing, and with the rest it makes test:all', () => {
+  expect(quickSteps.flatMap(({ needs }) => needs)).toEqual([]);
+  const all = [...quickSteps, ...busySteps, ...timedSteps].map(({ name }) => name);
+  expect(stepsNamedBy([], true)).toEqual(all);
+  expect([...stepsNamedBy([], false), ...stepsNamedBy(['rest'], true)]).toEqual(all);
+  const ofEarlierReleases = stepsNamedBy(['static', 'logic', 'system', 'browser', 'hosts'], false);
+  expect([...ofEarlierReleases, 'disasters'].sort()).toEqual(all.sort());
 });
 
 test('suites guard only folders that exist', () => {

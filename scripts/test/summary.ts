@@ -1,3 +1,4 @@
+import { InvalidArgumentError, Option } from 'commander';
 import { isBeyondDebian, lacking } from './needs.ts';
 import { countsText, sum } from './runSuite.ts';
 import type { Suite } from './suites.ts';
@@ -35,11 +36,24 @@ export function named<T extends Suite>(suites: readonly T[], names: readonly str
   return suites.filter(({ name }) => names.length === 0 || names.includes(name));
 }
 
+/** The counts of a run that has passed before this one. */
+export type Earlier = Pick<Counts, 'passed' | 'skipped'>;
+
+export const afterOption = new Option(
+  '--after <line>',
+  'add the last line of an earlier run to that of this one',
+).argParser((line): Earlier => {
+  const match = /^(\d+) passed, 0 failed, (\d+) skipped$/.exec(line);
+  if (match === null) throw new InvalidArgumentError('It must read "N passed, 0 failed, N skipped".');
+  return { passed: Number(match[1]), skipped: Number(match[2]) };
+});
+
 /** The last lines of a run. In CI, whatever was skipped counts as failed, unless it is excused. */
 export function summaryOf(
   results: readonly Counts[],
   leftOut: readonly LeftOut[],
   isCi: boolean,
+  earlier: Earlier = { passed: 0, skipped: 0 },
 ): { lines: string[]; hasPassed: boolean } {
   const counts = sum(results);
   const skipped = counts.skipped + leftOut.length;
@@ -48,7 +62,12 @@ export function summaryOf(
     return `${names.join(', ')} ${names.length === 1 ? 'needs' : 'need'} ${lack}`;
   });
   const refused = isCi ? skipped - leftOut.filter(({ isExcused }) => isExcused).length : 0;
-  const total = { ...counts, failed: counts.failed + refused, skipped: skipped - refused };
+  const total = {
+    ...counts,
+    passed: counts.passed + earlier.passed,
+    failed: counts.failed + refused,
+    skipped: skipped - refused + earlier.skipped,
+  };
   const lines = [
     // Again, so that they survive if the log is truncated.
     ...counts.failures.map((text) => `failed: ${text.split('\n', 3).join(' ').slice(0, 600)}`),
@@ -59,8 +78,8 @@ export function summaryOf(
   return { lines, hasPassed: total.failed === 0 };
 }
 
-export function finish(results: readonly Counts[], leftOut: readonly LeftOut[]): void {
-  const { lines, hasPassed } = summaryOf(results, leftOut, process.env.CI === 'true');
+export function finish(results: readonly Counts[], leftOut: readonly LeftOut[], earlier?: Earlier): void {
+  const { lines, hasPassed } = summaryOf(results, leftOut, process.env.CI === 'true', earlier);
   console.log(`took ${(process.uptime() / 60).toFixed(1)} min`);
   console.log(lines.join('\n'));
   process.exitCode = hasPassed ? 0 : 1;

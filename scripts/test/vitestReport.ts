@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
 import { z } from 'zod';
 
 const reportSchema = z.object({
@@ -30,7 +31,7 @@ export interface Counts {
   failed: number;
   skipped: number;
   failures: string[];
-  /** The three slowest tests, slowest first. */
+  /** The three slowest files, slowest first. */
   slowest: { name: string; seconds: number }[];
 }
 
@@ -58,8 +59,10 @@ export function readVitestReport(path: string): Counts {
     skipped: report.numPendingTests + report.numTodoTests,
     failures,
     slowest: report.testResults
-      .flatMap((file) => file.assertionResults)
-      .map((test) => ({ name: test.fullName, seconds: Math.round((test.duration ?? 0) / 1000) }))
+      .map(({ name, assertionResults }) => ({
+        name: relative('.', name),
+        seconds: Math.round(assertionResults.reduce((sum, { duration }) => sum + (duration ?? 0), 0) / 1000),
+      }))
       .sort((one, other) => other.seconds - one.seconds)
       .slice(0, 3),
   };

@@ -59,9 +59,13 @@ test('npm start builds a console in which a host fails over, and Ctrl+C ends it'
 });
 
 // No time limit: `npm test` itself ends a step that hangs.
-test('npm test passes, and names the steps that need root as skipped', { timeout: 0 }, async () => {
-  const output = await outputOf('npm test');
-  for (const step of ['static', 'logic', 'browser'])
+test('npm test passes, and skips nothing', { timeout: 0 }, async () => {
+  expect(await outputOf('npm test')).toMatch(/^\d{4,} passed, 0 failed, 0 skipped$/m);
+});
+
+test('npm run test:all passes, and names the steps that need root as skipped', { timeout: 0 }, async () => {
+  const output = await outputOf('npm run test:all -- lint lengthy system browser hosts');
+  for (const step of ['lint', 'lengthy', 'browser'])
     expect(output).toMatch(new RegExp(`^ok +${step}: [1-9]`, 'm'));
   expect(output).toMatch(/^Left out: system, hosts need root on Debian.*\n\d+ passed, 0 failed, 2 skipped$/m);
 });

@@ -11,7 +11,7 @@ import { bootsOf } from './runningGuests.ts';
 const folder = `${sharedMountPoint}/backup`;
 const repository = 'Main';
 
-/** What an admin does in the first hour, through the console core. `npm test` runs no other test on real hosts. */
+/** What an admin does in the first hour, through the console core. `test:all` runs no other test on real hosts. */
 describe.sequential('three stock hosts', () => {
   let opened: OpenLab;
   let site: Site;

@@ -1,11 +1,13 @@
 import { execFileSync, spawnSync } from 'node:child_process';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 
 /** The newest release of Node with long-term support. There is a new one each October. */
 export const newestLts = 26;
 
-/** Not in root's home, which the newcomer cannot read. */
-const fetched = `/var/cache/minime-test/node-${newestLts}`;
+/** Root does not keep it at home, where the newcomer cannot read it. */
+const cache = process.getuid?.() === 0 ? '/var/cache' : join(homedir(), '.cache');
+const fetched = join(cache, `minime-test/node-${newestLts}`);
 const given = process.env.MINIME_LTS_NODE;
 const path = given ?? join(fetched, 'bin/node');
 
