@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { powerOn } from '../../src/embedded/esxi/power.ts';
 import { setAutostart } from '../../src/embedded/esxi/settings.ts';
 import { act, order, ready, runsOn, small } from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
@@ -84,7 +85,7 @@ it('a VM that is started in VMware during its switch stays there', () =>
     const writing = vi.spyOn(documents, 'set').mockImplementation((name, text) => {
       if (text.includes('"point"')) {
         writing.mockRestore();
-        site.esxi.startVm('web');
+        for (const vm of site.esxi.registrations('web')) powerOn(site.esxi, vm, 'admin', true);
       }
       return Map.prototype.set.call(documents, name, text) as typeof documents;
     });
