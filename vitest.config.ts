@@ -28,6 +28,7 @@ const unitTests = [
   'test/embedded/*.test.ts',
   'test/support/*.test.ts',
   'test/health/*.test.ts',
+  'test/mutations/*.test.ts',
   'test/released/**/*.test.ts',
   'electron/**/*.test.ts',
   'scripts/**/*.test.ts',

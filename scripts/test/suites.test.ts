@@ -1,7 +1,16 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { inOrderOfUrgency, isGuarding, minutesOf, planned, suitesOfTurn, turns } from './choose.ts';
+import {
+  inOrderOfUrgency,
+  isGuarding,
+  minutesForTurn,
+  minutesOf,
+  planned,
+  suitesOfTurn,
+  turns,
+} from './choose.ts';
+import { lengthyTests } from './lengthy.ts';
 import { longSuites } from './longSuites.ts';
 import { busySteps, quickSteps, stepsNamedBy, timedSteps } from './steps.ts';
 import type { Run } from './suites.ts';
@@ -40,6 +49,15 @@ test('npm test needs nothing, and with the rest it makes test:all', () => {
   expect([...ofEarlierReleases, 'disasters'].sort()).toEqual(all.sort());
 });
 
+test('the docs give the number of runs in which CI reaches every suite', () => {
+  expect(readFileSync('docs/testing.md', 'utf8')).toContain(`${turns} runs in a row`);
+  expect(readFileSync('.ci/run', 'utf8')).toContain(`$((${minutesForTurn} * 60))`);
+});
+
+test('each file that npm test leaves to test:all exists', () => {
+  expect(lengthyTests.filter((file) => !file.includes('*') && !existsSync(file))).toEqual([]);
+});
+
 test('suites guard only folders that exist', () => {
   expect(suites.flatMap(({ guards }) => guards).filter((path) => !existsSync(path))).toEqual([]);
 });
@@ -53,8 +71,6 @@ test('every folder of the product is guarded by a suite', () => {
   expect([...new Set(unguarded.map(dirname))]).toEqual([]);
 });
 
-/** Of CI's 60 minutes, after the slowest `npm test`. */
-const minutesLeft = 45;
 const everything = suites.flatMap(({ guards }) => guards);
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
@@ -63,10 +79,11 @@ test.each([1, 2, 3, 10, 30])(
   (step) => {
     for (const changed of [[], ['src/host/kvm/recovery/x.ts'], everything]) {
       const runs = range(turns).map((run) =>
-        planned(inOrderOfUrgency(suites, changed, 1000 + run * step), minutesLeft * 60),
+        planned(inOrderOfUrgency(suites, changed, 1000 + run * step), minutesForTurn * 60),
       );
       expect(new Set(runs.flat()).size).toBe(suites.length);
-      expect(Math.max(...runs.map(minutesOf))).toBeLessThanOrEqual(minutesLeft);
+      // A suite that is longer than a turn has its turn to itself.
+      expect(runs.filter((run) => run.length > 1 && minutesOf(run) > minutesForTurn)).toEqual([]);
     }
   },
 );

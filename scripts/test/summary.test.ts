@@ -34,6 +34,13 @@ test('CI passes without a program that Debian does not have, and names the suite
   expect(summaryOf([fine], [excused, ...leftOut], true).lines.at(-1)).toBe('7 passed, 3 failed, 1 skipped');
 });
 
+test('the last line includes what an earlier run has passed and skipped', () => {
+  expect(summaryOf([fine], [], true, { passed: 3, skipped: 1 })).toEqual({
+    lines: ['10 passed, 0 failed, 1 skipped'],
+    hasPassed: true,
+  });
+});
+
 test('a long suite that is asked for by name fails if it cannot run', () => {
   const { status, stderr } = spawnSync(
     process.execPath,

@@ -106,7 +106,9 @@ it('lets no acknowledgement hide the next outage', () =>
     await site.wait(130);
     expect(verdictOf(await site.health()).state).toBe('WARNING');
     site.esxi.powerOn('e1', 10_000);
-    await site.wait(180);
+    await site.wait(170);
+    site.esxi.startVm('web', 'e1');
+    await site.wait(10);
     site.esxi.cutPower('e1');
     await site.wait(60);
     expect(await find(site, 'vmware-host-silent')).toEqual(silence);

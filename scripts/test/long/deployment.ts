@@ -64,7 +64,7 @@ export const deploymentSuites: readonly LongSuite[] = [
     name: 'update',
     needs: ['system', 'lab', 'sshd'],
     runs: [lab('update', 'updateAlone')],
-    minutes: 27,
+    minutes: 35,
     guards: [...deploying, 'src/contract', 'test/lab/update'],
   },
   {

@@ -1,4 +1,4 @@
-import { type LongSuite, lab } from '../suites.ts';
+import { type LongSuite, lab, npx } from '../suites.ts';
 
 const failingOver = [
   'src/host/kvm/recovery',
@@ -35,6 +35,13 @@ export const failoverSuites = (seed: number): LongSuite[] => [
       'src/host/copies',
       'src/util',
     ],
+  },
+  {
+    name: 'mutations',
+    needs: ['system'],
+    runs: [npx('tsx', 'test/mutations/main.ts')],
+    minutes: 14,
+    guards: ['test/mutations', 'test/site-disasters'],
   },
   {
     name: 'lab',

@@ -76,7 +76,7 @@ export const hostOrders: Actions = {
           (host) => looksOff(scene, host) && !scene.declaredOff.has(host),
         ),
       ),
-    isSafe: ({ scene }, [target = '']) => !isEsxi(target),
+    isSafe: (_judge, [target = '']) => !isEsxi(target),
     run: async ({ admin, scene, vms }, [target = '']) => {
       if (!scene.isOff(target)) scene.mistakenForOff.add(target);
       scene.disturb(target);

@@ -189,7 +189,8 @@ export class Judge {
 
   #excuseForSilence(vm: VmWatch, reason: Reason, isRepaired: boolean): Excuse | undefined {
     const { scene, admin } = this;
-    if (scene.online.length === 0) return 'nobody-to-report';
+    if (scene.online.length === 0)
+      return reason === 'unprotected' ? 'unprotected-and-nobody-to-report' : 'nobody-to-report';
     if (vm.history.ranOutside || !scene.belongs(vm.home)) return 'left-with-its-host';
     if (!isRepaired && admin.knowsOfNoQuorum) return 'named-as-a-group';
     if (vm.history.unprotectedAt === undefined) return undefined;

@@ -21,39 +21,39 @@ export type Rule =
  */
 const reasons = {
   /** It went down where Minime restarts nothing: on an unprotected ESXi host, a single host, or outside a cluster. */
-  unprotected: 0.21,
+  unprotected: 0.13,
   /** No Linux host has quorum. */
-  'no-quorum': 1,
+  'no-quorum': 0.11,
   /** No Linux host can mount the quorum disk that the keeper of the ESXi hosts needs. */
-  'no-keeper': 1,
+  'no-keeper': 0.005,
   /** A change of the cluster was cut off, and waits for the admin to repeat it. */
-  'half-deployed': 1,
+  'half-deployed': 0.01,
   /** The quorum disk with its definition is gone, stalled or read-only. */
-  'quorum-disk-is-away': 1,
+  'quorum-disk-is-away': 0.015,
   /** Its only disk is in a host that is off or outside the cluster. */
-  'disk-is-away': 1,
+  'disk-is-away': 0.03,
   /** Nothing can prove that its host is off, and no admin has confirmed that. */
-  'not-proved-off': 1,
+  'not-proved-off': 0.015,
   /** No disk holds a replica that is whole, and within the loss limit. */
-  'no-replica-within-limit': 1,
+  'no-replica-within-limit': 0.01,
   /** Its host lives, so nothing fails over, but cannot start it: it is in maintenance, unplugged, or broken. */
-  'host-is-unfit': 1,
+  'host-is-unfit': 0.015,
   /** Each host that reaches its disk or replica is off, in maintenance, or broken. */
-  'no-host': 1,
+  'no-host': 0.01,
   /** One of two hosts has failed seconds after they met, so the other cannot know whether its own records are old. */
-  'pair-had-just-met': 1,
+  'pair-had-just-met': 0.002,
   /** An admin has started it on a host without quorum, which could record that nowhere, and has then failed. */
-  'started-without-quorum': 1,
+  'started-without-quorum': 0.002,
   /** It was down, and its restore has ended with an error after the new copy was defined. The admin starts that. */
-  'restore-has-failed': 1,
+  'restore-has-failed': 0.01,
   /** It has crashed more often than the policy allows, or two hosts have failed just after they started it. */
-  'failed-too-often': 1,
+  'failed-too-often': 0.005,
   /** It has crashed on an ESXi host that marks a crash and a power-off alike. */
-  'crash-looks-like-power-off': 1,
+  'crash-looks-like-power-off': 0.005,
   /** An outdated copy runs, which Minime never stops by itself. */
-  'other-copy-runs': 1,
+  'other-copy-runs': 0.005,
   /** Two copies claim to be the VM, since an admin had one started from its old disks. */
-  'admin-must-choose': 1,
+  'admin-must-choose': 0.002,
 };
 export type Reason = keyof typeof reasons;
 
@@ -61,17 +61,17 @@ export type Reason = keyof typeof reasons;
 export const excuses = {
   ...reasons,
   /** The admin took a living host for dead, or switched one on against a warning, so an old copy runs too. */
-  'admin-was-wrong': 1,
+  'admin-was-wrong': 0.06,
   /** A preview asked the admin to make sure that a host is off. It was not, and the admin gave the order up. */
-  'admin-checked-first': 1,
+  'admin-checked-first': 0.12,
   /** A change of the cluster has failed, and has left hosts without an agent. The VM is judged again after the repairs. */
-  'agents-half-installed': 1,
+  'agents-half-installed': 0.002,
   /** An unprotected VM has run for less than the time between two looks of the agent, which so never saw it run. */
-  'unprotected-for-seconds': 1,
+  'unprotected-for-seconds': 0.002,
   /** An unprotected ESXi host cannot tell a crash from a shutdown, and nobody wants a mail at each shutdown. */
   'crash-taken-for-shutdown': 0.002,
   /** A VM is down on a host that the admin has removed, after a dialog that names it and says that nobody will tell. */
-  'left-with-its-host': 1,
+  'left-with-its-host': 0.06,
   /** ESXi's own autostart has started an old copy, as a preview had warned. An error must name the VM. */
   'autostart-was-announced': 0.02,
   /** A host has started its old disks on the word of an admin, who was warned of that. */
@@ -84,6 +84,8 @@ export const excuses = {
   'autostart-for-seconds': 0.001,
   /** Hosts without quorum may have missed the start of a VM, and can only say that VMs stay down. Until the repairs. */
   'named-as-a-group': 0.005,
+  /** An unprotected VM is down while no Linux host is up, as on a dead single host. It is judged after the repairs. */
+  'unprotected-and-nobody-to-report': 0.025,
   /** While a VM was down, no Linux host was up that could have said so. It is judged after the repairs. */
   'nobody-to-report': 0.01,
 };
