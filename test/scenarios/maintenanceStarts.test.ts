@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { type VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
+import { setFlag } from '../../src/host/run-files/flags.ts';
 import { beginRestore, expectDone, kill, ofWeb, power, restore, running, withWeb } from './run/web.ts';
 
 const enter = (site: VmwareSite, host: string) => site.order(host, 'maintenance.enter', {});
@@ -50,4 +51,14 @@ test('a VM that could not leave is reported, and runs again after a roll-back', 
     expectDone(await restore(site, 'n3'));
     expect(running(site)).toEqual([{ host: 'n3', data: [1] }]);
     expect(await reported()).toEqual(['n3 is in maintenance, but runs web']);
+  }));
+
+test('a host that is shutting down starts no restored VM', () =>
+  withWeb({ local: true }, async (site) => {
+    await kill(site, 'n3');
+    const id = await beginRestore(site, 'n1');
+    await site.wait(10);
+    await site.outcome(setFlag(site.host('n1'), 'shutting-down'));
+    expect((await site.task('n1', id)).error?.cause).toContain('n1 is shutting down');
+    expect(site.starts).toEqual([]);
   }));

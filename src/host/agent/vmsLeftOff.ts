@@ -34,8 +34,9 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
     const before = await readJsonIfExists(path, lastRunningSchema);
     if (before?.bootId === bootId) return before;
     // A cluster restarts them. Its hosts keep the list all the same, since it may shrink just before a boot.
-    // A host that grows into a cluster after this boot still owes its report.
+    // A host that grows into a cluster after this boot still owes its report, so the file must say so at once.
     const ended = isAlone(await host.config()) ? (before?.running ?? []) : [];
+    if (ended.length > 0) isWritten = false;
     return { format: 1, bootId, running: [], missed: [...ended, ...(before?.missed ?? [])] };
   };
   return async () => {
