@@ -1,6 +1,7 @@
 import type { Mutation } from '../mutation.ts';
 import { allIsWell } from './allIsWell.ts';
 import { esxiFailover } from './esxiFailover.ts';
+import { judgedToo } from './judge.ts';
 import { kvmFailover } from './kvmFailover.ts';
 import { locks } from './locks.ts';
 import { pointDeletions } from './pointDeletions.ts';
@@ -11,7 +12,7 @@ import { starts } from './starts.ts';
 import { verification } from './verification.ts';
 import { vmDeletions } from './vmDeletions.ts';
 
-export const mutations: Mutation[] = [
+const changes: Mutation[] = [
   ...recordOfCopies,
   ...kvmFailover,
   ...replicas,
@@ -24,3 +25,5 @@ export const mutations: Mutation[] = [
   ...locks,
   ...allIsWell,
 ];
+
+export const mutations: Mutation[] = [...changes, ...judgedToo(changes)];

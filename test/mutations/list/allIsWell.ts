@@ -3,6 +3,33 @@ import type { Mutation } from '../mutation.ts';
 /** These changes report that all is well although it is not. */
 export const allIsWell: Mutation[] = [
   {
+    name: 'untrue-run-again',
+    promise: 'The end of an alarm says that its VMs run only if they do.',
+    file: 'src/host/kvm/recovery/round/allClear.ts',
+    from: 'off.size === 0',
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/allClear.test.ts',
+      name: 'after web was reported as down > neither does one who restores it without a start',
+    },
+  },
+  {
+    name: 'untold-on-esxi',
+    promise: 'The admins hear of a VM that has crashed on an unprotected ESXi host.',
+    file: 'src/host/vmware/stoppedVms.ts',
+    from: 'stopped.length === 0',
+    to: 'true',
+    caughtBy: { sequence: 'esxi; 70s vm-crashes web e1', rule: 'down-in-silence' },
+  },
+  {
+    name: 'untold-on-single-host',
+    promise: 'A single host tells of the VMs that a power cut has left off, also if it then grows.',
+    file: 'src/host/agent/vmsLeftOff.ts',
+    from: 'const { missed } = saved;',
+    to: 'const missed = isAlone(await host.config()) ? saved.missed : [];',
+    caughtBy: { sequence: 'single; 1s reset n1; 70s grow n2 n3', rule: 'down-in-silence' },
+  },
+  {
     name: 'well-vault-stopped',
     promise: 'The watcher reports a vault that gets no copies.',
     file: 'src/vault/watch.ts',

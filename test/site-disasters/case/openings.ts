@@ -2,6 +2,8 @@ import type { Dice } from './dice.ts';
 import { parseSequence, type Sequence } from './sequence.ts';
 
 const restoredElsewhere = '1s kill n3; 30s restore web n1 shared no newest; done boot n3';
+/** The others boot, miss n3, and fence it in vain, since its SBD has stopped. */
+const fencedButAlive = '1s stop-engine n3; 3s split n3; 0s reset n1; 0s reset n2';
 
 /**
  * Steps that lead up to a guard, which chance alone seldom reaches. A case that begins with one of them gets its traits
@@ -24,12 +26,11 @@ const openingsByKind: Record<string, Record<string, string>> = {
   replica: {
     'a replica beyond its limit does not start':
       'plain; 1s disk-full n1; 0s disk-full n2; 150s kill n3; 0s mend disk-full n1; 0s mend disk-full n2',
-    'no failover without a pledge': 'shares-nothing; 1s stop-engine-unseen n3; 45s sync n1',
+    'no failover without a pledge': `shares-nothing; ${fencedButAlive}; 70s sync n1`,
     'an earlier holder of a quorum disk is refused':
       'shares-nothing; 1s stop-engine-unseen n3; 30s shut-down web n3; 20s mend stop-engine-unseen n3',
     'old disks do not start': 'plain; 1s kill n3; 30s boot n3; 7s start web n3',
-    'an admin is wrong about a silent host':
-      'shares-nothing careless; 1s stop-engine-unseen n3; 45s confirm-off n3',
+    'an admin is wrong about a silent host': `shares-nothing careless; ${fencedButAlive}; 70s confirm-off n3`,
   },
   esxi: {
     'a lock outweighs an admin': 'protected careless; 1s unplug e1; 45s confirm-off e1',
