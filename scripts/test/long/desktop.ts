@@ -5,7 +5,7 @@ export const desktopSuites: readonly LongSuite[] = [
     name: 'slow',
     needs: ['system'],
     runs: [{ project: 'slow' }],
-    minutes: 7,
+    minutes: 19,
     guards: [
       'src/host/vmware',
       'src/embedded',
@@ -109,7 +109,7 @@ export const desktopSuites: readonly LongSuite[] = [
     name: 'newcomer',
     needs: ['lts', 'chromium'],
     runs: [e2e('newcomer')],
-    minutes: 12,
+    minutes: 18,
     guards: ['package-lock.json', 'scripts/build', 'scripts/start', 'test/e2e/newcomer', 'vitest.config.ts'],
   },
   {

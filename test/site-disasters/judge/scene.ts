@@ -112,6 +112,15 @@ export class Scene {
     return isEsxi(host) ? Math.max(...this.#disturbedAt.values()) + calmAfterMs : last.at;
   }
 
+  /** After a cold start, Pacemaker mounts no quorum disk until it has fenced each host that it has not seen. */
+  get waitsForFencingAtStartup(): boolean {
+    const { cluster } = this.site;
+    return (
+      this.members.some((host) => this.has(`fencing-fails ${host}`) && !this.hasQuorum(host)) &&
+      this.online.every((host) => cluster.host(host).boot?.mounts.size === 0)
+    );
+  }
+
   /** Such a stop waits until the other hosts know that this one can no longer be fenced. */
   isStoppingEngine(host: string): boolean {
     const { boot } = this.site.cluster.host(host);

@@ -32,7 +32,7 @@ const reasons = {
   'quorum-disk-is-away': 0.015,
   /** Its only disk is in a host that is off or outside the cluster. */
   'disk-is-away': 0.03,
-  /** Nothing can prove that its host is off, and no admin has confirmed that. */
+  /** Nothing can prove that its host, or one that is missing after a cold start, is off, and no admin has confirmed that. */
   'not-proved-off': 0.015,
   /** No disk holds a replica that is whole, and within the loss limit. */
   'no-replica-within-limit': 0.01,

@@ -16,6 +16,7 @@ export function whyDown(scene: Scene, vm: VmWatch): Reason | undefined {
   if (vm.history.unprotectedAt !== undefined) return isOwedAutostart(scene, vm) ? undefined : 'unprotected';
   if (!scene.belongs(vm.home)) return 'unprotected';
   if (!scene.online.some((host) => scene.hasQuorum(host))) return 'no-quorum';
+  if (scene.waitsForFencingAtStartup) return 'not-proved-off';
   if (scene.has('deployment')) return 'half-deployed';
   return (isEsxi(vm.home) ? whyDownOnEsxi(scene, vm) : whyDownOnKvm(scene, vm)) ?? whyLeftToAdmin(scene, vm);
 }
