@@ -158,7 +158,9 @@ export class VmWatch {
 
   /** Lets the guest write, if it runs. */
   write(): void {
-    const [host] = this.runsOn;
+    // A process that is still starting writes nothing.
+    const { runsOn: hosts } = this;
+    const host = hosts.find((each) => each !== this.history.triedOn) ?? hosts[0];
     const all = this.#scene.site.write(this.name);
     if (host === undefined) return;
     const ofStrays =

@@ -21,6 +21,9 @@ export interface Outcome {
   log: string[];
 }
 
+/** The action of a step that only waits. */
+const nothing = 'nothing';
+
 /** How long an objection may last. For ESXi, the guide promises a notification only after 15 minutes. */
 const patienceOf = ({ traits }: Scene): number => (traits.has('esxi') ? 17 : 7) * 60;
 
@@ -81,10 +84,14 @@ class Game {
       const wait = next.wait(judge);
       await this.#wait(wait);
       if (wait === 'done' && judge.awaitsSafeOrder) await this.#settle(false);
-      if (this.#isOver) return;
+      if (this.#isOver) {
+        // Guests write at the end of each wait, so a replay needs the last one too.
+        this.steps.push({ wait, action: nothing, given: [] });
+        return;
+      }
       const step = { ...next.choose(judge), wait };
       this.steps.push(step);
-      this.#do(step.action, ...step.given);
+      if (step.action !== nothing) this.#do(step.action, ...step.given);
     }
     await this.#settle(false);
     judge.scene.note('> everything is repaired');
