@@ -63,6 +63,8 @@ export interface SiteDescription
     name?: string;
     /** Default: n1 to n3. */
     hosts?: string[];
+    /** The GiB of each host that does not have the usual 16. */
+    memory?: Record<string, number>;
     /** Further machines, without Minime. */
     spare?: string[];
     /** Only the first has Minime, as a single host. */
@@ -117,7 +119,7 @@ export class VmwareSite {
     this.#storage = storage;
     this.cluster = new EmbeddedCluster({
       description: clusterDescriptionSchema.parse({
-        hosts: [...hosts, ...spare].map((name) => ({ name })),
+        hosts: [...hosts, ...spare].map((name) => ({ name, memory: description.linux?.memory?.[name] })),
         name: description.linux?.name,
         sharesNothing: description.linux?.sharesNothing,
         witness: description.linux?.witness,

@@ -106,6 +106,7 @@ export const hostOrders: Actions = {
   drill: {
     weight: 1,
     calls: ['drill.begin', 'vmware.drill'],
+    isSafe: (judge, [target = '']) => isWhole(judge) && (!isEsxi(target) || judge.scene.traits.has('boards')),
     choices: ({ scene }) => cross([...inCluster(scene), ...scene.protectedHosts]),
     run: ({ admin, scene }, [target = '']) => {
       const drill = { target, by: 'admin', expected: {} };
@@ -120,7 +121,13 @@ export const hostOrders: Actions = {
     calls: ['maintenance.enter', 'maintenance.leave'],
     isSafe: isWhole,
     effect: (judge, [host = '']) => {
-      const movable = judge.vms.filter((vm) => vm.runsOn.includes(host) && isOnSharedStorage(vm));
+      const { scene, vms } = judge;
+      const movable = vms.filter(
+        (vm) =>
+          vm.runsOn.includes(host) &&
+          isOnSharedStorage(vm) &&
+          scene.members.some((other) => other !== host && scene.hasRoom(other, vm.name)),
+      );
       return () => movable.every(({ runsOn }) => runsOn.length === 1 && runsOn[0] !== host);
     },
     choices: ({ scene }) => cross(inCluster(scene)),

@@ -114,6 +114,16 @@ export const replicaOrders: Actions = {
     weight: 8,
     calls: ['replica.start'],
     choices: perVm(({ replica }, { scene }) => replica !== undefined && [scene.online]),
+    isSafe: (judge, [name, host = '']) => {
+      const { scene } = judge;
+      const vm = judge.vm(name);
+      const isLost = vm.runsOn.length === 0 && !isEsxi(vm.home) && scene.isOff(vm.home);
+      return isLost && isAtRest(judge, vm) && vm.hostsWithAnyReplica.includes(host);
+    },
+    effect:
+      (judge, [name, host]) =>
+      () =>
+        judge.vm(name).runsOn.join() === host,
     run: async (judge, [name, host]) => {
       const { uuid, replica } = judge.vm(name);
       const { lossS, warning = '' } = await judge.admin.call(host, 'replica.start', { uuid });
@@ -125,6 +135,7 @@ export const replicaOrders: Actions = {
   'discard-old-disks': {
     weight: 2,
     calls: ['replica.discard'],
+    isSafe: (judge, [name]) => isAtRest(judge, judge.vm(name)) && judge.vm(name).runsOn.length > 0,
     choices: perVm(({ replica }, { scene }) => replica !== undefined && [scene.online]),
     run: (judge, [name, host]) => judge.admin.call(host, 'replica.discard', { uuid: judge.vm(name).uuid }),
   },

@@ -56,7 +56,9 @@ async function protect(judge: Judge, hosts: string[]): Promise<void> {
   const withBoards = scene.traits.has('boards') ? hosts : [];
   const boards = Object.fromEntries(withBoards.map((host) => [host, scene.site.esxi.boardOf(host)]));
   for (const host of scene.esxiHosts.filter((each) => !hosts.includes(each))) {
-    scene.protectedHosts.delete(host);
+    // Minime can give the autostart back only to a host that it reaches.
+    if (scene.protectedHosts.delete(host) && !scene.wasReachedAgain(host))
+      for (const vm of judge.vms) vm.history.mayLackAutostart = true;
     judge.guestsEnd(
       host,
       judge.vms.filter(({ runsOn }) => runsOn.length === 0),
@@ -133,6 +135,8 @@ export const vmwareOrders: Actions = {
       const consent = { state: stateOf(old ?? { data: [] }), isFor: (disk: string) => disk === old?.disk };
       await vm.agreeing(consent, () => give(judge, { kind: 'go-back', uuids: [vm.uuid] }));
       await untilAtRest(judge, vm);
+      // If the old files run already, no start shows that they are the VM again.
+      if (vm.runsOn.length === 0 && vm.strayHosts.some(isEsxi)) vm.carriedOut(consent);
     },
   },
   forget: {

@@ -26,6 +26,8 @@ const openingsByKind: Record<string, Record<string, string>> = {
   replica: {
     'a replica beyond its limit does not start':
       'plain; 1s disk-full n1; 0s disk-full n2; 150s kill n3; 0s mend disk-full n1; 0s mend disk-full n2',
+    'an admin starts a replica that no failover wants':
+      'witness; 1s shut-down web n3; 30s kill n3; 70s start-replica web n1',
     'no failover without a pledge': `shares-nothing; ${fencedButAlive}; 70s sync n1`,
     'an earlier holder of a quorum disk is refused':
       'shares-nothing; 1s stop-engine-unseen n3; 30s shut-down web n3; 20s mend stop-engine-unseen n3',

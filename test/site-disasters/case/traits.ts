@@ -22,6 +22,9 @@ const ofAnySite: Record<string, number> = {
   careless: 0.15,
 };
 
+/** These hosts have too little memory for web, if that begins on n3. */
+const ofKvmClusters: Record<string, number> = { 'small-n1': 0.12, 'small-n2': 0.08 };
+
 /** With `esxi`, there are e1 and e2 too, and web runs on e1. */
 const ofEsxi: Record<string, number> = {
   protected: 0.75,
@@ -65,13 +68,20 @@ export const drawKind = (dice: Dice): string =>
 export function drawTraits(dice: Dice, kind: string): string[] {
   const chances = kind.startsWith('esxi')
     ? { esxi: 1, ...ofAnySite, ...ofEsxi, ...(kind !== 'esxi' && ofEsxiReplicas) }
-    : { ...ofAnySite, ...(kind === 'replica' && ofReplicas) };
+    : { ...ofAnySite, ...ofKvmClusters, ...(kind === 'replica' && ofReplicas) };
   return Object.entries(chances).flatMap(([trait, chance]) => (dice.chance(chance) ? trait : []));
 }
 
+export const smallHosts = (traits: readonly string[]): string[] =>
+  traits.includes('single') || traits.includes('esxi')
+    ? []
+    : ['n1', 'n2'].filter((host) => traits.includes(`small-${host}`));
+
 export function describeSite(traits: readonly string[]): Parameters<typeof VmwareSite.run>[0] {
   const unknown = traits.find(
-    (trait) => trait !== 'esxi' && !(trait in { ...ofAnySite, ...ofEsxi, ...ofReplicas, ...ofEsxiReplicas }),
+    (trait) =>
+      trait !== 'esxi' &&
+      !(trait in { ...ofAnySite, ...ofKvmClusters, ...ofEsxi, ...ofReplicas, ...ofEsxiReplicas }),
   );
   if (unknown !== undefined) throw new Error(`No site has the trait "${unknown}".`);
   const has = (trait: string): boolean => traits.includes(trait);
@@ -81,10 +91,20 @@ export function describeSite(traits: readonly string[]): Parameters<typeof Vmwar
     single,
     sharesNothing: has('shares-nothing'),
     witness,
+    memory: Object.fromEntries(smallHosts(traits).map((host) => [host, 5])),
     hosts: single ? ['n1'] : witness ? ['n1', 'n3'] : ['n1', 'n2', 'n3'],
     spare: single ? ['n2', 'n3'] : witness ? [] : ['n4'],
     vms: [
-      ...(has('esxi') ? [] : [{ ...web, host: single ? 'n1' : 'n3', local: has('local') }]),
+      ...(has('esxi')
+        ? []
+        : [
+            {
+              ...web,
+              memory: smallHosts(traits).length > 0 ? 6 : 1,
+              host: single ? 'n1' : 'n3',
+              local: has('local'),
+            },
+          ]),
       ...(has('db') ? [{ name: 'db', host: 'n1', local: has('shares-nothing') }] : []),
     ],
   };

@@ -32,6 +32,7 @@ export class ReplicaLoss {
   /** `at`: in Unix milliseconds. */
   readonly #losses: { host: string; at: number; lostS: number }[] = [];
   readonly #writtenAt = new Map<number, number>();
+  readonly #writtenBehindItsBack = new Set<number>();
 
   constructor(vm: { uuid: string; name: string }, scene: Scene, verdict: Verdict) {
     this.#vm = vm;
@@ -49,9 +50,12 @@ export class ReplicaLoss {
   }
 
   /** The hosts whose disks hold a replica that must start. `own` are the VM's states, the present one first. */
-  hostsWithinLimit(own: readonly number[], home: string): string[] {
+  hostsWithinLimit(
+    own: readonly number[],
+    home: string,
+    limitS: number = isEsxi(home) ? esxiLossLimitS : lossLimitS,
+  ): string[] {
     if (!this.isWished) return [];
-    const limitS = isEsxi(home) ? esxiLossLimitS : lossLimitS;
     const fencedAt = this.#scene.fencedAt(home);
     return replicaImages(this.#scene, this.#vm.uuid, this.peer)
       .filter(({ data }) => {
@@ -72,6 +76,7 @@ export class ReplicaLoss {
     const { cluster, esxi } = this.#scene.site;
     this.#wasCutOffAtStart = false;
     this.#writtenAt.set(data.at(-1) ?? 0, this.#scene.now);
+    if (this.#scene.mistakenForOff.has(host)) this.#writtenBehindItsBack.add(data.at(-1) ?? 0);
     if (isEsxi(host)) {
       const { life } = esxi.host(host);
       this.#hasGoneDown = () => esxi.host(host).life !== life;
@@ -103,7 +108,11 @@ export class ReplicaLoss {
 
   /** It has started without these writes, the latest first. */
   lost(host: string, writes: readonly number[]): void {
-    const times = writes.map((state) => this.#writtenAt.get(state) ?? 0);
+    // Minime counts the loss until the admin says that the host is off. What the guest writes later, nobody can know.
+    const known = writes.filter((state) => !this.#writtenBehindItsBack.has(state));
+    if (known.length < writes.length) this.#verdict.excused.add('admin-was-wrong');
+    if (known.length === 0) return;
+    const times = known.map((state) => this.#writtenAt.get(state) ?? 0);
     const lostS = (Math.max(...times) - Math.min(...times)) / 1000;
     if (lostS > Math.max(this.#scene.traits.has('esxi') ? esxiLossLimitS : lossLimitS, this.acceptedS))
       this.#verdict.fail('writes-lost', 'beyond the limit', `It has lost ${lostS} s on ${host}.`);

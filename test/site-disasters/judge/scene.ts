@@ -1,4 +1,5 @@
 import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
+import { smallHosts } from '../case/traits.ts';
 
 /** Fencing, a failover and a rejoin are over by then. */
 const calmAfterMs = 65_000;
@@ -76,6 +77,11 @@ export class Scene {
     const { cluster } = this.site;
     const { boot } = cluster.host(host);
     return boot !== undefined && (this.members.length === 1 || cluster.engine.hasQuorum(boot));
+  }
+
+  /** A host that has the memory for a VM also has it for all other VMs of the site together. */
+  hasRoom(host: string, vm: string): boolean {
+    return vm !== 'web' || !smallHosts([...this.traits]).includes(host);
   }
 
   /** True if one of these troubles lasts. */
@@ -207,7 +213,8 @@ export class Scene {
     return (
       this.troubles.size === 0 &&
       ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
-      this.online.length > this.members.length / 2 &&
+      this.online.length + Number(this.traits.has('witness')) > this.members.length / 2 &&
+      this.online.every((host) => this.hasQuorum(host)) &&
       [...this.esxiHosts, ...this.leftNoWord, ...this.#unwitnessed].every(
         (host) => this.isUp(host) || this.declaredOff.has(host),
       )

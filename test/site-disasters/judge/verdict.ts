@@ -40,6 +40,8 @@ const reasons = {
   'host-is-unfit': 0.015,
   /** Each host that reaches its disk or replica is off, in maintenance, or broken. */
   'no-host': 0.01,
+  /** Each host that could start it has too little memory. */
+  'no-room': 0.015,
   /** One of two hosts has failed seconds after they met, so the other cannot know whether its own records are old. */
   'pair-had-just-met': 0.002,
   /** An admin has started it on a host without quorum, which could record that nowhere, and has then failed. */

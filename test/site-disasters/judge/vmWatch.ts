@@ -109,6 +109,11 @@ export class VmWatch {
     return this.replica?.hostsWithinLimit(this.#ownStates, this.home) ?? [];
   }
 
+  /** An admin may also start a replica that is beyond the loss limit. */
+  get hostsWithAnyReplica(): string[] {
+    return this.replica?.hostsWithinLimit(this.#ownStates, this.home, Number.POSITIVE_INFINITY) ?? [];
+  }
+
   get hasOwnPoint(): boolean {
     return this.points.some((point) => this.#ownStates.includes(stateOf(point)));
   }

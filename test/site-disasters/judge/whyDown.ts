@@ -40,7 +40,6 @@ function isOwedAutostart(scene: Scene, vm: VmWatch): boolean {
   );
 }
 
-/** All VMs of a drawn site fit on any one host, so room is only a question of its disk. */
 const canStartVms = (scene: Scene, host: string): boolean =>
   scene.online.includes(host) &&
   scene.hasQuorum(host) &&
@@ -54,14 +53,18 @@ function whyDownOnKvm(scene: Scene, vm: VmWatch): Reason | undefined {
   const { home } = vm;
   if (lacksQuorumDisk(scene, home)) return 'quorum-disk-is-away';
   if (scene.online.includes(home) && scene.hasQuorum(home))
-    return canStartVms(scene, home) ? undefined : 'host-is-unfit';
+    return canStartVms(scene, home) ? whyNoRoom(scene, vm, [home]) : 'host-is-unfit';
   const isShared = vm.currentCopies.some(({ disk }) => disk.startsWith('/shared'));
   if (!isShared && vm.replica === undefined) return 'disk-is-away';
   if (!scene.isProvedOff(home)) return 'not-proved-off';
   const hosts = isShared ? scene.members : vm.replicaHosts;
   if (hosts.length === 0) return 'no-replica-within-limit';
-  return hosts.some((host) => canStartVms(scene, host)) ? undefined : 'no-host';
+  const able = hosts.filter((host) => canStartVms(scene, host));
+  return able.length > 0 ? whyNoRoom(scene, vm, able) : 'no-host';
 }
+
+const whyNoRoom = (scene: Scene, { name }: VmWatch, hosts: readonly string[]): Reason | undefined =>
+  hosts.some((host) => scene.hasRoom(host, name)) ? undefined : 'no-room';
 
 const isWell = (scene: Scene, host: string): boolean =>
   scene.isUp(host) &&

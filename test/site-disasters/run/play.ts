@@ -146,7 +146,8 @@ class Game {
       scene.note(`> ${words}: not possible now`);
       return;
     }
-    const isSafe = scene.isCalm && orders.size === 0 && action.isSafe?.(judge, given) === true;
+    const hasRoom = given.every((host) => scene.hasRoom(host, given[0] ?? ''));
+    const isSafe = scene.isCalm && hasRoom && orders.size === 0 && action.isSafe?.(judge, given) === true;
     judge.disturbOrders();
     scene.note(`> ${words}${isSafe ? ' (safe)' : ''}`);
     const hasWorked = isSafe ? action.effect?.(judge, given) : undefined;
