@@ -90,7 +90,8 @@ export class ReplicaLoss {
     if ((data.at(-2) ?? 0) !== before)
       this.#verdict.fail('writes-lost', 'while it runs', `It lacks write ${before} on ${host}.`);
     for (const block of this.#scene.traits.has('esxi') ? [] : [1, 2, 3]) {
-      const last = data.slice(0, -1).findLast((each) => blockOf(each) === block);
+      // What a copy wrote while it was a stray has left no mark.
+      const last = data.slice(0, -1).findLast((each) => blockOf(each) === block && this.#writtenAt.has(each));
       if (last !== undefined && bytes.readUInt32BE(markAt(block)) !== last)
         this.#verdict.fail(
           'writes-lost',

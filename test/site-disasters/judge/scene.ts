@@ -179,7 +179,8 @@ export class Scene {
   }
 
   powerOn(host: string): void {
-    this.#switchedOnAt.set(host, this.now);
+    // ESXi tries its autostart only once, and that fails without the storage.
+    if (!this.has(`lose-storage ${host}`)) this.#switchedOnAt.set(host, this.now);
     this.disturb(host);
     this.declaredOff.delete(host);
     this.leftNoWord.delete(host);

@@ -74,7 +74,8 @@ export class VmWatch {
     this.#scene = scene;
     this.#verdict = verdict;
     this.history = new RunHistory(scene);
-    if (scene.traits.has('replica') && (name === 'web' || scene.traits.has('shares-nothing')))
+    const { traits } = scene;
+    if (traits.has('replica') && (name === 'web' || (traits.has('shares-nothing') && !traits.has('single'))))
       this.replica = new ReplicaLoss(this, scene, verdict);
   }
 

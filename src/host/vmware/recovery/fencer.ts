@@ -5,11 +5,15 @@ import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { fencingFailedMessage, waitsMessage } from '../../notify/message.ts';
 import { notifyInBackground } from '../../notify/send.ts';
+import { withHost } from '../hosts/reach.ts';
 import { boardOf } from './bmc.ts';
 import { isToBeFenced, unprovenLossMs, type Verdict } from './decide.ts';
 import type { Observation } from './observation.ts';
 import type { FailoverState, HostEntry, PendingVm } from './state.ts';
 import type { Steps } from './steps.ts';
+
+const showsLife = async (host: Host, name: string): Promise<boolean> =>
+  Object.values(await withHost(host, name, ({ vmware }) => vmware.signsOfLife())).includes(true);
 
 /** Asks the BMCs of lost hosts whether they are off, and cuts their power where that is needed. */
 export class Fencer {
@@ -63,6 +67,8 @@ export class Fencer {
     const host = this.#host;
     const { name, lostAt } = entry;
     const board = await boardOf(host, name);
+    // The last look at it is seconds old. A host that has booted since may already run VMs.
+    if (cut && (await showsLife(host, name))) return;
     await this.#steps.check(() => this.#statuses.get(name)?.isQuiet === true);
     if (cut) {
       host.log.warn({ host: name }, `fencing ${name}`);

@@ -2,6 +2,7 @@ import { stoppedAfterMs } from '../../../../contract/cluster/heartbeats.ts';
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { Finding } from '../../../../contract/finding.ts';
 import type { HostLoss } from '../../../../contract/host-api/survey.ts';
+import { firstOf } from '../../../../util/words.ts';
 import type { HomeDisk } from '../../../quorum-disk/homeDisk.ts';
 import { awayOnly } from '../../../quorum-disk/movedVms.ts';
 import type { RunRecord } from '../../../quorum-disk/runRecord.ts';
@@ -39,12 +40,21 @@ interface Watched {
 function judgeHome(
   home: string,
   fate: Fate,
+  stored: RunRecord | undefined,
   leave: boolean,
 ): { ready: true } | { ready: false; finding: Finding } {
   const { record } = fate;
   const wait = (finding: Finding) => ({ ready: false as const, finding });
-  if (!runsNothing(fate)) return wait(whyNotConfirmed(home, fate));
+  if (!runsNothing(fate)) return wait(namingVms(whyNotConfirmed(home, fate), stored));
   return record?.shutdown !== undefined && leave ? wait(problems.leftByPolicy(home)) : { ready: true };
+}
+
+/** Nobody sees when these VMs stop, so the problem names them for as long as it lasts. */
+function namingVms(finding: Finding, record: RunRecord | undefined): Finding {
+  const names = record?.vms.map(({ name }) => name) ?? [];
+  return names.length === 0
+    ? finding
+    : { ...finding, cause: `${finding.cause} This affects ${firstOf(names, 10)}.` };
 }
 
 function whyNotConfirmed(home: string, { loss, answer, heard = [] }: Fate): Finding {
@@ -186,7 +196,7 @@ export class HomeWatch {
         : await this.#judgeLiving(disk, known, { record, answer: fate.answer });
     }
     const leave = (await this.#world.policy()).policy.failover.hostShutdown === 'leave';
-    const verdict = judgeHome(disk.home, fate, leave);
+    const verdict = judgeHome(disk.home, fate, record, leave);
     if (!verdict.ready) {
       // For some seconds, the heartbeat of a host that has just died cannot be told from that of a living one.
       const isSure = clock.elapsed() - known.seenAt > 2 * stoppedAfterMs;
