@@ -19,7 +19,7 @@ const autostartDelayMs = 2 * minuteMs;
 export class StoppedVms {
   readonly #reached: Reached;
   /** The VMs that were seen running, by their `.vmx`. `offAt` is by `clock.elapsed`. */
-  readonly #ran = new Map<string, { bootedAt: number; offAt?: number }>();
+  readonly #ran = new Map<string, { name: string; bootedAt: number; offAt?: number }>();
 
   constructor(reached: Reached) {
     this.#reached = reached;
@@ -31,9 +31,11 @@ export class StoppedVms {
     if (known.workstation !== undefined) return;
     const registered = new Set(vms.map(({ vmx }) => vmx));
     for (const vmx of this.#ran.keys()) if (!registered.has(vmx)) this.#ran.delete(vmx);
-    for (const { vmx, power } of vms.filter((vm) => vm.valid && !isProbeVm(vm))) {
+    for (const { vmx, name, power, valid } of vms.filter((vm) => !isProbeVm(vm))) {
       const run = this.#ran.get(vmx);
-      if (power === 'on') this.#ran.set(vmx, { bootedAt });
+      // A VM whose files the host cannot read may still run, unless the host has booted since.
+      if (!valid && (run === undefined || isSameBoot(bootedAt, run.bootedAt))) continue;
+      if (valid && power === 'on') this.#ran.set(vmx, { name, bootedAt });
       else if (power === 'suspended' || known.protected === true) this.#ran.delete(vmx);
       else if (run !== undefined) run.offAt ??= host.clock.elapsed();
     }
@@ -53,7 +55,7 @@ export class StoppedVms {
       // It may have started again while its file was read.
       if (this.#ran.get(vm.vmx) !== run) continue;
       this.#ran.delete(vm.vmx);
-      if (isNews) stopped.push(vm.name);
+      if (isNews) stopped.push(run.name);
     }
     if (stopped.length === 0) return;
     notifyInBackground(host, {

@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import type { BackupRequest } from '../../../src/contract/backups/backupRequest.ts';
 import type { RestoreStart, RestoreTarget } from '../../../src/contract/backups/backupWork.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
@@ -50,11 +51,14 @@ async function replace(
   const { admin, scene } = judge;
   const point = pointOf(vm, age);
   const what = { point: point.name, to };
-  const preview = await admin.call(host, 'backup.previewRestore', {
-    ...what,
-    folder: repository,
-    vm: vm.uuid,
-  });
+  const preview = await admin
+    .call(host, 'backup.previewRestore', { ...what, folder: repository, vm: vm.uuid })
+    .catch((error: MinimeError) => {
+      // The retention may delete a point until its restore is ordered, but that must not be called damage.
+      if (error.kind === 'not-found' && !vm.points.some(({ name }) => name === point.name))
+        judge.disturbOrders();
+      throw error;
+    });
   readWarnings(judge, vm, preview.notes);
   const before = vm.copies.map(({ disk }) => disk);
   const consent: Consent = {
@@ -184,7 +188,11 @@ export const backupOrders: Actions = {
       const restore = (at: string | undefined, to: RestoreTarget) =>
         task(judge, at, { ...of, kind: 'restore', to });
       const name = `copy-${judge.scene.now}`;
-      if (kind === 'images') return restore(host, { kind, folder: vmFolder, format: 'raw' });
+      if (kind === 'images') {
+        const folder = `${vmFolder}/${name}`;
+        mkdirSync(judge.scene.site.cluster.at(folder), { recursive: true });
+        return restore(host, { kind, folder, format: 'raw' });
+      }
       if (kind === 'new-vm') return restore(host, { kind, name, folder: vmFolder, start: 'at-once' });
       return restore(judge.admin.keeper, { kind: 'vmware', name, host: 'e2', datastore: 'shared' });
     },

@@ -70,6 +70,9 @@ export const copyOrders: Actions = {
       const { at, copy } = await offered(judge, judge.vm(name), host);
       if (judge.vm(name).runsOn.includes(host)) judge.vm(name).isWanted = false;
       await judge.admin.call(at, 'copies.stop', { copy, action: 'force-off' });
+      // Another order may have made that copy the VM meanwhile.
+      const vm = judge.vm(name);
+      if (vm.runsOn.length === 0 && vm.home === host) vm.isWanted = false;
     },
   },
   'discard-copy': {

@@ -93,7 +93,8 @@ export class Judge {
     else if (!isNeeded)
       this.verdict.fail('needless-fencing', isEsxi(host) ? 'esxi' : 'linux', `${host} is fenced.`);
     for (const vm of this.vms) if (vm.last.host === host && scene.isUp(host)) vm.history.losesHost();
-    if (scene.isHalfDeployed) this.guestsEnd(host);
+    // An ESXi host may have lost its protection while its board was at work.
+    if (scene.isHalfDeployed || isEsxi(host)) this.guestsEnd(host);
     scene.disturb(host);
   }
 

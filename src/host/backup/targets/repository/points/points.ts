@@ -174,8 +174,16 @@ export const depthOf = (image: ImageFile): number =>
 /** Reads a small file of a point. Throws `storage` unless it is the one that was written. */
 export async function readPointFile(point: Point, path: string, expected: string): Promise<Buffer> {
   const { name } = point.manifest;
-  const bytes = await point.repository.read(placeOfPoint(point), path).catch((error: unknown) => {
-    throw isDamage(error) ? damaged(name, path, reasonOf(error)) : error;
+  const bytes = await point.repository.read(placeOfPoint(point), path).catch(async (error: unknown) => {
+    if (!isDamage(error)) throw error;
+    if ((await point.repository.pointNames(point.manifest.vm.uuid)).includes(name))
+      throw damaged(name, path, reasonOf(error));
+    throw new MinimeError({
+      kind: 'not-found',
+      message: `There is no restore point ${name} of this VM any more.`,
+      cause: 'It was deleted a moment ago, by the retention of a job or by an admin.',
+      remedy: 'Choose another one.',
+    });
   });
   if (sha256(bytes) !== expected) throw damaged(name, path, 'it is not what was written there');
   return bytes;
