@@ -5,7 +5,10 @@ import { configOf, type Host } from '../host.ts';
 import { policyOf, readPolicy } from '../policy/policy.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 import { encodeDefinition } from '../quorum-disk/format.ts';
+import { isReplicated } from '../replicas/settings.ts';
+import { mayRunVms } from '../survey/fates.ts';
 import { ownDefinition } from '../sync/ownDefinition.ts';
+import { hasLocalDisks } from '../util/sharedPaths.ts';
 import { startVm } from '../vm-start/startVm.ts';
 import { each, type Problems } from './each.ts';
 
@@ -20,6 +23,7 @@ export async function start(host: Host, vms: readonly VmRecord[]): Promise<Probl
   return await each(vms, startsPerHost, async (vm) => {
     await mustHaveNoOrder(host, vm);
     await mustBeStartable(host, vm, { thorough: true });
+    await mustNotHaveFailedOver(host, vm);
     const definition = encodeDefinition(await ownDefinition(host, config, vm), key).toString('base64');
     // This request is not sent anywhere, so it cannot arrive late.
     const until = Number.POSITIVE_INFINITY;
@@ -30,5 +34,25 @@ export async function start(host: Host, vms: readonly VmRecord[]): Promise<Probl
       message: `${vm.name} could not be started on ${config.nodeName}.`,
       ...(end.outcome === 'late' ? {} : { cause: end.reason }),
     });
+  });
+}
+
+/** A host without quorum does not learn that the others have taken it for dead, and have started its VMs. */
+async function mustNotHaveFailedOver(host: Host, { uuid, name, spec }: VmRecord): Promise<void> {
+  const { quorate, members } = await host.engine.state();
+  if (quorate) return;
+  const [{ nodeName, sharedFolders = [] }, mounts] = await Promise.all([
+    configOf(host),
+    host.machine.mounts(),
+  ]);
+  if (hasLocalDisks(spec, { mounts, sharedFolders }) && !(await isReplicated(host, uuid))) return;
+  const absent = members.flatMap((member) => (member.online || member.name === nodeName ? [] : member.name));
+  const unknown = await mayRunVms(host, absent);
+  if (unknown.length === 0) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${name} was not started on ${nodeName}, because it may be running on ${unknown.join(' or ')}.`,
+    cause: `${nodeName} has no quorum, so it cannot know of a failover.`,
+    remedy: `Repair the network. For each host that is off, run "vmcl confirm-off HOST" on ${nodeName}.`,
   });
 }

@@ -26,9 +26,26 @@ const sequences: [name: string, rule: Rule, sequence: string][] = [
   ],
 ];
 
+const onlyJudged: Mutation[] = [
+  {
+    name: 'start-without-quorum',
+    promise: 'A host without quorum starts no VM that may have failed over.',
+    file: 'src/host/vm-actions/start.ts',
+    from: 'await mustNotHaveFailedOver(host, vm)',
+    to: 'undefined',
+    caughtBy: {
+      sequence:
+        'no-locks careless; 1s fencing-fails n3; 0s split n3; 30s confirm-off n3; done shut-down web n3; 30s start web n3',
+      rule: 'runs-twice',
+    },
+  },
+];
+
 export const judgedToo = (mutations: readonly Mutation[]): Mutation[] =>
-  sequences.map(([name, rule, sequence]) => {
-    const mutation = mutations.find((each) => each.name === name);
-    if (mutation === undefined) throw new Error(`No mutation is called ${name}.`);
-    return { ...mutation, name: `judge-${name}`, caughtBy: { sequence, rule } };
-  });
+  onlyJudged.concat(
+    sequences.map(([name, rule, sequence]) => {
+      const mutation = mutations.find((each) => each.name === name);
+      if (mutation === undefined) throw new Error(`No mutation is called ${name}.`);
+      return { ...mutation, name: `judge-${name}`, caughtBy: { sequence, rule } };
+    }),
+  );

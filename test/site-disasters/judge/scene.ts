@@ -200,7 +200,7 @@ export class Scene {
     this.troubles.get(trouble)?.end();
     this.troubles.delete(trouble);
     const [kind, host = ''] = trouble.split(' ');
-    if (kind === 'stop-engine' && this.isOff(host)) this.leftNoWord.add(host);
+    if (kind?.startsWith('stop-engine') === true && this.isOff(host)) this.leftNoWord.add(host);
     this.disturb(host);
   }
 
