@@ -97,6 +97,19 @@ it('a write that tracking has missed is found after the next start', () =>
     expect(running(site)).toEqual([['n1', [1, 2]]]);
   }));
 
+it('a VM that stays down shows what keeps it down now', () =>
+  withReplica(async (site) => {
+    const cause = async () => (await site.problems()).find(({ id }) => id === 'vms-stay-down').cause;
+    site.cluster.host('n1').memory = 2 ** 29;
+    await site.order('n1', 'maintenance.enter', {});
+    site.cluster.kill('n3');
+    await site.wait(40);
+    expect(await cause()).toContain('maintenance');
+    await site.order('n1', 'maintenance.leave', { bringHome: false });
+    await site.wait(70);
+    expect(await cause()).not.toContain('maintenance');
+  }));
+
 it('the check counts on a replica', () =>
   withReplica(async (site) => {
     await site.wait(120);

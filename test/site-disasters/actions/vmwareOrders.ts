@@ -204,6 +204,7 @@ export const vmwareOrders: Actions = {
       const target = to === 'never' ? null : { to, folder: vmFolder, repository: 'Main' };
       vm.mayGoToKvm = true;
       await judge.admin.call(judge.admin.keeper, 'vmware.toKvm', { uuids: [vm.uuid], target });
+      vm.isKvmWithdrawn = target === null;
       // A failover that has begun may go on.
       if (target === null && vm.runsOn.length > 0) vm.mayGoToKvm = false;
     },

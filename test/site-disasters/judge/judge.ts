@@ -17,6 +17,8 @@ interface Order {
 const managementPatienceMs = 120_000;
 /** Nobody sees a crash while there is no keeper, and its failover may have to wait for a host. */
 const unnoticedCrashMs = 600_000;
+/** A host is reset this long after it has fallen silent. */
+const fencingMs = 15_000;
 const restingPhases = ['ready', 'moved', 'failed'];
 
 /** Judges a site by what happens in it and by what its admin is shown, never by what Minime has recorded. */
@@ -92,7 +94,7 @@ export class Judge {
     if (!isNeeded && hasLostLock) this.verdict.excused.add('crash-out-of-sight');
     else if (!isNeeded)
       this.verdict.fail('needless-fencing', isEsxi(host) ? 'esxi' : 'linux', `${host} is fenced.`);
-    for (const vm of this.vms) if (vm.last.host === host && scene.isUp(host)) vm.history.losesHost();
+    for (const vm of this.vms) if (vm.last.host === host && scene.isUp(host)) vm.history.losesHost(fencingMs);
     // An ESXi host may have lost its protection while its board was at work.
     if (scene.isHalfDeployed || isEsxi(host)) this.guestsEnd(host);
     scene.disturb(host);

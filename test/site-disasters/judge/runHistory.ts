@@ -50,7 +50,8 @@ export class RunHistory {
     this.#crashes++;
   }
 
-  losesHost(): void {
-    if (this.#scene.now - this.#startedAt <= 60_000) this.#hostsLostAfterStart++;
+  /** The host has fallen silent `agoMs` before. */
+  losesHost(agoMs = 0): void {
+    if (this.#scene.now - agoMs - this.#startedAt <= 60_000) this.#hostsLostAfterStart++;
   }
 }

@@ -113,7 +113,8 @@ export class Scene {
         ? on === host && text === 'loses its power'
         : text.startsWith(`${host} is fenced`) || text === `${host} has left`,
     );
-    if (last === undefined) return this.now;
+    // A host that is up again, but cut off, may have run the VM since.
+    if (last === undefined || this.isUp(host)) return this.now;
     // The keeper asks the board of a silent host, unless a later fault has held it up.
     return isEsxi(host) ? Math.max(...this.#disturbedAt.values()) + calmAfterMs : last.at;
   }

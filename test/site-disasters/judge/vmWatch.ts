@@ -38,6 +38,8 @@ export class VmWatch {
   isWanted = true;
   /** The admin has allowed a failover to KVM from the last restore point. */
   mayGoToKvm = false;
+  /** True once the admin has withdrawn that, so that only a failover which had begun may still do it. */
+  isKvmWithdrawn = false;
   /** Hosts of which a preview has said that they may start an old copy by themselves. */
   readonly announced = new Set<string>();
   /** When an excuse last let a second copy run. The admin must be told of that. */
@@ -303,7 +305,7 @@ export class VmWatch {
     const [only, other] = defined.filter(({ definedOn }) => defined.length === 1 || definedOn.some(isBack));
     if (only === undefined || other !== undefined || stateOf(only) !== state) return;
     const writes = this.#lostBy(only);
-    if (writes.length === 0) return;
+    if (writes.length === 0 || this.#consentTo(only) !== undefined) return;
     this.replica?.lost(only.definedOn[0] ?? '', writes);
     this.#become(state);
   }

@@ -79,7 +79,8 @@ function whyDownOnEsxi(scene: Scene, vm: VmWatch): Reason | undefined {
   const isShared = vm.currentCopies.some(({ disk }) => scene.isOnSharedDatastore(disk));
   if (isShared && others.length > 0) return undefined;
   const hasReplica = !isShared && vm.replica?.isWished === true;
-  if (!hasReplica && !(vm.mayGoToKvm && vm.hasOwnPoint)) return isShared ? 'no-host' : 'disk-is-away';
+  if (!hasReplica && !(vm.mayGoToKvm && !vm.isKvmWithdrawn && vm.hasOwnPoint))
+    return isShared ? 'no-host' : 'disk-is-away';
   if (!vm.definedOn.filter(isEsxi).every((host) => scene.isProvedOff(host) || isWell(scene, host)))
     return 'not-proved-off';
   const hosts = hasReplica ? vm.replicaHosts : scene.members;

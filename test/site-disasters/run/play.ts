@@ -25,7 +25,12 @@ export interface Outcome {
 const nothing = 'nothing';
 
 /** How long an objection may last. For ESXi, the guide promises a notification only after 15 minutes. */
-const patienceOf = ({ traits }: Scene): number => (traits.has('esxi') ? 17 : 7) * 60;
+function patienceOf({ traits, site }: Scene): number {
+  // No VM can run while such storage still holds the lock of its .vmx, and then those of its disks.
+  const locksS =
+    traits.has('nfs') && traits.has('flip-slowNfsLocks') ? site.esxi.timing.slowNfsLocksMs / 1000 : 0;
+  return (traits.has('esxi') ? 17 : 7) * 60 + locksS;
+}
 
 /** `isVerbose`: the log also has what the host programs log. */
 export async function play(traits: readonly string[], script: Script, isVerbose = false): Promise<Outcome> {

@@ -11,12 +11,12 @@ import { homesToHandOver, type RoundVm, runsSomewhere } from '../model/roundVm.t
 import { closeOpen } from '../plan/apply.ts';
 import { throughEngine } from '../plan/askSilent.ts';
 import { dropGoneDisks } from '../plan/goneDisks.ts';
-import { place } from '../plan/place.ts';
+import { type Placed, place } from '../plan/place.ts';
 import { placeView, refreshMembers } from '../plan/planning.ts';
 import { reportSilentHosts } from '../plan/silentHosts.ts';
 import { takeAdminRequests } from './wishes.ts';
 
-const noReasons: ReadonlyMap<string, string[]> = new Map();
+const noReasons: ReadonlyMap<string, Placed> = new Map();
 /** Per VM, so that its record does not grow for as long as the VM cannot be started. */
 const keptAttempts = 20;
 /**
@@ -58,10 +58,14 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
   for (const vm of due) {
     if (able.includes(vm)) continue;
     tryLater(vm, now, soon);
+    const placed = refused.get(vm.uuid);
+    // Its first obstacle may be gone, and the admin must learn of the next. A failed start stays the better reason.
+    if (placed?.outcome === 'down' && placed.why !== undefined && vm.attempts.length === 0 && !soon)
+      [vm.reasons, vm.why] = [placed.reasons, placed.why];
     if (vm.chosen === undefined) continue;
     // The admin who chose that host sees why it could not take the VM.
     delete vm.chosen;
-    vm.reasons = refused.get(vm.uuid) ?? vm.reasons;
+    vm.reasons = placed?.reasons ?? vm.reasons;
     if (refused.has(vm.uuid)) delete vm.why;
   }
   if (able.length < due.length) changed(state);
@@ -165,7 +169,7 @@ async function withdraw(state: RoundState): Promise<boolean> {
 async function withHost(
   state: RoundState,
   due: readonly RoundVm[],
-): Promise<{ able: RoundVm[]; soon: boolean; refused: ReadonlyMap<string, string[]> }> {
+): Promise<{ able: RoundVm[]; soon: boolean; refused: ReadonlyMap<string, Placed> }> {
   const { world, members, vms } = state;
   const ask = throughEngine(state, due);
   const surveyed = await survey(world.peers, world.clock, members, {
@@ -187,7 +191,7 @@ async function withHost(
   return {
     able: certain.filter((vm) => startable.has(vm.uuid) || hasComeUp(vm)),
     soon: surveyed.surveys.some(({ rejoining }) => rejoining === true),
-    refused: new Map(placed.map(({ uuid, reasons }) => [uuid, reasons])),
+    refused: new Map(placed.map((each) => [each.uuid, each])),
   };
 }
 
