@@ -11,7 +11,8 @@ import { homesToHandOver, type RoundVm, runsSomewhere } from '../model/roundVm.t
 import { closeOpen } from '../plan/apply.ts';
 import { throughEngine } from '../plan/askSilent.ts';
 import { dropGoneDisks } from '../plan/goneDisks.ts';
-import { type Placed, place } from '../plan/place.ts';
+import { place } from '../plan/place.ts';
+import type { Placed } from '../plan/placeByPlan.ts';
 import { placeView, refreshMembers } from '../plan/planning.ts';
 import { reportSilentHosts } from '../plan/silentHosts.ts';
 import { takeAdminRequests } from './wishes.ts';
