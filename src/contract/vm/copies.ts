@@ -88,6 +88,8 @@ const orderSchema = z.object({
   ranOn: copySchema.shape.host.optional(),
   /** While this is set, no copy starts. If the order is interrupted, the first start decides between the two. */
   next: generationSchema.optional(),
+  /** Set with `next` if that copy is to run on the order's host, however it becomes the VM. */
+  startsNext: z.literal(true).optional(),
   /** When it was found that nobody carries it out any more. */
   interruptedAt: z.number().optional(),
 });

@@ -90,10 +90,11 @@ export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined)
 /** Ends the doubt between the present copy and the next one of the order: `adopt` makes that the VM. */
 export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
   if (entry.order?.next === undefined) return entry;
-  const { next, ...order } = entry.order;
+  const { next, startsNext, ...order } = entry.order;
   const superseded = adopt ? headsOf(entry) : [next];
   const ancestors = [...superseded.map(({ id }) => id), ...entry.ancestors].slice(0, keptAncestors);
   if (!adopt) return { ...entry, order, ancestors };
+  if (startsNext === true) order.startWishedAt = next.at;
   const ids = superseded.length === 0 ? [undefined] : superseded.map(({ copy }) => copy.id);
   const former = [
     ...(next.overwrote === undefined

@@ -97,7 +97,7 @@ export async function withOrder<T>(
       try {
         await change((entry, order) => {
           if (order.ranOn !== undefined) throw ranMeanwhile(vm.name, order);
-          return { ...entry, order: { ...order, next } };
+          return { ...entry, order: { ...order, next, ...(copy.toStart === true && { startsNext: true }) } };
         });
         await mustNotHaveLeftSince(host, vm, members);
         await copy.make();
@@ -107,13 +107,10 @@ export async function withOrder<T>(
           .catch(warn);
         throw error;
       }
-      const wish = copy.toStart === true ? { startWishedAt: host.clock.now() } : {};
-      await change((entry, order) => settled({ ...entry, order: { ...order, ...wish } }, true)).catch(
-        (error: unknown) => {
-          isInDoubt = true;
-          throw switchInDoubt(vm.name, own, toErrorInfo(error));
-        },
-      );
+      await change((entry) => settled(entry, true)).catch((error: unknown) => {
+        isInDoubt = true;
+        throw switchInDoubt(vm.name, own, toErrorInfo(error));
+      });
       host.log.info(
         { uuid: vm.uuid, copy: copy.to.id },
         `${vm.name}: the copy on ${copy.to.host} is the VM now, after a ${cause}`,

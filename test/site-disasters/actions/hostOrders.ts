@@ -164,7 +164,11 @@ export const hostOrders: Actions = {
         scene.leftNoWord.add(host);
       if (!isEsxi(host)) {
         // A guest whose start has begun ends too, and the host may have left its cluster by then.
-        scene.site.cluster.host(host).boot?.life.onEnd(() => judge.guestsEnd(host));
+        scene.site.cluster.host(host).boot?.life.onEnd(() => {
+          judge.guestsEnd(host);
+          if (scene.has(`read-only-disk ${host}`, `lose-disk ${host}`, `stall-disk ${host}`))
+            scene.leftNoWord.add(host);
+        });
         return void scene.site.cluster.shutDown(host);
       }
       // On ESXi it is the admin who shuts the guests down.

@@ -1,4 +1,6 @@
 import { randomUUID } from 'node:crypto';
+import { kvmCopyId, standingOf } from '../../copies/entry.ts';
+import { knownCopies } from '../../copies/store.ts';
 import { missingVms } from '../../copies/vmLists.ts';
 import { getRecord, listRecords, storeRecord } from '../../history/store.ts';
 import { configOf, type Host } from '../../host.ts';
@@ -61,6 +63,8 @@ export async function worldOf(
       }
     },
     missingVms: () => missingVms(host),
+    isOutdated: async (uuid, mark) =>
+      standingOf((await knownCopies(host)).get(uuid), kvmCopyId(mark)) === 'outdated',
     policy: () => policyForFailover(host),
     saveRecord: async (record) => {
       try {

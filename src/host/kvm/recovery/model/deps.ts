@@ -35,6 +35,8 @@ export interface FailoverWorld {
   noteDisk(disk: HomeDisk): Promise<void>;
   /** VMs that should run and are not seen running, for messages. Never rejects. */
   missingVms(): Promise<{ uuid: string; name: string; host: string }[]>;
+  /** True if this host knows that the copy on KVM with this mark is no longer the VM. */
+  isOutdated(uuid: string, mark: string | undefined): Promise<boolean>;
   /** The policy as far as it is known, and its problems. Never rejects. */
   policy(): Promise<{ policy: Policy; problems: Finding[] }>;
   /**

@@ -5,7 +5,7 @@ import { setPhase } from '../model/phase.ts';
 import { explain, type RoundState } from '../model/roundState.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 import { mayRunOn } from '../model/why.ts';
-import { check } from './check.ts';
+import { check, type Verdict } from './check.ts';
 
 /** How often to check a VM when it is not known whether it runs. */
 const recheckMs = 5000;
@@ -25,7 +25,7 @@ export async function apply(
   vm.definedOn = surveyed.surveys
     .filter(({ defined }) => defined?.includes(uuid) === true)
     .map((one) => one.host);
-  const verdict = check(vm, surveyed, empty, elapsed, self);
+  const verdict = (await onlyOutdatedRuns(state, vm, surveyed)) ?? check(vm, surveyed, empty, elapsed, self);
   const open = vm.attempts.find(({ outcome }) => outcome === undefined);
   const startMs = state.policy.failover.startTimeoutS * 1000;
   switch (verdict.kind) {
@@ -115,6 +115,25 @@ export async function apply(
       await wait(state, vm, verdict, { next: recheckMs, patientMs });
     }
   }
+}
+
+/** An outdated copy that runs is not the VM, so its host must not be handed the VM. But no second one starts beside it. */
+async function onlyOutdatedRuns(
+  { world }: RoundState,
+  { uuid }: RoundVm,
+  { surveys }: Surveyed,
+): Promise<Verdict | undefined> {
+  const running = surveys.filter((survey) => survey.running.some((vm) => vm.uuid === uuid));
+  for (const { copyMarks, defined, running: vms } of running) {
+    // A start or a move that is under way may be about to replace the definition there.
+    const isSettled = vms.some((vm) => vm.uuid === uuid && !vm.starting && vm.paused !== true);
+    if (!isSettled || copyMarks === undefined || defined?.includes(uuid) !== true) return undefined;
+    if (!(await world.isOutdated(uuid, copyMarks[uuid]))) return undefined;
+  }
+  const host = running[0]?.host;
+  return host === undefined
+    ? undefined
+    : { kind: 'uncertain', host, reason: `An outdated copy of it runs on ${host}.`, patientMs: 0 };
 }
 
 /** Checks the VM again later, but gives up for now once it has been checked for `patientMs`. */
