@@ -9,6 +9,8 @@ export interface Image {
   /** Where it may hold anything but zeros, if that can be told. */
   allocation?: (offset: number, length: number) => Promise<Extent[]>;
   write(offset: number, data: Buffer): Promise<void>;
+  /** An image has this if it can turn bytes into zeros without writing them, and free their space. */
+  clear?: (offset: number, length: number) => Promise<void>;
   /** Resolves when everything written is on stable storage. */
   flush(): Promise<void>;
   close(): Promise<void>;

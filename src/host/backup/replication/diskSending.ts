@@ -2,7 +2,8 @@ import { randomInt } from 'node:crypto';
 import type { Range } from '../images/blocks.ts';
 import { blockBytes, blockCount, split, union, wantedBlocks } from '../images/blocks.ts';
 import { isChanged, type JobTarget, marks } from '../images/jobs/job.ts';
-import { type Pace, type Section, transfer } from '../images/jobs/transfer.ts';
+import { sectionsOf, shifted } from '../images/jobs/sections.ts';
+import { type Pace, transfer } from '../images/jobs/transfer.ts';
 import { type DiskView } from '../sources/source.ts';
 import { decodeKnown, encodeJob, garbled, mostJobBytes } from '../targets/remote/jobBytes.ts';
 import { borrow, giveBack } from '../targets/remote/spareMemory.ts';
@@ -47,7 +48,8 @@ export class DiskSending {
 
   async sendChanges(): Promise<void> {
     const view = await this.#open('changes');
-    await transfer({ ...view, pace }, this.#to(true), changedSections(view), this.#options);
+    const sections = sectionsOf(view, 'changes', (first, count) => this.#dataInReplica(first, count));
+    await transfer({ ...view, pace }, this.#to(true), sections, this.#options);
   }
 
   /** Resolves with the block that it has reached. */
@@ -73,14 +75,23 @@ export class DiskSending {
     }
   }
 
-  /** On either side. */
+  /** Returns the blocks of one window that hold data on either side. */
   async #withData(first: number): Promise<Range[]> {
-    const { peer, uuid } = this.#options;
     const view = await this.#open('all');
     const length = Math.min(windowBlocks * blockBytes, view.size - first * blockBytes);
-    const { ranges } = await peer.ask('data', { uuid, target: this.target, first });
-    if (ranges.some(({ start, end }) => start >= end || end > blockCount(length))) throw garbled();
-    return union([...ranges, ...(await wantedBlocks(view, first * blockBytes, length))]);
+    const there = await this.#dataInReplica(first, blockCount(length));
+    return union([...there, ...(await wantedBlocks(view, first * blockBytes, length))]);
+  }
+
+  async #dataInReplica(first: number, count: number): Promise<Range[]> {
+    const { peer, uuid } = this.#options;
+    const found: Range[] = [];
+    for (let at = 0; at < count; at += windowBlocks) {
+      const { ranges } = await peer.ask('data', { uuid, target: this.target, first: first + at });
+      if (ranges.some(({ start, end }) => start >= end || at + end > count)) throw garbled();
+      found.push(...shifted(ranges, at));
+    }
+    return union(found);
   }
 
   async #compare(first: number, ranges: readonly Range[]): Promise<void> {
@@ -96,9 +107,9 @@ export class DiskSending {
     const { peer, uuid, beforeSending } = this.#options;
     const disk = { uuid, target: this.target };
     return {
-      known: async (blocks) =>
+      known: async (blocks, areZeros) =>
         decodeKnown(
-          (await peer.ask('known', { ...disk, blocks: [...blocks], withPrints: areChanges })).bytes,
+          (await peer.ask('known', { ...disk, blocks: [...blocks], withPrints: areChanges, areZeros })).bytes,
           blocks.length,
         ),
       write: async (job) => {
@@ -115,13 +126,4 @@ export class DiskSending {
       },
     };
   }
-}
-
-async function* changedSections(view: DiskView): AsyncGenerator<Section, void> {
-  const step = 3 * windowBlocks * blockBytes;
-  for (let offset = 0; offset < view.size; offset += step)
-    yield {
-      first: offset / blockBytes,
-      ranges: await wantedBlocks(view, offset, Math.min(step, view.size - offset)),
-    };
 }

@@ -84,6 +84,44 @@ it('every block that an extent touches is read once; the others stay, or become 
   await fc.assert(check, { numRuns: 40 });
 });
 
+/** A disk whose blocks are `changed`, and hold 2 if they are `allocated`. The copy holds 1 everywhere. */
+async function copyChanges(blocks: { changed: boolean; allocated: boolean }[]) {
+  const content = Buffer.concat(blocks.map(({ allocated }) => Buffer.alloc(blockBytes, allocated ? 2 : 0)));
+  const extentsBy = (key) => async (offset) =>
+    blocks.slice(offset / blockBytes).map((block) => ({ length: blockBytes, wanted: block[key] }));
+  const copy = Buffer.alloc(content.length, 1);
+  let blocksRead = 0;
+  const read = async (offset, length) => {
+    blocksRead += blockCount(length);
+    return content.subarray(offset, offset + length);
+  };
+  const disk = { size: copy.length, read, extents: extentsBy('changed'), allocation: extentsBy('allocated') };
+  await copyDisk(disk, sinkInto(copy), 'changes', { signal });
+  expect(blocks.map((_, index) => copy[index * blockBytes])).toEqual(
+    blocks.map(({ changed, allocated }) => (changed ? 2 * Number(allocated) : 1)),
+  );
+  return blocksRead;
+}
+
+it.each([
+  ['in one piece', (block) => block > 3],
+  ['scattered between files', (block) => block % 3 > 0],
+])('after a trim of free space that lies %s, only the changed data is read', async (_how, isFree) => {
+  const blocks = Array.from({ length: 90 }, (_, block) => ({
+    changed: isFree(block) || block === 3,
+    allocated: !isFree(block),
+  }));
+  expect(await copyChanges(blocks)).toBe(1);
+});
+
+it('changed holes become zeros, wherever they lie among changed and unchanged data', async () => {
+  const blocks = fc.array(fc.record({ changed: fc.boolean(), allocated: fc.boolean() }), { minLength: 20 });
+  const check = fc.asyncProperty(blocks, async (all) => {
+    expect(await copyChanges(all)).toBeLessThanOrEqual(all.filter(({ changed }) => changed).length);
+  });
+  await fc.assert(check, { numRuns: 30 });
+});
+
 it('a source that hashes sends only what differs', async () => {
   const disk = scattered(100);
   const copy = Buffer.from(disk.content);

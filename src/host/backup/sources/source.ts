@@ -1,6 +1,6 @@
 import type { LeftOut } from '../../../contract/backups/leftOut.ts';
 import type { VmState } from '../../../contract/vm/vm.ts';
-import type { Extent } from '../images/blocks.ts';
+import type { MappedDisk } from '../images/jobs/sections.ts';
 import type { JobSource } from '../images/jobs/transfer.ts';
 
 /** Where backups come from: the libvirt of this host, an embedded host, or VMware hosts. */
@@ -106,10 +106,7 @@ export interface SourceDisk {
 }
 
 /** A disk as it was at one moment. */
-export interface BlockSource extends JobSource {
-  /** At least one, beginning at `offset`. They may cover less or more than `length`. */
-  extents(offset: number, length: number): Promise<Extent[]>;
-}
+export interface BlockSource extends JobSource, MappedDisk {}
 
 export interface DiskView extends BlockSource {
   /** See the manifest. */

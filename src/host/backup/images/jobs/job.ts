@@ -42,8 +42,8 @@ export interface Job extends Scanned {
 
 /** Where jobs go. Several are in progress at a time, never with the same block. */
 export interface JobTarget {
-  /** Without it, the target is empty, and gets every block that is not zeros. */
-  known?: ((blocks: readonly number[]) => Promise<Known>) | undefined;
+  /** Without it, the target is empty, and gets every block that is not zeros. `areZeros` describes the source. */
+  known?: ((blocks: readonly number[], areZeros?: boolean) => Promise<Known>) | undefined;
   write(job: Job): Promise<void>;
   /** It copies each job in progress, so more of them would cost twice the memory. */
   copiesJobs?: boolean;

@@ -65,7 +65,7 @@ export async function transfer(
     const { done, value: next } = await jobs.next();
     signal.throwIfAborted();
     if (done === true || errors.length > 0) return undefined;
-    return next.blocks.length === 0 ? next : { ...next, known: await to.known?.(next.blocks) };
+    return next.blocks.length === 0 ? next : { ...next, known: await to.known?.(next.blocks, next.areZeros) };
   };
   /** Resolves with the job after it. Another machine is asked about that in the same round trip as it gets this one. */
   const carryOut = async (next: Next): Promise<Next | undefined> => {

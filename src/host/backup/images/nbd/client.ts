@@ -69,6 +69,11 @@ export class NbdClient implements Image {
     await this.#request(nbd.commands.write, offset, data.length, { payload: data });
   }
 
+  /** Unlike a trim, this guarantees zeros. The server may free the space. */
+  async clear(offset: number, length: number): Promise<void> {
+    await this.#request(nbd.commands.writeZeroes, offset, length);
+  }
+
   async flush(): Promise<void> {
     await this.#request(nbd.commands.flush, 0, 0);
   }

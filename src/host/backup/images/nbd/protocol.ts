@@ -26,7 +26,14 @@ export const readOnlyExport = 0x1 | 0x2 | 0x100;
 export const offersUnfragmented = 0x80;
 export const unfragmentedFlag = 4;
 
-export const commands = { read: 0, write: 1, disconnect: 2, flush: 3, blockStatus: 7 } as const;
+export const commands = {
+  read: 0,
+  write: 1,
+  disconnect: 2,
+  flush: 3,
+  writeZeroes: 6,
+  blockStatus: 7,
+} as const;
 
 export const chunks = { offsetData: 1, offsetHole: 2, blockStatus: 5 } as const;
 export const doneFlag = 1;

@@ -26,11 +26,12 @@ export function directDisks(deps: Deps): {
 } {
   const opened: Served[] = [];
   return {
-    async open(disk, bitmap) {
-      const served = await serveDisk(deps, disk, bitmap);
-      opened.push(served);
-      return nbdView(served.client, bitmap === undefined ? 'all' : 'changes');
-    },
+    open: (disk, bitmap) =>
+      nbdView(bitmap === undefined ? 'all' : 'changes', async (what) => {
+        const served = await serveDisk(deps, disk, what === 'all' ? undefined : bitmap);
+        opened.push(served);
+        return served.client;
+      }),
     // If the VM's storage hangs, so does the end of the program that reads it.
     close: () => settle(Promise.all(opened.map((served) => served.close())), endMs),
   };

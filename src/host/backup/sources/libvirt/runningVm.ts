@@ -162,10 +162,9 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
       open: async (target, what) => {
         const disk = readDirectly.find((each) => each.target === target);
         if (disk !== undefined) return await direct.open(disk);
-        const context = what === 'all' ? 'base:allocation' : `qemu:dirty-bitmap:${bitmapOf(target)}`;
-        return nbdView(
-          await NbdClient.open({ socket, name: target, what: `the disk ${target}`, context }),
-          what,
+        const contexts = { all: 'base:allocation', changes: `qemu:dirty-bitmap:${bitmapOf(target)}` };
+        return await nbdView(what, (asked) =>
+          NbdClient.open({ socket, name: target, what: `the disk ${target}`, context: contexts[asked] }),
         );
       },
       watch: (lastProgress, signal) =>

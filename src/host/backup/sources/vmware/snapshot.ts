@@ -147,8 +147,9 @@ function reading(
       const disk = disks.get(target);
       if (disk === undefined) throw new RangeError(`no disk ${target} in this snapshot`);
       const { reader, via } = await readers.of(disk);
-      const areas =
-        (what === 'changes' ? changes.get(target) : undefined) ?? joined(await reader.allocated());
+      let asked: Promise<Area[]> | undefined;
+      const allocated = (): Promise<Area[]> => (asked ??= reader.allocated().then(joined));
+      const areas = (what === 'changes' ? changes.get(target) : undefined) ?? (await allocated());
       const hashes = reader.hashes?.bind(reader);
       return {
         size: reader.size,
@@ -157,6 +158,7 @@ function reading(
         read: (offset, length, into) => reader.read(offset, length, into).finally(() => sweep(length)),
         hashes: hashes && ((offset, length) => hashes(offset, length, blockBytes)),
         extents: async (offset, length) => extentsOf(areas, offset, length),
+        allocation: async (offset, length) => extentsOf(await allocated(), offset, length),
         close: async () => undefined,
         destroy: () => void reader.close(),
       };

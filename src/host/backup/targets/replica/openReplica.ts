@@ -6,12 +6,12 @@ import type { Range } from '../../images/blocks.ts';
 import { blockBytes, blockCount, hashBytes, union, wantedBlocks } from '../../images/blocks.ts';
 import type { Image } from '../../images/image.ts';
 import { entryBytes, seedBytes } from '../../images/jobs/fingerprints.ts';
-import { type Known, lengthOf, marks, spansOf, spansWith } from '../../images/jobs/job.ts';
+import { type Known, lengthOf, marks, type Span, spansOf, spansWith } from '../../images/jobs/job.ts';
 import { threads } from '../../images/jobs/threads.ts';
 import { readBlocks } from '../../images/jobs/transfer.ts';
 import { decodeJob, garbled } from '../remote/jobBytes.ts';
 import { BlockSet } from './blockSet.ts';
-import { windowBlocks } from './replicaCalls.ts';
+import { type ReplicaParams, windowBlocks } from './replicaCalls.ts';
 import { emptyLog, noRoomForReplica } from './replicaFiles.ts';
 import { damagedLog, type LoggedJob, ReplicaLog } from './replicaLog.ts';
 import { type ReplicaStore } from './store.ts';
@@ -77,9 +77,12 @@ export class OpenReplica {
   }
 
   /** From the data itself: no list of hashes can fall out of step with it. */
-  known(target: string, blocks: readonly number[], withPrints: boolean): Promise<Known> {
+  async known({ target, blocks, withPrints, areZeros }: ReplicaParams<'known'>): Promise<Known> {
     const { image, logged } = this.#disk(target, blocks);
-    return threads.withBuffer(lengthOf(blocks, image.size), async (data) => {
+    // An image that cannot clear would fill its own holes with written zeros, so that one is compared.
+    if (areZeros === true && image.clear !== undefined)
+      return { hashes: Buffer.alloc(blocks.length * hashBytes, 0xff) };
+    return await threads.withBuffer(lengthOf(blocks, image.size), async (data) => {
       await readBlocks(image, blocks, data);
       const cache = withPrints ? { seed, entries: Buffer.alloc(blocks.length * entryBytes) } : undefined;
       const { hashes, entries } = await threads.scan(data, {
@@ -95,7 +98,7 @@ export class OpenReplica {
 
   async take(job: LoggedJob): Promise<void> {
     const { image, logged } = this.#disk(job.target, job.blocks);
-    this.#allowed -= job.blocks.length * blockBytes;
+    this.#allowed -= job.marks.filter((mark) => mark !== marks.cleared).length * blockBytes;
     if (this.#allowed < 0) {
       // The log needs its size once more to be applied.
       if ((await this.#store.room(this.held.uuid, this.held.disks)) < this.#log.bytes)
@@ -156,13 +159,14 @@ export class OpenReplica {
     const { image } = this.#disk(sent.target, sent.blocks);
     return threads.withBuffer(lengthOf(sent.blocks, image.size), async (data) => {
       const job = decodeJob(sent, data);
-      const cleared = spansWith(job, marks.cleared);
-      for (const { at, length } of cleared) data.fill(0, at, at + length);
-      await allSucceed(
-        [...spansOf(job), ...cleared].map(({ at, length, position }) =>
-          image.write(position, data.subarray(at, at + length)),
+      const bytesOf = ({ at, length }: Span): Buffer => data.subarray(at, at + length);
+      await allSucceed([
+        ...spansOf(job).map((span) => image.write(span.position, bytesOf(span))),
+        ...spansWith(job, marks.cleared).map(
+          (span) =>
+            image.clear?.(span.position, span.length) ?? image.write(span.position, bytesOf(span).fill(0)),
         ),
-      );
+      ]);
     });
   }
 

@@ -55,9 +55,7 @@ export class ReplicaReceiver {
       ranges: await this.#pass(at).use((replica) => replica.data(at.target, at.first)),
     }),
     known: async (at) => ({
-      bytes: encodeKnown(
-        await this.#pass(at).use((replica) => replica.known(at.target, at.blocks, at.withPrints)),
-      ),
+      bytes: encodeKnown(await this.#pass(at).use((replica) => replica.known(at))),
     }),
     job: async (job) =>
       await done(

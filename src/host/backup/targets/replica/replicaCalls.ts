@@ -53,7 +53,11 @@ export const replicaCalls = {
       ranges: z.array(z.object({ start: count, end: count.max(windowBlocks) })).max(windowBlocks),
     }),
   },
-  known: { params: blocks.extend({ withPrints: z.boolean() }), result: z.object({ bytes }) },
+  /** `areZeros` says that the source has holes there, so the receiver need not read what it has. */
+  known: {
+    params: blocks.extend({ withPrints: z.boolean(), areZeros: z.boolean().optional() }),
+    result: z.object({ bytes }),
+  },
   job: { params: blocks.extend({ marks: z.array(count).max(jobBlocks), bytes }), result: nothing },
   /** Resolves once the pass is on stable storage. `isMixed`: earlier passes have missed changes. */
   commit: {
