@@ -24,6 +24,7 @@ export const embeddedSource = (host: Host, cluster: ClusterParts, boot: Boot): B
     const guest = disk?.source?.kind === 'file' ? cluster.guests.on(disk.source.path, boot.host) : undefined;
     if (disk === undefined || guest === undefined)
       throw new MinimeError({ kind: 'storage', message: `The disk of ${vm.name} is not there.` });
+    cluster.host(boot.host).dataDisk?.mustAllow('read', cluster.at(guest.disk, boot.host));
     if (excluded.includes(disk.target)) throw noDisks([excludedDisk(disk.target)]);
     if (!boot.instances.has(vm.uuid) && cluster.guests.isLocked(guest.disk, boot.host, host.clock.elapsed()))
       throw new MinimeError({

@@ -36,10 +36,12 @@ export function workerPlatform(
   const { diskCopyMs } = cluster.options.timing;
   const host = { ...worker.host, hypervisor: withRealPoints(worker.host.hypervisor, cluster) };
   const plain = plainImages((path) => cluster.at(path, boot.host));
+  const { dataDisk } = cluster.host(boot.host);
   const openStore = embeddedStores(cluster, worker);
   const diskOf = (image: ServedImage) => servedDisk({ host, images: plain, openStore }, image);
   const fileOf = async (image: ServedImage): Promise<string> => (await diskOf(image)).disk.image.path;
   const create: Images['create'] = async (file, size) => {
+    dataDisk?.mustAllow('write', file.path);
     // It is written as `.NAME.…`, and renamed when complete.
     cluster.guests.forgetIfGone(
       ({ disk, localTo }) =>
@@ -67,7 +69,13 @@ export function workerPlatform(
     },
     mustServe: async (image) => void (await fileOf(image)),
     open: async (file, mode) => {
+      dataDisk?.mustAllow(mode === 'r' ? 'read' : 'change', file.path);
       const image = await plain.open(file, mode);
+      const write = image.write.bind(image);
+      image.write = async (offset, data) => {
+        dataDisk?.mustAllow('write', file.path);
+        await write(offset, data);
+      };
       const close = image.close.bind(image);
       const forget = worker.life.onEnd(() => void close());
       return portIn(worker.life, Object.assign(image, { close: () => close().finally(forget) }));

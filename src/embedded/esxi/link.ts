@@ -21,6 +21,8 @@ export class Link {
   /** Its descriptor. */
   path: string;
   size: number;
+  /** When it was last written over SFTP, in Unix milliseconds but to the second. */
+  writtenAt = 0;
   /** Readers and clones that have it open. */
   readers = 0;
   readonly #grains = new Map<number, { data: Buffer; step: number }>();

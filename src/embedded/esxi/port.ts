@@ -94,6 +94,7 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
     openFlatDisk: (file) => disks.openFlatDisk(file),
     createDisk: (file, size) => disks.createDisk(file, size),
     changeDisk: async (file) => await disks.changeDisk(own(file)),
+    diskStamp: async (file) => await disks.diskStamp(own(file)),
     growDisk: async (file, size) => await disks.growDisk(own(file), size),
     removeDisk: async (file) => await disks.removeDisk(own(file)),
     close: async () => {

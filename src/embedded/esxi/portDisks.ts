@@ -174,6 +174,13 @@ export class PortDisks {
     return this.#connection.read('ssh', (host) => this.#writer(host, file));
   }
 
+  diskStamp(file: string): Promise<{ size: number; at: number }> {
+    return this.#connection.read('ssh', (host) => {
+      const { size, writtenAt } = linkOf(host, file);
+      return { size, at: writtenAt };
+    });
+  }
+
   growDisk(file: string, size: number): Promise<void> {
     return this.#connection.change('ssh', (host) => {
       const link = linkAtRest(host, file);
@@ -202,6 +209,7 @@ export class PortDisks {
       const store = storeFor(host, file);
       fileOf(host, file).room += bytes.length;
       link.write(offset, bytes);
+      link.writtenAt = 1000 * Math.floor(esxi.clock.now() / 1000);
       use(esxi, store, bytes.length);
       haltIfFull(esxi, store);
     };

@@ -73,7 +73,12 @@ export class EmbeddedMachine implements Machine {
     return [
       { folder: '/', fsType: 'ext4', source: '/dev/vda1', readOnly: false },
       { folder: sharedFolder, fsType: 'nfs4', source: 'storage:/vms', readOnly: false },
+      ...(this.#host.dataDisk?.mounts ?? []),
     ];
+  }
+
+  async plannedMountPoints(): Promise<string[]> {
+    return this.#host.dataDisk?.isInFstab === true ? [localFolder] : [];
   }
 
   async mountAt(path: string): Promise<Mount | undefined> {

@@ -59,6 +59,8 @@ export function writeData(cluster: EmbeddedCluster, uuid: string, next: () => nu
   for (const guest of cluster.guests.copiesOf(uuid)) {
     const { holder, disk, localTo } = guest;
     if (holder?.state !== 'running' || isSuspended(holder)) continue;
+    // By default QEMU passes such errors on to the guest, so the VM still counts as running.
+    if (cluster.hosts.get(localTo ?? '')?.dataDisk?.stopsGuests === true) continue;
     const path = cluster.at(disk, localTo);
     const bytes = bytesOf([...dataOfFile(path), next()]);
     withDescriptor(path, 'r+', (file) => writeSync(file, bytes, 0, bytes.length, ledger.offset));

@@ -26,7 +26,6 @@ import { type Judged, readHealth } from '../../host/health/readHealth.ts';
 import type { Host } from '../../host/host.ts';
 import { setNotifications } from '../../host/notify/settings.ts';
 import type { BackupWorkOptions } from '../../host/ports/backupWork.ts';
-import { routeFiles } from '../../host/util/files.ts';
 import { plainImages } from '../backup/plainImages.ts';
 import type { EmbeddedClusterOptions, WorldEvent } from '../clusterOptions.ts';
 import { clusterDescriptionSchema, uuidOf } from '../description.ts';
@@ -36,9 +35,9 @@ import { MemoryFiles, routeToMemory } from '../files/memoryFiles.ts';
 import { labTiming, type Timing } from '../timing.ts';
 import { consoleCall, onHost } from './consoleCall.ts';
 import { type Copy, copiesOf, hostsRunning, pointsOf, writeData } from './copies.ts';
+import { addDataDisks } from './dataDisks.ts';
 import { addEsxi } from './esxi.ts';
 import { Membership } from './membership.ts';
-import { polledFiles } from './polledFiles.ts';
 import { VirtualClock } from './virtualClock.ts';
 
 export const repository = '/shared/backup';
@@ -151,7 +150,7 @@ export class VmwareSite {
   static async run(description: SiteDescription, test: (site: VmwareSite) => Promise<void>): Promise<void> {
     const site = new VmwareSite(await mkdtemp(join(tmpdir(), 'minime-vmware-')), description);
     const queue = await site.#keepQueueInMemory();
-    const localDisks = routeFiles(site.cluster.at('/'), polledFiles);
+    const localDisks = addDataDisks(site.cluster);
     try {
       await site.#start(description);
       await test(site);

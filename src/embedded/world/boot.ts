@@ -16,6 +16,8 @@ export interface Run {
 
 /** One copy of a virtual machine: a disk, and what runs from it. A restore makes another with the same UUID. */
 export interface Guest {
+  /** The time of its file after its storage was set back, until it runs again. */
+  rolledBackTo?: number | undefined;
   uuid: string;
   name: string;
   /** Path of its newest layer. */

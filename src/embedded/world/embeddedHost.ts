@@ -1,5 +1,6 @@
 import type { Snapshot } from '../../host/ports/hypervisor.ts';
 import type { Boot } from './boot.ts';
+import type { DataDisk } from './dataDisk.ts';
 import type { Domain } from './domains.ts';
 import type { MovingLoad } from './load.ts';
 
@@ -34,6 +35,8 @@ export interface EmbeddedHost {
   /** True if the host boots again after a reset. */
   plugged: boolean;
   hypervisorAnswers: boolean;
+  /** Without one, its local VMs lie on its system disk. */
+  dataDisk?: DataDisk;
   /** True if its own storage for VMs has no room. */
   isFull?: boolean;
   /** True if each message about its replicas takes seconds. */

@@ -74,6 +74,7 @@ export class Power {
     instance.state = 'running';
     instance.runningSince = clock.now();
     instance.run = { host: boot.host, bootId: boot.id, from: clock.now() };
+    instance.guest.rolledBackTo = undefined;
     instance.guest.runs.push(instance.run);
     tell(`${instance.guest.name} runs`);
     if (this.#options.guests.storageFull) instance.stalled = true;
@@ -177,6 +178,8 @@ export class Power {
     const { guests, boot, clock, host, tell } = this.#options;
     const guest = guests.on(disk, host.name);
     if (guest === undefined) throw this.#failed(name, `Could not open '${disk}': No such file or directory`);
+    if (guest.localTo !== undefined && host.dataDisk?.stopsGuests === true)
+      throw this.#failed(name, `Could not open '${disk}': Input/output error`);
     const other = guest.holder ?? guests.copiesOf(uuid).find(({ holder }) => holder !== undefined)?.holder;
     if (other !== undefined) {
       guests.doubleStarts.push({ name, on: host.name, runsOn: other.boot.host, at: clock.now() });

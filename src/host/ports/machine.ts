@@ -52,6 +52,8 @@ export interface Machine {
   /** Bytes. `free`: what a new VM could use without swapping. */
   memory(): Promise<{ total: number; free: number }>;
   mounts(): Promise<Mount[]>;
+  /** The folders at which `/etc/fstab` mounts something, whether that is mounted now or not. */
+  plannedMountPoints(): Promise<string[]>;
   /** The mount that a path leads to through symbolic links. Does not access network storage. */
   mountAt(path: string): Promise<Mount | undefined>;
   /**

@@ -139,8 +139,10 @@ export interface VmwareHost {
   openFlatDisk(file: string): Promise<DiskReader>;
   /** A thin disk of zeros. `size`: whole sectors. Rejects with `conflict` if it exists. */
   createDisk(file: string, size: number): Promise<DiskWriter>;
-  /** Only for ESXi: opens a disk that `createDisk` has made. This and the next two reject with `not-permitted` outside our own folders. */
+  /** Only for ESXi: opens a disk that `createDisk` has made. This and the next three reject with `not-permitted` outside our own folders. */
   changeDisk(file: string): Promise<ChangingDisk>;
+  /** The bytes of the disk's flat file, and when that was last written, in Unix milliseconds but to the second. */
+  diskStamp(file: string): Promise<{ size: number; at: number }>;
   /** Does nothing if it has that size. */
   growDisk(file: string, size: number): Promise<void>;
   /** Also one that is half made. Does nothing if it is gone. */

@@ -107,6 +107,8 @@ function judged({ renewals, copies, settings, now }: Grounds, held: Held, fate?:
   const from = vmware?.host ?? held.from;
   const of = { uuid, name, from, ofVmware: vmware && (true as const), vmx: vmware?.vmx };
   if (!held.isReady) return { ...of, obstacle: 'its replica there is not complete' };
+  if (held.doubt !== undefined)
+    return { ...of, obstacle: `its replica there cannot be trusted. ${held.doubt.replace(/\.$/, '')}` };
   if (generationIn(copies.get(uuid)) !== held.generation)
     return {
       ...of,

@@ -13,7 +13,7 @@ import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { mustStillBeKeeper } from '../vmware/hosts/keeperRole.ts';
 import { type Reached } from '../vmware/hosts/reach.ts';
 import { replicaLock } from './locks.ts';
-import { type Held, heldSchema } from './records.ts';
+import { canStart, type Held, heldSchema } from './records.ts';
 import { isGivenUp } from './settings.ts';
 import { readSending } from './status.ts';
 import { isReplaced, logTrouble } from './unneeded.ts';
@@ -101,7 +101,7 @@ export async function tendReplicaFolders(reached: Reached, folders: readonly str
     const held = await readOnDatastore(reached, folder);
     if (held?.taken !== undefined) return await settleOnDatastore(reached, folder, held);
     const newest = await findOnDatastores(reached, uuid);
-    const isTwin = newest?.held.isReady === true && newest.folder !== folder;
+    const isTwin = canStart(newest?.held) && newest?.folder !== folder;
     if (
       !(
         isTwin ||

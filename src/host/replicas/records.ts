@@ -13,7 +13,13 @@ const count = z.number().int().nonnegative();
 const disk = z.object({ target: diskTargetSchema, path: z.string() });
 export type LocalDiskFile = z.infer<typeof disk>;
 
-const vm = z.object({ format: z.literal(1), uuid: vmUuidSchema, name: z.string() });
+const vm = z.object({
+  format: z.literal(1),
+  uuid: vmUuidSchema,
+  name: z.string(),
+  /** Its files lie on disks that were mounted at these folders. */
+  mountPoints: z.array(z.string()).optional(),
+});
 
 /** What the next pass builds on. The receiver keeps it, so that it changes together with the data. */
 export const passBaseSchema = z.object({
@@ -28,6 +34,7 @@ export const passBaseSchema = z.object({
   cursor: count.optional(),
   /** True if the blocks beyond it may differ, so that the pass is no state of the VM. */
   isBehind: z.boolean(),
+  /** This is 0 while the replica has never been compared as a whole. */
   comparedAt: z.number(),
   /** The VM was off, and had no snapshots: the replica lacked nothing. */
   isAll: z.boolean().optional(),
@@ -38,14 +45,33 @@ export type PassBase = z.infer<typeof passBaseSchema>;
 export const momentSchema = z.object({ at: z.number(), bootId: z.string(), bootedAt: z.number() });
 export type Moment = z.infer<typeof momentSchema>;
 
+const fileId = z.string().regex(/^[0-9a-f]{8}$/);
+/** An image has an `id` of its own if another one for the same disk had to stay while it was made. */
+const heldDisk = disk.extend({ size: count, id: fileId.optional() });
+export type HeldDisk = z.infer<typeof heldDisk>;
+
+/** The length of an image's file in bytes, and its time of modification. ESXi tells no inode. */
+const stampSchema = z.object({ size: count, at: z.number(), inode: z.number().optional() });
+export type ImageStamp = z.infer<typeof stampSchema>;
+
 export const heldSchema = vm.extend({
   /** In the names of its files, so that no other file passes for one. */
-  id: z.string().regex(/^[0-9a-f]{8}$/),
+  id: fileId,
   from: z.string(),
   generation: z.string(),
   /** False while its images are no state of the VM. Writes then bypass the log. */
   isReady: z.boolean(),
-  disks: z.array(disk.extend({ size: count })),
+  disks: z.array(heldDisk),
+  /** Passes work toward this while the VM has other disks, or another generation, than the state that can start. */
+  next: z.object({ generation: z.string(), disks: z.array(heldDisk) }).optional(),
+  /** These files belong to no state, and are yet to be deleted. */
+  leftovers: z.array(z.string()).optional(),
+  /** What the last pass has left of each image, by its file. Release 0.4.1 recorded none. */
+  stamps: z.record(z.string(), stampSchema).optional(),
+  /** True while the images that bypass the log may be newer than their stamps. */
+  isWritten: z.boolean().optional(),
+  /** Why its images cannot be trusted now, in a sentence. */
+  doubt: z.string().optional(),
   pass: z.string(),
   /** It has all that was written before. While it is not ready: when it was last worked on. */
   moment: momentSchema,
@@ -62,6 +88,12 @@ export const heldSchema = vm.extend({
     .optional(),
 });
 export type Held = z.infer<typeof heldSchema>;
+
+export const canStart = (held: Held | undefined): boolean =>
+  held?.isReady === true && held.doubt === undefined;
+
+export const disksInWork = ({ disks, next }: Held): HeldDisk[] => next?.disks ?? disks;
+export const generationInWork = ({ generation, next }: Held): string => next?.generation ?? generation;
 
 const sourceSchema = vm.extend({
   copyId: z.string(),

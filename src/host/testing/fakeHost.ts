@@ -94,6 +94,7 @@ export class FakeHost extends FakeHypervisor {
         cpu: () => Promise.resolve({ busy: 1, total: 2, cores: 4 }),
         memory: () => Promise.resolve({ total: 2 ** 30, free: 2 ** 29 }),
         mounts: () => Promise.resolve(this.mounts),
+        plannedMountPoints: () => Promise.resolve([]),
         mountAt: (path) => Promise.resolve(mountOf(path, this.mounts)),
         withMark: (_path, work) => work(`.minime-${'0'.repeat(36)}`),
         hasMark: (path) => Promise.resolve(this.seesMark(path)),

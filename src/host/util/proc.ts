@@ -66,6 +66,12 @@ export function parseMountinfo(text: string): Mount[] {
   return mounts;
 }
 
+/** Returns the mount points of an fstab(5), without swap, and without a slash at their end. */
+export const parseFstab = (text: string): string[] =>
+  [...text.matchAll(/^[ \t]*[^#\s]\S*[ \t]+(\/\S*)/gm)].map(([, folder = '']) =>
+    unescapeOctal(folder).replace(/(.)\/+$/, '$1'),
+  );
+
 /** The mount that contains a path. */
 export function mountOf(path: string, mounts: readonly Mount[]): Mount | undefined {
   let best: Mount | undefined;

@@ -8,7 +8,7 @@ import { generationIn, hasLeftVmware } from '../replicas/generation.ts';
 import { lossUntil, momentNow } from '../replicas/loss.ts';
 import { mustBeNowhere } from '../replicas/mustBeNowhere.ts';
 import { findOnDatastores } from '../replicas/onDatastore.ts';
-import { heldReplicas } from '../replicas/records.ts';
+import { canStart, heldReplicas } from '../replicas/records.ts';
 import { replicaSettings } from '../replicas/settings.ts';
 import { replicatedOnEsxi } from '../replicas/status.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
@@ -74,7 +74,7 @@ async function startOrphan(
   for (const { name: on } of keeper?.hosts.filter(({ silent }) => silent === undefined) ?? [])
     found.push({ on, held: (await withHost(host, on, (reached) => findOnDatastores(reached, uuid)))?.held });
   const [newest] = found
-    .filter((each) => each.held?.isReady === true && each.held.generation === generationIn(copies.get(uuid)))
+    .filter((each) => canStart(each.held) && each.held?.generation === generationIn(copies.get(uuid)))
     .sort((one, other) => (other.held?.moment.at ?? 0) - (one.held?.moment.at ?? 0));
   const { on = '', held } = newest ?? {};
   if (held?.vmware === undefined)

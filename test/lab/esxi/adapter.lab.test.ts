@@ -333,6 +333,8 @@ describe.each([
       bytes,
       Buffer.alloc(9),
     ]);
+    const { size, at } = await host.diskStamp(file);
+    expect([size, Math.abs(Date.now() - at) < 600_000]).toEqual([3 * MiB, true]);
     await large.close();
     await host.removeDisk(file);
     expect(await host.list(target)).toEqual([]);

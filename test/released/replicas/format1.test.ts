@@ -32,7 +32,7 @@ beforeAll(async () => {
     paths: { state: join(folder, 'state'), run: join(folder, 'run') },
     config: async () => config,
     clusterKey: async () => Buffer.from(text('cluster.key').trim(), 'hex'),
-    machine: { space: async () => ({ free: 2 ** 40 }) },
+    machine: { space: async () => ({ free: 2 ** 40 }), mounts: async () => [] },
   };
 });
 afterAll(() => rm(folder, { recursive: true }));

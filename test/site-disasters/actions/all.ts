@@ -4,6 +4,7 @@ import type { Judge } from '../judge/judge.ts';
 import type { Actions } from './action.ts';
 import { backupOrders } from './backupOrders.ts';
 import { copyOrders } from './copyOrders.ts';
+import { dataDiskFaults } from './dataDiskFaults.ts';
 import { faults } from './faults.ts';
 import { hostOrders } from './hostOrders.ts';
 import { replicaOrders } from './replicaOrders.ts';
@@ -12,6 +13,7 @@ import { vmwareOrders } from './vmwareOrders.ts';
 
 export const actions: Actions = {
   ...faults,
+  ...dataDiskFaults,
   ...vmOrders,
   ...backupOrders,
   ...vmwareOrders,

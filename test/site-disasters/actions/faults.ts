@@ -6,7 +6,7 @@ import type { Judge } from '../judge/judge.ts';
 import { isEsxi, type Scene } from '../judge/scene.ts';
 import { type Action, type Actions, cross, perVm } from './action.ts';
 
-function cutPower(judge: Judge, host: string): void {
+export function cutPower(judge: Judge, host: string): void {
   const { scene } = judge;
   judge.guestsEnd(host);
   for (const vm of judge.vms) if (vm.runsOn.includes(host)) vm.history.losesHost();
@@ -33,7 +33,7 @@ const rarerInRuins =
     weight / 3 ** scene.damage;
 
 /** A fault of one host that lasts until it is mended. */
-const lasting = (
+export const lasting = (
   name: string,
   weight: number,
   hosts: (scene: Scene) => string[],

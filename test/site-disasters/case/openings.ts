@@ -31,6 +31,9 @@ const openingsByKind: Record<string, Record<string, string>> = {
     'no failover without a pledge': `shares-nothing; ${fencedButAlive}; 70s sync n1`,
     'an earlier holder of a quorum disk is refused':
       'shares-nothing; 1s stop-engine-unseen n3; 30s shut-down web n3; 20s mend stop-engine-unseen n3',
+    'a replica on a disk that was set back does not start': 'witness; 45s older-data-disk n1; 12s kill n3',
+    'a replica waits for its disk': 'witness; 1s late-data-disk n1; 70s mend late-data-disk n1; 20s kill n3',
+    'a living host hands a VM over': 'witness; 1s dead-data-disk n3; 45s start-replica web n1',
     'old disks do not start': 'plain; 1s kill n3; 30s boot n3; 7s start web n3',
     'an admin is wrong about a silent host': `shares-nothing careless; ${fencedButAlive}; 70s confirm-off n3`,
   },

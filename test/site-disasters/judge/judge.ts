@@ -143,6 +143,13 @@ export class Judge {
         how: move.phase,
         text: `The move of ${move.name}: ${move.stuck?.message}`,
       };
+    for (const { name, dataDisk } of this.scene.site.cluster.hosts.values())
+      if (dataDisk?.writtenBelow.includes('.minime-replicas') === true)
+        return {
+          rule: 'written-below-mount-point',
+          how: 'replica',
+          text: `${name} has a replica on its system disk.`,
+        };
     const needed: Excuse[] = [];
     const objection = this.vms
       .map((vm) => this.#objectionToStray(vm, isRepaired) ?? this.#objectionAbout(vm, isRepaired, needed))

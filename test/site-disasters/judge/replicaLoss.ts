@@ -63,7 +63,8 @@ export class ReplicaLoss {
         const at = this.#writtenAt.get(state) ?? 0;
         return own.includes(state) && at > this.#upsetAt && fencedAt - at <= limitS * 1000 - clocksMs;
       })
-      .map(({ host }) => host);
+      .map(({ host }) => host)
+      .filter((host) => !this.#scene.lacksDataDisk(host));
   }
 
   /** A start is judged when it ends. A fenced host may have joined again by then. */

@@ -84,6 +84,12 @@ export class Scene {
     return vm !== 'web' || !smallHosts([...this.traits]).includes(host);
   }
 
+  /** True while no VM could start from the disk for local VMs and replicas. */
+  lacksDataDisk(host: string): boolean {
+    const { isMounted = true, fault } = this.site.cluster.hosts.get(host)?.dataDisk ?? {};
+    return !isMounted || fault !== undefined;
+  }
+
   /** True if one of these troubles lasts. */
   has(...troubles: string[]): boolean {
     return troubles.some((trouble) => this.troubles.has(trouble));

@@ -9,6 +9,7 @@ export type Rule =
   | 'down-although-it-could-run'
   | 'down-in-silence'
   | 'no-replica'
+  | 'written-below-mount-point'
   | 'needless-fencing'
   | 'never-ends'
   | 'safe-order-refused'
@@ -32,6 +33,8 @@ const reasons = {
   'quorum-disk-is-away': 0.015,
   /** Its only disk is in a host that is off or outside the cluster. */
   'disk-is-away': 0.03,
+  /** Its host lives, but has lost the disk that holds it. The admin repairs that, or starts the replica. */
+  'data-disk-has-failed': 0.02,
   /** Nothing can prove that its host, or one that is missing after a cold start, is off, and no admin has confirmed that. */
   'not-proved-off': 0.015,
   /** No disk holds a replica that is whole, and within the loss limit. */

@@ -52,9 +52,10 @@ const lacksQuorumDisk = (scene: Scene, home: string): boolean =>
 function whyDownOnKvm(scene: Scene, vm: VmWatch): Reason | undefined {
   const { home } = vm;
   if (lacksQuorumDisk(scene, home)) return 'quorum-disk-is-away';
+  const isShared = vm.currentCopies.some(({ disk }) => disk.startsWith('/shared'));
+  if (!isShared && scene.online.includes(home) && scene.lacksDataDisk(home)) return 'data-disk-has-failed';
   if (scene.online.includes(home) && scene.hasQuorum(home))
     return canStartVms(scene, home) ? whyNoRoom(scene, vm, [home]) : 'host-is-unfit';
-  const isShared = vm.currentCopies.some(({ disk }) => disk.startsWith('/shared'));
   if (!isShared && vm.replica === undefined) return 'disk-is-away';
   if (!scene.isProvedOff(home)) return 'not-proved-off';
   const hosts = isShared ? scene.members : vm.replicaHosts;

@@ -134,6 +134,8 @@ class Game {
     for (const { name, replica, replicaHosts } of vms)
       if (replica !== undefined && name !== 'app' && replicaHosts.length === 0)
         this.judge.verdict.fail('no-replica', 'on a healthy site', `No host has a replica of ${name}.`);
+    if (traits.has('replica'))
+      for (const { dataDisk } of site.cluster.hosts.values()) dataDisk?.takeSnapshot(site.clock.now());
     if (traits.has('to-kvm')) this.#do('to-kvm', 'web', target);
     if (traits.has('job')) this.#do('add-job');
     const isDegraded = traits.has('degraded') && members.length > 1;

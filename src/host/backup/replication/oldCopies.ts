@@ -20,6 +20,7 @@ import {
   replicaSources,
 } from '../../replicas/records.ts';
 import { isReplicated } from '../../replicas/settings.ts';
+import { stamped } from '../targets/replica/proof.ts';
 import {
   deleteReplica,
   hasFile,
@@ -31,6 +32,7 @@ import {
   newReplica,
   removeFile,
 } from '../targets/replica/replicaFiles.ts';
+import { localStore } from '../targets/replica/store.ts';
 import { type Replicating } from './ports.ts';
 
 /* What a failover leaves on the host that failed. Only those disks have the writes that it lost. */
@@ -119,7 +121,7 @@ export async function adoptImages<Disk extends LocalDiskFile>(
     sized.push({ target: disk.target, path: disk.path, size: image.size });
     await image.close();
   }
-  return await heldReplicas.write(host, { ...held, disks: sized });
+  return await heldReplicas.write(host, await stamped(localStore(platform), { ...held, disks: sized }));
 }
 
 /** Seeds a replica from old disks, and deletes those whose time is over. The caller holds `replicaLock`. */

@@ -1,3 +1,4 @@
+import { MinimeError } from '../../../contract/errors.ts';
 import { aborted } from '../../../util/time.ts';
 import { dayMs, minuteMs } from '../../../util/units.ts';
 import { type NamedVm } from '../../copies/entry.ts';
@@ -15,6 +16,8 @@ import { DiskSending } from './diskSending.ts';
 const compareEveryMs = 7 * dayMs;
 /** How long a pass compares a replica that is up to date, for each second since the last one. */
 const routineShare = 0.05;
+/** A replica of release 0.4.1 may hold old blocks, so its one comparison is in a hurry. */
+const firstShare = 0.5;
 
 /** A VM at one moment, on either platform. */
 export interface FrozenVm {
@@ -58,9 +61,10 @@ export interface PassResult {
 export async function makePass(host: Host, source: PassSource, order: PassOrder): Promise<PassResult> {
   const [{ vm, generation }, { peer }] = [source, order];
   const { uuid } = vm;
-  const { base, digest, ageMs } = await peer.ask('begin', { uuid, generation });
+  const { base, digest, ageMs, fault } = await peer.ask('begin', { uuid, generation });
   order.onBegun?.(ageMs);
   try {
+    if (fault !== undefined) throw new MinimeError(fault);
     const frozen = await source.freeze(base);
     const { snapshot } = frozen;
     const { share, ...made } = await new Pass(host.clock, { ...order, uuid }, frozen)
@@ -174,7 +178,7 @@ class Pass {
     if (!isBehind && base?.run !== facts.run) for (const disk of all) await disk.compareSample();
 
     const from = base?.cursor ?? (Math.abs(clock.now() - comparedAt) > compareEveryMs ? 0 : undefined);
-    const reached = from === undefined ? undefined : await this.#compare(all, from, isBehind);
+    const reached = from === undefined ? undefined : await this.#compare(all, from, { isBehind, comparedAt });
     const isMixed = !isBehind && all.some(({ hasFoundMore }) => hasFoundMore);
     const cursor = isMixed ? 0 : reached;
     return {
@@ -194,10 +198,11 @@ class Pass {
   async #compare(
     disks: readonly DiskSending[],
     from: number,
-    isBehind: boolean,
+    { isBehind, comparedAt }: Pick<PassBase, 'isBehind' | 'comparedAt'>,
   ): Promise<number | undefined> {
     const [clock, { sliceMs }, { intervalS, onShare }] = [this.#clock, this.#frozen, this.#order];
-    const end = clock.elapsed() + (isBehind ? sliceMs : Math.min(sliceMs, routineShare * 1000 * intervalS));
+    const share = comparedAt === 0 ? firstShare : routineShare;
+    const end = clock.elapsed() + (isBehind ? sliceMs : Math.min(sliceMs, share * 1000 * intervalS));
     let [cursor, start] = [from, 0];
     for (const disk of disks) {
       while (cursor < start + disk.blocks) {

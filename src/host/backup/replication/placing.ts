@@ -10,9 +10,11 @@ import { openDefinition } from '../../replicas/definition.ts';
 import { overlayOf } from '../../replicas/localDisks.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
 import { heldReplicas, replicaSources } from '../../replicas/records.ts';
-import { withLogApplied } from '../targets/replica/openReplica.ts';
+import { withOnlyItsState } from '../targets/replica/fitReplica.ts';
+import { mustBeProved } from '../targets/replica/proof.ts';
 import {
   hasFile,
+  hasFileOnItsDisk,
   imagePathOf,
   logPathOf,
   moveFile,
@@ -32,7 +34,8 @@ export async function placeReplica(
   const { host, images, replication } = platform;
   const found = await heldReplicas.read(host, uuid);
   if (found?.isReady !== true || found.taken !== undefined) throw replicaInUse();
-  const held = await withLogApplied(localStore(platform), found);
+  const store = localStore(platform);
+  const held = await withOnlyItsState(store, await mustBeProved(store, found));
   const xml = translatedXml ?? (await openDefinition(host, uuid, held.definition)).content.xml;
   for (const { path } of held.disks) await mustBeFreePath(platform, path);
   if (!isMove) await mustHaveMedia(platform, xml);
@@ -94,6 +97,7 @@ export async function settleReplica({ host, images, replication }: Replicating, 
         uuid,
         name,
         copyId: copy.id,
+        mountPoints: held.mountPoints,
         disks: disks.map(({ target, path }) => ({ target, path })),
         peer: isMove ? held.from : undefined,
       });
@@ -108,13 +112,19 @@ export async function settleReplica({ host, images, replication }: Replicating, 
   }
   for (const disk of disks) {
     if (isMove) await removeFile(images, overlayOf(disk.path));
-    if (!(await hasFile(images, imagePathOf(held, disk))) && (await hasFile(images, disk.path)))
+    if (
+      !(await hasFile(images, imagePathOf(held, disk))) &&
+      (await hasFileOnItsDisk({ host, images }, disk.path))
+    )
       await moveFile(images, disk.path, imagePathOf(held, disk));
   }
   await heldReplicas.write(host, {
     ...held,
     taken: undefined,
-    ...(vm !== undefined && !isMove && { isReady: false, base: undefined }),
+    // Stamps show whether anything has written to the images meanwhile.
+    ...(vm !== undefined &&
+      !isMove &&
+      (held.stamps === undefined || held.log.mustApply) && { isReady: false, base: undefined }),
   });
 }
 

@@ -28,8 +28,9 @@ import { restoredIdentity, writeIdentity } from '../restore/vmware/restoredIdent
 import { restoredVmx } from '../restore/vmware/restoredVmx.ts';
 import { vmwareFiles } from '../sources/vmware/vmFiles.ts';
 import { DatastoreStore } from '../targets/replica/datastoreStore.ts';
-import { withLogApplied } from '../targets/replica/openReplica.ts';
-import { emptyLog, imageAt, imagePathOf } from '../targets/replica/replicaFiles.ts';
+import { withOnlyItsState } from '../targets/replica/fitReplica.ts';
+import { mustBeProved } from '../targets/replica/proof.ts';
+import { imageAt, imagePathOf } from '../targets/replica/replicaFiles.ts';
 import { localStore, type ReplicaStore } from '../targets/replica/store.ts';
 import { placeReplica, settleReplica } from './placing.ts';
 import { type Replicating } from './ports.ts';
@@ -91,7 +92,7 @@ async function take(
     throw refused(`Its replica would lose up to ${lossInWords(lostS)}, which no admin has accepted.`);
   const { host: from } = found.vmware;
   const [held, definition] = [
-    await withLogApplied(store, found),
+    await withOnlyItsState(store, await mustBeProved(store, found)),
     await openVmwareDefinition(host, uuid, found.definition),
   ];
   await withOrder(
@@ -121,8 +122,12 @@ const forEsxi =
     const { vmware } = reached;
     const [folder, base] = [store.folderOf(held), fileStemOf(held.name)];
     const [vmx = Buffer.alloc(0), nvram] = [files.get(vmwareFiles.vmx), files.get(vmwareFiles.nvram)];
+    const names = new Map(held.disks.map((disk) => [disk.target, posix.basename(store.fileOf(held, disk))]));
     const disks = new Map(
-      [...targetsOf(machineOf(parseVmx(vmx)))].map(([slot, target]) => [slot, `${target}.vmdk`]),
+      [...targetsOf(machineOf(parseVmx(vmx)))].map(([slot, target]) => [
+        slot,
+        names.get(target) ?? `${target}.vmdk`,
+      ]),
     );
     for (const disk of held.disks)
       await writeIdentity(vmware, store.fileOf(held, disk), restoredIdentity(files, disk, false));
@@ -160,9 +165,11 @@ const forKvm =
       mark,
     );
     const make = async (): Promise<void> => {
-      // If this is undone, the next pass must find the patches.
-      if (patches.size > 0) await heldReplicas.write(host, { ...held, base: undefined, log: emptyLog });
       await placeReplica(platform, { vm: uuid, mark, isMove: false }, xml);
+      // If this is undone, the images need new stamps, and the next pass must find the patches.
+      const placed = patches.size > 0 ? await heldReplicas.read(host, uuid) : undefined;
+      if (placed !== undefined)
+        await heldReplicas.write(host, { ...placed, base: undefined, log: { bytes: 0, mustApply: true } });
       for (const { target, path } of disks)
         await writePatches(images, imageAt(images, path), patches.get(target));
       await saveOutdatedHere(host, await readEntry(host, held));

@@ -12,7 +12,7 @@ import { nfsMountOf } from '../../../provision/nfs.ts';
 import type { CpuTicks, Machine, MachineIdentity, Mount, ThinPool } from '../../ports/machine.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { CachedValue } from '../../util/cachedValue.ts';
-import { parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../util/proc.ts';
+import { parseFstab, parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../util/proc.ts';
 import { mountAt, mountsNow } from '../libvirt/definitions/realPath.ts';
 import { toolEnvironment } from '../runner/startTool.ts';
 import { findForeignVms } from './foreignVms.ts';
@@ -110,6 +110,10 @@ export class LinuxMachine implements Machine {
 
   async mounts(): Promise<Mount[]> {
     return [...mountsNow()];
+  }
+
+  async plannedMountPoints(): Promise<string[]> {
+    return existsSync('/etc/fstab') ? parseFstab(await readFile('/etc/fstab', 'utf8')) : [];
   }
 
   mountAt(path: string): Promise<Mount | undefined> {

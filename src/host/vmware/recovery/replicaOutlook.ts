@@ -7,7 +7,7 @@ import { generationIn } from '../../replicas/generation.ts';
 import { lossUntil, momentNow } from '../../replicas/loss.ts';
 import { findOnDatastores } from '../../replicas/onDatastore.ts';
 import { isClone } from '../../replicas/origins.ts';
-import { type Moment } from '../../replicas/records.ts';
+import { canStart, type Moment } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
 import { readSending } from '../../replicas/status.ts';
 import { HostWatch } from '../hostWatch.ts';
@@ -116,9 +116,7 @@ async function newestReplica(
       (await findOnDatastores(reached, uuid).catch((error: unknown) =>
         host.log.warn({ error, uuid }, `cannot look for a replica on ${reached.known.name}`),
       )) ?? {};
-    return held?.isReady === true &&
-      held.vmware?.vmx === vmx &&
-      held.generation === generationIn(copies.get(uuid))
+    return canStart(held) && held?.vmware?.vmx === vmx && held.generation === generationIn(copies.get(uuid))
       ? { host: reached.known.name, moment: held.moment }
       : [];
   };

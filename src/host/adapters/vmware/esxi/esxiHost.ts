@@ -206,6 +206,7 @@ export function esxiHost(address: VmwareAddress, login: VmwareLogin, options: Es
     openFlatDisk: (file) => flatDisks.open(file),
     createDisk: (file, size) => flatDisks.create(file, size),
     changeDisk: async (file) => await flatDisks.change(ownFile(file, host.ownPrefix)),
+    diskStamp: async (file) => await flatDisks.stamp(ownFile(file, host.ownPrefix)),
     growDisk: async (file, size) => await flatDisks.grow(ownFile(file, host.ownPrefix), size),
     removeDisk: async (file) => await flatDisks.remove(ownFile(file, host.ownPrefix)),
     close: () => host.close(),

@@ -25,7 +25,12 @@ export const plainCalls = [
   'removeSnapshot',
   'changedAreas',
 ] satisfies (keyof VmwareHost)[];
-export const replicaDiskCalls = ['changeDisk', 'growDisk', 'removeDisk'] satisfies (keyof VmwareHost)[];
+export const replicaDiskCalls = [
+  'changeDisk',
+  'diskStamp',
+  'growDisk',
+  'removeDisk',
+] satisfies (keyof VmwareHost)[];
 export type PlainCall = (typeof plainCalls)[number];
 
 /** An object with these methods, which all go to `call`. */

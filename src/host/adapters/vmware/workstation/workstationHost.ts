@@ -29,7 +29,7 @@ import {
 } from './vms.ts';
 
 export type WorkstationHost = Required<
-  Omit<VmwareHost, 'signsOfLife' | 'changeDisk' | 'growDisk' | 'removeDisk'>
+  Omit<VmwareHost, 'signsOfLife' | 'changeDisk' | 'diskStamp' | 'growDisk' | 'removeDisk'>
 >;
 
 async function removeKey({ readFile, writeFile }: Files, login: VmwareLogin): Promise<void> {

@@ -10,7 +10,7 @@ import {
   replicaFolderName,
   writeOnDatastore,
 } from '../../../replicas/onDatastore.ts';
-import { type Held, type LocalDiskFile } from '../../../replicas/records.ts';
+import { type Held, type HeldDisk, type ImageStamp } from '../../../replicas/records.ts';
 import { isGivenUp, replicaSettings } from '../../../replicas/settings.ts';
 import { mkdir } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
@@ -86,17 +86,26 @@ export class DatastoreStore implements ReplicaStore {
     return this.#folders.get(uuid)?.path ?? '';
   }
 
-  fileOf(held: Held, { target }: LocalDiskFile): string {
-    return `${this.folderOf(held)}/${target}.vmdk`;
+  fileOf(held: Held, { target, id }: HeldDisk): string {
+    return `${this.folderOf(held)}/${target}${id === undefined ? '' : `-${id}`}.vmdk`;
   }
 
   logOf({ uuid }: { uuid: string }): string {
     return this.#images.at(`${logsFolder}/${uuid}.${encodeURIComponent(this.#reached.known.name)}.log`);
   }
 
-  async has(file: string): Promise<boolean> {
-    const names = await this.#reached.vmware.list(posix.dirname(file));
-    return ['.vmdk', '-flat.vmdk'].every((end) => names.includes(posix.basename(file, '.vmdk') + end));
+  async stampOf(file: string): Promise<ImageStamp | undefined> {
+    const { vmware } = this.#reached;
+    const names = await vmware.list(posix.dirname(file));
+    const isThere = ['.vmdk', '-flat.vmdk'].every((end) =>
+      names.includes(posix.basename(file, '.vmdk') + end),
+    );
+    return isThere ? await vmware.diskStamp(file) : undefined;
+  }
+
+  /** The time that ESXi has given the file serves, since closing it has synced that. */
+  stamp(_file: string, found: ImageStamp): Promise<ImageStamp> {
+    return Promise.resolve(found);
   }
 
   create(file: string, size: number): Promise<void> {

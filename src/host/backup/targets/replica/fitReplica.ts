@@ -1,49 +1,90 @@
-import { type Held, type LocalDiskFile } from '../../../replicas/records.ts';
+import { randomBytes } from 'node:crypto';
+import { disksInWork, generationInWork, type Held, type HeldDisk } from '../../../replicas/records.ts';
 import { rm } from '../../../util/files.ts';
 import { withLogApplied } from './openReplica.ts';
+import { isGuarded, stamped } from './proof.ts';
 import { emptyLog } from './replicaFiles.ts';
 import { type ReplicaStore } from './store.ts';
 
 /**
- * Gives a replica an image of the right size for each of these disks. It stays ready if disks have only grown, or got
- * other names. It keeps its `base` only if nothing has changed.
+ * Gives a replica an image of the right size for each of these disks. One that can start keeps that state, with all its
+ * images, until a pass commits the next one. It keeps its `base` only if nothing has changed.
  */
 export async function fitReplica(
   store: ReplicaStore,
-  before: Held,
+  found: Held,
   wanted: Pick<Held, 'disks' | 'from' | 'generation'>,
 ): Promise<Held> {
-  const fileOf = (disk: LocalDiskFile): string => store.fileOf(before, disk);
-  const sizeFor = (disk: LocalDiskFile): number =>
-    wanted.disks.find((each) => fileOf(each) === fileOf(disk))?.size ?? 0;
-  const kept: Held['disks'] = [];
-  for (const disk of before.disks)
-    if (disk.size > 0 && disk.size <= sizeFor(disk) && (await store.has(fileOf(disk)))) kept.push(disk);
-  const isSame =
-    before.generation === wanted.generation &&
-    kept.length === before.disks.length &&
-    kept.length === wanted.disks.length;
-  if (isSame && kept.every((disk) => disk.size === sizeFor(disk))) return before;
+  const before = await withLogApplied(store, found);
+  const fileOf = (disk: HeldDisk): string => store.fileOf(before, disk);
+  const images = [...disksInWork(before), ...(before.next === undefined ? [] : before.disks)];
+  const fitting: { disk: HeldDisk; image: HeldDisk | undefined }[] = [];
+  for (const disk of wanted.disks) {
+    const image = images.find(
+      (each) => each.size > 0 && each.size <= disk.size && fileOf(each) === fileOf({ ...disk, id: each.id }),
+    );
+    if (image !== undefined && (await store.stampOf(fileOf(image))) !== undefined)
+      fitting.push({ disk: { ...disk, id: image.id }, image });
+    else {
+      // A disk that has shrunk needs a second image beside its old one.
+      const id = isGuarded(store, before, fileOf(disk)) ? randomBytes(4).toString('hex') : undefined;
+      fitting.push({ disk: { ...disk, id }, image: undefined });
+    }
+  }
+  const inWork = disksInWork(before);
+  const isFit =
+    generationInWork(before) === wanted.generation &&
+    inWork.length === fitting.length &&
+    fitting.every(({ disk, image }) => image?.size === disk.size && inWork.includes(image));
+  if (isFit) return before;
 
-  const held: Held = isSame
-    ? { ...(await withLogApplied(store, before)), base: undefined, log: emptyLog }
-    : { ...before, isReady: false, base: undefined, log: emptyLog };
-  const added = wanted.disks.filter((disk) => !kept.some((each) => fileOf(each) === fileOf(disk)));
-  const dropped = [...before.disks.filter((disk) => !kept.includes(disk)), ...added];
-  // The size 0 marks a file that may be half made, so that none is ever left without a record.
-  await store.write({
-    ...held,
-    disks: [...kept, ...dropped.map((disk) => ({ ...disk, size: 0 }))],
+  const disks = fitting.map(({ disk }) => disk);
+  const added = fitting.flatMap(({ disk, image }) => (image === undefined ? disk : []));
+  const kept = fitting.flatMap(({ image }) => image ?? []);
+  // Until they are whole, the new images count as leftovers, so that none is ever left without a record.
+  const cleared = await store.write({
+    ...withOnlyImages(store, before, kept, added),
+    log: { bytes: 0, mustApply: true },
   });
-  if (before.disks.length > 0) await rm(store.logOf(before), { force: true });
-  for (const disk of dropped) await store.remove(fileOf(disk));
-  for (const disk of kept.filter((each) => each.size < sizeFor(each)))
-    await store.grow(fileOf(disk), sizeFor(disk));
-  for (const disk of added) await store.create(fileOf(disk), disk.size);
-  // A ready replica keeps the paths that its definition has.
-  return await store.write({
+  if (inWork.length > 0) await rm(store.logOf(before), { force: true });
+  for (const file of cleared.leftovers ?? []) await store.remove(file);
+  for (const { disk, image } of fitting)
+    if (image === undefined) await store.create(fileOf(disk), disk.size);
+    else if (image.size < disk.size) await store.grow(fileOf(disk), disk.size);
+  const grown = before.disks.map((disk) => ({
+    ...disk,
+    size: disks.find((each) => fileOf(each) === fileOf(disk))?.size ?? disk.size,
+  }));
+  const layout = before.isReady
+    ? { disks: grown, next: { generation: wanted.generation, disks } }
+    : { ...wanted, disks };
+  return await store.write(
+    await stamped(store, { ...cleared, ...layout, leftovers: undefined, log: emptyLog }),
+  );
+}
+
+/** Makes leftovers of all images that neither are `kept` nor belong to the state that can start. */
+function withOnlyImages(store: ReplicaStore, held: Held, kept: HeldDisk[], added: readonly HeldDisk[]): Held {
+  const filesOf = (disks: readonly HeldDisk[]): string[] => disks.map((disk) => store.fileOf(held, disk));
+  const disks = held.isReady ? held.disks : kept;
+  const needed = filesOf([...disks, ...kept]);
+  return {
     ...held,
-    ...wanted,
-    disks: isSame ? kept.map((disk) => ({ ...disk, size: sizeFor(disk) })) : wanted.disks,
-  });
+    disks,
+    next: held.isReady && kept.length > 0 ? { generation: generationInWork(held), disks: kept } : undefined,
+    leftovers: filesOf([...held.disks, ...disksInWork(held), ...added]).filter(
+      (file) => !needed.includes(file),
+    ),
+    base: undefined,
+    log: emptyLog,
+  };
+}
+
+/** Before a start: brings the images to the state that can start, and deletes what was collected for the next one. */
+export async function withOnlyItsState(store: ReplicaStore, found: Held): Promise<Held> {
+  const held = await withLogApplied(store, found);
+  if (held.next === undefined) return held;
+  const cleared = await store.write(withOnlyImages(store, held, [], []));
+  await rm(store.logOf(held), { force: true });
+  return await withLogApplied(store, cleared);
 }

@@ -2,10 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { aborted, pause } from '../../../../util/time.ts';
 import { definedDisks } from '../../../replicas/definition.ts';
-import { type Held } from '../../../replicas/records.ts';
+import { disksInWork, type Held } from '../../../replicas/records.ts';
 import { garbled } from '../remote/jobBytes.ts';
-import { fitReplica } from './fitReplica.ts';
-import { OpenReplica } from './openReplica.ts';
+import { fitReplica, withOnlyItsState } from './fitReplica.ts';
+import { OpenReplica, withLogApplied } from './openReplica.ts';
+import { provedForPass } from './proof.ts';
 import { type ReplicaParams } from './replicaCalls.ts';
 import { newReplica } from './replicaFiles.ts';
 import { type ReplicaStore } from './store.ts';
@@ -31,12 +32,15 @@ export class IncomingPass {
 
   /** Resolves once it has ended, and its files are closed. */
   async last(signal: AbortSignal): Promise<void> {
-    const { clock } = this.#store.host;
+    const { clock, log } = this.#store.host;
     void aborted(signal).then(() => this.end(signal.reason));
     while (!this.#over.signal.aborted && clock.elapsed() - this.#heardAt < silenceMs)
       await pause(clock, silenceMs, { signal: this.#over.signal });
     this.end();
     await Promise.allSettled(this.#steps);
+    await this.#open?.replica
+      .giveUp()
+      .catch((error: unknown) => log.info({ error }, 'cannot stamp a replica whose pass has failed'));
     await this.#open?.replica.close();
   }
 
@@ -52,7 +56,10 @@ export class IncomingPass {
     return this.#step(true, async () => {
       const { host } = this.#store;
       const { uuid, from, generation, moment } = this.#of;
-      const before = await this.#store.read(uuid);
+      const found = await this.#store.read(uuid);
+      // The snapshot may have taken minutes since the pass began.
+      const { held: before, fault } = found === undefined ? {} : await provedForPass(this.#store, found);
+      if (fault !== undefined) throw new MinimeError(fault);
       const definition = sent ?? before?.definition;
       const { name, vmware, disks: defined } = await definedDisks(host, uuid, definition);
       const disks = defined.map((disk) => ({
@@ -81,11 +88,13 @@ export class IncomingPass {
           /^(The image .* is damaged|QEMU cannot open)/.test(toErrorInfo(error).message) &&
           toErrorInfo(error).kind === 'storage'
         )
-          await this.#store.delete(held);
+          await (held.next === undefined ? this.#store.delete(held) : withOnlyItsState(this.#store, held));
         throw error;
       });
       // The log lies beside the first disk.
-      const inOrder = held.disks.flatMap((disk) => disks.filter(({ target }) => target === disk.target));
+      const inOrder = disksInWork(held).flatMap(({ target, id }) =>
+        disks.filter((disk) => disk.target === target).map((disk) => ({ ...disk, id })),
+      );
       this.#open = { replica, next: { name, definition, vmware, disks: inOrder } };
       return { keepsBase: held.base !== undefined };
     });
@@ -105,11 +114,19 @@ export class IncomingPass {
       // It is still what it was, and the log waits for the rest of the comparison.
       if (base.isBehind && replica.held.isReady && !isMixed)
         await replica.commit({ ...replica.held, base }, false);
-      else
+      else {
+        const { held } = replica;
+        const kept = next.disks.map((disk) => this.#store.fileOf(held, disk));
+        const dropped = held.disks
+          .map((disk) => this.#store.fileOf(held, disk))
+          .filter((file) => !kept.includes(file));
+        const state = { ...this.#of, ...next, base, pass: randomUUID(), isReady: !base.isBehind };
         await replica.commit(
-          { ...replica.held, ...this.#of, ...next, base, pass: randomUUID(), isReady: !base.isBehind },
+          { ...held, ...state, next: undefined, leftovers: dropped.length > 0 ? dropped : undefined },
           true,
         );
+        await withLogApplied(this.#store, replica.held);
+      }
       this.end();
       return { pass: replica.held.pass, isReady: replica.held.isReady };
     });

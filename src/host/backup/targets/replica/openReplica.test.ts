@@ -52,7 +52,13 @@ beforeEach(async () => {
   const host = {
     paths: { state: folder },
     config: async () => ({ nodeName: 'n2' }),
-    machine: { space: async () => ({ free: 2 ** 40 }) },
+    clock: { now: Date.now },
+    machine: {
+      space: async () => ({ free: 2 ** 40 }),
+      mounts: async () => [],
+      mountAt: async () => undefined,
+      plannedMountPoints: async () => [],
+    },
   };
   storage = { host, images: plainImages((path) => folder + path) };
   const held = await fitReplica(

@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { isSameJson } from '../../../../contract/stored/unknownFields.ts';
 import { allSucceed } from '../../../../util/queue.ts';
 import { MiB } from '../../../../util/units.ts';
-import { type Held } from '../../../replicas/records.ts';
+import { disksInWork, type Held, type ImageStamp } from '../../../replicas/records.ts';
 import type { Range } from '../../images/blocks.ts';
 import { blockBytes, blockCount, hashBytes, union, wantedBlocks } from '../../images/blocks.ts';
 import type { Image } from '../../images/image.ts';
@@ -11,13 +13,16 @@ import { threads } from '../../images/jobs/threads.ts';
 import { readBlocks } from '../../images/jobs/transfer.ts';
 import { decodeJob, garbled } from '../remote/jobBytes.ts';
 import { BlockSet } from './blockSet.ts';
+import { isGuarded, isSameStamp, stamped } from './proof.ts';
 import { type ReplicaParams, windowBlocks } from './replicaCalls.ts';
-import { emptyLog, noRoomForReplica } from './replicaFiles.ts';
+import { emptyLog, noRoomForBoth, noRoomForReplica } from './replicaFiles.ts';
 import { damagedLog, type LoggedJob, ReplicaLog } from './replicaLog.ts';
 import { type ReplicaStore } from './store.ts';
 
 interface OpenDisk {
   image: Image;
+  /** True if its writes go through the log. */
+  isGuarded: boolean;
   /** The image does not show what these hold after the log. */
   logged: BlockSet;
 }
@@ -31,6 +36,8 @@ export class OpenReplica {
   readonly #store: ReplicaStore;
   readonly #log: ReplicaLog;
   readonly #disks = new Map<string, OpenDisk>();
+  /** The stamps that the images had just after they were opened, by their files. */
+  readonly #opened = new Map<string, ImageStamp | undefined>();
   /** Bytes that may be written before the free room is looked at again. */
   #allowed = 0;
   #keptBytes: number;
@@ -42,20 +49,28 @@ export class OpenReplica {
     this.#keptBytes = log.bytes;
   }
 
-  /** First finishes a log whose applying was cut off. */
+  /** If the applying of its log was cut off, this finishes that, and the replica then takes no more jobs. */
   static async open(store: ReplicaStore, held: Held): Promise<OpenReplica> {
     const replica = new OpenReplica(store, held, await ReplicaLog.open(store.logOf(held), held.log.bytes));
     try {
-      for (const disk of held.disks)
+      for (const disk of disksInWork(held)) {
+        const file = store.fileOf(held, disk);
+        const image = await store.open(file);
         replica.#disks.set(disk.target, {
-          image: await store.open(store.fileOf(held, disk)),
+          image,
+          isGuarded: isGuarded(store, held, file),
           logged: new BlockSet(),
         });
+        replica.#opened.set(file, await store.stampOf(file));
+      }
       if (held.log.mustApply) await replica.#apply();
-      else
+      else {
         await replica.#eachLogged('heads', async ({ target, blocks }) =>
           replica.#disk(target, blocks).logged.add(blocks),
         );
+        if ([...replica.#disks.values()].some((disk) => !disk.isGuarded))
+          replica.held = await store.write({ ...held, isWritten: true });
+      }
       return replica;
     } catch (error) {
       await replica.close();
@@ -97,15 +112,15 @@ export class OpenReplica {
   }
 
   async take(job: LoggedJob): Promise<void> {
-    const { image, logged } = this.#disk(job.target, job.blocks);
+    const { image, logged, isGuarded: isLogged } = this.#disk(job.target, job.blocks);
     this.#allowed -= job.marks.filter((mark) => mark !== marks.cleared).length * blockBytes;
     if (this.#allowed < 0) {
       // The log needs its size once more to be applied.
-      if ((await this.#store.room(this.held.uuid, this.held.disks)) < this.#log.bytes)
-        throw noRoomForReplica(await this.#store.name());
+      if ((await this.#store.room(this.held.uuid, disksInWork(this.held))) < this.#log.bytes)
+        throw (this.held.isReady ? noRoomForBoth : noRoomForReplica)(await this.#store.name());
       this.#allowed = 128 * MiB;
     }
-    if (!this.held.isReady) return await this.#write(job);
+    if (!isLogged) return await this.#write(job);
     // What cannot be applied must not be committed.
     await threads.withBuffer(lengthOf(job.blocks, image.size), async (data) => decodeJob(job, data));
     logged.add(job.blocks);
@@ -113,29 +128,58 @@ export class OpenReplica {
   }
 
   /** The new record is the commit: before it, the log ends where it did. */
-  async commit(next: Held, mustApply: boolean): Promise<void> {
+  async commit(next: Held, isWhole: boolean): Promise<void> {
     const { bytes } = this.#log;
-    await (this.held.isReady ? this.#log.flush() : this.#flush());
+    const unguarded = [...this.#disks.values()].filter((disk) => !disk.isGuarded);
+    await allSucceed([this.#log.flush(), ...unguarded.map(({ image }) => image.flush())]);
+    await this.#mustBeAsOpened();
+    const mustApply = isWhole && bytes > 0;
+    const record = { ...next, log: { bytes, mustApply } };
+    const toWrite = mustApply ? record : await this.#closeAndStamp(record);
     // A write that fails may have taken effect.
     this.#keptBytes = bytes;
-    this.held = await this.#store.write({
-      ...next,
-      log: { bytes, mustApply: mustApply && bytes > 0 },
-    });
-    if (this.held.log.mustApply) await this.#apply();
+    this.held = await this.#store.write(toWrite);
+    if (mustApply) await this.#apply();
+  }
+
+  /** Ends a pass without a commit. Its images get stamps again, so that any later write by others shows. */
+  async giveUp(): Promise<void> {
+    if (this.#disks.size === 0 || !isSameJson(this.held, await this.#store.read(this.held.uuid))) return;
+    if (this.held.log.mustApply) return;
+    await this.#mustBeAsOpened();
+    const held = await this.#closeAndStamp(this.held);
+    if (!isSameJson(held, this.held)) this.held = await this.#store.write(held);
   }
 
   async close(): Promise<void> {
-    await allSucceed([
-      this.#log.close(this.#keptBytes),
-      ...[...this.#disks.values()].map(({ image }) => image.close()),
-    ]);
+    await allSucceed([this.#log.close(this.#keptBytes), this.#closeImages()]);
+  }
+
+  async #closeImages(): Promise<void> {
+    const open = [...this.#disks.values()];
+    this.#disks.clear();
+    await allSucceed(open.map(({ image }) => image.close()));
+  }
+
+  /** QEMU may write to an image as it closes it. */
+  async #closeAndStamp(held: Held): Promise<Held> {
+    await this.#closeImages();
+    return await stamped(this.#store, held, this.#opened);
+  }
+
+  async #mustBeAsOpened(): Promise<void> {
+    for (const [file, opened] of this.#opened) {
+      const found = await this.#store.stampOf(file);
+      const mayDiffer = !isGuarded(this.#store, this.held, file);
+      if (found?.inode !== opened?.inode || !(mayDiffer || isSameStamp(opened, found)))
+        throw changedMeanwhile(file);
+    }
   }
 
   async #apply(): Promise<void> {
     await this.#eachLogged('all', (job) => this.#write(job));
     await this.#flush();
-    this.held = await this.#store.write({ ...this.held, log: emptyLog });
+    this.held = await this.#store.write(await this.#closeAndStamp({ ...this.held, log: emptyLog }));
     this.#log.bytes = 0;
     this.#keptBytes = 0;
   }
@@ -185,10 +229,24 @@ export class OpenReplica {
   }
 }
 
-/** Brings the images to the last committed state. */
-export async function withLogApplied(store: ReplicaStore, held: Held): Promise<Held> {
-  if (!held.log.mustApply) return held;
-  const replica = await OpenReplica.open(store, held);
-  await replica.close();
-  return replica.held;
+const changedMeanwhile = (what: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `Something else has changed ${what} during its update.`,
+    remedy: 'Check the storage of the host that keeps the replica. It is compared anew.',
+  });
+
+/** Brings the images to the last committed state, and deletes those that it no longer has. */
+export async function withLogApplied(store: ReplicaStore, found: Held): Promise<Held> {
+  let held = found;
+  if (held.log.mustApply && held.log.bytes === 0)
+    held = await store.write(await stamped(store, { ...held, log: emptyLog }));
+  if (held.log.mustApply) {
+    const replica = await OpenReplica.open(store, held);
+    await replica.close();
+    held = replica.held;
+  }
+  if (held.leftovers === undefined) return held;
+  for (const file of held.leftovers) await store.remove(file);
+  return await store.write({ ...held, leftovers: undefined });
 }

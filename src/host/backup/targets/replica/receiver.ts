@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { MinimeError } from '../../../../contract/errors.ts';
+import { type ErrorInfo, MinimeError } from '../../../../contract/errors.ts';
 import { type CopyEntry } from '../../../../contract/vm/copies.ts';
 import { minuteMs } from '../../../../util/units.ts';
 import { vmxOfCopy } from '../../../copies/entry.ts';
@@ -10,12 +10,19 @@ import { definitionDigest } from '../../../replicas/definition.ts';
 import { generationIn } from '../../../replicas/generation.ts';
 import { givingWay, replicaInUse, replicaLock } from '../../../replicas/locks.ts';
 import { momentNow, momentOf, readRenewals, timeBetween, writeRenewals } from '../../../replicas/loss.ts';
-import { type Held, type LocalDiskFile, type Moment, type PassBase } from '../../../replicas/records.ts';
+import {
+  canStart,
+  generationInWork,
+  type Held,
+  type Moment,
+  type PassBase,
+} from '../../../replicas/records.ts';
 import { getsPasses, replicaSettings } from '../../../replicas/settings.ts';
 import { encodeKnown } from '../remote/jobBytes.ts';
 import { done, type Handlers, serveCalls } from '../remote/serveCalls.ts';
 import { giveBack } from '../remote/spareMemory.ts';
 import { IncomingPass, noPass } from './incomingPass.ts';
+import { doubtAbout, provedForPass } from './proof.ts';
 import { type ReplicaParams, type ReplicaPeer, replicaCalls } from './replicaCalls.ts';
 import { type ReplicaStorage } from './replicaFiles.ts';
 import { localStore, type ReplicaStore } from './store.ts';
@@ -28,8 +35,8 @@ export class ReplicaReceiver {
   readonly #gone = new AbortController();
 
   #looked: Moment | undefined;
-  /** The files of an idle replica are looked for once a minute. */
-  #found = { since: 0, passes: new Set<string>() };
+  /** The records of idle replicas, by their passes. They are read once a minute, but the images are checked each time. */
+  #found = { since: 0, passes: new Map<string, Held>() };
 
   readonly handlers: Handlers<typeof replicaCalls> = {
     room: async ({ uuid, paths }) => {
@@ -92,6 +99,7 @@ export class ReplicaReceiver {
     base: PassBase | undefined;
     digest: string;
     ageMs: number | undefined;
+    fault: ErrorInfo | undefined;
   }> {
     const { host } = this.#store;
     await this.#end(uuid);
@@ -102,7 +110,7 @@ export class ReplicaReceiver {
       });
     const moment = await momentNow(host);
     const pass = new IncomingPass(this.#store, { uuid, generation, moment, from: this.#from });
-    const held = await new Promise<Held | undefined>((resolve, reject) => {
+    const { held, fault } = await new Promise<{ held?: Held; fault?: ErrorInfo }>((resolve, reject) => {
       const ended = givingWay(
         host,
         replicaLock(uuid),
@@ -112,17 +120,19 @@ export class ReplicaReceiver {
           await this.#store.mustHaveNoOldCopy(uuid);
           const found = await this.#store.read(uuid);
           if (found?.taken !== undefined) throw replicaInUse();
+          const proved = found === undefined ? {} : await provedForPass(this.#store, found);
           this.#passes.set(uuid, { pass, ended });
-          resolve(found);
+          resolve(proved);
           await pass.last(signal);
         },
       ).catch(reject);
     });
-    const same = held?.generation === generation ? held : undefined;
+    const isStartable = held?.generation === generation && canStart(held);
     return {
-      base: same?.base,
+      base: held !== undefined && generationInWork(held) === generation ? held.base : undefined,
       digest: definitionDigest(held?.definition),
-      ageMs: same?.isReady === true ? timeBetween(await momentOf(host, same), moment) : undefined,
+      ageMs: isStartable ? timeBetween(await momentOf(host, held), moment) : undefined,
+      fault,
     };
   }
 
@@ -153,13 +163,14 @@ export class ReplicaReceiver {
   async #renew(vms: ReplicaParams<'unchanged'>['vms']): Promise<{ lacking: string[] }> {
     const { host } = this.#store;
     if (host.clock.elapsed() - this.#found.since > minuteMs)
-      this.#found = { since: host.clock.elapsed(), passes: new Set() };
+      this.#found = { since: host.clock.elapsed(), passes: new Map() };
     const moment = this.#looked;
     const renewals = await readRenewals(host, this.#from);
     const lacking: string[] = [];
     for (const { uuid, pass } of vms) {
-      const isThere = this.#found.passes.has(pass) || (await this.#hasPass(uuid, pass));
-      if (isThere) this.#found.passes.add(pass);
+      const held = this.#found.passes.get(pass) ?? (await this.#heldAt(uuid, pass));
+      const isThere = held !== undefined && (await doubtAbout(this.#store, held)) === undefined;
+      if (isThere) this.#found.passes.set(pass, held);
       if (isThere && moment !== undefined) renewals[uuid] = { pass, moment };
       else lacking.push(uuid);
     }
@@ -167,17 +178,13 @@ export class ReplicaReceiver {
     return { lacking };
   }
 
-  async #hasPass(uuid: string, pass: string): Promise<boolean> {
+  async #heldAt(uuid: string, pass: string): Promise<Held | undefined> {
     const store = this.#store;
     const held = await store.read(uuid);
-    if (held?.pass !== pass || !held.isReady || held.from !== this.#from) return false;
-    const isWell = async (disk: LocalDiskFile): Promise<boolean> =>
-      (await store.has(store.fileOf(held, disk))) &&
-      (await store.mustBeFree(disk.path).then(
-        () => true,
-        () => false,
-      ));
-    return (await Promise.all(held.disks.map(isWell))).every(Boolean);
+    if (held?.pass !== pass || !canStart(held) || held.from !== this.#from) return undefined;
+    // The pass that follows reports why a path is not free.
+    const paths = await Promise.allSettled(held.disks.map(({ path }) => store.mustBeFree(path)));
+    return paths.every(({ status }) => status === 'fulfilled') ? held : undefined;
   }
 
   #pass({ uuid }: { uuid: string }): IncomingPass {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { errorInfoSchema } from '../../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
 import { diskTargetSchema, passBaseSchema } from '../../../replicas/records.ts';
 import { jobBlocks } from '../../images/jobs/job.ts';
@@ -33,7 +34,13 @@ export const replicaCalls = {
   /** Notes the time, and holds the replica until `commit` or `end`. `ageMs`: absent unless it could start. */
   begin: {
     params: vm.extend({ generation: z.uuid() }),
-    result: z.object({ base: passBaseSchema.optional(), digest: z.string(), ageMs: z.number().optional() }),
+    result: z.object({
+      base: passBaseSchema.optional(),
+      digest: z.string(),
+      ageMs: z.number().optional(),
+      /** The storage of the replica is missing or broken, so the pass cannot go on. */
+      fault: errorInfoSchema.optional(),
+    }),
   },
   /** `definition`: unless it has that digest. `keepsBase`: false if the disks are others now. */
   open: {

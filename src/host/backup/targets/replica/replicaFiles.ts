@@ -5,8 +5,11 @@ import { localFiles } from '../../../../files/localFiles.ts';
 import { MiB } from '../../../../util/units.ts';
 import { type NamedVm } from '../../../copies/entry.ts';
 import { type Host, nodeNameOf } from '../../../host.ts';
+import { mustBeMounted } from '../../../replicas/mountPoints.ts';
 import {
+  disksInWork,
   type Held,
+  type HeldDisk,
   heldReplicas,
   type LocalDiskFile,
   type Moment,
@@ -29,11 +32,11 @@ export const besideDisk = (path: string, name: string): string =>
 
 export const imagePathOf = (
   { uuid, id }: Pick<Held, 'uuid' | 'id'>,
-  { target, path }: LocalDiskFile,
-): string => besideDisk(path, `${uuid}-${id}-${target}`);
+  disk: LocalDiskFile & Pick<HeldDisk, 'id'>,
+): string => besideDisk(disk.path, `${uuid}-${disk.id ?? id}-${disk.target}`);
 
-export const logPathOf = ({ uuid, id, disks }: Held): string =>
-  besideDisk(disks[0]?.path ?? '', `${uuid}-${id}.log`);
+export const logPathOf = (held: Held): string =>
+  besideDisk(disksInWork(held)[0]?.path ?? '', `${held.uuid}-${held.id}.log`);
 
 export const imageAt = (images: Images, path: string): ImageFile => ({
   path: images.at(path),
@@ -51,6 +54,7 @@ export const newReplica = ({ uuid, name }: NamedVm, moment: Moment): Held => ({
   generation: '',
   isReady: false,
   disks: [],
+  stamps: {},
   pass: randomUUID(),
   moment,
   log: emptyLog,
@@ -61,6 +65,13 @@ export const hasFile = (images: Images, path: string): Promise<boolean> =>
     () => true,
     (error: unknown) => (isMissing(error) ? false : Promise.reject(error)),
   );
+
+/** Rejects, instead of calling the file gone, if its disk is not mounted. */
+export async function hasFileOnItsDisk({ host, images }: ReplicaStorage, path: string): Promise<boolean> {
+  if (await hasFile(images, path)) return true;
+  await mustBeMounted(host, path);
+  return false;
+}
 
 export const removeFile = (images: Images, path: string): Promise<void> =>
   rm(images.at(path), { force: true });
@@ -94,7 +105,7 @@ export async function mustBeFreePath({ host, images }: ReplicaStorage, path: str
       message: `${self} keeps no replica at ${path}.`,
       remedy: 'Move the disk out of hidden folders and those of the system.',
     });
-  if (!(await hasFile(images, posix.dirname(path))))
+  if (!(await hasFileOnItsDisk({ host, images }, posix.dirname(path))))
     throw new MinimeError({
       kind: 'not-found',
       message: `${self} has no folder ${posix.dirname(path)}.`,
@@ -130,10 +141,19 @@ export const noRoomForReplica = (peer: string): MinimeError =>
     remedy: 'Make room there, or choose another host.',
   });
 
+export const noRoomForBoth = (peer: string): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `${peer} has no room for the next state of its replica beside the last one.`,
+    cause: 'The last state that can start is kept until the next one is whole, and a reserve must stay free.',
+    remedy:
+      'Make room there, or choose another host. To give the last state up, delete the replica and add it again.',
+  });
+
 export async function deleteReplica({ host, images }: ReplicaStorage, held: Held): Promise<void> {
   await heldReplicas.write(host, { ...held, isReady: false, base: undefined, log: emptyLog });
-  for (const path of [logPathOf(held), ...held.disks.map((disk) => imagePathOf(held, disk))])
-    await removeFile(images, path);
+  const files = [...held.disks, ...disksInWork(held)].map((disk) => imagePathOf(held, disk));
+  for (const path of [logPathOf(held), ...files, ...(held.leftovers ?? [])]) await removeFile(images, path);
   await heldReplicas.remove(host, held.uuid);
 }
 

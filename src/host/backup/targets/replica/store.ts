@@ -4,18 +4,20 @@ import { domainName } from '../../../../vmware/domain.ts';
 import { type NamedVm } from '../../../copies/entry.ts';
 import { type Host, nodeNameOf } from '../../../host.ts';
 import { replicaInUse } from '../../../replicas/locks.ts';
+import { mountPointsOf, mustBeMounted } from '../../../replicas/mountPoints.ts';
 import {
   type Held,
+  type HeldDisk,
   heldReplicas,
-  type LocalDiskFile,
+  type ImageStamp,
   oldDisks,
   replicaSources,
 } from '../../../replicas/records.ts';
 import { diskSteps } from '../../../util/atomicFile.ts';
 import { type Image } from '../../images/image.ts';
+import { readStamp, writeStamp } from './localStamps.ts';
 import {
   deleteReplica,
-  hasFile,
   hasRoomForSeed,
   imageAt,
   imagePathOf,
@@ -36,10 +38,14 @@ export interface ReplicaStore {
   read(uuid: string): Promise<Held | undefined>;
   write(held: Held): Promise<Held>;
   delete(held: Held): Promise<void>;
-  fileOf(held: Held, disk: LocalDiskFile): string;
+  fileOf(held: Held, disk: HeldDisk): string;
   /** A real path on this host. */
   logOf(held: Held): string;
-  has(file: string): Promise<boolean>;
+  /** Undefined if the image is gone. Rejects with `storage` if its disk is missing, broken or read-only. */
+  stampOf(file: string): Promise<ImageStamp | undefined>;
+  /** Gives an image that was written and closed a stamp that outlasts a power cut. `found` is the one that it has now. */
+  stamp(file: string, found: ImageStamp): Promise<ImageStamp>;
+  mountPointsOf?(disks: readonly HeldDisk[]): Promise<string[]>;
   create(file: string, size: number): Promise<void>;
   grow(file: string, size: number): Promise<void>;
   remove(file: string): Promise<void>;
@@ -64,8 +70,11 @@ export function localStore(storage: ReplicaStorage): ReplicaStore {
     delete: (held) => deleteReplica(storage, held),
     fileOf: imagePathOf,
     logOf: (held) => images.at(logPathOf(held)),
-    has: (file) => hasFile(images, file),
+    stampOf: (file) => readStamp(storage, file),
+    mountPointsOf: (disks) => mountPointsOf(host, disks),
+    stamp: (file) => writeStamp(storage, file),
     create: async (file, size) => {
+      await mustBeMounted(host, file);
       await makeFolderFor(images, file);
       await images.create(imageAt(images, file), size);
       await diskSteps.flushFolder(dirname(images.at(file)));
@@ -73,7 +82,11 @@ export function localStore(storage: ReplicaStorage): ReplicaStore {
     grow: (file, size) => images.grow(imageAt(images, file), size),
     remove: (file) => removeFile(images, file),
     open: (file) => images.open(imageAt(images, file), 'r+'),
-    room: (_, disks) => roomBeside(host, disks),
+    room: async (uuid, disks) => {
+      if ((await heldReplicas.read(host, uuid)) === undefined)
+        for (const { path } of disks) await mustBeMounted(host, path);
+      return await roomBeside(host, disks);
+    },
     mustTakeName: async ({ uuid, name }) => {
       if ((await host.hypervisor.vms()).some((vm) => vm.name === domainName(name) && vm.uuid !== uuid))
         throw new MinimeError({

@@ -69,6 +69,16 @@ export class FlatDisks {
     return await this.#writer(descriptor, await this.#extentOf(descriptor), 'change');
   }
 
+  async stamp(descriptor: string): Promise<{ size: number; at: number }> {
+    this.#users++;
+    try {
+      const sftp = await this.#inTurn(() => this.#connected());
+      return await sftp.stat(descriptor.replace(/\.vmdk$/, '-flat.vmdk'));
+    } finally {
+      if (--this.#users === 0) this.#sftp?.close();
+    }
+  }
+
   async grow(descriptor: string, size: number): Promise<void> {
     if ((await this.#extentOf(descriptor)).size < size)
       await must(this.#shell, `extend ${descriptor}`, `vmkfstools -X ${size} ${pathWord(descriptor)} >&2`, {

@@ -16,11 +16,15 @@ const types = {
   close: 4,
   read: 5,
   write: 6,
+  stat: 17,
   extended: 200,
   status: 101,
   handle: 102,
   data: 103,
+  attributes: 105,
 } as const;
+/** These flags announce the size, the owner, the mode and the times, which OpenSSH always sends, in 28 bytes. */
+const usualAttributes = 0xf;
 const statuses = { ok: 0, noSuchFile: 2, failure: 4 } as const;
 const openFlags = { read: 1, write: 2, change: 3 } as const;
 /** Older servers send no more at once. */
@@ -130,6 +134,16 @@ export class Sftp {
         if (flushed?.first === statuses.failure) mustBeOk(flushed);
       },
     };
+  }
+
+  /** Returns the bytes of a file, and when it was last written, in Unix milliseconds. It needs no lock of the file. */
+  async stat(path: string): Promise<{ size: number; at: number }> {
+    const answer = await this.#ask(types.stat, counted(Buffer.from(path)));
+    if (answer.type !== types.attributes) throw this.#refusal(`look at ${path}`, answer, 'storage');
+    const { first, body } = answer;
+    if ((first & usualAttributes) !== usualAttributes || body.length < 28)
+      throw garbled(this.#service, `It does not say when ${path} was written.`);
+    return { size: Number(body.readBigUInt64BE(0)), at: 1000 * body.readUInt32BE(24) };
   }
 
   close(): void {

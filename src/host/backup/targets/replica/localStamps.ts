@@ -1,0 +1,52 @@
+import { MinimeError } from '../../../../contract/errors.ts';
+import { nodeNameOf } from '../../../host.ts';
+import type { FileStat } from '../../../ports/files.ts';
+import { mustBeMounted } from '../../../replicas/mountPoints.ts';
+import { type ImageStamp } from '../../../replicas/records.ts';
+import { open, stat } from '../../../util/files.ts';
+import { isMissing } from '../../../util/filesIfThere.ts';
+import { mountOf } from '../../../util/proc.ts';
+import type { ReplicaStorage } from './replicaFiles.ts';
+
+/* How a Linux host ties the record of a replica to its images. See `proof.ts`. */
+
+/** It has no time of the last change of the inode, which a new owner, label or name sets without touching the data. */
+const stampIn = ({ size, mtimeMs, ino }: FileStat): ImageStamp => ({
+  size,
+  at: Math.round(mtimeMs),
+  inode: ino,
+});
+
+export async function readStamp(
+  { host, images }: ReplicaStorage,
+  file: string,
+): Promise<ImageStamp | undefined> {
+  const found = await stat(images.at(file)).catch(async (error: unknown) => {
+    if (!isMissing(error)) throw error;
+    await mustBeMounted(host, file);
+  });
+  const mount = mountOf(file, await host.machine.mounts());
+  if (mount?.readOnly === true)
+    throw new MinimeError({
+      kind: 'storage',
+      message: `${mount.folder} on ${await nodeNameOf(host)} is read-only.`,
+      remedy: 'Look for errors of that disk in the kernel log, and mount it for writing.',
+    });
+  return found?.isFile() === true ? stampIn(found) : undefined;
+}
+
+/** The kernel's own time of a file moves only every few milliseconds, so the stamp lies just before any later write. */
+const tickMs = 20;
+
+export async function writeStamp({ host, images }: ReplicaStorage, file: string): Promise<ImageStamp> {
+  const opened = await open(images.at(file), 'r+');
+  try {
+    const time = new Date(host.clock.now() - tickMs);
+    await opened.utimes(time, time);
+    // QEMU flushes with fdatasync, which leaves the times of a file in memory.
+    await opened.sync();
+    return stampIn(await opened.stat());
+  } finally {
+    await opened.close();
+  }
+}

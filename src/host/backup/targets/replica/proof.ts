@@ -1,0 +1,137 @@
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { noteEvent } from '../../../history/note.ts';
+import { notifyInBackground } from '../../../notify/send.ts';
+import { type Held, type HeldDisk, type ImageStamp } from '../../../replicas/records.ts';
+import { emptyLog } from './replicaFiles.ts';
+import type { ReplicaStore } from './store.ts';
+
+/*
+ * The record of a replica may lie on another disk than its images, so it proves nothing by itself. Each pass leaves a
+ * stamp on the images that it has written: their time of modification. That travels with the data through snapshots,
+ * mounts and faithful copies, and any other write destroys it.
+ */
+
+export const isSameStamp = (one: ImageStamp | undefined, other: ImageStamp | undefined): boolean =>
+  one !== undefined && one.at === other?.at && one.size === other.size;
+
+/** A write that was cut off has left a later time, but on the same file. */
+const isContinued = (recorded: ImageStamp | undefined, found: ImageStamp): boolean =>
+  recorded !== undefined && found.at >= recorded.at && found.inode === recorded.inode;
+
+/** True if writes to this image go through the log, because it is a part of the state that can start. */
+export const isGuarded = (store: ReplicaStore, held: Held, file: string): boolean =>
+  held.isReady && held.disks.some((disk) => store.fileOf(held, disk) === file);
+
+/** Says in a sentence which image is not what the record describes. Rejects if its storage is missing or broken. */
+async function firstDifference(
+  store: ReplicaStore,
+  held: Held,
+  disks: readonly HeldDisk[],
+): Promise<string | undefined> {
+  for (const disk of disks.filter(({ size }) => size > 0)) {
+    const file = store.fileOf(held, disk);
+    const [recorded, found] = [held.stamps?.[file], await store.stampOf(file)];
+    if (found === undefined) return `${file} is gone.`;
+    if (held.stamps === undefined || isSameStamp(recorded, found)) continue;
+    const wasCutOff = held.log.mustApply || (held.isWritten === true && !isGuarded(store, held, file));
+    if (!(wasCutOff && isContinued(recorded, found)))
+      return `${file} was replaced, set back or written to since the last update.`;
+  }
+  return undefined;
+}
+
+/** Says why a replica that its record calls ready cannot start. Changes nothing. */
+export const doubtAbout = (store: ReplicaStore, held: Held): Promise<string | undefined> =>
+  firstDifference(store, held, held.disks).catch((error: unknown) => {
+    const { kind, message } = toErrorInfo(error);
+    if (kind !== 'storage') throw error;
+    return message;
+  });
+
+/** Brings the doubt in the record up to date. It ends if the right images return. The caller holds the replica's lock. */
+export async function withDoubtRecorded(store: ReplicaStore, held: Held): Promise<Held> {
+  const doubt = await doubtAbout(store, held);
+  return doubt === held.doubt ? held : await store.write({ ...held, doubt });
+}
+
+/** Each start asks this, with the replica's lock. */
+export async function mustBeProved(store: ReplicaStore, found: Held): Promise<Held> {
+  const held = await withDoubtRecorded(store, found);
+  if (held.doubt === undefined) return held;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `The replica of ${held.name} on ${await store.name()} cannot start.`,
+    cause: held.doubt,
+    remedy:
+      'If a disk is missing there, mount it. Otherwise bring the host of the VM back, or restore a backup.',
+  });
+}
+
+/**
+ * Each pass begins with this. Images that differ from the record are compared anew. `fault` is set if their storage
+ * is missing or broken: the replica is then left as it is, since it may return.
+ */
+export async function provedForPass(
+  store: ReplicaStore,
+  held: Held,
+): Promise<{ held: Held; fault?: ErrorInfo }> {
+  let inState: string | undefined;
+  let inNext: string | undefined;
+  try {
+    inState = await firstDifference(store, held, held.disks);
+    inNext = await firstDifference(store, held, held.next?.disks ?? []);
+  } catch (error) {
+    const fault = toErrorInfo(error);
+    if (fault.kind !== 'storage') throw error;
+    return { held: await withDoubtRecorded(store, held), fault };
+  }
+  const isChanged = (inState ?? inNext) !== undefined;
+  if (!isChanged && held.stamps !== undefined && held.doubt === undefined) return { held };
+  const next: Held = { ...held, doubt: undefined };
+  if (isChanged)
+    Object.assign(next, { isReady: held.isReady && inState === undefined, base: undefined, log: emptyLog });
+  // Release 0.4.1 left no stamps. Its replica stays in use while all of it is compared once.
+  else if (held.stamps === undefined) next.base &&= { ...next.base, cursor: 0, comparedAt: 0 };
+  const written = await store.write(await stamped(store, { ...next, stamps: held.stamps ?? {} }));
+  if (held.isReady && inState !== undefined) await reportDifference(store, held, inState);
+  return { held: written };
+}
+
+async function reportDifference(store: ReplicaStore, { name }: Held, difference: string): Promise<void> {
+  const host = await store.name();
+  const title = `The replica of ${name} on ${host} is not what Minime has written there.`;
+  const lines = [
+    difference,
+    `It is compared with the VM now, and cannot start until that has ended. Check the storage of ${host}.`,
+  ];
+  notifyInBackground(store.host, { kind: 'vm-copies', title, lines });
+  await noteEvent(store.host, {
+    kind: 'backups-changed',
+    severity: 'warning',
+    host,
+    text: title,
+    details: lines,
+  });
+}
+
+/**
+ * Stamps the images that were written, once they are closed, and returns the record to store. `opened` has what was
+ * found when they were opened: a file that has taken the place of one of them since gets no stamp.
+ */
+export async function stamped(
+  store: ReplicaStore,
+  held: Held,
+  opened?: ReadonlyMap<string, ImageStamp | undefined>,
+): Promise<Held> {
+  if (held.stamps === undefined) return held;
+  const stamps: Record<string, ImageStamp> = {};
+  const disks = [...held.disks, ...(held.next?.disks ?? [])];
+  for (const file of new Set(disks.map((disk) => store.fileOf(held, disk)))) {
+    const [recorded, found] = [held.stamps[file], await store.stampOf(file)];
+    const isOurs = opened === undefined || (opened.has(file) && opened.get(file)?.inode === found?.inode);
+    if (found !== undefined && isOurs)
+      stamps[file] = isSameStamp(recorded, found) ? found : await store.stamp(file, found);
+    else if (recorded !== undefined && opened?.has(file) === false) stamps[file] = recorded;
+  }
+  return { ...held, stamps, isWritten: undefined, mountPoints: await store.mountPointsOf?.(disks) };
+}

@@ -1,0 +1,42 @@
+import { posix } from 'node:path';
+import { MinimeError } from '../../contract/errors.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { heldReplicas, oldDisks, replicaSources } from './records.ts';
+
+/* A folder whose disk is not mounted looks like an empty one, and whatever is written there fills the system disk. */
+
+/** Returns the folders at which the disks that hold these paths are mounted. The system disk has none. */
+export async function mountPointsOf(
+  { machine }: Host,
+  disks: readonly { path: string }[],
+): Promise<string[]> {
+  const system = await machine.mountAt('/');
+  const mounts = await Promise.all(disks.map(({ path }) => machine.mountAt(posix.dirname(path))));
+  const points = mounts.flatMap((mount) => (mount?.source === system?.source ? [] : (mount?.folder ?? [])));
+  return [...new Set(points)];
+}
+
+/**
+ * Rejects if the path lies below a mount point whose disk is missing. Mount points are those of `/etc/fstab`, and those
+ * in any record of this host, since ZFS and scripts mount without it. Ask before a file is created, or taken for gone.
+ */
+export async function mustBeMounted(host: Host, path: string): Promise<void> {
+  const { machine } = host;
+  const records = await Promise.all([heldReplicas.all(host), replicaSources.all(host), oldDisks.all(host)]);
+  const planned = await machine.plannedMountPoints();
+  for (const point of new Set([
+    ...planned,
+    ...records.flat().flatMap(({ mountPoints = [] }) => mountPoints),
+  ])) {
+    if (!path.startsWith(`${point}/`)) continue;
+    // The mount point may be a link, so its mount need not have its name.
+    const [own, above] = [await machine.mountAt(point), await machine.mountAt(posix.dirname(point))];
+    if (own?.folder !== above?.folder) continue;
+    const forGood = planned.includes(point) ? 'remove it from /etc/fstab, and ' : '';
+    throw new MinimeError({
+      kind: 'storage',
+      message: `Nothing is mounted at ${point} on ${await nodeNameOf(host)}.`,
+      remedy: `Mount its disk, or a new one. If that folder is to stay on the system disk, ${forGood}delete the replicas in it and add them again.`,
+    });
+  }
+}
