@@ -40,6 +40,8 @@ export const findingSchema = z.object({
       }),
     )
     .optional(),
+  /** VMs whose own disks have failed. The admin can start each from its replica, or from another state. */
+  stranded: z.array(z.object({ uuid: z.string(), name: z.string() })).optional(),
   /** A copy of a VM that is not the VM, or not the only one. The admin can choose or remove it. */
   copy: namedCopySchema.optional(),
 });

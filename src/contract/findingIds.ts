@@ -94,6 +94,7 @@ export type FindingId =
   | 'virtual-ip-away' | 'virtual-ip-down' | 'vm-acceleration-missing' | 'vm-adapted' | 'vm-autostart'
   | 'vm-base-image-local' | 'vm-bridge-missing' | 'vm-brings-hosts-down' | 'vm-card-missing'
   | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-unfit'
+  | 'replica-untidy' | 'vm-disk-failed'
   | 'replica-at-risk' | 'replica-unused' | 'vm-replica-copying' | 'vm-replica-missing' | 'vm-replica-old'
   | 'vm-cpu-differs' | 'vm-crashed' | 'vm-disk-local' | 'vm-disk-unknown' | 'vm-ends-again' | 'vm-file-local'
   | 'vm-host-device' | 'vm-host-thing' | 'vm-lock-never-ends' | 'vm-machine-missing' | 'vm-medium-local'

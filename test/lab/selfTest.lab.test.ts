@@ -147,7 +147,7 @@ test('an update of QEMU brings a new test, which ends the problem', async () => 
 test('once it has grown into a cluster, both hosts also try a migration and their heartbeats', async () => {
   await site.console_.deploy();
   await passedSelfTests(site.console_, both, Date.now());
-  expect((await system())?.selfTest?.report?.steps).toHaveLength(8);
+  expect((await system())?.selfTest?.report?.steps).toHaveLength(9);
 });
 
 test('a socket that is not served, a firewall and a stopped heartbeat each fail their steps', async () => {

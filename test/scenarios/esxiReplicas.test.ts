@@ -37,6 +37,22 @@ const withReplica = ({ wanted = {}, hasBoard = true, vm = {}, linux, freeLicence
     },
   );
 
+it.each([
+  ['is compared before the next failover', 320, [['e2', [1]]]],
+  ['does not start', 0, []],
+])('a disk of a replica that something else has written %s', (_what, seconds, expected) =>
+  withReplica({}, async (site) => {
+    const { link } = site.esxi.datastores.get('e2').files.get(`${folders(site)[0]}/sda.vmdk`);
+    link.write(8192, Buffer.from('9'));
+    link.writtenAt = site.clock.now();
+    await site.wait(seconds);
+    site.esxi.cutPower('e1');
+    await site.wait(120);
+    expect(running(site)).toEqual(expected);
+    expect(mails(site)).toContain('was replaced, set back or written to');
+  }),
+);
+
 const single = { single: true, hosts: ['n1'] };
 it.each([
   ['e2', {}],

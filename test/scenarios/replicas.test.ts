@@ -73,7 +73,7 @@ it('a replica that is too old is named beforehand, and starts only on the word o
       expect.objectContaining({ id: 'replica-at-risk', cause: expect.stringContaining('no room') }),
     );
     await expect(site.order('n1', 'replica.start', { uuid, acceptedS: 999 })).rejects.toThrow(
-      'not confirmed to be off',
+      'web runs on n3',
     );
     site.cluster.kill('n3');
     await site.wait(60);

@@ -134,7 +134,7 @@ function createSnapshotCalls({ sessions, operations, editor: by }: VmCallsOption
 
 type CopyCalls = Pick<
   CallHandlers,
-  'copies.preview' | 'copies.decide' | 'copies.stop' | `replica.${'set' | 'start' | 'discard'}`
+  'copies.preview' | 'copies.decide' | 'copies.stop' | 'vm.states' | `replica.${'set' | 'start' | 'discard'}`
 >;
 
 function createCopyCalls({ sessions, editor: by }: VmCallsOptions): CopyCalls {
@@ -147,6 +147,8 @@ function createCopyCalls({ sessions, editor: by }: VmCallsOptions): CopyCalls {
       askMember(sessions, clusterId, node, 'copies.decide', { ...decision, by }, patiently),
     'replica.set': ({ clusterId, node, ...request }) =>
       askMember(sessions, clusterId, node, 'replica.set', { ...request, by }, patiently),
+    'vm.states': ({ clusterId, node, ...asked }) =>
+      askMember(sessions, clusterId, node, 'vm.states', asked, patiently),
     'replica.start': ({ clusterId, node, ...request }) =>
       askMember(sessions, clusterId, node, 'replica.start', { ...request, by }, patiently),
     'replica.discard': ({ clusterId, node, ...request }) =>

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { errorInfoSchema } from '../errors.ts';
 import { replicaLeaveSchema } from '../vm/replicas.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 
@@ -14,7 +15,13 @@ export const replicaWork = {
     params: vm.extend({ mark: z.uuid(), isMove: z.boolean(), resumes: z.boolean().optional() }),
     result: nothing,
   },
-  /** Completes or undoes that. */
+  /** Gives the old disks with this ID their paths back. */
+  'place-old-disks': { params: vm.extend({ id: z.string(), mark: z.uuid() }), result: nothing },
+  /** Makes old disks of those that the VM has on this host, where it is off. */
+  'set-aside': { params: vm, result: nothing },
+  /** Tells if a disk of a VM that is off is older than its replica. Needs no lock. */
+  'check-own-disks': { params: vm, result: z.object({ fault: errorInfoSchema.optional() }) },
+  /** Completes or undoes the placing of a replica or of old disks. */
   'settle-replica': { params: vm, result: nothing },
   /** Puts overlays on the disks of a VM, and sends all that lies below them. */
   'cover-disks': { params: vm.extend({ peer: z.string() }), result: z.object({ pass: z.string() }) },
@@ -23,6 +30,9 @@ export const replicaWork = {
     params: vm.extend({ ...replicaLeaveSchema.shape, on: z.string(), vmx: z.string().optional() }),
     result: nothing,
   },
+  /** These two receive the VM of the self-test of the host `from`. */
+  'place-test-disk': { params: z.object({ from: z.string() }), result: nothing },
+  'merge-test-disk': { params: z.object({ from: z.string() }), result: z.object({ hashes: z.string() }) },
   /** Sets aside the copies that a failover or a move has left on this host. */
   'retire-copies': { params: nothing, result: nothing },
 } as const;

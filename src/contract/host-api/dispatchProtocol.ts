@@ -209,6 +209,10 @@ export const dispatchCalls = {
    * work for real VMs.
    */
   'selfTest.expect': { params: nothing, result: vmAbilitiesSchema },
+  /** The same for a move with a local disk, for which this host makes an image and its overlay. */
+  'selfTest.expectDisk': { params: nothing, result: vmAbilitiesSchema },
+  /** Merges that overlay, stops the VM, and returns the hashes of the image's blocks in base64. */
+  'selfTest.merge': { params: nothing, result: z.object({ hashes: z.string() }) },
   /** Removes the VM of the caller's self-test from this host. Safe to repeat. */
   'selfTest.remove': { params: nothing, result: nothing },
   'failover.record': { params: z.object({ record: failoverRecordSchema }), result: nothing },
@@ -301,6 +305,11 @@ export const dispatchCalls = {
   'replica.list': { params: nothing, result: replicasSectionSchema },
   /** Prepares the replica of this `pass` for a live migration from the calling host. Returns when the VM runs here, or rejects. */
   'replica.receive': { params: uuid.extend({ pass: z.uuid(), resumes: z.boolean() }), result: nothing },
+  /** Gives a VM up for the copy with this `mark`, and stops it if its disks have failed. Without `mark`, only says what it would do. */
+  'replica.handOver': {
+    params: uuid.extend({ mark: z.uuid().optional() }),
+    result: z.object({ warning: z.string() }),
+  },
   /** The mark of the new copy, once the migration can begin. */
   'replica.placed': { params: uuid, result: z.object({ mark: z.uuid().optional() }) },
   /** That migration has ended, well or not. */

@@ -14,6 +14,7 @@ import { virtualIpNameSchema, virtualIpSpecSchema } from '../cluster/virtualIp.t
 import { findingSchema } from '../finding.ts';
 import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../vm/copies.ts';
 import { replicaChangeSchema, replicaLossSchema, replicaStartSchema } from '../vm/replicas.ts';
+import { startStatesQuestionSchema, startStatesSchema } from '../vm/startStates.ts';
 import { trialObstacleSchema } from '../vm/trial.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { migrationTargetSchema } from '../vm/vmMigration.ts';
@@ -191,7 +192,9 @@ export const hostCalls = {
   /** Stops a copy that is not the VM. Does not wait for its guest. Rejects with `conflict` if it is the VM. */
   'copies.stop': { params: copyStopSchema.extend({ by }), result: empty },
   'replica.set': { params: replicaChangeSchema.extend({ by }), result: empty },
-  /** Starts a VM whose host is off from this host's replica, or tells what that would lose. */
+  /** Lists all states that a VM could start from, in the whole site. */
+  'vm.states': { params: startStatesQuestionSchema, result: startStatesSchema },
+  /** Starts a VM that is down from this host's replica or old disks, or tells what that would lose. */
   'replica.start': { params: replicaStartSchema.extend({ by }), result: replicaLossSchema },
   /** Gives up the disks that a VM had here before its failover. */
   'replica.discard': { params: z.object({ uuid: vmUuidSchema, by }), result: empty },

@@ -9,6 +9,7 @@ export const selfTestSteps = {
   'test-boot': 'Test boot',
   'run-from-backup': 'Run from the backup',
   migration: 'Live migration',
+  'replica-move': 'Move with a local disk',
   heartbeats: 'Heartbeats',
 } as const;
 export type SelfTestStep = keyof typeof selfTestSteps;
@@ -18,7 +19,7 @@ export const stepTitle = (step: string): string =>
   Object.hasOwn(selfTestSteps, step) ? selfTestSteps[step as SelfTestStep] : step;
 
 const stepResultSchema = z.object({
-  /** `start`, `backup`, `increment`, `restore`, `test-boot`, `run-from-backup`; in a cluster also `migration` and `heartbeats`. */
+  /** `start`, `backup`, `increment`, `restore`, `test-boot`, `run-from-backup`; in a cluster also `migration`, `replica-move` and `heartbeats`. */
   step: z.string(),
   /** `skipped` proves nothing, and `cause` says why. */
   outcome: z.enum(['passed', 'failed', 'skipped']),

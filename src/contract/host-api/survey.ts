@@ -119,7 +119,13 @@ export const hostFateSchema = z.object({
     .object({
       bootId: z.string(),
       at: z.number(),
-      shutdown: z.object({ begunAt: z.number(), stoppedAt: z.number().optional() }).optional(),
+      shutdown: z
+        .object({
+          begunAt: z.number(),
+          stoppedAt: z.number().optional(),
+          replicas: z.record(z.string(), z.string()).optional(),
+        })
+        .optional(),
     })
     .optional(),
   /** Its heartbeats on storage and cables, as this member hears them. */

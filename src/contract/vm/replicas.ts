@@ -54,6 +54,8 @@ export const vmwareReplicaSchema = z.object({
   onKvm: z.literal(true).optional(),
   /** Seconds of writes that a start from it would lose, at most. */
   lossS: z.number().optional(),
+  /** When the VM had this state, in Unix milliseconds. Present once its host is confirmed to be off. */
+  at: z.number().optional(),
   /** Set once the VM's host is confirmed to be off. */
   isFenced: z.literal(true).optional(),
 });
@@ -127,6 +129,8 @@ export const sentReplicaSchema = named.extend({
     .optional(),
   /** Why the last pass has failed. */
   error: errorInfoSchema.optional(),
+  /** Set while the VM's own disks are missing, take no writes, or are older than its replica. */
+  diskFault: errorInfoSchema.optional(),
   /** Set if that was only the pass to a new host: the replica on `peer` is renewed. */
   isRenewed: z.literal(true).optional(),
   /** Set while it is off and its host cannot tell whether it has failed over: seconds since its disks there were written. */
@@ -152,6 +156,10 @@ export const heldReplicaSchema = named.extend({
   vmx: z.string().optional(),
   /** Seconds of writes that a start from it would lose, at most. Absent if it cannot start. */
   lossS: z.number().optional(),
+  /** The same for a whole replica of an earlier generation, which only an admin can start. */
+  earlierLossS: z.number().optional(),
+  /** When the VM had this state, in Unix milliseconds. */
+  at: z.number().optional(),
   /** Why no failover starts it, to follow a colon. */
   obstacle: z.string().optional(),
 });
@@ -162,6 +170,12 @@ export const oldDisksSchema = named.extend({
   files: z.array(z.string()),
   /** When they are deleted, in Unix milliseconds. */
   until: z.number(),
+  /** Why they are kept beyond that time, to follow "because". */
+  keptBecause: z.string().optional(),
+  /** Names them in an order to start them. Absent if their definition was not kept. */
+  id: z.string().optional(),
+  /** When they were last written, in Unix milliseconds. */
+  at: z.number().optional(),
 });
 
 export const replicasSectionSchema = z.object({
@@ -180,6 +194,15 @@ export const replicasSectionSchema = z.object({
 });
 export type ReplicasSection = z.infer<typeof replicasSectionSchema>;
 
+/** Says what deleting the replica of a VM gives up. `sections` are those of the hosts that answer. */
+export const lossOfReplica = (
+  { uuid, name }: z.infer<typeof named>,
+  sections: readonly ReplicasSection[],
+): string =>
+  sections.some(({ sent }) => sent.some((each) => each.uuid === uuid && each.diskFault === undefined))
+    ? `${name} is not touched, but stays down if its host fails.`
+    : `No host that answers has working disks of ${name}. Apart from backups, its replica is all that is left of it.`;
+
 /** Rounds up: a loss is never shown as less than it is. */
 export function lossInWords(seconds: number): string {
   if (seconds <= 119) return `${Math.ceil(seconds)} s`;
@@ -191,7 +214,12 @@ export function lossInWords(seconds: number): string {
 export const receiverCommand = 'vmcl replica receive';
 
 /** `acceptedS`: the loss that the admin has seen. Without it, nothing is started. */
-export const replicaStartSchema = z.object({ uuid: vmUuidSchema, acceptedS: z.number().optional() });
+export const replicaStartSchema = z.object({
+  uuid: vmUuidSchema,
+  acceptedS: z.number().optional(),
+  /** Starts the old disks with this ID, instead of the replica. */
+  oldDisks: z.string().max(100).optional(),
+});
 export const replicaLossSchema = z.object({ lossS: z.number(), warning: z.string().optional() });
 
 /** What allows the start of a replica of a VM on ESXi. */

@@ -7,6 +7,7 @@ import { type ReplicaStorage } from '../../host/backup/targets/replica/replicaFi
 import { localStore } from '../../host/backup/targets/replica/store.ts';
 import { minuteMs } from '../../util/units.ts';
 import { type ClusterParts } from '../clusterParts.ts';
+import { fileError } from '../files/fileError.ts';
 import { sleepOn } from '../time/worldClock.ts';
 import { overlayBitmap } from '../world/bitmaps.ts';
 import { Boot, type Guest } from '../world/boot.ts';
@@ -21,6 +22,7 @@ export function embeddedReplication(
 ): Replication {
   const guestOf = (uuid: string): Guest | undefined =>
     cluster.guests.copiesOf(uuid).findLast(({ localTo }) => localTo === boot.host);
+  const { dataDisk } = cluster.host(boot.host);
   return {
     reach: async (peer) => await connect(cluster, boot, life, peer, storageOn),
     writeMarks: async () =>
@@ -37,7 +39,14 @@ export function embeddedReplication(
     // An embedded guest has one plain file, and its writes are counted wherever they go.
     mustWriteTo: async () => undefined,
     findVolume: async (source) => source,
-    writtenAt: async (path) => cluster.guests.on(path, boot.host)?.runs.at(-1)?.to ?? 0,
+    writtenAt: async (path) => {
+      const guest = cluster.guests.on(path, boot.host);
+      if (guest === undefined) throw fileError('ENOENT', 'stat', path);
+      const run = guest.runs.at(-1);
+      return guest.rolledBackTo ?? (run === undefined ? 0 : (run.to ?? cluster.options.clock.now()));
+    },
+    keepTimeOf: async () => undefined,
+    mustTakeWrites: async (folder) => dataDisk?.mustAllow('change', cluster.at(folder, boot.host)),
     endTracking: async ({ uuid }, checkpoint) => void guestOf(uuid)?.bitmaps?.delete(checkpoint),
     cover: async (uuid, _disks, kept) => {
       const guest = guestOf(uuid);
@@ -49,8 +58,11 @@ export function embeddedReplication(
     },
     coverImage: async () => undefined,
     uncover: async (uuid) => void guestOf(uuid)?.bitmaps?.delete(overlayBitmap),
-    copyImage: async (from, to) =>
-      writeFileSync(cluster.at(to, boot.host), readFileSync(cluster.at(from, boot.host))),
+    mergeLive: async (uuid) => void guestOf(uuid)?.bitmaps?.delete(overlayBitmap),
+    copyImage: async (from, to) => {
+      dataDisk?.mustAllow('write', cluster.at(to, boot.host));
+      writeFileSync(cluster.at(to, boot.host), readFileSync(cluster.at(from, boot.host)));
+    },
     strip: async () => undefined,
   };
 }

@@ -21,6 +21,7 @@ const fileSchema = z.object({
       uuid: z.string(),
       size: z.number(),
       parent: z.string().optional(),
+      writtenAt: z.number().optional(),
       /** The numbers of its grains, and all their data, deflated, in Base64. */
       grains: z.array(z.number()),
       data: z.string(),
@@ -119,6 +120,7 @@ const savedFile = (path: string, { bytes, link, ...file }: StoredFile): z.infer<
   link: link && {
     uuid: link.disk.uuid,
     size: link.size,
+    writtenAt: link.writtenAt,
     parent: link.parent?.path,
     grains: [...link.grains.keys()],
     data: packedGrains(link),
@@ -137,6 +139,7 @@ function restoreFiles(store: Store, files: SavedEsxi['datastores'][number]['file
     const disk = disks.get(key) ?? { uuid: link.uuid, epoch: undefined, step: 1, lies: false };
     disks.set(key, disk);
     file.link = new Link(disk, path, link.size);
+    file.link.writtenAt = link.writtenAt ?? 0;
     const data = inflateSync(Buffer.from(link.data, 'base64'));
     const each = data.length / link.grains.length;
     for (const [at, grain] of link.grains.entries())

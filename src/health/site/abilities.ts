@@ -52,8 +52,6 @@ interface PlatformAbilities {
   fencesFirst: boolean;
   /** True if VMs can move back to a failed host that has returned. */
   movesHome: boolean;
-  /** True if a host deletes the disks that a replica has replaced, after a week. */
-  dropsOldDisks: boolean;
   /** True if its VMs have folders and networks on KVM. Otherwise the admin must choose them for a start there. */
   hasKvmPlace: boolean;
   restoresOnVmware: boolean;
@@ -63,7 +61,6 @@ const kvm: PlatformAbilities = {
   hasQuorumDisk: true,
   fencesFirst: true,
   movesHome: true,
-  dropsOldDisks: true,
   hasKvmPlace: true,
   restoresOnVmware: false,
 };
@@ -72,7 +69,6 @@ const vmware: PlatformAbilities = {
   hasQuorumDisk: false,
   fencesFirst: false,
   movesHome: false,
-  dropsOldDisks: false,
   hasKvmPlace: false,
   restoresOnVmware: true,
 };

@@ -1,6 +1,6 @@
 import { type Finding, inSentences } from '../../contract/finding.ts';
 import { type ReplicaSettings } from '../../contract/vm/replicas.ts';
-import { dayMs, minuteMs } from '../../util/units.ts';
+import { minuteMs } from '../../util/units.ts';
 import { count } from '../../util/words.ts';
 import { kvmCopyId, standingOf } from '../copies/entry.ts';
 import { knownCopies } from '../copies/store.ts';
@@ -9,21 +9,33 @@ import { notifyInBackground } from '../notify/send.ts';
 import { noteOrigins } from '../replicas/origins.ts';
 import { replicasFolder } from '../replicas/records.ts';
 import { fetchReplicaSettings, replicaSettings } from '../replicas/settings.ts';
-import { readSending, replicaTrouble, replicaTroublesName, replicatedOnEsxi } from '../replicas/status.ts';
+import {
+  readSending,
+  replicaTrouble,
+  replicaTroublesName,
+  replicatedOnEsxi,
+  untidyFile,
+} from '../replicas/status.ts';
 import { activityWriter } from '../run-files/activity.ts';
 import { StatusFile } from '../run-files/statusFile.ts';
 import { namesIn } from '../util/filesIfThere.ts';
 import { hasLocalDisks } from '../util/sharedPaths.ts';
+import { ReplicaAlarms } from './replicaAlarms.ts';
 import { RetryLoop } from './retryLoop.ts';
 import { goneFromEsxi, goneWithHost, type Judged, needless, unused } from './unusedReplicas.ts';
 
-/** A peer that reboots, or a first pass, is no reason for a mail. */
-const patienceMs = { 'vm-replica-old': 0, 'vm-replica-missing': 2 * minuteMs, 'vm-replica-copying': dayMs };
+/** A peer that reboots is no reason for a mail. No trouble goes untold for longer than the VM's loss limit. */
+const patienceMs = {
+  'vm-replica-old': 0,
+  'vm-replica-missing': 2 * minuteMs,
+  'vm-replica-copying': Number.POSITIVE_INFINITY,
+};
 
 /** Keeps the sender of this host running while there are replicas, and reports those that would not start. */
 export class ReplicaWatch {
   readonly #host: Host;
   readonly #sender: RetryLoop;
+  readonly #alarms: ReplicaAlarms;
   readonly #onSettings: () => void;
   readonly #troubles: StatusFile<unknown>;
   readonly #show: ReturnType<typeof activityWriter>;
@@ -37,6 +49,7 @@ export class ReplicaWatch {
   constructor(host: Host, sender: RetryLoop, onSettings: () => void) {
     this.#host = host;
     this.#sender = sender;
+    this.#alarms = new ReplicaAlarms(host);
     this.#onSettings = onSettings;
     this.#troubles = new StatusFile(host, replicaTroublesName);
     this.#show = activityWriter(host, 'replicas');
@@ -58,7 +71,7 @@ export class ReplicaWatch {
       Object.keys(vmware).length > 0 ||
       (await namesIn(replicasFolder(host))).some((name) => /^[\da-f-]{36}\./.test(name));
     if (this.#hasEnded || !(isNeeded || this.#isSending)) return;
-    if (!isNeeded) await this.#sender.stop();
+    if (!isNeeded) await this.#sender.stop().then(() => untidyFile(host).show([]));
     else if (!this.#isSending) this.#sender.start();
     this.#isSending = isNeeded;
     await this.#report(vms, vmware);
@@ -90,7 +103,9 @@ export class ReplicaWatch {
       const { since = now, isTold = false } = before.get(uuid) ?? {};
       if (trouble === undefined && isTold) ended.push(name);
       if (trouble === undefined) continue;
-      const isDue = now - since >= patienceMs[trouble.id as keyof typeof patienceMs];
+      const { mostLossS = 0 } = (from === self ? wishes : ofVmware)[uuid] ?? {};
+      const isDue =
+        now - since >= Math.min(1000 * mostLossS, patienceMs[trouble.id as keyof typeof patienceMs]);
       const problem: Finding = {
         ...trouble,
         id: 'replica-at-risk',
@@ -116,7 +131,7 @@ export class ReplicaWatch {
         lines: ended,
       });
     await this.#troubles.show(found.map(({ uuid, peer, trouble }) => [uuid, peer, trouble]));
-    await this.#show([], [...problems, ...gone]);
+    await this.#show([], [...(await this.#alarms.look()), ...problems, ...gone]);
   }
 
   /** The failover reports the VMs of a silent host. */
@@ -162,6 +177,8 @@ export class ReplicaWatch {
         vm === undefined
           ? vms === undefined && sent !== undefined
           : hasLocalDisks(vm.spec, { mounts, sharedFolders });
+      // A failed disk has its own error.
+      if (sent?.diskFault !== undefined) continue;
       if (isDue)
         found.push({
           uuid,
@@ -170,7 +187,10 @@ export class ReplicaWatch {
           trouble: replicaTrouble(wish, { ...sent, error: this.#sender.failure ?? sent?.error }),
         });
       else if (vms !== undefined && entry?.current?.copy.host === self && entry.order === undefined)
-        gone.push(unused(wish.name, self));
+        gone.push({
+          ...unused(wish.name, self),
+          ...(vm === undefined && { stranded: [{ uuid, name: wish.name }] }),
+        });
     }
     return { found, gone };
   }

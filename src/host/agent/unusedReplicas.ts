@@ -24,7 +24,8 @@ export const unused = (name: string, host: string): Finding => ({
   host,
   subject: name,
   title: `${name} has no local disks on ${host} any more, so its replica is not renewed.`,
-  remedy: `If it was deleted on purpose or is on shared storage now, run "vmcl replica remove". If it is lost, switch ${host} off, and start the VM from its replica.`,
+  remedy:
+    'If it is lost, its replica is all that is left of it: start it from there. If it was deleted on purpose or is on shared storage now, run "vmcl replica remove".',
 });
 
 export const needless = (name: string, host: string): Finding => ({

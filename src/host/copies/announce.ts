@@ -4,6 +4,7 @@ import { lossInWords } from '../../contract/vm/replicas.ts';
 import { noteOnce } from '../history/note.ts';
 import { type Host } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
+import { fromOldDisks } from './words.ts';
 
 export function announce(host: Host, { id, title, cause, remedy }: Omit<Finding, 'severity'>): void {
   host.log.warn({ id }, title);
@@ -19,10 +20,10 @@ export function announce(host: Host, { id, title, cause, remedy }: Omit<Finding,
 export async function noteLoss(
   host: Host,
   name: string,
-  { id, at, copy, lostS = 0 }: Generation,
+  { id, at, copy, cause, lostS = 0 }: Generation,
 ): Promise<string | undefined> {
   if (lostS === 0) return undefined;
-  const text = `${name} continues from its replica on ${copy.host}, and has lost up to ${lossInWords(lostS)}.`;
+  const text = `${name} continues from its ${cause === fromOldDisks ? 'old disks' : 'replica'} on ${copy.host}, and has lost up to ${lossInWords(lostS)}.`;
   const { news } = await noteOnce(
     host,
     { kind: 'vm-power', severity: 'warning', host: copy.host, text },

@@ -5,6 +5,9 @@ import { headsOf, standingOf } from './entry.ts';
 export const utcTime = (at: number): string =>
   `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
+/** The cause of a generation that has gone back to the disks from before a failover. */
+export const fromOldDisks = 'start from old disks';
+
 export const generationText = ({ cause, at, copy }: Generation): string =>
   `The ${cause} of ${utcTime(at)} made the copy on ${copy.host} the VM.`;
 

@@ -5,18 +5,18 @@ import { restartOrder } from '../../planner/restartOrder.ts';
 import type { Host } from '../host.ts';
 import { policyOf, readPolicy } from '../policy/policy.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
-import { readSending, type SendingStatus } from '../replicas/status.ts';
 import { addRequest } from '../run-files/moveRequests.ts';
 import { freezeRunRecord, noteAllStopped } from '../sync/run-record/freeze.ts';
+import { untilLastPasses } from './lastPasses.ts';
 import { runMoves } from './mover.ts';
 
 /** systemd allows 25 minutes for the whole shutdown. */
+const wholeMs = 24 * 60_000;
 const movingMs = 15 * 60_000;
 const shuttingDownMs = 5 * 60_000;
 /** A guest that is still booting ignores the request, so those that still run are asked again. */
 const askAgainMs = 30_000;
 const lookEveryMs = 1000;
-const lastPassMs = 60_000;
 /** On a host that migrates many VMs, libvirt or the cluster engine may fail to answer in time. */
 const tries = 5;
 const againMs = 3000;
@@ -27,6 +27,7 @@ const againMs = 3000;
  * may prevent the shutdown.
  */
 export async function shutDownHost(host: Host): Promise<void> {
+  const end = host.clock.elapsed() + wholeMs;
   const policy = await policyInForce(host);
   await attempt(host, 'the run record could not be frozen', () => freezeRunRecord(host));
   if (policy.failover.hostShutdown === 'migrate') {
@@ -34,19 +35,10 @@ export async function shutDownHost(host: Host): Promise<void> {
   }
   await attempt(host, 'VMs could not be shut down', async () => {
     await stopVms(host, policy);
-    await untilLastPasses(host);
+    const replicas = await untilLastPasses(host, end);
     // This allows other hosts to start the VMs, so nothing may be running here any more.
-    if ((await host.hypervisor.processes()).length === 0) await noteAllStopped(host);
+    if ((await host.hypervisor.processes()).length === 0) await noteAllStopped(host, replicas);
   });
-}
-
-/** Other hosts then start replicated VMs without a loss. */
-async function untilLastPasses(host: Host): Promise<void> {
-  const [stoppedAt, end] = [host.clock.now(), host.clock.elapsed() + lastPassMs];
-  const isDue = ({ at = stoppedAt, error }: SendingStatus): boolean =>
-    at < stoppedAt && error?.kind !== 'unreachable';
-  while (host.clock.elapsed() < end && (await readSending(host)).some(isDue))
-    await host.clock.sleep(lookEveryMs);
 }
 
 async function policyInForce(host: Host): Promise<Policy> {

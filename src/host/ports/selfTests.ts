@@ -9,6 +9,8 @@ export interface TestVm {
 /** Followed by the same twelve hex digits. The UUID begins with "minime" in ASCII. */
 export const selfTestPrefix: TestVm = { name: 'minime-self-test-', uuid: '6d696e69-6d65-4000-8001-' };
 
+export const testDiskBytes = 16 * 2 ** 20;
+
 const testVmWith = (id: string): TestVm => ({
   name: selfTestPrefix.name + id,
   uuid: selfTestPrefix.uuid + id,

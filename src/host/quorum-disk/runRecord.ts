@@ -19,6 +19,8 @@ export const runRecordSchema = z.object({
       begunAt: z.number(),
       /** Since this time, none of the VMs runs there any more. Absent while some may still run. */
       stoppedAt: z.number().optional(),
+      /** The hosts whose replicas had every write by then, by the UUIDs of the VMs. Release 0.4.1 recorded none. */
+      replicas: z.record(z.string(), z.string()).optional(),
     })
     .optional(),
   vms: z.array(wantedVmSchema),

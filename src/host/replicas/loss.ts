@@ -12,7 +12,7 @@ import { withTimeout } from '../../util/time.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { type CopyRecord } from '../copies/entry.ts';
 import { knownCopies } from '../copies/store.ts';
-import { type Host } from '../host.ts';
+import { type Host, nodeNameOf } from '../host.ts';
 import { confirmedByHand } from '../linux/pacemaker/loss.ts';
 import { fateSeenHere } from '../survey/fates.ts';
 import { onlineMembers } from '../survey/members.ts';
@@ -84,6 +84,7 @@ async function groundsOf(host: Host, all: readonly Held[]): Promise<Grounds> {
   for (const from of new Set(all.map((held) => held.from)))
     renewals.set(from, await readRenewals(host, from));
   return {
+    self: await nodeNameOf(host),
     renewals,
     copies: await knownCopies(host),
     settings: await replicaSettings(host),
@@ -92,6 +93,7 @@ async function groundsOf(host: Host, all: readonly Held[]): Promise<Grounds> {
 }
 
 interface Grounds {
+  self: string;
   renewals: ReadonlyMap<string, Renewals>;
   copies: CopyRecord;
   settings: ReplicaSettings;
@@ -102,37 +104,51 @@ interface Grounds {
 export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> =>
   judged(await groundsOf(host, [held]), held, fate);
 
-function judged({ renewals, copies, settings, now }: Grounds, held: Held, fate?: HostFate): HeldReplica {
+function judged(
+  { self, renewals, copies, settings, now }: Grounds,
+  held: Held,
+  fate?: HostFate,
+): HeldReplica {
   const { uuid, name, vmware } = held;
   const from = vmware?.host ?? held.from;
   const of = { uuid, name, from, ofVmware: vmware && (true as const), vmx: vmware?.vmx };
   if (!held.isReady) return { ...of, obstacle: 'its replica there is not complete' };
   if (held.doubt !== undefined)
     return { ...of, obstacle: `its replica there cannot be trusted. ${held.doubt.replace(/\.$/, '')}` };
+  const moment = latestOf(held, renewals.get(held.from));
+  const { at } = moment;
   if (generationIn(copies.get(uuid)) !== held.generation)
     return {
       ...of,
+      ...(held.taken === undefined && { at, earlierLossS: Math.ceil(timeBetween(moment, now) / 1000) }),
       obstacle: 'its replica there is from before a restore, a move, a failover or a return to a snapshot',
     };
-  const moment = latestOf(held, renewals.get(held.from));
-  const lossS = Math.ceil(timeBetween(moment, now, fate && lastWriteOf(fate, moment.at)) / 1000);
-  // Maintenance loses nothing. The sender of a host that shuts down renews its replicas to the end.
-  if (
-    fate?.record?.shutdown?.stoppedAt !== undefined &&
-    (held.base?.isAll !== true || held.base.isBehind || lossS > 3 * shortestIntervalS)
-  )
-    return {
-      ...of,
-      lossS,
-      obstacle: `its replica there lacks its snapshots or its last writes, and ${from} was only shut down`,
-    };
+  const lastWrite = fate && lastWriteOf(fate, at);
+  const lossS = Math.ceil(timeBetween(moment, now, lastWrite) / 1000);
+  // A clean shutdown loses nothing: the host says which replicas have got its last writes, and only those start.
+  const { stoppedAt, replicas } = fate?.record?.shutdown ?? {};
+  if (stoppedAt !== undefined) {
+    const hasStayedOff = lastWrite === Math.max(stoppedAt, at) + stepMs;
+    if (replicas?.[uuid] === self && hasStayedOff) return { ...of, at, lossS: 0 };
+    if (replicas !== undefined || !looksLikeLastPass(held, lossS))
+      return {
+        ...of,
+        at,
+        lossS,
+        obstacle: `its replica there may lack its last writes, and ${from} was only shut down`,
+      };
+  }
   const { mostLossS = 0 } = wishFor(settings, { uuid, from: vmware?.host }) ?? {};
   const obstacle =
     lossS > mostLossS
       ? `its replica there would lose more than the limit of ${lossInWords(mostLossS)}`
       : undefined;
-  return { ...of, lossS, obstacle };
+  return { ...of, at, lossS, obstacle };
 }
+
+/** Release 0.4.1 does not say so, but its sender renews the replicas until its host is off. */
+const looksLikeLastPass = ({ base }: Held, lossS: number): boolean =>
+  base?.isAll === true && !base.isBehind && lossS <= 3 * shortestIntervalS;
 
 /** Of a VM on ESXi, in seconds. Without `fencedAt`, or if that is older than the replica, it counts until now. Pure. */
 export const lossUntil = (then: Moment, now: Moment, fencedAt = 0): number =>

@@ -95,10 +95,23 @@ export const canStart = (held: Held | undefined): boolean =>
 export const disksInWork = ({ disks, next }: Held): HeldDisk[] => next?.disks ?? disks;
 export const generationInWork = ({ generation, next }: Held): string => next?.generation ?? generation;
 
+/** What old disks need to start: their signed `definition`. `at` is when they were last written. */
+const oldStateSchema = z.object({
+  id: fileId,
+  definition: z.string(),
+  at: z.number(),
+  hasSnapshots: z.boolean(),
+});
+export type OldState = z.infer<typeof oldStateSchema>;
+
 const sourceSchema = vm.extend({
   copyId: z.string(),
   disks: z.array(disk),
   peer: z.string().optional(),
+  /** The time of modification that each disk had at a recent pass, by its path. It can only have grown since. */
+  writtenAt: z.record(z.string(), z.number()).optional(),
+  /** Set from just before an outdated copy is undefined until its disks are set aside. */
+  retiring: oldStateSchema.optional(),
   /** Set from before its disks get overlays. `mark`: of the new copy. `definition`: as of its departure. */
   move: z
     .object({
@@ -116,10 +129,20 @@ export type ReplicaSource = z.infer<typeof sourceSchema>;
 const oldSchema = vm.extend({
   /** One for each failover. `isSeed`: no replica was made of it yet. */
   sets: z.array(
-    z.object({ disks: z.array(disk.extend({ file: z.string() })), until: z.number(), isSeed: z.boolean() }),
+    z.object({
+      disks: z.array(disk.extend({ file: z.string() })),
+      until: z.number(),
+      isSeed: z.boolean(),
+      state: oldStateSchema.optional(),
+      keptBecause: z.string().optional(),
+      /** Set while they become the copy with this mark. */
+      takenAs: z.string().optional(),
+    }),
   ),
 });
 export type OldDisks = z.infer<typeof oldSchema>;
+
+export type OldSet = OldDisks['sets'][number];
 
 export const replicasFolder = (host: Host): string => join(host.paths.state, 'replicas');
 

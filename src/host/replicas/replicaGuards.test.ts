@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { plainImages } from '../../embedded/backup/plainImages.ts';
 import { dayMs, hourMs } from '../../util/units.ts';
-import { retireCopy, tendOldDisks } from '../backup/replication/oldCopies.ts';
+import { retireCopy } from '../backup/replication/oldCopies.ts';
+import { tendOldDisks } from '../backup/replication/oldDisks.ts';
 import { settleReplica } from '../backup/replication/placing.ts';
 import type { Replicating } from '../backup/replication/ports.ts';
 import { ReplicaReceiver } from '../backup/targets/replica/receiver.ts';
@@ -47,6 +48,7 @@ async function withFencedSource(): Promise<FakeHost> {
 
 it('a replica is not taken if it would lose more than the admin has accepted', async () => {
   const n1 = await withFencedSource();
+  n1.backupWork = async () => ({});
   for (const acceptedS of [undefined, 299])
     await expect(takeReplica(n1.host, web, acceptedS)).rejects.toThrow('would lose up to');
 });
@@ -144,7 +146,9 @@ it('an old copy is not retired if it has written after its failover', async () =
 });
 
 it('the disks from before a failover stay until their date, and while a VM has them attached', async () => {
-  const { n3 } = await fakeCluster();
+  const { n1, n3 } = await fakeCluster();
+  await record(n1, { current: generationOf('new', 'n1') });
+  defineCopy(n1, 'new', 'running');
   const platform = platformOf(n3);
   const file = '/web.img.before-failover';
   const sets = [{ disks: [{ ...disk, file }], until: n3.now + 7 * dayMs, isSeed: false }];
@@ -159,5 +163,9 @@ it('the disks from before a failover stay until their date, and while a VM has t
   defineWithDisks(n3, otherUuid, [file]);
   expect(await stays()).toBe(true);
   n3.vms.clear();
+  // They also stay while no host has the VM any more.
+  n1.vms.clear();
+  expect(await stays()).toBe(true);
+  defineCopy(n1, 'new', 'running');
   expect(await stays()).toBe(false);
 });

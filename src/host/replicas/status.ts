@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { MinimeError } from '../../contract/errors.ts';
+import { errorInfoSchema, MinimeError } from '../../contract/errors.ts';
 import { type Finding } from '../../contract/finding.ts';
 import {
   noReplicas,
@@ -42,6 +42,15 @@ export async function readSending(host: Host): Promise<(SentReplica & SendingSta
     }));
 }
 
+/** Tidying up that has failed several times in a row, with the name of its VM. */
+const untidySchema = z.array(z.object({ name: z.string(), error: errorInfoSchema }));
+export type Untidy = z.infer<typeof untidySchema>[number];
+
+export const untidyFile = (host: Host): StatusFile<Untidy[]> => new StatusFile(host, 'replicas/untidy.json');
+
+export const readUntidy = async (host: Host): Promise<Untidy[]> =>
+  (await readJsonIfExists(replicasRunPath(host, 'untidy.json'), untidySchema)) ?? [];
+
 export async function readReplicasSection(host: Host): Promise<ReplicasSection> {
   const self = await nodeNameOf(host);
   // Consoles ask every few seconds, also where nothing was ever replicated.
@@ -54,7 +63,19 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
     held: await judgeReplicas(host),
     onEsxi: Object.fromEntries((await replicatedOnEsxi(host)).map(({ uuid, replica }) => [uuid, replica])),
     old: (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) =>
-      sets.map(({ disks, until }) => ({ uuid, name, until, files: disks.map(({ file }) => file) })),
+      sets.flatMap(({ disks, until, keptBecause, state, takenAs }) =>
+        takenAs !== undefined
+          ? []
+          : {
+              uuid,
+              name,
+              until,
+              keptBecause,
+              id: state?.id,
+              at: state?.at,
+              files: disks.map(({ file }) => file),
+            },
+      ),
     ),
   };
 }
@@ -121,13 +142,15 @@ export function mustHaveOwnDisks(
   source: string,
   sent: readonly SentReplica[],
 ): void {
-  const { error } = sent.find((each) => each.uuid === uuid) ?? {};
-  if (error?.kind === 'not-found' && error.host === source)
+  const { error, diskFault } = sent.find((each) => each.uuid === uuid) ?? {};
+  // Release 0.4.1 reports a lost disk only as such an error.
+  const fault = diskFault ?? (error?.kind === 'not-found' && error.host === source ? error : undefined);
+  if (fault !== undefined)
     throw new MinimeError({
       kind: 'conflict',
       message: `The replica may be all that is left of ${name}.`,
-      cause: error.message,
-      remedy: error.remedy,
+      cause: fault.message,
+      remedy: fault.remedy,
     });
 }
 

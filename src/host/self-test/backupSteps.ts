@@ -11,15 +11,13 @@ import { makeRepository } from '../backup/targets/repository/folder/place.ts';
 import type { Source } from '../backup/targets/repository/images/readChecked.ts';
 import { linuxPlatform, type Platform } from '../backup/worker/platform.ts';
 import { startOnKvm } from '../copies/gate.ts';
-import { Virsh } from '../linux/libvirt/virsh.ts';
 import { folderOfTest } from '../linux/self-test/linuxSelfTests.ts';
 import { mkdir } from '../util/files.ts';
 import type { TestContext } from './context.ts';
+import { defineGuest, guestS, makeGuestWrite, untilWritten } from './runningGuest.ts';
 import { failed, type Step, skipped } from './steps.ts';
-import { guestDisk, guestXml, sectorBytes } from './tinyGuest.ts';
+import { guestDisk, guestXml } from './tinyGuest.ts';
 
-/** The guest needs less than a second, but the test gives way to all other work. */
-const guestS = 60;
 const sendReport =
   'Update libvirt and QEMU. If that does not help, send the report of the self-test to the developers of Minime.';
 
@@ -27,7 +25,6 @@ const sendReport =
 export class BackupSteps {
   readonly #context: TestContext;
   readonly #platform: Platform;
-  readonly #virsh: Virsh;
   readonly #folder: string;
   readonly #repository: string;
   readonly #options: { signal: AbortSignal; onProgress: () => void };
@@ -47,17 +44,16 @@ export class BackupSteps {
     const { host, runner, vm, signal } = context;
     this.#context = context;
     this.#platform = { ...linuxPlatform(host, runner), source: libvirtSource(host, runner) };
-    this.#virsh = new Virsh(runner);
     this.#folder = folderOfTest(vm);
     this.#repository = join(this.#folder, 'repository');
     this.#options = { signal, onProgress: () => undefined };
   }
 
   async #start(): Promise<void> {
-    const { host, vm, tests, abilities } = this.#context;
+    const { vm, abilities } = this.#context;
     const { images } = this.#platform;
-    const file: DiskImage = { path: join(this.#folder, 'disk.qcow2'), format: 'qcow2' };
-    const xml = guestXml(vm, [await abilities()], file.path);
+    const path = join(this.#folder, 'disk.qcow2');
+    const xml = guestXml(vm, [await abilities()], path);
     if (xml === undefined) {
       if (process.arch !== 'x64') throw skipped('The test VM runs only on x86-64.');
       throw failed(
@@ -65,39 +61,14 @@ export class BackupSteps {
         'Install QEMU, and see what virsh capabilities lists.',
       );
     }
-    await tests.remove(vm);
-    await mkdir(this.#folder, { recursive: true, mode: 0o711 });
-    await images.create(file, this.#disk.before.length);
-    const image = await images.open(file, 'r+');
-    try {
-      await image.write(0, this.#disk.before);
-      await image.flush();
-    } finally {
-      await image.close();
-    }
-    await images.forVms?.handOver(xml, file.path);
-    await host.hypervisor.define(vm.uuid, { xml, tpm: [] });
+    await defineGuest(this.#context, images, { xml, path, content: this.#disk.before });
     await this.#boot();
   }
 
   async #boot(): Promise<void> {
     const { host, vm, signal } = this.#context;
     await startOnKvm(host, vm, signal);
-    await this.#untilWritten(1);
-  }
-
-  async #untilWritten(sectors: number): Promise<void> {
-    const { host, vm, signal } = this.#context;
-    for (const end = host.clock.elapsed() + guestS * 1000; host.clock.elapsed() < end; ) {
-      const figures = await this.#virsh.run(['domblkstat', vm.uuid, 'vda']);
-      if (Number(/wr_bytes (\d+)/.exec(figures)?.[1]) >= sectors * sectorBytes) return;
-      await host.clock.sleep(500, signal);
-    }
-    const state = (await this.#virsh.run(['domstate', vm.uuid, '--reason'])).trim();
-    throw failed(
-      `The test VM wrote nothing to its disk within ${guestS} s. It is ${state}.`,
-      'Look for errors of KVM and of the system disk in dmesg.',
-    );
+    await untilWritten(this.#context, 1);
   }
 
   async #backUp(): Promise<BackupReport> {
@@ -113,8 +84,7 @@ export class BackupSteps {
   }
 
   async #increment(): Promise<void> {
-    await this.#virsh.run(['send-key', this.#context.vm.uuid, 'KEY_ENTER']);
-    await this.#untilWritten(2);
+    await makeGuestWrite(this.#context);
     const read = (await this.#backUp()).point.manifest.disks[0]?.read;
     if (read?.what === 'changes') return;
     throw failed(

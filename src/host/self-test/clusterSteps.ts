@@ -1,12 +1,18 @@
+import { randomUUID } from 'node:crypto';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { VmAbilities } from '../../contract/host-api/selfTest.ts';
 import { judgeHeartbeats } from '../../provision/heartbeats.ts';
+import { blockBytes, hashBytes, hashOf } from '../backup/images/blocks.ts';
+import { linuxPlatform } from '../backup/worker/platform.ts';
 import { startOnKvm } from '../copies/gate.ts';
 import { configOf } from '../host.ts';
+import { movedDiskOfTest } from '../linux/self-test/linuxSelfTests.ts';
+import { overlayOf } from '../replicas/localDisks.ts';
 import { showProgress } from '../run-files/selfTest.ts';
 import type { TestContext } from './context.ts';
+import { defineGuest, makeGuestWrite, untilWritten } from './runningGuest.ts';
 import { failed, type Step, skipped } from './steps.ts';
-import { guestXml } from './tinyGuest.ts';
+import { guestDisk, guestXml, writesAt } from './tinyGuest.ts';
 
 /** By then, a service that was restarting is back, and a host that has died is no member any more. */
 const settleMs = 15_000;
@@ -21,6 +27,7 @@ export function clusterSteps(context: TestContext): Step[] {
     });
   return [
     { step: 'migration', needs: 'start', run: twice(migrate) },
+    { step: 'replica-move', needs: 'migration', run: twice(moveWithDisk) },
     { step: 'heartbeats', run: twice(listen) },
   ];
 }
@@ -35,12 +42,16 @@ async function othersOf({ host, self }: TestContext): Promise<string[]> {
   return others;
 }
 
-async function findTarget(context: TestContext): Promise<{ to: string; there: VmAbilities }> {
+async function findTarget(
+  context: TestContext,
+  step: 'migration' | 'replica-move',
+): Promise<{ to: string; there: VmAbilities }> {
   const { host, signal } = context;
   for (const to of await othersOf(context)) {
-    await showProgress(host, { step: 'migration', to });
+    await showProgress(host, { step, to });
     try {
-      return { to, there: await host.peers.call(to, 'selfTest.expect', {}, { ...calling, signal }) };
+      const call = step === 'migration' ? 'selfTest.expect' : 'selfTest.expectDisk';
+      return { to, there: await host.peers.call(to, call, {}, { ...calling, signal }) };
     } catch (error) {
       const info = toErrorInfo(error);
       if (info.kind !== 'busy' && info.kind !== 'unsupported')
@@ -50,21 +61,57 @@ async function findTarget(context: TestContext): Promise<{ to: string; there: Vm
   throw skipped('The other hosts are busy, or have an older host program.');
 }
 
+async function commonXml(
+  { vm, abilities }: TestContext,
+  { to, there }: { to: string; there: VmAbilities },
+  disk?: string,
+): Promise<string> {
+  const xml = guestXml(vm, [await abilities(), there], disk);
+  if (xml !== undefined) return xml;
+  throw failed(
+    `${to} has no machine type in common with this host.`,
+    'Install the same distribution and QEMU on all hosts.',
+  );
+}
+
 /** The VM has no disk, so nothing is left on shared storage. Trials check who reaches the disks of real VMs. */
 async function migrate(context: TestContext): Promise<void> {
-  const { host, vm, tests, abilities, signal } = context;
-  const { to, there } = await findTarget(context);
-  const xml = guestXml(vm, [await abilities(), there]);
-  if (xml === undefined)
-    throw failed(
-      `${to} has no machine type in common with this host.`,
-      'Install the same distribution and QEMU on all hosts.',
-    );
+  const { host, vm, tests, signal } = context;
+  const { to, there } = await findTarget(context, 'migration');
+  const xml = await commonXml(context, { to, there });
   await tests.remove(vm);
   await host.hypervisor.define(vm.uuid, { xml, tpm: [] });
   await startOnKvm(host, vm, signal);
   try {
     await host.hypervisor.migrate(vm.uuid, to, { signal });
+  } finally {
+    // Otherwise the agent there removes it.
+    await host.peers.call(to, 'selfTest.remove', {}, calling).catch(() => undefined);
+  }
+}
+
+/** Takes the steps of a replicated VM's move that AppArmor, SELinux or a firewall can refuse: overlay, copy and merge. */
+async function moveWithDisk(context: TestContext): Promise<void> {
+  const { host, runner, vm, signal } = context;
+  const { to, there } = await findTarget(context, 'replica-move');
+  try {
+    const platform = linuxPlatform(host, runner);
+    const [disk, { before, after }] = [movedDiskOfTest(vm), guestDisk()];
+    const xml = await commonXml(context, { to, there }, disk.path);
+    await defineGuest(context, platform.images, { xml, path: disk.path, content: before });
+    await startOnKvm(host, vm, signal);
+    await untilWritten(context, 1);
+    await (await platform.replication()).cover(vm.uuid, [disk], '');
+    await makeGuestWrite(context);
+    const overlays = { mark: randomUUID(), disks: [{ ...disk, overlay: overlayOf(disk.path) }] };
+    await host.hypervisor.migrate(vm.uuid, to, { signal, overlays });
+    const { hashes } = await host.peers.call(to, 'selfTest.merge', {}, { ...calling, signal });
+    const written = hashOf(after.subarray(writesAt.key, writesAt.key + blockBytes));
+    if (Buffer.from(hashes, 'base64').indexOf(written) !== (writesAt.key / blockBytes) * hashBytes)
+      throw failed(
+        `What the test VM wrote during its move is not on its disk on ${to}.`,
+        'Do not move replicated VMs. Send the report of the self-test to the developers of Minime.',
+      );
   } finally {
     // Otherwise the agent there removes it.
     await host.peers.call(to, 'selfTest.remove', {}, calling).catch(() => undefined);

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import type { VmAbilities } from '../../contract/host-api/selfTest.ts';
 import { MiB } from '../../util/units.ts';
-import type { TestVm } from '../ports/selfTests.ts';
+import { type TestVm, testDiskBytes } from '../ports/selfTests.ts';
 
 export const sectorBytes = 512;
 /** Where the guest writes a copy of its boot sector: when it boots, and when a key is pressed. */
-const writesAt = { boot: 6 * MiB, key: 12 * MiB };
+export const writesAt = { boot: 6 * MiB, key: 12 * MiB };
 /** From which a test boot learns that a guest has booted. */
 const prompt = 'test login: ';
 
@@ -35,7 +35,7 @@ function bootSector(): Buffer {
 /** A disk with random data: as the guest gets it, and after both of its writes. */
 export function guestDisk(): { before: Buffer; after: Buffer } {
   const sector = bootSector();
-  const before = Buffer.concat([sector, randomBytes(16 * MiB - sectorBytes)]);
+  const before = Buffer.concat([sector, randomBytes(testDiskBytes - sectorBytes)]);
   const after = Buffer.from(before);
   for (const offset of Object.values(writesAt)) after.set(sector, offset);
   return { before, after };

@@ -2,50 +2,39 @@ import { MinimeError } from '../../contract/errors.ts';
 import { type HostCallParams, type HostCallResult } from '../../contract/host-api/hostProtocol.ts';
 import { lossInWords } from '../../contract/vm/replicas.ts';
 import { mustAcceptVms } from '../copies/gate.ts';
-import { locateCopies } from '../copies/locate.ts';
 import { poll } from '../copies/poll.ts';
 import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
-import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { type Host, nodeNameOf } from '../host.ts';
 import { policyForFailover } from '../policy/policyInForce.ts';
 import { mustHaveQuorum } from '../ports/mustHaveQuorum.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../replicas/locks.ts';
 import { heldReplicas, oldDisks } from '../replicas/records.ts';
 import { startDefined } from '../vm-start/superviseStart.ts';
+import { previewOldDisks, takeOldDisks } from '../vm-start/takeOldDisks.ts';
 import { previewReplica, takeReplica } from '../vm-start/takeReplica.ts';
 
-/** Starts a VM from this host's replica on an admin's word, beyond its loss limit or although it was off. Without `acceptedS`, only tells the loss. */
+/**
+ * Starts a VM from this host's replica or old disks on an admin's word: beyond its loss limit, although it was off, or
+ * although its host lives. Without `acceptedS`, only tells the loss.
+ */
 export async function startReplica(
   host: Host,
-  { uuid, acceptedS, by }: HostCallParams<'replica.start'>,
+  { uuid, acceptedS, oldDisks: id, by }: HostCallParams<'replica.start'>,
 ): Promise<HostCallResult<'replica.start'>> {
-  const vm = { uuid, name: (await heldReplicas.read(host, uuid))?.name ?? uuid };
-  const {
-    lossS,
-    held: { from },
-  } = await previewReplica(host, vm);
+  const { name = uuid } = (await heldReplicas.read(host, uuid)) ?? (await knownCopies(host)).get(uuid) ?? {};
+  const vm = { uuid, name };
+  const { lossS, warning } = await (id === undefined
+    ? previewReplica(host, vm, true)
+    : previewOldDisks(host, vm, id));
   await mustAcceptVms(host, vm.name);
-  const { id } = (await knownCopies(host)).get(uuid)?.current?.copy ?? {};
-  const newer = (await locateCopies(host, uuid)).copies.find((copy) => copy.id === id && copy.host !== from);
-  if (newer !== undefined)
-    throw new MinimeError({
-      kind: 'conflict',
-      message: `${vm.name} is on ${newer.host} now, and its replica may be from before that.`,
-      remedy: 'Start it there. If that is an older export, undefine it, and try again.',
-    });
-  const hasLeft = (await clusterHosts(host))?.hosts.includes(from) === false;
-  if (acceptedS === undefined)
-    return {
-      lossS,
-      warning: hasLeft
-        ? `${from} has left the cluster with ${vm.name}, which may still run there. Make sure that it is off, and stays off: otherwise it runs twice.`
-        : undefined,
-    };
+  if (acceptedS === undefined) return { lossS, warning };
   await mustHaveQuorum(host, 'start replicas');
   const { startTimeoutS } = (await policyForFailover(host)).policy.failover;
   const outcome = await host.exclusively(`start-${uuid}`, async () => {
     // If it is not known when its host went off, the loss has grown while the admin decided.
-    await takeReplica(host, vm, acceptedS + decidingS);
+    const mostS = acceptedS + decidingS;
+    await (id === undefined ? takeReplica(host, vm, mostS) : takeOldDisks(host, vm, id, mostS));
     return await startDefined(host, vm, startTimeoutS);
   });
   await noteEvent(host, {
@@ -62,9 +51,10 @@ export async function startReplica(
   if (outcome.outcome === 'running') return { lossS };
   throw new MinimeError({
     kind: 'tool-failed',
-    message: `The replica of ${vm.name} is the VM now, but does not start.`,
+    message: `The chosen state of ${vm.name} is the VM now, but does not start.`,
     cause: 'reason' in outcome ? outcome.reason : undefined,
-    remedy: 'Repair that, and start it here.',
+    remedy:
+      'Repair that, and start it here. Its other states are still there: "vmcl replica states" lists them.',
   });
 }
 
@@ -75,7 +65,10 @@ export function discardOldDisks(host: Host, uuid: string, by: string | undefined
   return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
     const old = await oldDisks.read(host, uuid);
     if (old === undefined) return;
-    await oldDisks.write(host, { ...old, sets: old.sets.map((set) => ({ ...set, until: 0 })) });
+    await oldDisks.write(host, {
+      ...old,
+      sets: old.sets.map((set) => ({ ...set, until: 0, keptBecause: undefined })),
+    });
     await noteEvent(host, {
       kind: 'backups-changed',
       severity: 'info',

@@ -1,10 +1,11 @@
-import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { StartOutcome } from '../../contract/vm/startOutcome.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { withTimeout } from '../../util/time.ts';
 import type { NamedVm } from '../copies/entry.ts';
 import { startOnKvm } from '../copies/gate.ts';
 import type { Host } from '../host.ts';
+import { replicaSources } from '../replicas/records.ts';
 
 const lookEveryMs = 1000;
 /** After this time without libvirt, another host may take the VM. */
@@ -19,12 +20,25 @@ export const startDefined = (host: Host, { uuid, name }: NamedVm, timeoutS: numb
     patiently(
       host,
       async (isAgain) => {
+        if (!isAgain) await mustHaveNewestDisks(host, uuid);
         if (!isAgain || !(await comesUpByItself(host, uuid, signal)))
           await startOnKvm(host, { uuid, name }, signal);
       },
       signal,
     ),
   );
+
+/** The first write of the guest would hide that its disk was set back, and the replica would follow that disk. */
+async function mustHaveNewestDisks(host: Host, uuid: string): Promise<void> {
+  const check = async (): Promise<ErrorInfo | undefined> =>
+    (await replicaSources.read(host, uuid))?.writtenAt &&
+    (await host.backupWork.do('check-own-disks', { vm: uuid })).fault;
+  // A check that cannot be made keeps no VM down.
+  const fault = await check().catch((error: unknown) =>
+    host.log.warn({ error, uuid }, 'cannot check the age of disks'),
+  );
+  if (fault !== undefined) throw new MinimeError(fault);
+}
 
 /**
  * Repeats work that failed only because libvirt was not there: it restarts within seconds. That says nothing about the

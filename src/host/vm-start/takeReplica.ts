@@ -1,99 +1,96 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { lossInWords } from '../../contract/vm/replicas.ts';
-import { kvmCopyId, type NamedVm } from '../copies/entry.ts';
+import type { CopyEntry } from '../../contract/vm/copies.ts';
+import { type NamedVm } from '../copies/entry.ts';
 import { readEntry } from '../copies/majority.ts';
-import { withOrder } from '../copies/order.ts';
-import { saveOutdatedHere } from '../copies/saveDefinition.ts';
-import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
-import { withCopyMark } from '../linux/libvirt/definitions/copyMark.ts';
+import { type Host, nodeNameOf } from '../host.ts';
 import { parseDomain } from '../linux/libvirt/definitions/domainXml.ts';
 import { usesReplica } from '../protection/portability/findings.ts';
 import { PortabilityReader } from '../protection/portability/reader.ts';
 import { type Definition } from '../quorum-disk/format.ts';
-import { openDefinition } from '../replicas/definition.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../replicas/locks.ts';
 import { judgeReplica } from '../replicas/loss.ts';
-import { type Held, heldReplicas } from '../replicas/records.ts';
+import { canStart, type Held, heldReplicas, oldDisks } from '../replicas/records.ts';
 import { isReplicated } from '../replicas/settings.ts';
-import { type Fate, fateSeenHere, fatesOf, runsNothing } from '../survey/fates.ts';
-import { wantHere } from '../sync/run-record/wantHere.ts';
+import { mustBeLost, mustBeReleased } from './handOver.ts';
+import { notAccepted, switchToState } from './switchToState.ts';
 
 /**
  * Makes this host's replica the VM, defined and wanted here. Resolves with the seconds that this loses at most.
- * `acceptedS`: a loss beyond the limit that an admin has agreed to.
+ * Only an admin's order has `acceptedS`, the loss beyond the limit that the admin has agreed to.
  */
-export function takeReplica(host: Host, { uuid, name }: NamedVm, acceptedS = 0): Promise<number | undefined> {
+export function takeReplica(
+  host: Host,
+  { uuid, name }: NamedVm,
+  acceptedS?: number,
+): Promise<number | undefined> {
+  const isOrdered = acceptedS !== undefined;
   return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
-    const self = await nodeNameOf(host);
-    if ((await heldReplicas.read(host, uuid))?.taken !== undefined)
+    if (isOrdered || (await heldReplicas.read(host, uuid))?.taken !== undefined)
       await host.backupWork.do('settle-replica', { vm: uuid });
-    const entry = await readEntry(host, { uuid, name });
+    const { current } = (await readEntry(host, { uuid, name })) ?? {};
+    const hasChoice = isOrdered && (await heldReplicas.read(host, uuid)) !== undefined;
     // The answer to an earlier start was lost. Or it was restored here, which is no loss of a replica.
-    if (entry?.current?.copy.host === self) return entry.current.lostS;
-    const { held, lossS, obstacle } = await previewReplica(host, { uuid, name });
-    if (obstacle !== undefined && lossS > acceptedS)
-      throw new MinimeError({
-        kind: 'conflict',
-        message: `Its replica would lose up to ${lossInWords(lossS)}, which no admin has accepted.`,
-        remedy: `Bring ${held.from} back, or accept that loss.`,
-      });
-    const definition = await openDefinition(host, uuid, held.definition);
-    const { content } = definition;
-    await withOrder(
+    if (current?.copy.host === (await nodeNameOf(host)) && !hasChoice) return current.lostS;
+    const { entry, held, lossS, obstacle } = await previewReplica(host, { uuid, name }, isOrdered);
+    if (obstacle !== undefined && lossS > (acceptedS ?? -1)) throw notAccepted('Its replica', lossS, entry);
+    await switchToState(
       host,
-      { uuid, name, generation: held.generation },
-      'failover',
-      async ({ mark, switchTo }) => {
-        const make = async (): Promise<void> => {
-          await host.backupWork.do('place-replica', { vm: uuid, mark, isMove: false });
-          // From here on its old host cannot start it, so this stays true.
-          await lostSource(host, held);
-          await saveOutdatedHere(host, entry);
-          await host.hypervisor.define(uuid, { ...content, xml: withCopyMark(content.xml, mark) });
-        };
-        await switchTo({ to: { id: kvmCopyId(mark), host: self }, toStart: true, lostS: lossS, make });
-        await wantHere(host, definition);
+      { ...entry, name },
+      {
+        cause: 'failover',
+        definition: held.definition,
+        lossS,
+        release: (mark) =>
+          isOrdered ? mustBeReleased(host, entry, mark) : mustBeLost(host, held, held.from),
+        place: (mark) => host.backupWork.do('place-replica', { vm: uuid, mark, isMove: false }),
       },
     );
     return lossS;
   });
 }
 
-/** Rejects unless the replica could start, on an admin's word if it has an `obstacle`. */
+/**
+ * Rejects unless the replica could start, on an admin's word if it has an `obstacle`. If an admin `isOrdering` it, the
+ * host of the VM may live, and the replica may be of an earlier generation.
+ */
 export async function previewReplica(
   host: Host,
   vm: NamedVm,
-): Promise<{ held: Held; lossS: number; obstacle: string | undefined }> {
+  isOrdering = false,
+): Promise<{
+  entry: CopyEntry;
+  held: Held;
+  lossS: number;
+  obstacle: string | undefined;
+  warning: string | undefined;
+}> {
+  const [held, old, entry] = await Promise.all([
+    heldReplicas.read(host, vm.uuid),
+    oldDisks.read(host, vm.uuid),
+    readEntry(host, vm),
+  ]);
   const refused = (why: string): MinimeError =>
     new MinimeError({
       kind: 'conflict',
       message: `${vm.name} cannot start from a replica on this host: ${why.replace(' there', '')}.`,
-      remedy: 'Bring its host back, or restore it from a backup.',
+      remedy: `Bring its host back, or start it from ${old === undefined ? '' : 'its old disks here or '}a backup. "vmcl replica states" lists all that it can start from.`,
     });
-  const [held, entry] = await Promise.all([heldReplicas.read(host, vm.uuid), readEntry(host, vm)]);
   if (held === undefined) throw refused('it has none');
   if (held.vmware !== undefined)
     throw refused('it is from ESXi, so only the host that looks after VMware starts it');
-  if ((entry?.rivals.length ?? 0) > 0) throw refused('two of its copies claim to be the VM');
-  const { lossS, obstacle } = await judgeReplica(
-    host,
-    held,
-    held.isReady ? await lostSource(host, held) : undefined,
-  );
+  if (entry?.current === undefined) throw refused('the record of copies does not know it');
+  if (entry.rivals.length > 0) throw refused('two of its copies claim to be the VM');
+  const { fate, warning } = canStart(held)
+    ? await (isOrdering ? mustBeReleased(host, entry) : mustBeLost(host, held, held.from))
+    : {};
+  const {
+    earlierLossS,
+    lossS = isOrdering ? earlierLossS : undefined,
+    obstacle,
+  } = await judgeReplica(host, held, fate);
   if (lossS === undefined) throw refused(obstacle ?? '');
-  return { held, lossS, obstacle };
-}
-
-/** No image lock reaches another host's disks. Undefined if that host has left the cluster, so that the loss counts until now. */
-async function lostSource(host: Host, { name, from }: Held): Promise<Fate | undefined> {
-  if ((await clusterHosts(host))?.hosts.includes(from) === false) return undefined;
-  const fate = await (await fatesOf(host)).of(from, { record: (await fateSeenHere(host, from)).record });
-  if (runsNothing(fate)) return fate;
-  throw new MinimeError({
-    kind: 'conflict',
-    message: `${from} has newer data of ${name}, and is not confirmed to be off.`,
-    remedy: `Start it on ${from}. If its disks there are lost, switch that host off. If it is off and cannot be fenced, run "vmcl confirm-off ${from}".`,
-  });
+  const undone = earlierLossS !== undefined && `This undoes the last ${entry.current.cause} of ${vm.name}.`;
+  return { entry, held, lossS, obstacle, warning: [warning, undone].filter(Boolean).join(' ') || undefined };
 }
 
 /** For a start without a run record. Whatever file has the path of its disk here is not the VM's. */

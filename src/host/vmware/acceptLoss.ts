@@ -23,8 +23,9 @@ const slackS = 10;
 /** Has the failover start a VM from its replica, beyond its limit or although it was off. Without `acceptedS`, only tells the loss. Undefined unless it is on ESXi. */
 export async function acceptLoss(
   host: Host,
-  { uuid, acceptedS, by }: HostCallParams<'replica.start'>,
+  { uuid, acceptedS, oldDisks, by }: HostCallParams<'replica.start'>,
 ): Promise<HostCallResult<'replica.start'> | undefined> {
+  if (oldDisks !== undefined) return undefined;
   const vm = (await replicatedOnEsxi(host)).find((each) => each.uuid === uuid);
   if (vm === undefined) return await startOrphan(host, { uuid, acceptedS, by });
   const {

@@ -1,13 +1,16 @@
-import { existsSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { uuidOf } from '../../../src/embedded/description.ts';
+import { dataOfFile } from '../../../src/embedded/testing/copies.ts';
 import { vmFolder } from '../../../src/embedded/testing/vmwareSite.ts';
 import { overlayBitmap } from '../../../src/embedded/world/bitmaps.ts';
 import { type Guest } from '../../../src/embedded/world/boot.ts';
 import { domainOf } from '../../../src/embedded/world/domains.ts';
+import { localFolder } from '../../../src/embedded/world/sharedStorage.ts';
 import type { Judge } from '../judge/judge.ts';
+import { type ReplicaImage, replicaImages } from '../judge/replicaImages.ts';
 import { esxiLossLimitS, lossLimitS } from '../judge/replicaLoss.ts';
 import { isEsxi } from '../judge/scene.ts';
-import { type VmWatch } from '../judge/vmWatch.ts';
+import { stateOf, type VmWatch } from '../judge/vmWatch.ts';
 import { type Action, type Actions, isAtRest, perVm, readWarnings } from './action.ts';
 import { turnOff, vmOrders } from './vmOrders.ts';
 
@@ -85,6 +88,20 @@ function addDisk(judge: Judge, [name = '', host = '', format]: readonly string[]
   });
 }
 
+/** The admin goes back to a state that the VM's present disks need not descend from. */
+async function startEarlier(
+  vm: VmWatch,
+  { host, data, lossS }: ReplicaImage & { lossS: number },
+  start: () => Promise<unknown>,
+): Promise<void> {
+  const consent = { state: stateOf({ data }), isFor: (disk: string) => disk.startsWith(`${host}:`) };
+  vm.replica?.isOffered(consent.state, lossS);
+  await vm.agreeing(consent, start).catch((error: Error) => {
+    if (error.message.includes('is the VM now')) vm.carriedOut(consent);
+    throw error;
+  });
+}
+
 export const replicaOrders: Actions = {
   replicate: {
     weight: 4,
@@ -128,8 +145,40 @@ export const replicaOrders: Actions = {
       const { uuid, replica } = judge.vm(name);
       const { lossS, warning = '' } = await judge.admin.call(host, 'replica.start', { uuid });
       readWarnings(judge, judge.vm(name), [warning]);
-      if (replica !== undefined) replica.acceptedS = Math.max(replica.acceptedS, lossS);
-      await judge.admin.call(host, 'replica.start', { uuid, acceptedS: lossS });
+      if (replica === undefined) return;
+      replica.acceptedS = Math.max(replica.acceptedS, lossS);
+      replica.isHandedOver ||= / gives .* up\.|no longer has/.test(warning);
+      const start = () => judge.admin.call(host, 'replica.start', { uuid, acceptedS: lossS });
+      const image = replicaImages(judge.scene, uuid, undefined).find((each) => each.host === host);
+      if (image === undefined || !warning.includes('This undoes')) await start();
+      else await startEarlier(judge.vm(name), { ...image, lossS }, start);
+    },
+  },
+  'start-old-disks': {
+    weight: 12,
+    calls: ['replica.start'],
+    choices: perVm(
+      (vm, { scene }) =>
+        vm.replica !== undefined && [
+          scene.online.filter((host) =>
+            readdirSync(scene.site.cluster.at(localFolder, host)).some(
+              (file) => file.startsWith(vm.name) && file.includes('before-failover'),
+            ),
+          ),
+        ],
+    ),
+    run: async (judge, [name, host = '']) => {
+      const { admin, scene } = judge;
+      const vm = judge.vm(name);
+      const { old = [] } = (await admin.call(host, 'status', {})).sections.replicas ?? {};
+      const { id = '', files: [file = ''] = [] } = old.find(({ uuid }) => uuid === vm.uuid) ?? {};
+      const order = { uuid: vm.uuid, oldDisks: id };
+      const { lossS, warning = '' } = await admin.call(host, 'replica.start', order);
+      readWarnings(judge, vm, [warning]);
+      const data = dataOfFile(scene.site.cluster.at(file, host));
+      await startEarlier(vm, { host, data, lossS }, () =>
+        admin.call(host, 'replica.start', { ...order, acceptedS: lossS }),
+      );
     },
   },
   'discard-old-disks': {

@@ -34,6 +34,8 @@ const openingsByKind: Record<string, Record<string, string>> = {
     'a replica on a disk that was set back does not start': 'witness; 45s older-data-disk n1; 12s kill n3',
     'a replica waits for its disk': 'witness; 1s late-data-disk n1; 70s mend late-data-disk n1; 20s kill n3',
     'a living host hands a VM over': 'witness; 1s dead-data-disk n3; 45s start-replica web n1',
+    'an admin starts old disks':
+      'witness; 1s disk-full n3; 0s kill n3; 30s boot n3; 70s kill n1; 45s start-old-disks web n3',
     'old disks do not start': 'plain; 1s kill n3; 30s boot n3; 7s start web n3',
     'an admin is wrong about a silent host': `shares-nothing careless; ${fencedButAlive}; 70s confirm-off n3`,
   },

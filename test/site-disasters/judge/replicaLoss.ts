@@ -20,6 +20,8 @@ export class ReplicaLoss {
   acceptedS = 0;
   /** True while the admin wants a replica. */
   isWished = false;
+  /** True from an admin's order to start the replica although its host lives, until the guest writes again. */
+  isHandedOver = false;
   /** The host that the admin has chosen for it. */
   peer: string | undefined;
   /** When something last happened after which the replica is made anew or compared, and cannot start meanwhile. */
@@ -42,7 +44,7 @@ export class ReplicaLoss {
 
   /** Its host has gone down since its last write, or is fenced. */
   get isCutOff(): boolean {
-    return this.#wasCutOffAtStart || this.#hasGoneDown();
+    return this.isHandedOver || this.#wasCutOffAtStart || this.#hasGoneDown();
   }
 
   upset(): void {
@@ -76,6 +78,7 @@ export class ReplicaLoss {
   wrote(host: string, data: readonly number[], before: number): void {
     const { cluster, esxi } = this.#scene.site;
     this.#wasCutOffAtStart = false;
+    this.isHandedOver = false;
     this.#writtenAt.set(data.at(-1) ?? 0, this.#scene.now);
     if (this.#scene.mistakenForOff.has(host)) this.#writtenBehindItsBack.add(data.at(-1) ?? 0);
     if (isEsxi(host)) {
@@ -106,6 +109,21 @@ export class ReplicaLoss {
     noteWrite(guest, blockOf(state));
     // A host that has outlived its fencing can send nothing more. Its VM fails over once it has ended there.
     this.#hasGoneDown = () => boot.life.over || cluster.engine.wasFencedSince(host, boot.at);
+  }
+
+  /** Minime offers an earlier state. The guest must have had it, and what it wrote since must lie within `saidS`. */
+  isOffered(state: number, saidS: number): void {
+    if (state !== 0 && !this.#writtenAt.has(state) && !this.#scene.traits.has('careless'))
+      this.#verdict.fail(
+        'writes-lost',
+        'a state that the guest never had',
+        `Write ${state} is not one of the VM.`,
+      );
+    const times = [...this.#writtenAt].flatMap(([each, at]) =>
+      each > state && at > this.#upsetAt ? at : [],
+    );
+    if ((Math.max(...times) - Math.min(...times)) / 1000 > saidS)
+      this.#verdict.fail('writes-lost', 'more than was offered', `Write ${state} is older than ${saidS} s.`);
   }
 
   /** It has started without these writes, the latest first. */

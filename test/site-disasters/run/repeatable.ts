@@ -65,6 +65,7 @@ class OpenFile {
   stat = async (options?: fs.StatOptions) => fs.fstatSync(this.fd, options);
   truncate = async (size: number) => fs.ftruncateSync(this.fd, size);
   chmod = async (mode: number) => fs.fchmodSync(this.fd, mode);
+  utimes = async (accessed: Date, modified: Date) => fs.futimesSync(this.fd, accessed, modified);
   sync = async () => undefined;
   datasync = async () => undefined;
 

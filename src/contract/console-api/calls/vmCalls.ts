@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../../vm/copies.ts';
 import { replicaChangeSchema, replicaLossSchema, replicaStartSchema } from '../../vm/replicas.ts';
+import { startStatesQuestionSchema, startStatesSchema } from '../../vm/startStates.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
 import { migrationTargetSchema } from '../../vm/vmMigration.ts';
 import { vmNeedSchema } from '../../vm/vmNeeds.ts';
@@ -88,7 +89,9 @@ export const vmCalls = {
   'copies.preview': { input: ofNode.extend(copyDecisionSchema.shape), output: copyPreviewSchema },
   /** Replicates VMs, changes how, or ends that. */
   'replica.set': { input: ofNode.extend(replicaChangeSchema.shape), output: nothing },
-  /** Starts a VM whose host is off from the replica on `node`, or tells what that would lose. */
+  /** Lists all states that a VM could start from. */
+  'vm.states': { input: ofNode.extend(startStatesQuestionSchema.shape), output: startStatesSchema },
+  /** Starts a VM that is down from the replica or old disks on `node`, or tells what that would lose. */
   'replica.start': { input: ofNode.extend(replicaStartSchema.shape), output: replicaLossSchema },
   /** Gives up the disks that a VM had on `node` before its failover. */
   'replica.discard': { input: ofNode.extend({ uuid: vmUuidSchema }), output: nothing },

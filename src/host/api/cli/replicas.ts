@@ -4,6 +4,7 @@ import { inSentences } from '../../../contract/finding.ts';
 import { printable } from '../../../contract/printable.ts';
 import {
   lossInWords,
+  lossOfReplica,
   type ReplicaChange,
   type ReplicasSection,
   type ReplicaWish,
@@ -24,10 +25,12 @@ import { heldReplicas, oldDisks } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
 import { replicaTrouble, replicatedOnEsxi } from '../../replicas/status.ts';
 import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
+import { readStartStates } from '../../vm-actions/startStates.ts';
 import { acceptLoss } from '../../vmware/acceptLoss.ts';
 import { keptVms } from '../../vmware/hosts/keptVms.ts';
 import { adminHere } from './admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './backup/context.ts';
+import { knownVms, stateLines } from './startStates.ts';
 
 interface AddFlags {
   every?: number;
@@ -86,8 +89,8 @@ export function addReplicaCommands(program: Command, context: HostContext): void
         )),
         ...hosts.flatMap((each) =>
           each.old.map(
-            ({ name, files, until }) =>
-              `${name}: ${each.host} keeps ${files.join(', ')} until ${utcTime(until)}.`,
+            ({ name, files, until, keptBecause }) =>
+              `${name}: ${each.host} keeps ${files.join(', ')} ${keptBecause === undefined ? `until ${utcTime(until)}` : `because ${keptBecause}`}.`,
           ),
         ),
       ];
@@ -166,17 +169,16 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     .action(async (given: string, flags: { yes?: boolean }) => {
       const { vms, vmware } = await replicaSettings(host);
       // The settings keep the name from before a renaming, which another VM may have now.
-      const sent = [...(await pollReplicas(host)).answers.values()].flatMap((each) => each.sent);
+      const sections = [...(await pollReplicas(host)).answers.values()];
+      const sent = sections.flatMap((each) => each.sent);
       const wishes = Object.entries({ ...vmware, ...vms }).map(([uuid, wish]) => ({
         uuid,
         name: sent.find((each) => each.uuid === uuid)?.name ?? wish.name,
       }));
       const { uuid, name } = named(given, wishes, 'replicated VM');
-      if (flags.yes !== true)
-        return say(
-          `The replica of ${name} would be deleted, and the VM would stay down if its host fails.`,
-          unchanged,
-        );
+      const hasMoved = !(uuid in vms) && (await hasLeftVmware(host, uuid));
+      if (!hasMoved) context.terminal.output.write(`${printable(lossOfReplica({ uuid, name }, sections))}\n`);
+      if (flags.yes !== true) return say(`The replica of ${name} would be deleted.`, unchanged);
       await change(
         { vms: uuid in vms ? { [uuid]: null } : {}, vmware: vmware?.[uuid] && { [uuid]: null } },
         `${name} is no longer replicated.`,
@@ -187,12 +189,30 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     .description('how much each host may send; 0 for no limit')
     .action((rate: string) => change({ vms: {}, limit: Number(rate) }, 'The limit is set.'));
   replica
+    .command('states <vm>')
+    .description('all that a VM can start from: replicas, old disks, restore points and vaults')
+    .option(...jsonOption)
+    .action(async (given: string, flags: JsonFlag) => {
+      const vm = named(given, await knownVms(host), 'record of');
+      const found = await readStartStates(host, { uuid: vm.uuid, withBackups: true });
+      answer(
+        context,
+        flags,
+        found,
+        stateLines(vm, found, host.clock.now()).map((line) => printable(line)),
+      );
+    });
+  replica
     .command('start <vm>')
     .description(
-      'start a VM whose host is off from its replica on this host, whatever that loses; for one on ESXi, run it on the keeper',
+      'start a VM that is down or has lost its disks from its replica on this host, whatever that loses; for one on ESXi, run it on the keeper',
+    )
+    .option(
+      '--old-disks <id>',
+      'start from these disks from before a failover instead; "vmcl replica states" has their ID',
     )
     .option(...yes)
-    .action(async (given: string, flags: { yes?: boolean }) => {
+    .action(async (given: string, flags: { yes?: boolean; oldDisks?: string }) => {
       const { uuid, name } = named<NamedVm>(
         given,
         [
@@ -202,11 +222,13 @@ export function addReplicaCommands(program: Command, context: HostContext): void
             uuid: id,
           })),
           ...(await heldReplicas.all(host)),
+          ...(await oldDisks.all(host)),
         ],
         'replica of',
       );
-      const onEsxi = await acceptLoss(host, { uuid });
-      const { lossS, warning } = onEsxi ?? (await startReplica(host, { uuid }));
+      const state = { uuid, oldDisks: flags.oldDisks };
+      const onEsxi = await acceptLoss(host, state);
+      const { lossS, warning } = onEsxi ?? (await startReplica(host, state));
       if (flags.yes !== true)
         return say(
           `${name} would lose up to ${lossInWords(lossS)} of its last writes.`,
@@ -214,7 +236,7 @@ export function addReplicaCommands(program: Command, context: HostContext): void
           unchanged,
         );
       await (onEsxi === undefined ? startReplica : acceptLoss)(host, {
-        uuid,
+        ...state,
         acceptedS: lossS,
         by: await adminHere(host),
       });
@@ -231,7 +253,7 @@ export function addReplicaCommands(program: Command, context: HostContext): void
       const { uuid, sets } = named(given, await oldDisks.all(host), 'old disks of');
       if (flags.yes !== true)
         return say(
-          'Only these files have the writes that the failover has lost:',
+          'Only these files have the writes that the failover has lost, and the VM can no longer start from them:',
           ...sets.flatMap(({ disks }) => disks.map(({ file }) => file)),
           unchanged,
         );
@@ -271,7 +293,9 @@ function lineOf(uuid: string, wish: ReplicaWish, hosts: readonly ReplicasSection
       `${vm.name} on ${vm.from ?? host}:`,
       vm.lossS !== undefined && `Its replica on ${vm.peer} would lose ${lossInWords(vm.lossS)}.`,
       vm.copying && `Copying to ${vm.copying.to}, ${Math.floor(100 * vm.copying.share)} %.`,
-      trouble === undefined ? vm.error?.message : inSentences(trouble),
+      vm.diskFault === undefined
+        ? ((trouble && inSentences(trouble)) ?? vm.error?.message)
+        : inSentences({ ...vm.diskFault, title: vm.diskFault.message }),
       ...(vm.warnings ?? []),
     ]
       .filter(Boolean)

@@ -47,6 +47,7 @@ import { powerVms } from '../../vm-actions/power.ts';
 import { readNeeds } from '../../vm-actions/readNeeds.ts';
 import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
 import { offerStart, startVmOn } from '../../vm-actions/startOn.ts';
+import { readStartStates } from '../../vm-actions/startStates.ts';
 import { stopCopy } from '../../vm-actions/stopCopy.ts';
 import { migrationTargets } from '../../vm-actions/targets.ts';
 import { acceptLoss } from '../../vmware/acceptLoss.ts';
@@ -131,6 +132,7 @@ export function consoleHandlers(
     'copies.decide': (decision) => done(decideCopy(host, decision)),
     'copies.stop': (request) => done(stopCopy(host, request)),
     'replica.set': (change) => done(changeReplicaSettings(host, change, change.by)),
+    'vm.states': (asked) => readStartStates(host, asked),
     'replica.start': async (request) =>
       (await acceptLoss(host, request)) ?? (await startReplica(host, request)),
     'replica.discard': ({ uuid, by }) => done(discardOldDisks(host, uuid, by)),

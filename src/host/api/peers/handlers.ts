@@ -38,6 +38,7 @@ import { surveyHost } from '../../survey/ownSurvey.ts';
 import { storePledge } from '../../survey/pledges.ts';
 import { decideVm, wantedVms } from '../../vm-start/decideVm.ts';
 import { expectSnapshots } from '../../vm-start/expectSnapshots.ts';
+import { handOver } from '../../vm-start/handOver.ts';
 import { noteHomeEarly } from '../../vm-start/noteHome.ts';
 import { secured } from '../../vm-start/secured.ts';
 import { startVm } from '../../vm-start/startVm.ts';
@@ -102,6 +103,12 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'trial.vms': () => vmsToTry(host),
     'trial.vm': ({ uuid }) => vmToTry(host, uuid),
     'selfTest.expect': () => expectTestVm(host, asker),
+    'selfTest.expectDisk': async () => {
+      const abilities = await expectTestVm(host, asker);
+      await host.backupWork.do('place-test-disk', { from: asker });
+      return abilities;
+    },
+    'selfTest.merge': () => host.backupWork.do('merge-test-disk', { from: asker }),
     'selfTest.remove': async () => {
       await testsOf(host).remove(testVmOf(asker));
       return {};
@@ -144,6 +151,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     }),
     'replica.list': () => readReplicasSection(host),
     'replica.receive': (vm) => receiveWithReplica(host, asker, vm).then(() => ({})),
+    'replica.handOver': (asked) => handOver(host, asked),
     'replica.placed': ({ uuid }) => placedMark(host, uuid),
     'replica.migrated': (vm) => noteMigrated(host, asker, vm).then(() => ({})),
     'vault.sends': async ({ name }) => ({

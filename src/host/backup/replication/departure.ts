@@ -12,7 +12,7 @@ import { localDisksOf } from '../../replicas/localDisks.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
 import { heldReplicas, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
-import { hasFile, moveFile } from '../targets/replica/replicaFiles.ts';
+import { hasFile, hasFileOnItsDisk, moveFile } from '../targets/replica/replicaFiles.ts';
 import { kvmSource, replicaXml, trackingId } from './kvmSource.ts';
 import { adoptImages } from './oldCopies.ts';
 import { makePass } from './pass.ts';
@@ -88,6 +88,8 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     move.mark !== undefined &&
     standingOf(entry, source.copyId) === 'outdated' &&
     entry?.former.find(({ id }) => id === source.copyId)?.overwritten === true;
+  // A disk that is not mounted must not pass for one that is gone.
+  for (const { path } of disks) await hasFileOnItsDisk(platform, path);
   await replication.uncover(uuid, disks);
   if (!hasLeft || (vm !== undefined && !isOff(vm.state)))
     return void (await replicaSources.write(host, { ...source, move: undefined }));

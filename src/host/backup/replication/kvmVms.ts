@@ -1,23 +1,27 @@
 import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
+import type { CopyEntry } from '../../../contract/vm/copies.ts';
 import { type ReplicaSettings, type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { kvmCopyId, standingOf } from '../../copies/entry.ts';
 import { knownCopies } from '../../copies/store.ts';
-import { configOf } from '../../host.ts';
+import { configOf, type Host } from '../../host.ts';
 import { type VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf, overlayOf } from '../../replicas/localDisks.ts';
 import { disksInUse } from '../../replicas/locks.ts';
+import { mountPointsOf } from '../../replicas/mountPoints.ts';
 import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
 import { wishedPeers } from '../../replicas/status.ts';
 import { hasFlag } from '../../run-files/flags.ts';
+import { downButWanted } from '../../sync/run-record/wantedDown.ts';
 import { isSharedPath } from '../../util/sharedPaths.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { hasFile } from '../targets/replica/replicaFiles.ts';
 import { choosePeer, plannedHosts, viewOfPeers } from './choosePeer.ts';
 import { kvmSource, offStamp } from './kvmSource.ts';
+import { diskIsGone, type OwnDisks, olderDisk } from './ownDisks.ts';
 import { type Replicating } from './ports.ts';
 import { assignedIn, type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
 
@@ -26,10 +30,12 @@ const askPeersEveryMs = 10 * minuteMs;
 /** The replicated VMs of this host. */
 export class KvmVms implements ReplicatedVms {
   readonly #platform: Replicating;
+  readonly #ownDisks: OwnDisks;
   #askedAt: number;
   #judged = '';
 
-  constructor(platform: Replicating) {
+  constructor(platform: Replicating, ownDisks: OwnDisks) {
+    this.#ownDisks = ownDisks;
     this.#platform = platform;
     this.#askedAt = platform.host.clock.elapsed();
   }
@@ -70,7 +76,13 @@ export class KvmVms implements ReplicatedVms {
       );
       const { run, writes = await offStamp(images, disks).catch(() => '') } = marks.get(vm.name) ?? {};
       const generation = copies.get(vm.uuid)?.current?.id;
+      const diskFault =
+        writes === '' ? await lostDisk(platform, disks, nodeName) : await olderDisk(platform, vm);
+      // What failing storage returns may be no state of the guest. A deleted file is still whole while QEMU has it open.
+      const failed = this.#ownDisks.faultOf(disks);
       return {
+        disks,
+        diskFault,
         vm,
         wish,
         run,
@@ -78,7 +90,9 @@ export class KvmVms implements ReplicatedVms {
         obstacle:
           obstacle ??
           whyNotNow(vm, run) ??
-          (writes === '' ? await lostDisk(platform, disks, nodeName) : undefined),
+          diskFault ??
+          (failed?.kind === 'storage' ? failed : undefined) ??
+          (await whyNotYet(host, vm, copies.get(vm.uuid))),
         mark: [generation, vm.definitionHash, run, writes].join(),
         wanted: [wished.get(vm.uuid), wish.peer].find(
           (name) => name !== nodeName && dispatch?.hosts[name ?? ''] !== undefined,
@@ -122,13 +136,7 @@ async function lostDisk(
   for (const { path } of disks) {
     const found = await hasFile(images, path).catch(toErrorInfo);
     if (found !== true)
-      return {
-        kind: 'not-found',
-        host: self,
-        message: `${self} cannot find its disk ${path}.`,
-        cause: found === false ? undefined : found.message,
-        remedy: `If that is lost, switch ${self} off, and start the VM from its replica. If you no longer need the VM, undefine it.`,
-      };
+      return { ...diskIsGone(self, path), cause: found === false ? undefined : found.message };
   }
   return undefined;
 }
@@ -140,6 +148,21 @@ async function unwrittenS(
 ): Promise<number> {
   const times = await Promise.all(disks.map(({ path }) => replication.writtenAt(path).catch(() => 0)));
   return Math.ceil(Math.abs(host.clock.now() - Math.max(0, ...times)) / 1000) + shortestIntervalS;
+}
+
+/** A restored or chosen state that fails to start must not replace the replica, which may be the next one to try. */
+async function whyNotYet(
+  host: Host,
+  { uuid, state, spec }: VmRecord,
+  entry: CopyEntry | undefined,
+): Promise<ErrorInfo | undefined> {
+  if (!isOff(state) || spec.copyMark === undefined) return undefined;
+  const source = await replicaSources.read(host, uuid);
+  if (source?.copyId === kvmCopyId(spec.copyMark) && source.writtenAt !== undefined) return undefined;
+  const isToStart = entry?.order !== undefined || (await downButWanted(host)).some((vm) => vm.uuid === uuid);
+  return isToStart
+    ? { kind: 'busy', message: 'Its earlier replica is kept until the VM has started, or is left off.' }
+    : undefined;
 }
 
 function whyNotNow(
@@ -157,23 +180,26 @@ function whyNotNow(
 /** Before any replica exists, so that this host knows its old copy after a failover. */
 async function record(
   { host, replication }: Replicating,
-  { uuid, name, spec }: VmRecord,
+  { uuid, name, spec, state }: VmRecord,
   disks: LocalDiskFile[],
   peer: string | undefined,
 ): Promise<void> {
   const before = await replicaSources.read(host, uuid);
   if (before?.move !== undefined || disks.some(({ path }) => path.endsWith(overlayOf(''))))
     throw disksInUse(name);
-  const now: ReplicaSource = {
-    format: 1,
-    uuid,
-    name,
-    copyId: kvmCopyId(spec.copyMark),
-    disks,
-    peer,
-  };
-  if (isSameJson(before, now)) return;
+  const writtenAt: Record<string, number> = {};
+  for (const { path } of disks) {
+    const recorded = before?.writtenAt?.[path] ?? 0;
+    // The file may have been deleted while QEMU has it open.
+    const found = await replication.writtenAt(path).catch(() => recorded);
+    const isRecent = found >= recorded && found - recorded < minuteMs && !isOff(state);
+    writtenAt[path] = isRecent ? recorded : found;
+    if (writtenAt[path] !== recorded) await replication.keepTimeOf(path);
+  }
+  const copyId = kvmCopyId(spec.copyMark);
+  const now: ReplicaSource = { format: 1, uuid, name, copyId, disks, peer, writtenAt };
+  if (isSameJson({ ...before, mountPoints: undefined }, now)) return;
   // These files are deleted a week after a failover.
-  await replication.mustWriteTo(uuid, disks);
-  await replicaSources.write(host, now);
+  if (!isSameJson(before?.disks, disks)) await replication.mustWriteTo(uuid, disks);
+  await replicaSources.write(host, { ...now, mountPoints: await mountPointsOf(host, disks) });
 }

@@ -1,4 +1,4 @@
-import { posix } from 'node:path';
+import { randomBytes } from 'node:crypto';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { dayMs } from '../../../util/units.ts';
@@ -6,31 +6,32 @@ import { kvmCopyId, type NamedVm, standingOf } from '../../copies/entry.ts';
 import { locateCopies } from '../../copies/locate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { removeOutdated } from '../../copies/removeOutdated.ts';
+import { saveDefinition } from '../../copies/saveDefinition.ts';
 import { noteEvent } from '../../history/note.ts';
-import { type Host, nodeNameOf } from '../../host.ts';
+import { nodeNameOf } from '../../host.ts';
+import type { VmRecord } from '../../ports/hypervisor.ts';
+import { signedDefinition } from '../../replicas/definition.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
+import { mountPointsOf } from '../../replicas/mountPoints.ts';
 import {
   type Held,
   heldReplicas,
   type LocalDiskFile,
-  type OldDisks,
+  type OldState,
   oldDisks,
   replicaSources,
 } from '../../replicas/records.ts';
-import { isReplicated } from '../../replicas/settings.ts';
 import { stamped } from '../targets/replica/proof.ts';
 import {
   deleteReplica,
-  hasFile,
-  hasRoomForSeed,
+  hasFileOnItsDisk,
   imageAt,
   imagePathOf,
   makeFolderFor,
   moveFile,
   newReplica,
-  removeFile,
 } from '../targets/replica/replicaFiles.ts';
 import { localStore } from '../targets/replica/store.ts';
 import { type Replicating } from './ports.ts';
@@ -42,7 +43,8 @@ const keptMs = 7 * dayMs;
 const skewMs = 5000;
 
 /** Undefines the old copy, and frees its paths. Until the new one is safe, and if the old one has run on, an admin may want it. The caller holds `disksLock`. */
-export async function retireCopy({ host, images, replication }: Replicating, uuid: string): Promise<void> {
+export async function retireCopy(platform: Replicating, uuid: string): Promise<void> {
+  const { host, replication } = platform;
   const source = await replicaSources.read(host, uuid);
   if (source === undefined || source.move !== undefined) return;
   const entry = await readEntry(host, source);
@@ -58,6 +60,7 @@ export async function retireCopy({ host, images, replication }: Replicating, uui
     ]);
   if (former?.replicated !== true || source.disks.some(({ path }) => used.includes(path)))
     return await replicaSources.remove(host, uuid);
+  let state = source.retiring;
   if (vm !== undefined) {
     const times = await Promise.all(
       source.disks.map(({ path }) => replication.writtenAt(path).catch(() => 0)),
@@ -70,31 +73,79 @@ export async function retireCopy({ host, images, replication }: Replicating, uui
       )
     )
       return;
+    state = await stateOf(platform, vm, source.disks);
+    await replicaSources.write(host, { ...source, retiring: state });
     if (!(await removeOutdated(host, source, source.copyId))) return;
   }
-  // In the same folder, so that a relative name of its base image still holds.
-  const stamp = new Date(former.until).toISOString().slice(0, 19).replace(/[-:]/g, '');
-  const disks = source.disks.map((disk) => ({ ...disk, file: `${disk.path}.before-failover-${stamp}` }));
-  await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
-    const earlier = ((await oldDisks.read(host, uuid))?.sets ?? [])
-      .filter((set) => !isSameJson(set.disks, disks))
-      .map((set) => ({ ...set, isSeed: false }));
-    await oldDisks.write(host, {
-      format: 1,
-      uuid,
-      name: source.name,
-      sets: [...earlier, { disks, until: host.clock.now() + keptMs, isSeed: true }],
-    });
-    for (const { path, file } of disks) if (await hasFile(images, path)) await moveFile(images, path, file);
+  const files = await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
+    const moved = await setAside(platform, source, { state, outdatedAt: former.until, isSeed: true });
     await replicaSources.remove(host, uuid);
+    return moved;
   });
-  await noteEvent(host, {
-    kind: 'backups-changed',
-    severity: 'info',
-    host: await nodeNameOf(host),
-    text: `The disks that ${source.name} had before its failover are kept for a week.`,
-    details: disks.map(({ file }) => file),
-  });
+  const bases = vm?.spec.disks.flatMap(({ below = [] }) => below) ?? [];
+  if (files.length > 0)
+    await noteEvent(host, {
+      kind: 'backups-changed',
+      severity: 'info',
+      host: await nodeNameOf(host),
+      text: `The disks that ${source.name} had before its failover are kept for a week.`,
+      details: [...files, ...bases.map((path) => `They build on ${path}, which stays until you delete it.`)],
+    });
+}
+
+/** Makes old disks of those of the VM itself, before another state on this host takes their paths. The caller holds `replicaLock`. */
+export async function setOwnDisksAside(platform: Replicating, uuid: string): Promise<void> {
+  const { host } = platform;
+  const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
+  if (vm === undefined) return;
+  const { disks } = localDisksOf(vm.spec, () => false);
+  await saveDefinition(host, vm);
+  const state = await stateOf(platform, vm, disks);
+  await setAside(platform, { ...vm, disks }, { state, outdatedAt: host.clock.now(), isSeed: false });
+}
+
+async function stateOf(
+  { host, replication }: Replicating,
+  vm: VmRecord,
+  disks: readonly LocalDiskFile[],
+): Promise<OldState> {
+  const content = await host.hypervisor.content(vm.uuid);
+  const { writtenAt = {} } = (await replicaSources.read(host, vm.uuid)) ?? {};
+  const times = await Promise.all(
+    disks.map(({ path }) => replication.writtenAt(path).catch(() => writtenAt[path] ?? 0)),
+  );
+  return {
+    id: randomBytes(4).toString('hex'),
+    definition: await signedDefinition(host, vm, content),
+    at: Math.max(0, ...times),
+    hasSnapshots: content.snapshots?.some(({ kind }) => kind === 'snapshot') === true,
+  };
+}
+
+/** Can be repeated from any point. Returns the new names, or none if all of the disks are gone. */
+async function setAside(
+  platform: Replicating,
+  { uuid, name, disks: own }: NamedVm & { disks: readonly LocalDiskFile[] },
+  { outdatedAt, ...set }: { state: OldState | undefined; outdatedAt: number; isSeed: boolean },
+): Promise<string[]> {
+  const { host, images } = platform;
+  // They stay in the same folder, so that a relative name of a base image still holds.
+  const stamp = new Date(outdatedAt).toISOString().slice(0, 19).replace(/[-:]/g, '');
+  const disks = own.map((disk) => ({ ...disk, file: `${disk.path}.before-failover-${stamp}` }));
+  const toMove = [];
+  for (const disk of disks) if (await hasFileOnItsDisk(platform, disk.path)) toMove.push(disk);
+  if (toMove.length === 0) return [];
+  const earlier = ((await oldDisks.read(host, uuid))?.sets ?? [])
+    .filter((each) => !isSameJson(each.disks, disks))
+    .map((each) => ({ ...each, isSeed: false }));
+  const sets = [...earlier, { ...set, disks, until: host.clock.now() + keptMs }];
+  const mountPoints = await mountPointsOf(
+    host,
+    sets.flatMap((each) => each.disks),
+  );
+  await oldDisks.write(host, { format: 1, uuid, name, sets, mountPoints });
+  for (const { path, file } of toMove) await moveFile(images, path, file);
+  return disks.map(({ file }) => file);
 }
 
 /** Makes a replica that is not ready from images on this host. Can be repeated if `bring` can. The caller holds `replicaLock`. */
@@ -123,45 +174,3 @@ export async function adoptImages<Disk extends LocalDiskFile>(
   }
   return await heldReplicas.write(host, await stamped(localStore(platform), { ...held, disks: sized }));
 }
-
-/** Seeds a replica from old disks, and deletes those whose time is over. The caller holds `replicaLock`. */
-export async function tendOldDisks(platform: Replicating, uuid: string, signal: AbortSignal): Promise<void> {
-  const { host, images, replication } = platform;
-  const old = await oldDisks.read(host, uuid);
-  if (old === undefined) return;
-  const isLeaving = (await replicaSources.read(host, uuid)) !== undefined;
-  const sets: OldDisks['sets'] = [];
-  for (const set of old.sets) {
-    const isOver =
-      host.clock.now() > set.until &&
-      !(await Promise.all(set.disks.map(({ file }) => isInUse(host, file)))).includes(true);
-    if (set.isSeed && (await isReplicated(host, uuid))) {
-      if (isLeaving || !(isOver || (await hasRoomForSeed(platform, set)))) return;
-      // An admin may have deleted one, to make room.
-      const areThere = await Promise.all(set.disks.map(({ file }) => hasFile(images, file)));
-      await adoptImages(
-        platform,
-        old,
-        set.disks.filter((_, index) => areThere[index]),
-        async ({ file }, to) => {
-          await removeFile(images, to);
-          await (isOver
-            ? replication.strip(file).then(() => moveFile(images, file, to))
-            : replication.copyImage(file, to, signal));
-        },
-      ).catch((error: unknown) => {
-        signal.throwIfAborted();
-        host.log.warn({ error, vm: old.name }, 'cannot seed a replica from the old disks; all of it is sent');
-      });
-    }
-    if (!isOver) sets.push({ ...set, isSeed: false });
-    else for (const { file } of set.disks) await removeFile(images, file);
-  }
-  await (sets.length === 0 ? oldDisks.remove(host, uuid) : oldDisks.write(host, { ...old, sets }));
-}
-
-/** An admin may have attached it to get the lost writes. */
-const isInUse = async ({ hypervisor }: Host, file: string): Promise<boolean> =>
-  (await hypervisor.vms()).some(({ spec }) =>
-    JSON.stringify(spec.disks).includes(JSON.stringify(posix.basename(file)).slice(1, -1)),
-  );

@@ -1,11 +1,12 @@
 import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { headsOf, kvmCopyId, standingOf } from '../../copies/entry.ts';
+import { headsOf, kvmCopyId, type NamedVm, standingOf } from '../../copies/entry.ts';
 import { mustBeTheVm, resumeOnKvm } from '../../copies/gate.ts';
 import { readEntry } from '../../copies/majority.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { pathOf } from '../../linux/libvirt/definitions/disk.ts';
 import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
+import type { VmRecord } from '../../ports/hypervisor.ts';
 import { openDefinition } from '../../replicas/definition.ts';
 import { overlayOf } from '../../replicas/localDisks.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
@@ -77,18 +78,11 @@ export async function settleReplica({ host, images, replication }: Replicating, 
     disks,
     taken: { mark, isMove, resumes },
   } = held;
-  const copy = { id: kvmCopyId(mark), host: await nodeNameOf(host) };
   const vm = (await host.hypervisor.vms()).find(
     (each) => each.uuid === uuid && (each.spec.copyMark === mark || each.incoming === true),
   );
   if (vm?.incoming === true) throw replicaInUse();
-  let entry = await readEntry(host, held);
-  if (vm !== undefined && standingOf(entry, copy.id) === 'pending')
-    entry = await mustBeTheVm(host, held, copy, 'started');
-  const wasTheVm =
-    entry !== undefined &&
-    [...headsOf(entry).map((head) => head.copy), ...entry.former].some(({ id }) => id === copy.id);
-  if (wasTheVm) {
+  if (await hasBecomeTheVm(host, held, mark, vm)) {
     if (resumes === true && vm?.state === 'paused') await resumeOnKvm(host, uuid);
     if (isMove) await replication.uncover(uuid, disks);
     if (held.vmware === undefined)
@@ -96,7 +90,7 @@ export async function settleReplica({ host, images, replication }: Replicating, 
         format: 1,
         uuid,
         name,
-        copyId: copy.id,
+        copyId: kvmCopyId(mark),
         mountPoints: held.mountPoints,
         disks: disks.map(({ target, path }) => ({ target, path })),
         peer: isMove ? held.from : undefined,
@@ -104,12 +98,7 @@ export async function settleReplica({ host, images, replication }: Replicating, 
     await removeFile(images, logPathOf(held));
     return await heldReplicas.remove(host, uuid);
   }
-  if (vm !== undefined) {
-    // Minime has not let it run. If an admin has, that is an outdated copy to decide about.
-    if (vm.state === 'running') throw replicaInUse();
-    await host.hypervisor.destroy(uuid);
-    await host.hypervisor.undefine(uuid);
-  }
+  await undoDefinition(host, vm);
   for (const disk of disks) {
     if (isMove) await removeFile(images, overlayOf(disk.path));
     if (
@@ -126,6 +115,32 @@ export async function settleReplica({ host, images, replication }: Replicating, 
       !isMove &&
       (held.stamps === undefined || held.log.mustApply) && { isReady: false, base: undefined }),
   });
+}
+
+/** Decides an order that was cut off in favour of its copy, if that is `defined` here. */
+export async function hasBecomeTheVm(
+  host: Host,
+  vm: NamedVm,
+  mark: string,
+  defined: VmRecord | undefined,
+): Promise<boolean> {
+  const copy = { id: kvmCopyId(mark), host: await nodeNameOf(host) };
+  let entry = await readEntry(host, vm);
+  if (defined !== undefined && standingOf(entry, copy.id) === 'pending')
+    entry = await mustBeTheVm(host, vm, copy, 'started');
+  return (
+    entry !== undefined &&
+    [...headsOf(entry).map((head) => head.copy), ...entry.former].some(({ id }) => id === copy.id)
+  );
+}
+
+/** Removes the definition of a copy that has not become the VM. */
+export async function undoDefinition({ hypervisor }: Host, vm: VmRecord | undefined): Promise<void> {
+  if (vm === undefined) return;
+  // Minime has not let it run. If an admin has, that is an outdated copy to decide about.
+  if (vm.state === 'running') throw replicaInUse();
+  await hypervisor.destroy(vm.uuid);
+  await hypervisor.undefine(vm.uuid);
 }
 
 /** Where a VM of this host has its replica. One that has just arrived runs before `settleReplica` records that, and another peer would need a full copy. */

@@ -21,6 +21,10 @@ export interface Replication {
   findVolume(source: VmSource): Promise<VmSource>;
   /** Unix milliseconds. */
   writtenAt(path: string): Promise<number>;
+  /** Makes the time at which the file was last written outlast a power cut. */
+  keepTimeOf(path: string): Promise<void>;
+  /** Rejects unless a write to this folder reaches its storage, or that is only full. It may never return. */
+  mustTakeWrites(folder: string): Promise<void>;
   /** Removes the bitmap of a replica that is given up. */
   endTracking(vm: VmRecord, checkpoint: string): Promise<void>;
   /** From now on the VM writes to `overlayOf` its disks. Removes all tracking but that whose name has this ID. */
@@ -29,6 +33,8 @@ export interface Replication {
   coverImage(path: string): Promise<void>;
   /** Merges and removes the overlays, whether the VM runs, is off or is gone. Can be repeated from any point. */
   uncover(uuid: string, disks: readonly LocalDiskFile[]): Promise<void>;
+  /** Merges one overlay of a VM that runs, and that this host's list of VMs need not show. */
+  mergeLive(uuid: string, disk: LocalDiskFile): Promise<void>;
   /** Copies the content of an image into a new one. */
   copyImage(from: string, to: string, signal: AbortSignal): Promise<void>;
   /** Leaves only the content of an image: no base image, snapshot or bitmap. */

@@ -4,12 +4,14 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import { shortestIntervalS, wishFor } from '../../../contract/vm/replicas.ts';
 import { pause, withTimeout } from '../../../util/time.ts';
 import { MiB } from '../../../util/units.ts';
+import type { LocalDiskFile } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
 import { readSending, type SendingStatus, sendingFile } from '../../replicas/status.ts';
 import { Limiter } from '../run/limiter.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { EsxiVms } from './esxiVms.ts';
 import { KvmVms } from './kvmVms.ts';
+import { OwnDisks } from './ownDisks.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { recordedPeer } from './placing.ts';
 import { type Replicating } from './ports.ts';
@@ -31,17 +33,18 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
       await readSending(host),
     ];
     let limit: { mib: number; limiter: Limiter } | undefined;
+    const ownDisks = new OwnDisks(platform);
     const shared: Shared = {
       platform,
       signal,
       pace: async (bytes, stop) => await limit?.limiter.take(bytes, stop),
-      onChange: () => void display.show(senders.flatMap((sender) => sender.statuses)),
+      onChange: () => void display.show(senders.flatMap((sender) => sender.statuses(ownDisks))),
     };
     // Each has its own rounds and lanes, so that neither ages for the other.
     const senders: Sender[] = [
       new Sender(
         shared,
-        new KvmVms(platform),
+        new KvmVms(platform, ownDisks),
         earlier.filter(({ from }) => from === undefined),
       ),
       new Sender(
@@ -63,6 +66,8 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
     try {
       await Promise.all([
         repeat(tend),
+        // Storage that hangs may hold up the rounds, so this has its own.
+        repeat(() => ownDisks.look(senders.flatMap(({ disks }) => disks)).then(shared.onChange)),
         ...senders.map((sender) =>
           repeat(() => sender.round().catch((error: unknown) => sender.failed(error))),
         ),
@@ -94,8 +99,16 @@ class Sender {
     };
   }
 
-  get statuses(): SendingStatus[] {
-    return [...this.#earlier, ...[...this.#vms.values()].map(({ status }) => status)];
+  get disks(): LocalDiskFile[] {
+    return [...this.#vms.values()].flatMap(({ seen }) => seen?.disks ?? []);
+  }
+
+  statuses(ownDisks: OwnDisks): SendingStatus[] {
+    const present = [...this.#vms.values()].map(({ status, seen }) => ({
+      ...status,
+      diskFault: ownDisks.faultOf(seen?.disks ?? []) ?? seen?.diskFault,
+    }));
+    return [...this.#earlier, ...present];
   }
 
   async round(): Promise<void> {

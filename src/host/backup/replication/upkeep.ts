@@ -1,70 +1,161 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
 import { wishFor } from '../../../contract/vm/replicas.ts';
+import { oneAtATime } from '../../../util/queue.ts';
 import { standingOf } from '../../copies/entry.ts';
 import { knownCopies } from '../../copies/store.ts';
 import { nodeNameOf } from '../../host.ts';
+import { explained } from '../../linux/libvirt/explained.ts';
 import { disksLock, givingWay, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { type Held, heldReplicas, oldDisks, replicaSources } from '../../replicas/records.ts';
 import { isGivenUp, replicaSettings } from '../../replicas/settings.ts';
+import { type Untidy, untidyFile } from '../../replicas/status.ts';
 import { isReplaced, logTrouble, unusedMs } from '../../replicas/unneeded.ts';
+import type { StatusFile } from '../../run-files/statusFile.ts';
 import { removeOldLogs } from '../targets/replica/datastoreStore.ts';
-import { deleteReplica } from '../targets/replica/replicaFiles.ts';
+import { doubtAbout, withDoubtRecorded } from '../targets/replica/proof.ts';
+import { deleteReplica, hasFileOnItsDisk, imagePathOf } from '../targets/replica/replicaFiles.ts';
+import { localStore } from '../targets/replica/store.ts';
 import { settleDeparture } from './departure.ts';
-import { retireCopy, tendOldDisks } from './oldCopies.ts';
+import { retireCopy } from './oldCopies.ts';
+import { tendOldDisks } from './oldDisks.ts';
 import { settleReplica } from './placing.ts';
 import { type Replicating } from './ports.ts';
 
-/** Finishes what failovers and moves have left, and deletes the replicas that nobody needs. */
+/** A libvirt that restarts, or a QEMU that is still ending, is over by then. */
+const failuresToReport = 3;
+
+/** One piece of tidying up. `name` is that of its VM. */
+interface Chore {
+  key: string;
+  name: string;
+  work: () => Promise<void>;
+}
+
+/** Finishes what failovers and moves have left, checks the replicas here, and deletes those that nobody needs. */
 export class ReplicaUpkeep {
   readonly #platform: Replicating;
   readonly #signal: AbortSignal;
+  readonly #display: StatusFile<Untidy[]>;
   readonly #running = new Set<string>();
-  /** By UUID: when the other hosts were last asked whether its replica is needed. */
+  /** The chores whose last try has failed, by their keys. */
+  readonly #failed = new Map<string, Untidy & { times: number }>();
+  /** When the other hosts were last asked whether a replica or old disks are needed, by the key of that chore. */
   readonly #askedAt = new Map<string, number>();
+  /** A seed copies whole disks, so one is made at a time. */
+  readonly #inTurn = oneAtATime();
 
   constructor(platform: Replicating, signal: AbortSignal) {
     this.#platform = platform;
     this.#signal = signal;
+    this.#display = untidyFile(platform.host);
   }
 
   /** Waits for nothing: a seed may take hours. */
   look(): void {
-    const platform = this.#platform;
-    const { host } = platform;
-    const locked = (uuid: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> =>
-      givingWay(host, replicaLock(uuid), { occupied: replicaInUse(), signal: this.#signal }, work);
-    this.#once('own VMs', () => retireCopies(platform));
-    this.#once('logs', () => removeOldLogs(platform));
-    this.#once('old disks', async () => {
-      for (const { uuid, sets } of await oldDisks.all(host))
-        if (sets.some(({ isSeed, until }) => isSeed || host.clock.now() > until))
-          await locked(uuid, (signal) => tendOldDisks(platform, uuid, signal)).catch(logTrouble(host));
-    });
-    this.#once('replicas', async () => {
-      const settings = await replicaSettings(host);
-      for (const held of await heldReplicas.all(host)) {
-        const { uuid, vmware } = held;
-        const remove = async (): Promise<void> => {
-          if (isSameJson(held, await heldReplicas.read(host, uuid))) await deleteReplica(platform, held);
-        };
-        if (held.taken !== undefined)
-          this.#once(uuid, () => locked(uuid, () => settleReplica(platform, uuid)));
-        else if (
-          await (wishFor(settings, { uuid, from: vmware?.host }) === undefined
-            ? isGivenUp(host, uuid, vmware !== undefined)
-            : this.#isReplaced(held))
-        )
-          this.#once(uuid, () => locked(uuid, remove));
-      }
+    this.#once('logs', () => removeOldLogs(this.#platform));
+    this.#once('proofs', () => this.#checkImages());
+    this.#once('chores', async () => {
+      const chores = [
+        ...(await departures(this.#platform)),
+        ...(await this.#oldDisks()),
+        ...(await this.#replicas()),
+      ];
+      for (const key of this.#failed.keys())
+        if (!chores.some((chore) => chore.key === key)) this.#failed.delete(key);
+      for (const chore of chores) this.#once(chore.key, () => this.#attempt(chore));
+      const lasting = [...this.#failed.values()].filter(({ times }) => times >= failuresToReport);
+      await this.#display.show([
+        ...new Map(lasting.map(({ name, error }) => [name, { name, error }])).values(),
+      ]);
     });
   }
 
-  async #isReplaced(held: Held): Promise<boolean> {
+  async #attempt({ key, name, work }: Chore): Promise<void> {
+    try {
+      await work();
+      this.#failed.delete(key);
+    } catch (thrown) {
+      const error = toErrorInfo(explained(thrown));
+      if (!['busy', 'cancelled'].includes(error.kind))
+        this.#failed.set(key, { name, error, times: (this.#failed.get(key)?.times ?? 0) + 1 });
+      throw thrown;
+    }
+  }
+
+  /** The agent judges replicas by their records alone, since storage may hang. So their doubts must be recorded. */
+  async #checkImages(): Promise<void> {
+    const store = localStore(this.#platform);
+    const isOffered = (held: Held | undefined): held is Held =>
+      held?.isReady === true && held.taken === undefined;
+    for (const seen of (await heldReplicas.all(store.host)).filter(isOffered)) {
+      if ((await doubtAbout(store, seen)) === seen.doubt) continue;
+      await this.#locked(seen.uuid, async () => {
+        const held = await store.read(seen.uuid);
+        if (isOffered(held)) await withDoubtRecorded(store, held);
+      }).catch(logTrouble(store.host));
+    }
+  }
+
+  async #oldDisks(): Promise<Chore[]> {
     const { host } = this.#platform;
-    if (host.clock.elapsed() - (this.#askedAt.get(held.uuid) ?? Number.NEGATIVE_INFINITY) < unusedMs)
+    return (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) => {
+      const key = `old disks ${uuid}`;
+      const isDue = sets.some(
+        ({ isSeed, until, takenAs, keptBecause }) =>
+          isSeed ||
+          takenAs !== undefined ||
+          (host.clock.now() > until && (keptBecause === undefined || this.#mayAsk(key))),
+      );
+      const work = (): Promise<void> =>
+        this.#inTurn(() => this.#locked(uuid, (signal) => tendOldDisks(this.#platform, uuid, signal)));
+      return isDue ? { key, name, work } : [];
+    });
+  }
+
+  async #replicas(): Promise<Chore[]> {
+    const platform = this.#platform;
+    const { host } = platform;
+    const settings = await replicaSettings(host);
+    return (await heldReplicas.all(host)).flatMap((held) => {
+      const { uuid, name, vmware } = held;
+      const key = `replica ${uuid}`;
+      if (held.taken !== undefined)
+        return { key, name, work: () => this.#locked(uuid, () => settleReplica(platform, uuid)) };
+      const isWished = wishFor(settings, { uuid, from: vmware?.host }) !== undefined;
+      const work = async (): Promise<void> => {
+        if (
+          !(await (isWished
+            ? isReplaced(host, held, await nodeNameOf(host))
+            : isGivenUp(host, uuid, vmware !== undefined)))
+        )
+          return;
+        // Only an admin's order makes this host forget images on a disk that is not mounted.
+        if (isWished)
+          for (const disk of held.disks) await hasFileOnItsDisk(platform, imagePathOf(held, disk));
+        await this.#locked(uuid, async () => {
+          if (isSameJson(held, await heldReplicas.read(host, uuid))) await deleteReplica(platform, held);
+        });
+      };
+      return !isWished || this.#mayAsk(key) ? { key, name, work } : [];
+    });
+  }
+
+  #mayAsk(key: string): boolean {
+    const now = this.#platform.host.clock.elapsed();
+    if (!this.#failed.has(key) && now - (this.#askedAt.get(key) ?? Number.NEGATIVE_INFINITY) < unusedMs)
       return false;
-    this.#askedAt.set(held.uuid, host.clock.elapsed());
-    return await isReplaced(host, held, await nodeNameOf(host));
+    this.#askedAt.set(key, now);
+    return true;
+  }
+
+  #locked(uuid: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+    return givingWay(
+      this.#platform.host,
+      replicaLock(uuid),
+      { occupied: replicaInUse(), signal: this.#signal },
+      work,
+    );
   }
 
   #once(key: string, work: () => Promise<void>): void {
@@ -78,16 +169,20 @@ export class ReplicaUpkeep {
 
 /** Looks after the disks of replicated VMs that have left this host, or were about to. */
 export async function retireCopies(platform: Replicating): Promise<void> {
+  for (const { work } of await departures(platform)) await work().catch(logTrouble(platform.host));
+}
+
+async function departures(platform: Replicating): Promise<Chore[]> {
   const { host } = platform;
   const [record, { vms }] = await Promise.all([knownCopies(host), replicaSettings(host)]);
-  for (const { uuid, copyId, move } of await replicaSources.all(host)) {
+  return (await replicaSources.all(host)).flatMap(({ uuid, name, copyId, move }) => {
     const isOutdated = standingOf(record.get(uuid), copyId) === 'outdated';
-    if (move === undefined && !isOutdated && uuid in vms) continue;
+    if (move === undefined && !isOutdated && uuid in vms) return [];
     const work = async (): Promise<void> => {
       if (move !== undefined) await settleDeparture(platform, uuid);
       else if (!isOutdated && (await isGivenUp(host, uuid))) await replicaSources.remove(host, uuid);
       if (isOutdated) await retireCopy(platform, uuid);
     };
-    await host.exclusively(disksLock(uuid), work, 5).catch(logTrouble(host));
-  }
+    return { key: `own disks ${uuid}`, name, work: () => host.exclusively(disksLock(uuid), work, 5) };
+  });
 }

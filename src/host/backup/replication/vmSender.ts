@@ -6,6 +6,7 @@ import { hourMs, minuteMs } from '../../../util/units.ts';
 import { type NamedVm } from '../../copies/entry.ts';
 import { explained } from '../../linux/libvirt/explained.ts';
 import { disksInUse, disksLock, givingWay } from '../../replicas/locks.ts';
+import type { LocalDiskFile } from '../../replicas/records.ts';
 import { type SendingStatus } from '../../replicas/status.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { type Assigned } from './choosePeer.ts';
@@ -36,6 +37,9 @@ export interface Sighted {
   /** Its ESXi host. */
   from?: string;
   obstacle: ErrorInfo | undefined;
+  /** Only a VM on KVM has these two. `diskFault` is what the round itself has found. */
+  disks?: readonly LocalDiskFile[];
+  diskFault?: ErrorInfo | undefined;
   wish: ReplicaWish;
   run: string | undefined;
   generation: string | undefined;

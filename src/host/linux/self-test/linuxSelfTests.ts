@@ -19,6 +19,12 @@ const parent = dirname(libvirtPaths.state);
 /** For its disks and its repository. Not among the admin's images, which may be on shared storage. */
 export const folderOfTest = ({ name }: TestVm): string => join(parent, name);
 
+/** The disk of a move has the same path on both hosts. */
+export const movedDiskOfTest = (vm: TestVm): { target: string; path: string } => ({
+  target: 'vda',
+  path: join(folderOfTest(vm), 'moved.qcow2'),
+});
+
 /** Files rather than versions: a distribution's patch changes no version that libvirt reports. */
 const watched = [
   hostPaths.manifest,

@@ -53,14 +53,14 @@ async function lastRecord(host: Host, disk: DiskKey, before: RunRecord | undefin
  * Call this only when it is confirmed that no VM runs here any more. From then on, other hosts may start
  * them, as the policy says.
  */
-export async function noteAllStopped(host: Host): Promise<void> {
+export async function noteAllStopped(host: Host, replicas?: Record<string, string>): Promise<void> {
   await host.exclusively('sync', async () => {
     const disk = await ownDisk(host);
     const record = disk === undefined ? undefined : await trustedRunRecord(disk);
     if (disk === undefined || record?.shutdown === undefined) return;
     await writeRunRecord(disk, {
       ...record,
-      shutdown: { ...record.shutdown, stoppedAt: host.clock.now() },
+      shutdown: { ...record.shutdown, stoppedAt: host.clock.now(), replicas },
     }).catch((error: unknown) => unlessUnmounted(host, error));
   });
 }

@@ -75,6 +75,7 @@ export class ReplicaOutlook {
           isFenced: off && true,
           ...(found && {
             host: found.host,
+            at: off && found.moment.at,
             lossS: step * Math.ceil(lossUntil(found.moment, now, off?.at) / step),
             onKvm: !watches.some(({ reached }) => reached.known.name === found.host) || undefined,
           }),

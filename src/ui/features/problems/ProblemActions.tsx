@@ -12,6 +12,7 @@ import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { CopyRemedy } from '../copies/OtherCopies.tsx';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
+import { StartFromReplica } from '../replicas/StartFromReplica.tsx';
 import { EsxiRemedy } from '../vmware/hosts/EsxiRemedy.tsx';
 import { AcceptRisk } from './AcceptRisk.tsx';
 import { DownVms } from './DownVms.tsx';
@@ -26,6 +27,18 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
   if (cluster.id === null) return null;
   if (resume !== undefined) return <ResumeVms clusterId={cluster.id} paused={resume} />;
   if (finding.copy !== undefined) return <CopyRemedy cluster={cluster} named={finding.copy} />;
+  if (finding.stranded !== undefined)
+    return (
+      <div className="mm-finding-action">
+        <div className="mm-finding-buttons">
+          <StartFromReplica
+            clusterId={cluster.id}
+            clusterKey={cluster.key}
+            uuids={finding.stranded.map(({ uuid }) => uuid)}
+          />
+        </div>
+      </div>
+    );
   const down = finding.down ?? [];
   // A host that is out of touch reports an old state.
   const isDecidable = down.length > 0 && staleSince === null;

@@ -1,6 +1,6 @@
 import { Button, Progress } from '@patternfly/react-core';
 import { useState } from 'react';
-import { type ReplicasSection, type SentReplica } from '../../../contract/vm/replicas.ts';
+import { lossOfReplica, type ReplicasSection, type SentReplica } from '../../../contract/vm/replicas.ts';
 import { type Cluster } from '../../../health/site/clusters.ts';
 import { type VmRow } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
@@ -11,6 +11,7 @@ import { Status } from '../../components/status/Status.tsx';
 import { momentWord } from '../../components/time/moment.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { ReplicateDialog } from './ReplicateDialog.tsx';
+import { StartFromReplica } from './StartFromReplica.tsx';
 import { texts } from './texts.ts';
 import { lacksReplica, useReplicas } from './useReplicas.ts';
 
@@ -26,6 +27,11 @@ export function ReplicaPanel({ cluster, row }: { cluster: Cluster; row: VmRow })
   const close = () => setDialog(null);
   const actions = (
     <div className="mm-bar">
+      <StartFromReplica
+        clusterId={clusterId}
+        clusterKey={cluster.key}
+        uuids={sent?.diskFault ? [uuid] : []}
+      />
       <Button variant="secondary" size="sm" onClick={() => setDialog('set')}>
         {wish === undefined ? texts.replicate : texts.change}
       </Button>
@@ -46,7 +52,9 @@ export function ReplicaPanel({ cluster, row }: { cluster: Cluster; row: VmRow })
           value={Math.floor(100 * sent.copying.share)}
         />
       )}
+      {sent?.diskFault && <ErrorNotice error={sent.diskFault} />}
       {sent?.error &&
+        !sent.diskFault &&
         (sent.error.kind === 'busy' ? (
           <Status tone="waiting">{sent.error.message}</Status>
         ) : (
@@ -66,7 +74,7 @@ export function ReplicaPanel({ cluster, row }: { cluster: Cluster; row: VmRow })
           }
           close={close}
         >
-          <p>{texts.end.meaning}</p>
+          <p>{lossOfReplica(row, sections)}</p>
         </ActionDialog>
       ) : null}
     </Panel>
@@ -95,9 +103,12 @@ function OldDisksOn({
   if (sets.length === 0) return null;
   return (
     <div>
-      {sets.map(({ until, files }) => (
+      {sets.map(({ until, files, keptBecause }) => (
         <p key={until}>
-          {words.kept(host, momentWord(until, 0))} <span className="mm-code">{files.join(', ')}</span>
+          {keptBecause === undefined
+            ? words.kept(host, momentWord(until, 0))
+            : words.keptLonger(host, keptBecause)}{' '}
+          <span className="mm-code">{files.join(', ')}</span>
         </p>
       ))}
       <DialogButton text={words.button} variant="link" isInline>

@@ -1,80 +1,43 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
-import { platformAbilities } from '../../../health/site/abilities.ts';
-import { type StartableReplica, startableReplicas } from '../../../health/site/startableReplicas.ts';
+import { type StartableVm, startableVms } from '../../../health/site/startableVms.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
-import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
-import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
-import { Status } from '../../components/status/Status.tsx';
-import { useAnswer } from '../../components/useAnswer.ts';
-import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
+import { useConsole } from '../../store/ConsoleContext.tsx';
+import { StartStateDialog } from './StartStateDialog.tsx';
 import { texts } from './texts.ts';
 import { useReplicas } from './useReplicas.ts';
 
-const words = texts.start;
-
-/** A button for each of these VMs whose host is out of touch, and of which another has a replica. */
-export function StartFromReplica({
-  clusterId,
-  clusterKey,
-  uuids,
-}: {
+interface StartFromReplicaProps {
   clusterId: string;
   clusterKey: string;
+  /** These VMs are down, or have lost their disks. */
   uuids: readonly string[];
-}) {
+}
+
+/** A button for each of these VMs that is replicated, or has old disks. */
+export function StartFromReplica({ clusterId, clusterKey, uuids }: StartFromReplicaProps) {
   const sections = useReplicas(clusterKey);
-  const [chosen, setChosen] = useState<StartableReplica | null>(null);
+  const [chosen, setChosen] = useState<StartableVm | null>(null);
   const vmware = useConsole((state) => selectVmware(state)[clusterKey]);
-  const all = startableReplicas(sections, vmware);
+  const all = startableVms(sections, vmware);
   return (
     <>
       {uuids
         .flatMap((uuid) => all.find((each) => each.uuid === uuid) ?? [])
-        .map((replica) => (
-          <Button key={replica.uuid} variant="secondary" size="sm" onClick={() => setChosen(replica)}>
-            {words.button(replica.name)}
+        .map((vm) => (
+          <Button key={vm.uuid} variant="secondary" size="sm" onClick={() => setChosen(vm)}>
+            {vm.hasReplica ? texts.start.button(vm.name) : texts.start.otherButton(vm.name)}
           </Button>
         ))}
       {chosen === null ? null : (
-        <StartDialog clusterId={clusterId} replica={chosen} close={() => setChosen(null)} />
+        <StartStateDialog
+          clusterId={clusterId}
+          clusterKey={clusterKey}
+          node={chosen.node}
+          vm={chosen}
+          close={() => setChosen(null)}
+        />
       )}
     </>
-  );
-}
-
-function StartDialog({
-  clusterId,
-  replica,
-  close,
-}: {
-  clusterId: string;
-  replica: StartableReplica;
-  close: () => void;
-}) {
-  const { uuid, name, node, from, on = node } = replica;
-  const call = useCall();
-  const start = (acceptedS?: number) => call('replica.start', { clusterId, node, uuid, acceptedS });
-  const { answer, error } = useAnswer(() => start(), uuid);
-  return (
-    <ActionDialog
-      title={words.title(name, on)}
-      action={words.action}
-      isDanger
-      isDisabled={answer === null}
-      perform={() => start(answer?.lossS)}
-      close={close}
-    >
-      {error === null ? (
-        <strong role="status">{answer === null ? words.asking : words.loss(answer.lossS)}</strong>
-      ) : (
-        <ErrorNotice error={error} />
-      )}
-      {answer?.warning === undefined ? (
-        <p>{words.otherwise(from, platformAbilities(replica).dropsOldDisks)}</p>
-      ) : (
-        <Status tone="warning">{answer.warning}</Status>
-      )}
-    </ActionDialog>
   );
 }

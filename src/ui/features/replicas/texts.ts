@@ -1,4 +1,5 @@
 import { lossInWords, type ReplicaWish } from '../../../contract/vm/replicas.ts';
+import type { StartState } from '../../../contract/vm/startStates.ts';
 import { count } from '../../../util/words.ts';
 
 const these = (names: readonly string[]): string =>
@@ -36,23 +37,37 @@ export const texts = {
   end: {
     button: 'Delete replica…',
     title: (vm: string) => `Delete the replica of ${vm}?`,
-    meaning: 'The VM is not touched, but stays down if its host fails. Check that its own disks work.',
     action: 'Delete replica',
   },
   start: {
     button: (vm: string) => `Start ${vm} from its replica…`,
-    title: (vm: string, host: string) => `Start ${vm} from its replica on ${host}?`,
+    otherButton: (vm: string) => `Start ${vm} from an earlier state…`,
+    title: (vm: string) => `Start ${vm} from another state?`,
+    states: 'It can start from',
+    state: ({ lossS, note }: StartState, time: string, older: number) =>
+      [
+        `As of ${time}. It would lose up to ${lossInWords(lossS)}.`,
+        note,
+        older > 0 && `That place also has ${count(older, 'older one')}.`,
+      ]
+        .filter(Boolean)
+        .join(' '),
+    listing: 'Looking in the repositories and vaults.',
+    none: (vm: string) => `Minime finds no other state of ${vm}. Bring its host or its disks back.`,
+    toRestore: 'Go on to the restore',
     asking: 'Finding out what that would lose.',
     loss: (seconds: number) => `It loses up to ${lossInWords(seconds)} of its last writes.`,
-    otherwise: (host: string, dropsThem: boolean) =>
-      `To lose nothing, bring ${host} back instead. If it returns later, it keeps the old disks${dropsThem ? ' for a week' : ''}.`,
+    otherwise:
+      'To lose nothing, bring its host back instead. If that returns later, it keeps the disks for at least a week.',
     action: 'Accept the loss and start',
   },
   old: {
     kept: (host: string, until: string) => `${host} keeps the disks from before a failover until ${until}:`,
+    keptLonger: (host: string, why: string) =>
+      `${host} keeps the disks from before a failover, because ${why}:`,
     button: 'Give them up…',
     title: (host: string) => `Give up the old disks on ${host}?`,
-    meaning: 'Only they have the writes that a failover has lost.',
+    meaning: 'Only they have the writes that a failover has lost, and the VM can no longer start from them.',
     action: 'Give them up',
   },
 };

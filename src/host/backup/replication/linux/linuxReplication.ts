@@ -12,7 +12,8 @@ import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
 import { connectWithin } from '../../targets/remote/openWithin.ts';
 import { type ReplicaPeer, replicaCalls } from '../../targets/replica/replicaCalls.ts';
 import { type Replication } from '../ports.ts';
-import { checkpointsOf, coverImage, coverVm, uncoverVm, wholeImageMs } from './overlays.ts';
+import { keepTimeOf, mustTakeWrites } from './diskProbe.ts';
+import { checkpointsOf, coverImage, coverVm, pivot, uncoverVm, wholeImageMs } from './overlays.ts';
 import { writeMarksOf } from './writeMarks.ts';
 import { mustWriteTo } from './writtenFiles.ts';
 
@@ -25,6 +26,8 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     mustWriteTo: (uuid, disks) => mustWriteTo(virsh, uuid, disks),
     findVolume: (source) => findVolume(virsh, source),
     writtenAt: async (path) => (await stat(path)).mtimeMs,
+    keepTimeOf,
+    mustTakeWrites,
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);
       for (const { path } of localDisksOf(spec, () => false).disks)
@@ -33,6 +36,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     cover: (uuid, disks, kept) => coverVm(tools, uuid, disks, kept),
     coverImage: (path) => coverImage(runner, path),
     uncover: (uuid, disks) => uncoverVm(tools, uuid, disks),
+    mergeLive: (uuid, disk) => pivot(tools, uuid, disk),
     copyImage: async (from, to, signal) => {
       await runner.must(['qemu-img', 'convert', '-t', 'writeback', '-f', 'qcow2', '-O', 'qcow2', from, to], {
         timeoutMs: wholeImageMs,

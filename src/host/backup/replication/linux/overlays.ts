@@ -1,4 +1,4 @@
-import { chown, rm, stat } from 'node:fs/promises';
+import { chown, realpath, rm, stat } from 'node:fs/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
 import { dayMs, minuteMs } from '../../../../util/units.ts';
@@ -25,6 +25,7 @@ import { backingOptions, createImage } from '../../images/makeImage.ts';
 import { Checkpoints } from '../../sources/libvirt/checkpoints.ts';
 import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
 import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
+import { liftWriteDenial } from './appArmorProfile.ts';
 
 export const wholeImageMs = dayMs;
 
@@ -112,7 +113,7 @@ export async function uncoverVm(tools: Tools, uuid: string, disks: readonly Loca
 const covered = async (virsh: Virsh, uuid: string, { path }: LocalDiskFile): Promise<Disk | undefined> =>
   disksIn(await virsh.run(['dumpxml', uuid])).find(({ source }) => pathOf(source) === overlayOf(path));
 
-async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDiskFile): Promise<void> {
+export async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDiskFile): Promise<void> {
   await endBackupJob(virsh, host.clock, uuid);
   let isBegun = false;
   for (
@@ -127,9 +128,10 @@ async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDiskFile):
         message: `${overlayOf(disk.path)} cannot be merged into its disk.`,
         remedy: 'Check that its storage has room.',
       });
-    if (mirror === undefined)
+    if (mirror === undefined) {
+      await liftWriteDenial(uuid, await realpath(disk.path));
       await virsh.run(['blockcommit', uuid, disk.target, '--active', '--shallow'], minuteMs);
-    else if (attribute(mirror, 'ready') === 'yes')
+    } else if (attribute(mirror, 'ready') === 'yes')
       await virsh.run(['blockjob', uuid, disk.target, '--pivot'], 10 * minuteMs);
     else await host.clock.sleep(200);
     isBegun = true;

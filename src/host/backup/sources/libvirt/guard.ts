@@ -44,8 +44,8 @@ export async function mustHaveRoom(folder: string, reserve: number): Promise<voi
   if (free >= 2 * reserve) return;
   throw new MinimeError({
     kind: 'storage',
-    message: `${folder} has only ${mib(free)} MiB free, too little to back up a running VM.`,
-    cause: `What the VM overwrites during a backup is kept there, and ${mib(reserve)} MiB must stay free.`,
+    message: `${folder} has only ${mib(free)} MiB free, too little to back up or replicate a running VM.`,
+    cause: `What the VM overwrites meanwhile is kept there, and ${mib(reserve)} MiB must stay free.`,
     remedy: `Make room there, or ${useAnother}.`,
   });
 }

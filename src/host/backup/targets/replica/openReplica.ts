@@ -61,6 +61,11 @@ export class OpenReplica {
           isGuarded: isGuarded(store, held, file),
           logged: new BlockSet(),
         });
+        if (image.size !== disk.size && !held.isReady)
+          throw new MinimeError({
+            kind: 'storage',
+            message: `The image ${file} is damaged: it has another size than its disk.`,
+          });
         replica.#opened.set(file, await store.stampOf(file));
       }
       if (held.log.mustApply) await replica.#apply();

@@ -35,8 +35,8 @@ export class ReplicaReceiver {
   readonly #gone = new AbortController();
 
   #looked: Moment | undefined;
-  /** The records of idle replicas, by their passes. They are read once a minute, but the images are checked each time. */
-  #found = { since: 0, passes: new Map<string, Held>() };
+  /** The passes whose replicas could get the paths of their disks. That is looked at once a minute. */
+  #found = { since: 0, passes: new Set<string>() };
 
   readonly handlers: Handlers<typeof replicaCalls> = {
     room: async ({ uuid, paths }) => {
@@ -163,14 +163,14 @@ export class ReplicaReceiver {
   async #renew(vms: ReplicaParams<'unchanged'>['vms']): Promise<{ lacking: string[] }> {
     const { host } = this.#store;
     if (host.clock.elapsed() - this.#found.since > minuteMs)
-      this.#found = { since: host.clock.elapsed(), passes: new Map() };
+      this.#found = { since: host.clock.elapsed(), passes: new Set() };
     const moment = this.#looked;
     const renewals = await readRenewals(host, this.#from);
+    const all = await this.#store.readAll?.();
     const lacking: string[] = [];
     for (const { uuid, pass } of vms) {
-      const held = this.#found.passes.get(pass) ?? (await this.#heldAt(uuid, pass));
-      const isThere = held !== undefined && (await doubtAbout(this.#store, held)) === undefined;
-      if (isThere) this.#found.passes.set(pass, held);
+      const isThere = await this.#hasPass(uuid, pass, all);
+      if (isThere) this.#found.passes.add(pass);
       if (isThere && moment !== undefined) renewals[uuid] = { pass, moment };
       else lacking.push(uuid);
     }
@@ -178,13 +178,15 @@ export class ReplicaReceiver {
     return { lacking };
   }
 
-  async #heldAt(uuid: string, pass: string): Promise<Held | undefined> {
+  async #hasPass(uuid: string, pass: string, all: readonly Held[] | undefined): Promise<boolean> {
     const store = this.#store;
-    const held = await store.read(uuid);
-    if (held?.pass !== pass || !canStart(held) || held.from !== this.#from) return undefined;
+    const held = all?.find((each) => each.uuid === uuid) ?? (await store.read(uuid));
+    if (held?.pass !== pass || !canStart(held) || held.from !== this.#from) return false;
+    if ((await doubtAbout(store, held)) !== undefined) return false;
+    if (this.#found.passes.has(pass)) return true;
     // The pass that follows reports why a path is not free.
     const paths = await Promise.allSettled(held.disks.map(({ path }) => store.mustBeFree(path)));
-    return paths.every(({ status }) => status === 'fulfilled') ? held : undefined;
+    return paths.every(({ status }) => status === 'fulfilled');
   }
 
   #pass({ uuid }: { uuid: string }): IncomingPass {

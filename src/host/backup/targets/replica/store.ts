@@ -36,6 +36,8 @@ export interface ReplicaStore {
   name(): Promise<string>;
   /** Comes before all else that is done for a VM. */
   read(uuid: string): Promise<Held | undefined>;
+  /** A store has this if it can return all records without reading each one again. */
+  readAll?(): Promise<readonly Held[]>;
   write(held: Held): Promise<Held>;
   delete(held: Held): Promise<void>;
   fileOf(held: Held, disk: HeldDisk): string;
@@ -66,6 +68,7 @@ export function localStore(storage: ReplicaStorage): ReplicaStore {
     host,
     name: () => nodeNameOf(host),
     read: (uuid) => heldReplicas.read(host, uuid),
+    readAll: () => heldReplicas.all(host),
     write: (held) => heldReplicas.write(host, held),
     delete: (held) => deleteReplica(storage, held),
     fileOf: imagePathOf,

@@ -57,7 +57,7 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryV
     <StartFromReplica
       clusterId={clusterId}
       clusterKey={key}
-      uuids={row.views.running || (row.kvm && !row.kvm.left) ? [] : [row.uuid]}
+      uuids={row.views.running || (row.kvm && !row.kvm.left && !row.views.down) ? [] : [row.uuid]}
     />
   );
   if (row.views.down)

@@ -1,7 +1,12 @@
 import { Checkbox } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { folderSchema } from '../../../../contract/folder.ts';
-import { noReplicas, shortestVmwareIntervalS, type VmwareWish } from '../../../../contract/vm/replicas.ts';
+import {
+  lossOfReplica,
+  noReplicas,
+  shortestVmwareIntervalS,
+  type VmwareWish,
+} from '../../../../contract/vm/replicas.ts';
 import { siteHostOf } from '../../../../health/site/vmware.ts';
 import { whyNoPeer } from '../../../../planner/vmware/replicaPeers.ts';
 import { type VmwareVmDialogProps } from '../../../components/dialogs/dialogProps.ts';
@@ -20,7 +25,8 @@ import { toKvm, replica as words } from '../texts/failover.ts';
 /** Gives a VM on a local datastore a replica, on another ESXi host or on a Linux host. */
 export function ReplicaDialog({ cluster, clusterId, vmware, vm, close }: VmwareVmDialogProps) {
   const [call, id] = [useCall(), useId()];
-  const settings = useReplicas(cluster.key)[0]?.settings ?? noReplicas;
+  const sections = useReplicas(cluster.key);
+  const settings = sections[0]?.settings ?? noReplicas;
   const before = settings.vmware?.[vm.uuid];
   const [all, linux] = [vmware.hosts.map(siteHostOf), cluster.hosts.map(({ name }) => name)];
   const esxi = all.flatMap((host) =>
@@ -70,7 +76,7 @@ export function ReplicaDialog({ cluster, clusterId, vmware, vm, close }: VmwareV
       {isOn ? (
         <div className="mm-esxi-fields">{fields}</div>
       ) : (
-        <Status tone="warning">{texts.end.meaning}</Status>
+        <Status tone="warning">{lossOfReplica(vm, sections)}</Status>
       )}
       {isOn && vm.findings.some((finding) => finding.id === 'vmware-vm-untracked') ? (
         <Status tone="warning">{words.untracked}</Status>

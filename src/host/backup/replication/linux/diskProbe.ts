@@ -1,0 +1,34 @@
+import { join } from 'node:path';
+import { open, rm } from '../../../util/files.ts';
+
+/** Storage that is only full still has its data, and the VMs on it go on once there is room. */
+const noFault: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
+
+/** See `Replication.mustTakeWrites`. */
+export async function mustTakeWrites(folder: string): Promise<void> {
+  const path = join(folder, '.minime-probe');
+  try {
+    await rm(path, { force: true });
+    const file = await open(path, 'wx', 0o600);
+    try {
+      // Without a name, it is in no listing of a storage pool, and gone if this process dies.
+      await rm(path);
+      await file.writeFile(Buffer.alloc(4096, 1));
+      await file.datasync();
+    } finally {
+      await file.close();
+    }
+  } catch (error) {
+    if (!noFault.has((error as NodeJS.ErrnoException).code)) throw error;
+  }
+}
+
+/** See `Replication.keepTimeOf`. */
+export async function keepTimeOf(path: string): Promise<void> {
+  const file = await open(path, 'r');
+  try {
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+}

@@ -1,0 +1,167 @@
+import { posix } from 'node:path';
+import type { BackupWorkParams } from '../../../contract/backups/backupWork.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { kvmCopyId } from '../../copies/entry.ts';
+import { locateCopies } from '../../copies/locate.ts';
+import { pollReplicas } from '../../copies/poll.ts';
+import { knownCopies } from '../../copies/store.ts';
+import type { Host } from '../../host.ts';
+import { replicaInUse } from '../../replicas/locks.ts';
+import {
+  heldReplicas,
+  type OldDisks,
+  type OldSet,
+  oldDisks,
+  replicaSources,
+} from '../../replicas/records.ts';
+import { isReplicated } from '../../replicas/settings.ts';
+import {
+  deleteReplica,
+  hasFile,
+  hasFileOnItsDisk,
+  hasRoomForSeed,
+  moveFile,
+  mustBeFreePath,
+  removeFile,
+} from '../targets/replica/replicaFiles.ts';
+import { adoptImages } from './oldCopies.ts';
+import { hasBecomeTheVm, undoDefinition } from './placing.ts';
+import type { Replicating } from './ports.ts';
+
+/* What becomes of disks that were set aside: a seed, the VM again, or nothing. The caller holds `replicaLock`. */
+
+const writeSets = (host: Host, old: OldDisks, sets: OldSet[]): Promise<unknown> =>
+  sets.length === 0 ? oldDisks.remove(host, old.uuid) : oldDisks.write(host, { ...old, sets });
+
+/** Seeds a replica from old disks, and deletes those whose time is over. */
+export async function tendOldDisks(platform: Replicating, uuid: string, signal: AbortSignal): Promise<void> {
+  const { host, images, replication } = platform;
+  await settleOldDisks(platform, uuid);
+  const old = await oldDisks.read(host, uuid);
+  if (old === undefined) return;
+  const isLeaving = (await replicaSources.read(host, uuid)) !== undefined;
+  const hasReplica = (await heldReplicas.read(host, uuid))?.isReady === true;
+  const sets: OldSet[] = [];
+  for (const set of old.sets) {
+    const isDue = host.clock.now() > set.until;
+    const keptBecause = isDue ? await whyKept(host, uuid, set) : undefined;
+    const isOver = isDue && keptBecause === undefined;
+    // An admin may have deleted one, to make room.
+    const areThere = await Promise.all(set.disks.map(({ file }) => hasFileOnItsDisk(platform, file)));
+    if (set.isSeed && !hasReplica && (await isReplicated(host, uuid))) {
+      if (isLeaving || !(isOver || (await hasRoomForSeed(platform, set)))) return;
+      await adoptImages(
+        platform,
+        old,
+        set.disks.filter((_, index) => areThere[index]),
+        async ({ file }, to) => {
+          await removeFile(images, to);
+          await (isOver
+            ? replication.strip(file).then(() => moveFile(images, file, to))
+            : replication.copyImage(file, to, signal));
+        },
+      ).catch((error: unknown) => {
+        signal.throwIfAborted();
+        host.log.warn({ error, vm: old.name }, 'cannot seed a replica from the old disks; all of it is sent');
+      });
+    }
+    if (!isOver) sets.push({ ...set, isSeed: false, keptBecause });
+    else for (const { file } of set.disks) await removeFile(images, file);
+  }
+  await writeSets(host, old, sets);
+}
+
+/** Says why disks stay beyond their date, in words that follow "because". The date 0 is an admin's order. */
+async function whyKept(host: Host, uuid: string, set: OldSet): Promise<string | undefined> {
+  if (await areInUse(host, set)) return 'a VM has them attached';
+  if (set.until === 0) return undefined;
+  if (set.state?.hasSnapshots === true) return 'only they have the snapshots of the VM';
+  return (await hasNewerState(host, uuid)) ? undefined : 'no newer state of the VM is known to be safe';
+}
+
+async function hasNewerState(host: Host, uuid: string): Promise<boolean> {
+  if (await isReplicated(host, uuid))
+    return [...(await pollReplicas(host)).answers.values()]
+      .flatMap(({ sent }) => sent)
+      .some((each) => each.uuid === uuid && each.lossS !== undefined && each.diskFault === undefined);
+  const { id } = (await knownCopies(host)).get(uuid)?.current?.copy ?? {};
+  return (await locateCopies(host, uuid)).copies.some((copy) => copy.id === id);
+}
+
+/** An admin may have attached them to get the lost writes. */
+async function areInUse({ hypervisor }: Host, { disks }: OldSet): Promise<boolean> {
+  const attached = JSON.stringify((await hypervisor.vms()).map(({ spec }) => spec.disks));
+  return disks.some(({ file }) => attached.includes(JSON.stringify(posix.basename(file)).slice(1, -1)));
+}
+
+/** Gives old disks their paths back. `settleOldDisks` completes or undoes that. */
+export async function placeOldDisks(
+  platform: Replicating,
+  { vm: uuid, id, mark }: BackupWorkParams<'place-old-disks'>,
+): Promise<void> {
+  const { host, images } = platform;
+  const old = await oldDisks.read(host, uuid);
+  const set = old?.sets.find(({ state }) => state?.id === id);
+  if (old === undefined || set === undefined) throw replicaInUse();
+  if (await areInUse(host, set))
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `A VM has the old disks of ${old.name} attached.`,
+      remedy: 'Detach them first.',
+    });
+  for (const { path, file } of set.disks) {
+    if (!(await hasFileOnItsDisk(platform, file)))
+      throw new MinimeError({
+        kind: 'not-found',
+        message: `The old disk ${file} is gone.`,
+        remedy: 'Choose another state.',
+      });
+    await mustBeFreePath(platform, path);
+  }
+  await writeSets(
+    host,
+    old,
+    old.sets.map((each) => (each === set ? { ...set, takenAs: mark } : each)),
+  );
+  for (const { path, file } of set.disks) await moveFile(images, file, path);
+}
+
+/** However far their order has come: either the VM has these disks, or they are set aside again. */
+export async function settleOldDisks(platform: Replicating, uuid: string): Promise<void> {
+  const { host, images } = platform;
+  const old = await oldDisks.read(host, uuid);
+  const set = old?.sets.find(({ takenAs }) => takenAs !== undefined);
+  if (old === undefined || set?.takenAs === undefined) return;
+  const vm = (await host.hypervisor.vms()).find(
+    (each) => each.uuid === uuid && each.spec.copyMark === set.takenAs,
+  );
+  if (await hasBecomeTheVm(host, old, set.takenAs, vm)) {
+    const { name, mountPoints } = old;
+    const disks = set.disks.map(({ target, path }) => ({ target, path }));
+    await replicaSources.write(host, {
+      format: 1,
+      uuid,
+      name,
+      copyId: kvmCopyId(set.takenAs),
+      disks,
+      mountPoints,
+    });
+    const held = await heldReplicas.read(host, uuid);
+    if (held?.isReady === false) await deleteReplica(platform, held);
+    await writeSets(
+      host,
+      old,
+      old.sets.flatMap((each) => (each === set ? [] : { ...each, isSeed: false })),
+    );
+    return;
+  }
+  await undoDefinition(host, vm);
+  for (const { path, file } of set.disks)
+    if (!(await hasFile(images, file)) && (await hasFileOnItsDisk(platform, path)))
+      await moveFile(images, path, file);
+  await writeSets(
+    host,
+    old,
+    old.sets.map((each) => ({ ...each, takenAs: undefined })),
+  );
+}

@@ -1,0 +1,114 @@
+import { posix } from 'node:path';
+import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
+import { isOff } from '../../../contract/vm/vm.ts';
+import { withTimeout } from '../../../util/time.ts';
+import { kvmCopyId } from '../../copies/entry.ts';
+import { utcTime } from '../../copies/words.ts';
+import { nodeNameOf } from '../../host.ts';
+import type { VmRecord } from '../../ports/hypervisor.ts';
+import { localDisksOf } from '../../replicas/localDisks.ts';
+import { type LocalDiskFile, replicaSources } from '../../replicas/records.ts';
+import { hasFileOnItsDisk } from '../targets/replica/replicaFiles.ts';
+import type { Replicating } from './ports.ts';
+
+/* Whether the disks of this host's replicated VMs are still there, still work, and are still the same. */
+
+/** With the next look of the agent, these two add up to less than a minute. */
+const lookEveryMs = 15_000;
+const answerMs = 25_000;
+/** A faithful copy of a file may keep its time only to the second. */
+const roundingMs = 2000;
+
+/** QEMU passes most errors on to the guest, so libvirt calls a VM on a dead disk running. Only a write of our own tells. */
+export class OwnDisks {
+  readonly #platform: Replicating;
+  /** The faults by the paths of the disks. */
+  #faults = new Map<string, ErrorInfo>();
+  /** The checks that have not returned, by their folders. Each one on storage that hangs keeps a thread. */
+  readonly #pending = new Map<string, Promise<string[]>>();
+  #lookedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(platform: Replicating) {
+    this.#platform = platform;
+  }
+
+  faultOf(disks: readonly LocalDiskFile[]): ErrorInfo | undefined {
+    return disks.flatMap(({ path }) => this.#faults.get(path) ?? [])[0];
+  }
+
+  /** `disks` are those of all replicated VMs. */
+  async look(disks: readonly LocalDiskFile[]): Promise<void> {
+    const { clock } = this.#platform.host;
+    if (clock.elapsed() - this.#lookedAt < lookEveryMs && this.#faults.size === 0) return;
+    this.#lookedAt = clock.elapsed();
+    const paths = disks.map(({ path }) => path);
+    const folders = [...new Set(paths.map((path) => posix.dirname(path)))];
+    const inFolder = (folder: string): string[] => paths.filter((path) => posix.dirname(path) === folder);
+    this.#faults = new Map(
+      (await Promise.all(folders.map((each) => this.#faultsIn(each, inFolder(each))))).flat(),
+    );
+  }
+
+  /** A file that is gone is `not-found`, and storage that fails is `storage`. */
+  async #faultsIn(folder: string, paths: readonly string[]): Promise<[string, ErrorInfo][]> {
+    const { host } = this.#platform;
+    const self = await nodeNameOf(host);
+    const check =
+      this.#pending.get(folder) ?? this.#missingIn(folder, paths).finally(() => this.#pending.delete(folder));
+    this.#pending.set(folder, check);
+    try {
+      return (await withTimeout(check, answerMs, { clock: host.clock })).map((path) => [
+        path,
+        diskIsGone(self, path),
+      ]);
+    } catch (error) {
+      const { kind, message } = toErrorInfo(error);
+      const fault: ErrorInfo = {
+        kind: 'storage',
+        host: self,
+        message: `${self} cannot write to ${folder}.`,
+        cause: kind === 'timeout' ? `That storage has not answered for ${answerMs / 1000} s.` : message,
+        remedy: 'If that storage cannot be repaired or mounted, start the VM from its replica.',
+      };
+      return paths.map((path) => [path, fault]);
+    }
+  }
+
+  async #missingIn(folder: string, paths: readonly string[]): Promise<string[]> {
+    const missing: string[] = [];
+    for (const path of paths) if (!(await hasFileOnItsDisk(this.#platform, path))) missing.push(path);
+    if (missing.length < paths.length) await this.#platform.replication.mustTakeWrites(folder);
+    return missing;
+  }
+}
+
+export const diskIsGone = (self: string, path: string): ErrorInfo => ({
+  kind: 'not-found',
+  host: self,
+  message: `${self} cannot find its disk ${path}.`,
+  remedy: 'If that is lost, start the VM from its replica. If you no longer need the VM, undefine it.',
+});
+
+/** Finds a disk of a VM that is off which has returned in an older state. Its next pass would overwrite a newer replica. */
+export async function olderDisk(
+  { host, replication }: Replicating,
+  { uuid, spec, state }: VmRecord,
+): Promise<ErrorInfo | undefined> {
+  const source = isOff(state) ? await replicaSources.read(host, uuid) : undefined;
+  if (source?.copyId !== kvmCopyId(spec.copyMark)) return undefined;
+  for (const { path } of localDisksOf(spec, () => false).disks) {
+    const recorded = source.writtenAt?.[path] ?? 0;
+    // A disk that is missing or broken has its own error.
+    const found = await replication.writtenAt(path).catch(() => recorded);
+    if (found < recorded - roundingMs)
+      return {
+        kind: 'storage',
+        host: await nodeNameOf(host),
+        message: `Its disk ${path} is older than its replica.`,
+        cause: `It was last written at ${utcTime(found)}, but the VM wrote to it at ${utcTime(recorded)}.`,
+        remedy:
+          'Start the VM from its replica. If you have set that file back on purpose, run "touch" on it.',
+      };
+  }
+  return undefined;
+}

@@ -1,0 +1,171 @@
+import { rmSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { lossOfReplica } from '../../src/contract/vm/replicas.ts';
+import { setStartFault } from '../../src/embedded/breakage.ts';
+import { dataDiskOf } from '../../src/embedded/testing/dataDisks.ts';
+import {
+  failOver,
+  replicasOf,
+  running,
+  statesOf,
+  uuid,
+  withReplica,
+  writeAndSend,
+} from './run/replicatedSite.ts';
+
+const start = (site, host, oldDisks?) =>
+  site.order(host, 'replica.start', { uuid, oldDisks, acceptedS: 9999 });
+const backUp = async (site) =>
+  await site.task(
+    'n3',
+    await site.ask('n3', { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Main' }),
+  );
+const listed = async (site, host) =>
+  (await statesOf(site, host)).map(({ kind, place }) => `${kind} ${place}`);
+const problem = async (site, id) => (await site.problems()).find((each) => each.id === id);
+
+/** web has failed over to n1 without its second write, and has written a third there. n3 is back. */
+async function failOverAndReturn(site) {
+  site.write('web');
+  await failOver(site);
+  site.write('web');
+  site.cluster.powerOn('n3');
+  await site.wait(70);
+}
+
+it('after a second failure, the old disks of the returned host are listed, and start', () =>
+  withReplica(async (site) => {
+    await backUp(site);
+    site.cluster.host('n3').isFull = true;
+    await failOverAndReturn(site);
+    expect(await failOver(site, 'n1')).toEqual([]);
+    expect(await listed(site, 'n3')).toEqual(['old-disks n3', 'restore-point Main']);
+    const [{ id, lossS }] = await statesOf(site, 'n3');
+    expect(lossS).toBeGreaterThanOrEqual(160);
+    await start(site, 'n3', id);
+    site.cluster.powerOn('n1');
+    await site.wait(90);
+    expect(running(site)).toEqual([['n3', [1, 2]]]);
+    expect(await listed(site, 'n3')).toEqual(['replica n1', 'old-disks n1', 'restore-point Main']);
+    expect(await problem(site, 'vms-stay-down')).toBeUndefined();
+  }));
+
+it('if the chosen state fails to start, the others are still there', () =>
+  withReplica(async (site) => {
+    await failOverAndReturn(site);
+    setStartFault(site.cluster, 'web', 'n3', { kind: 'fails' });
+    await failOver(site, 'n1');
+    const [{ id }] = await statesOf(site, 'n3');
+    await expect(start(site, 'n3', id)).rejects.toThrow('does not start');
+    await site.wait(20);
+    setStartFault(site.cluster, 'web', 'n3', undefined);
+    const [former] = await statesOf(site, 'n3');
+    await start(site, 'n3', former.id);
+    await site.wait(20);
+    expect([running(site), await listed(site, 'n3')]).toEqual([[['n3', [1, 3]]], ['old-disks n3']]);
+  }));
+
+it('a roll-back that fails to start does not replace the replica, which undoes it', () =>
+  withReplica(async (site) => {
+    await backUp(site);
+    await writeAndSend(site);
+    setStartFault(site.cluster, 'web', 'n3', { kind: 'fails' });
+    const to = { kind: 'in-place', start: 'when-complete' };
+    const request = {
+      kind: 'restore',
+      vm: { uuid, name: 'web' },
+      repository: 'Main',
+      point: site.points('web')[0].name,
+      to,
+    };
+    await site.task('n3', await site.ask('n3', request));
+    await site.wait(60);
+    expect(running(site)).toEqual([]);
+    expect((await site.order('n1', 'replica.start', { uuid })).warning).toContain('This undoes the last');
+    await start(site, 'n1');
+    expect(running(site)).toEqual([['n1', [1, 2]]]);
+  }));
+
+it.each(['dead', 'read-only'])(
+  'a living host whose disk is %s says so within a minute, and hands its VM over',
+  (fault) =>
+    withReplica(async (site) => {
+      const { boot } = site.cluster.host('n3');
+      await expect(start(site, 'n1')).rejects.toThrow('web runs on n3');
+      dataDiskOf(site.cluster, 'n3').fault = fault;
+      await site.wait(45);
+      expect(await problem(site, 'vm-disk-failed')).toMatchObject({
+        severity: 'error',
+        stranded: [{ uuid }],
+      });
+      expect(site.mails.join()).toContain('The storage of web on n3 has failed.');
+      await expect(site.order('n1', 'replica.set', { vms: { [uuid]: null } })).rejects.toThrow(
+        'all that is left',
+      );
+      expect((await site.order('n1', 'replica.start', { uuid })).warning).toContain('n3 forces web off');
+      expect(running(site)).toEqual([['n3', [1]]]);
+      await start(site, 'n1');
+      expect([running(site), site.cluster.host('n3').boot === boot]).toEqual([[['n1', [1]]], true]);
+
+      await site.wait(60);
+      expect((await problem(site, 'replica-untidy')).cause).toMatch(/EIO|EROFS/);
+      dataDiskOf(site.cluster, 'n3').fault = undefined;
+      await site.wait(40);
+      await writeAndSend(site);
+      expect((await site.problems()).filter(({ severity }) => severity === 'error')).toEqual([]);
+      expect(await failOver(site, 'n1')).toEqual([['n3', [1, 2]]]);
+    }),
+);
+
+it('a VM that its host cannot stop does not start a second time', () =>
+  withReplica(async (site) => {
+    dataDiskOf(site.cluster, 'n3').fault = 'dead';
+    site.cluster.host('n3').boot.instances.get(uuid).undying = true;
+    await site.wait(30);
+    await expect(start(site, 'n1')).rejects.toThrow('cannot stop web');
+    expect([site.runsOn('web'), await failOver(site)]).toEqual([['n3'], [['n1', [1]]]]);
+  }));
+
+it('the replica of a VM that a living host no longer has is called all that is left, and starts', () =>
+  withReplica(async (site) => {
+    const words = async () =>
+      lossOfReplica({ uuid, name: 'web' }, [await replicasOf(site, 'n1'), await replicasOf(site, 'n3')]);
+    expect(await words()).toContain('is not touched');
+    await site.order('n3', 'vm.power', { uuids: [uuid], action: 'force-off' });
+    await site.outcome(site.host('n3').hypervisor.undefine(uuid));
+    rmSync(site.cluster.at(site.cluster.guests.copiesOf(uuid)[0].disk, 'n3'));
+    await site.wait(30);
+    expect(await words()).toContain('all that is left');
+    await site.order('n1', 'maintenance.enter', {});
+    await expect(start(site, 'n1')).rejects.toThrow('in maintenance');
+    await site.order('n1', 'maintenance.leave', { bringHome: false });
+    await start(site, 'n1');
+    expect(running(site)).toEqual([['n1', [1]]]);
+  }));
+
+it.each([
+  ['its last pass takes minutes', (site) => Object.assign(site.cluster.host('n3'), { isSlow: true })],
+  [
+    'its replica has to be compared first',
+    (site) => {
+      rmSync(site.cluster.at('/var/lib/libvirt/images/.minime-replicas', 'n1'), { recursive: true });
+      site.cluster.host('n3').isSlow = true;
+      return site.wait(25);
+    },
+  ],
+  [
+    'it has snapshots',
+    (site) =>
+      Object.assign(site.cluster.host('n3').domains.get(uuid).content, {
+        snapshots: [{ kind: 'snapshot', name: 'before', xml: '<domainsnapshot/>', current: true }],
+      }),
+  ],
+])('a clean shutdown leaves no VM down, and loses no write, although %s', (_what, prepare) =>
+  withReplica(async (site) => {
+    await prepare(site);
+    site.write('web');
+    void site.cluster.shutDown('n3');
+    await site.wait(400, () => site.starts.at(-1).host === 'n1');
+    expect(running(site)).toEqual([['n1', [1, 2]]]);
+  }),
+);
