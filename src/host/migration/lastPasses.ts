@@ -4,8 +4,8 @@ import { readSending, type SendingStatus } from '../replicas/status.ts';
 import { onlineMembers } from '../survey/members.ts';
 
 const lookEveryMs = 1000;
-/** A pass that keeps failing gets this long. */
-const failingMs = minuteMs;
+/** These take about a minute. The stop of a VM ends the pass that was under way, so one failure says nothing. */
+const mostFailures = 6;
 /** A pass shows no progress while its receiver applies a large log, or while a move that was cut off is undone. */
 const stalledMs = 5 * minuteMs;
 
@@ -18,7 +18,7 @@ export async function untilLastPasses(host: Host, end: number): Promise<Record<s
   const stoppedAt = clock.now();
   const isWhole = ({ at = 0 }: SendingStatus): boolean => at >= stoppedAt;
   let progress = { mark: '', at: clock.elapsed() };
-  const failingSince = new Map<string, number>();
+  const failedBefore = new Map<string, number>();
   for (; ; await clock.sleep(lookEveryMs)) {
     const now = clock.elapsed();
     const all = (await readSending(host)).filter(({ from }) => from === undefined);
@@ -27,10 +27,11 @@ export async function untilLastPasses(host: Host, end: number): Promise<Record<s
     if (mark !== progress.mark) progress = { mark, at: now };
     // Without its engine, this host cannot record its shutdown, so no other would start the VMs.
     const online = behind.length === 0 ? [] : await onlineMembers(engine).catch((): string[] => []);
-    const awaited = behind.filter(({ uuid, peer, copying, error }) => {
-      if ((error?.kind ?? 'busy') === 'busy' || !failingSince.has(uuid)) failingSince.set(uuid, now);
+    const awaited = behind.filter(({ uuid, peer, copying, failures = 0 }) => {
+      const before = Math.min(failedBefore.get(uuid) ?? failures, failures);
+      failedBefore.set(uuid, before);
       const hasPeer = online.some((name) => name === peer || name === copying?.to);
-      return hasPeer && now - (failingSince.get(uuid) ?? now) < failingMs;
+      return hasPeer && failures - before < mostFailures;
     });
     if (awaited.length === 0 || now >= end || now - progress.at > stalledMs)
       return Object.fromEntries(all.filter(isWhole).map(({ uuid, peer = '' }) => [uuid, peer]));

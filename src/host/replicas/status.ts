@@ -23,8 +23,12 @@ import { judgeReplicas, replicasRunPath } from './loss.ts';
 import { oldDisks, replicasFolder } from './records.ts';
 import { replicaSettings } from './settings.ts';
 
-/** `at`: the replica has all that was written before. */
-const statusSchema = z.array(sentReplicaSchema.omit({ lossS: true }).extend({ at: z.number().optional() }));
+/** `at`: the replica has all that was written before. `failures` counts the passes that have failed in a row. */
+const statusSchema = z.array(
+  sentReplicaSchema
+    .omit({ lossS: true })
+    .extend({ at: z.number().optional(), failures: z.number().optional() }),
+);
 export type SendingStatus = z.infer<typeof statusSchema>[number];
 
 export const sendingFile = (host: Host): StatusFile<SendingStatus[]> =>
@@ -59,7 +63,7 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
   return {
     host: self,
     settings: await replicaSettings(host),
-    sent: (await readSending(host)).map(({ at: _at, ...sent }) => sent),
+    sent: (await readSending(host)).map(({ at: _at, failures: _failures, ...sent }) => sent),
     held: await judgeReplicas(host),
     onEsxi: Object.fromEntries((await replicatedOnEsxi(host)).map(({ uuid, replica }) => [uuid, replica])),
     old: (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) =>

@@ -144,11 +144,11 @@ export class Judge {
         text: `The move of ${move.name}: ${move.stuck?.message}`,
       };
     for (const { name, dataDisk } of this.scene.site.cluster.hosts.values())
-      if (dataDisk?.writtenBelow.includes('.minime-replicas') === true)
+      if (dataDisk !== undefined && dataDisk.writtenBelow.length > 0)
         return {
           rule: 'written-below-mount-point',
-          how: 'replica',
-          text: `${name} has a replica on its system disk.`,
+          how: 'data disk',
+          text: `${name} has ${dataDisk.writtenBelow.join(', ')} on its system disk.`,
         };
     const needed: Excuse[] = [];
     const objection = this.vms

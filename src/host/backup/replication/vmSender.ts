@@ -177,6 +177,7 @@ export class VmSender {
     if (error !== undefined && error.kind !== 'busy' && error.message !== this.status.error?.message)
       host.log.warn({ error: new MinimeError(error), vm: seen.vm.name }, 'cannot renew a replica');
     this.status.error = error;
+    if (error?.kind !== 'busy') this.status.failures = error && (this.status.failures ?? 0) + 1;
     this.status.isRenewed = (error !== undefined && this.#renewedAt >= began) || undefined;
     if (error === undefined) this.#failingSince = undefined;
     else if (error.kind !== 'busy') this.#failingSince ??= host.clock.elapsed();

@@ -5,6 +5,7 @@ import { type OfferedObject } from '../../../../contract/backups/site.ts';
 import { mustAcceptVms } from '../../../copies/gate.ts';
 import { clusterHosts, type Host } from '../../../host.ts';
 import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
+import { mustBeMounted } from '../../../replicas/mountPoints.ts';
 import { readdir } from '../../../util/files.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
@@ -50,6 +51,9 @@ export async function restore(
     : to.kind === 'new-vm'
       ? planNewVm(host, source, { into: to.folder, name: to.name }, options)
       : planReplacement(host, source, to.folder, { ...options, preview }));
+  // The disk that is mounted later would hide those of the VM. In a preview, a pool may yet bring it.
+  if (to.kind !== 'images' && !(preview && lacking.some(({ kind }) => kind === 'pool')))
+    for (const { path } of result.disks) await mustBeMounted(host, path);
   if (!preview) await carryOut();
   return {
     ...result,
