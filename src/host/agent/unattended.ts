@@ -1,9 +1,11 @@
 import { hostDocuments } from '../../contract/cluster/documents.ts';
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import type { NamedVm } from '../copies/entry.ts';
 import { missingVms } from '../copies/vmLists.ts';
 import type { Host } from '../host.ts';
 import { WaitNotifier } from '../kvm/recovery/read/waits.ts';
+import { notSeenRunning } from '../kvm/recovery/round/allClear.ts';
 import type { Message } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { copyChannels } from '../notify/settings.ts';
@@ -33,16 +35,19 @@ export class UnattendedNotifier {
   readonly #unfenced: WaitNotifier;
   #lastNotCopied = '';
   #isInService = true;
-  /** True if the admins were notified while the cluster could not note that, and not yet that the VMs run. */
-  #toldAlone = false;
+  /** Set if the admins were notified while the cluster could not note that: the VMs that were named, by UUID. */
+  #toldAlone: Map<string, NamedVm> | undefined;
 
   /** `failures`: by home, why its failover or rejoin keeps failing here. */
   constructor(host: Host, self: string, failures: () => ReadonlyMap<string, ErrorInfo>) {
     this.#failures = failures;
     this.#host = host;
     this.#self = self;
-    const notify = (message: Message): void => {
-      if (!this.#isInService) this.#toldAlone = true;
+    const notify = (message: Message, named: readonly NamedVm[]): void => {
+      if (!this.#isInService) {
+        this.#toldAlone ??= new Map();
+        for (const vm of named) this.#toldAlone.set(vm.uuid, vm);
+      }
       notifyInBackground(host, message);
     };
     const { clock, engine, log } = host;
@@ -68,14 +73,23 @@ export class UnattendedNotifier {
       await this.#standIn.reconcile(await this.#untold(unmountedDisks(state)));
       await this.#unfenced.reconcile(unfencedHosts(state, this.#self, host.clock.now()));
       if (hasEngine) await copyChannels(host).catch((error: unknown) => this.#notCopied(error));
-      if (!this.#isInService || !this.#toldAlone) return false;
-      this.#toldAlone = false;
-      await raiseAlarm(host, this.#self);
+      const named = this.#toldAlone;
+      if (!this.#isInService || named === undefined || (await this.#awaitsVmsElsewhere(named))) return false;
+      this.#toldAlone = undefined;
+      await raiseAlarm(host, this.#self, [...named.values()]);
       return true;
     } catch (error) {
       host.log.warn({ error }, 'cannot check that a host looks after every VM');
       return false;
     }
+  }
+
+  /** A rejoin waits only for this host's own VMs, and would give the all-clear before the others run. */
+  async #awaitsVmsElsewhere(named: ReadonlyMap<string, NamedVm>): Promise<boolean> {
+    const wanted = (await missingVms(this.#host)).filter(
+      ({ uuid, host }) => named.has(uuid) && host !== this.#self,
+    );
+    return (await notSeenRunning(this.#host, wanted, [this.#self])).length > 0;
   }
 
   async #problems(state: EngineState, hasEngine: boolean): Promise<Finding[]> {

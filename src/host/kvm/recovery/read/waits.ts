@@ -1,12 +1,15 @@
 import type { Finding } from '../../../../contract/finding.ts';
-import { waitsMessage, withMissingVms } from '../../../notify/message.ts';
+import type { NamedVm } from '../../../copies/entry.ts';
+import { type Message, waitsMessage, withMissingVms } from '../../../notify/message.ts';
 import { raiseAlarm } from '../../../recovery/alarm.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 
 /** What the cluster engine or a booting host will soon resolve by itself is not worth waking an admin. */
 const patienceMs = 15_000;
 
-type World = Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'notify' | 'missingVms'>;
+interface World extends Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'missingVms'> {
+  notify(message: Message, named: readonly NamedVm[]): void;
+}
 
 interface Wait {
   since: number;
@@ -60,7 +63,7 @@ export class WaitNotifier {
     }
     wait.named = new Set(missing);
     wait.newsSince = undefined;
-    this.#world.notify(withMissingVms(waitsMessage(title, cause, remedy), vms));
+    this.#world.notify(withMissingVms(waitsMessage(title, cause, remedy), vms), vms);
     if (host !== undefined)
       void raiseAlarm(
         this.#world,
