@@ -45,6 +45,10 @@ export class HostWatch {
     this.#ended = this.#run();
   }
 
+  get lastRunning(): string[] {
+    return this.#stopped.lastRunning;
+  }
+
   /** Undefined unless it answers now. */
   get live(): VmwareState | undefined {
     return this.isAsked && this.silent === undefined ? this.state : undefined;

@@ -25,6 +25,11 @@ export class StoppedVms {
     this.#reached = reached;
   }
 
+  /** The names of the VMs that were last seen running, also of those whose files the host could no longer read. */
+  get lastRunning(): string[] {
+    return [...this.#ran.values()].flatMap(({ name, offAt }) => (offAt === undefined ? name : []));
+  }
+
   /** Takes each state of the host, beginning with the last one that an earlier keeper saw. */
   notice({ vms, bootedAt }: VmwareState): void {
     const { known, host } = this.#reached;

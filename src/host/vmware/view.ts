@@ -21,6 +21,7 @@ type Watched = Pick<
   | 'reached'
   | 'state'
   | 'live'
+  | 'lastRunning'
   | 'silent'
   | 'copiedAt'
   | 'choreError'
@@ -182,7 +183,7 @@ function viewOf(vm: VmwareVm, findings: Finding[], needs: VmwareVmView['needs'])
 }
 
 function hostProblems(
-  { reached: { known }, state, silent, choreError, leftovers }: Watched,
+  { reached: { known }, state, silent, choreError, leftovers, lastRunning }: Watched,
   now: number,
 ): Finding[] {
   const of = { host: known.name };
@@ -190,12 +191,9 @@ function hostProblems(
     const isPassing = ['unreachable', 'timeout'].includes(silent.error.kind) && now - silent.since < silentMs;
     const { message: title, remedy = checkHost } = silent.error;
     // The failover reports the VMs of a protected host.
-    const ran =
-      known.protected === true ? [] : (state?.vms ?? []).filter((vm) => vm.power === 'on' && !isProbeVm(vm));
-    const names = firstOf(
-      ran.map(({ name }) => name),
-      100,
-    );
+    const on = (state?.vms ?? []).flatMap((vm) => (vm.power === 'on' && !isProbeVm(vm) ? vm.name : []));
+    const ran = known.protected === true ? [] : [...new Set([...on, ...lastRunning])];
+    const names = firstOf(ran, 100);
     const cause =
       ran.length === 0
         ? silent.error.cause

@@ -5,6 +5,7 @@ import type { HeldOrder } from '../../../copies/order.ts';
 import type { Host } from '../../../host.ts';
 import { explained } from '../../../linux/libvirt/explained.ts';
 import { noteFailedStart } from '../../../run-files/failedStarts.ts';
+import { mustKeepPledge } from '../../../survey/pledges.ts';
 import type { Images } from '../../images/images.ts';
 
 /**
@@ -29,11 +30,15 @@ export async function mustStartAgain(
   { uuid, name, xml, made }: Vm & { xml: string; made: readonly string[] },
 ): Promise<void> {
   if (await isDown(host, uuid)) return;
+  const message = `${name} was not rolled back, because it would not start again. It keeps running.`;
+  await mustKeepPledge(host, name).catch((error: unknown) => {
+    throw new MinimeError({ ...toErrorInfo(error), kind: 'conflict', message });
+  });
   const lacking = (await forVms?.lacks(xml, made)) ?? [];
   if (lacking.length === 0) return;
   throw new MinimeError({
     kind: 'conflict',
-    message: `${name} was not rolled back, because it would not start again. It keeps running.`,
+    message,
     cause: `It would need what this host lacks: ${lacking.join(', ')}.`,
     remedy: 'Provide that. Or shut the VM down, roll it back, and change its definition before you start it.',
   });
