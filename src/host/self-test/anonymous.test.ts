@@ -4,6 +4,9 @@ import { anonymous } from './anonymous.ts';
 const names = ['kvm1', 'Lohn (München)', '/srv/acme vms', '', 'kvm', 'minime', 'test'];
 
 it.each([
+  ['addr:2001:db8:77::5 mac:52:54:00:ab:cd:ef', 'addr:ADDRESS mac:ADDRESS'],
+  ['Volume group "vg_acme" not found', 'Volume group "NAME" not found'],
+  ['domain-3-payroll-of-the-head-o is busy', 'domain-3-NAME is busy'],
   ['kvm1 does not hear kvm10.', 'NAME does not hear kvm10.'],
   ['VMs of a failed host (Lohn (München)).', 'VMs of a failed host (NAME).'],
   ['No beat in /srv/acme vms/x. Look.', 'No beat in PATH. Look.'],

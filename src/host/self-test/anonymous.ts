@@ -44,7 +44,11 @@ const rules: readonly Rule[] = [
     keeps: (path) => commonPath.test(path) || packagedPath.test(path),
   },
   { label: 'ID', pattern: /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\b[0-9a-f]{16,}\b|SHA256:\S+/gi },
-  { label: 'ADDRESS', pattern: /\b\d{1,3}(\.\d{1,3}){3}\b|(?<![\w:])([0-9a-f]{0,4}:){2,7}[0-9a-f]{1,4}\b/gi },
+  {
+    label: 'ADDRESS',
+    pattern:
+      /\b\d{1,3}(\.\d{1,3}){3}\b|(?:(?<![\w:])|(?<=\b(?:addr|address|ip|mac):))([0-9a-f]{0,4}:){2,7}[0-9a-f]{1,4}\b/gi,
+  },
   {
     label: 'NAME',
     pattern: /[\p{L}\p{N}\p{M}_-]+(?:[.@][\p{L}\p{N}\p{M}_-]+)*/gu,
@@ -59,8 +63,14 @@ const rules: readonly Rule[] = [
   {
     // libvirt quotes the names of its objects, also of those that no longer exist.
     label: 'NAME',
-    pattern: /(?<=\b(?:bridge|domain|host|interface|name|network|pool|server|user|vol|volume) ')[^'\n]+/gi,
+    pattern:
+      /(?<=\b(?:bridge|domain|group|host|interface|name|network|pool|server|user|vol|volume) ['"])[^'"\n]+/gi,
     keeps: (name) => commonWord.test(name) || /^minime-(test-boot|self-test)$/.test(name),
+  },
+  {
+    // libvirt cuts the name of a VM short in the name of its folder.
+    label: 'NAME',
+    pattern: /(?<=\bdomain-\d{1,9}-)(?!minime-)[^\s/'"]+/g,
   },
 ];
 

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { serverOf, sharedFileSystems } from '../../contract/host-api/sharedFileSystems.ts';
+import { lastSeenVms } from '../copies/vmLists.ts';
 import { configOf, type Host } from '../host.ts';
 import { libvirtPaths } from '../linux/libvirt/paths.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
@@ -33,6 +34,7 @@ export async function siteNames(host: Host): Promise<string[]> {
     clusterId,
     ...sharedFolders,
     ...machines.flatMap((name) => (isIP(name) === 0 ? [name, ...name.split('.', 1)] : name)),
+    ...[...(await lastSeenVms(host)).values()].map(({ name }) => name),
     ...mounts.flatMap(namesOfMount),
     ...(await orNone(hypervisor.vms())).flatMap(namesOfVm),
     ...(await orNone(machine.thinPools())).flatMap(({ name }) => name.split('/').slice(2)),
