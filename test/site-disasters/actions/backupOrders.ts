@@ -69,6 +69,7 @@ async function replace(
   vm.consents.add(consent);
   const { now } = scene;
   const wasDown = vm.runsOn.length === 0;
+  const ranThere = vm.runsOn.some((each) => each === host);
   const isKnown = (): boolean =>
     consent.isUsed === true || admin.messageAbout(vm.name, now, /restore of|interrupted/i) !== undefined;
   try {
@@ -86,7 +87,10 @@ async function replace(
     throw error;
   }
   vm.carriedOut(consent);
-  if (consent.isUsed !== true && vm.runsOn.length === 0) vm.isWanted = 'start' in to && to.start !== 'no';
+  // A VM that was running goes on running after a roll-back.
+  const goesOn = ranThere && vm.isWanted;
+  if (consent.isUsed !== true && vm.runsOn.length === 0)
+    vm.isWanted = goesOn || ('start' in to && to.start !== 'no');
 }
 
 /** True if the console offers to bring the VM back. */
@@ -111,17 +115,18 @@ const isLostForGood = (judge: Judge, given: readonly string[]): boolean =>
 const wasOnlyOnEsxi = ({ copies }: VmWatch): boolean => copies.every(({ platform }) => platform === 'esxi');
 const cameFromEsxi = ({ copies }: VmWatch): boolean => copies.some(({ platform }) => platform === 'esxi');
 
+function getsNewPoint(vm: VmWatch): () => boolean {
+  const before = vm.points.at(-1)?.name;
+  return () => vm.points.at(-1)?.name !== before;
+}
+
 export const backupOrders: Actions = {
   'back-up': {
     weight: 5,
     calls: ['backup.ask'],
     choices: perVm((vm, judge) => [inSight(judge, vm.definedOn)]),
     isSafe: runsThere,
-    effect: (judge, [name]) => {
-      const newest = (): string | undefined => judge.vm(name).points.at(-1)?.name;
-      const before = newest();
-      return () => newest() !== before;
-    },
+    effect: (judge, [name]) => getsNewPoint(judge.vm(name)),
     run: (judge, [name, host = '']) =>
       task(judge, isEsxi(host) ? judge.admin.keeper : host, { ...about(judge.vm(name)), kind: 'back-up' }),
   },
@@ -182,6 +187,12 @@ export const backupOrders: Actions = {
     ]),
     isSafe: (judge, given) =>
       isUndisturbed(judge, given) && (given[2] !== 'new-on-esxi' || inSight(judge, ['e2']).length > 0),
+    effect: ({ scene }, [, host = '', kind]) => {
+      const name = `copy-${scene.now}`;
+      return () =>
+        kind !== 'new-vm' ||
+        scene.site.events.some((event) => event.host === host && event.text === `${name} runs`);
+    },
     run: (judge, [vm, host, kind, age]) => {
       const of = { ...about(judge.vm(vm)), point: pointOf(judge.vm(vm), age).name };
       if (kind === 'verify' || kind === 'test-boot') return task(judge, host, { ...of, kind });
@@ -209,7 +220,16 @@ export const backupOrders: Actions = {
   'delete-point': {
     weight: 1,
     calls: ['backup.delete'],
-    isSafe: isUndisturbed,
+    // A VM on a host that is off or removed may have been started from the point, which then stays.
+    isSafe: (judge, given) =>
+      isUndisturbed(judge, given) &&
+      judge.scene.scrapped.size === 0 &&
+      inSight(judge, judge.scene.machines).length === judge.scene.machines.length,
+    effect: (judge, [name, age]) => {
+      const vm = judge.vm(name);
+      const deleted = pointOf(vm, age).name;
+      return () => vm.points.every((point) => point.name !== deleted);
+    },
     choices: perVm((vm) => [ages(vm)]),
     run: (judge, [name, age]) => {
       const vm = judge.vm(name);
@@ -226,6 +246,7 @@ export const backupOrders: Actions = {
     weight: 0,
     calls: ['backup.set'],
     isSafe: () => true,
+    effect: (judge) => getsNewPoint(judge.vm('web')),
     choices: () => [[]],
     run: ({ admin, scene }) => {
       const times = Array.from({ length: 8 }, (_, index) =>

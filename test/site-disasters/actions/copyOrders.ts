@@ -63,6 +63,11 @@ export const copyOrders: Actions = {
   'stop-copy': {
     weight: 25,
     calls: ['copies.stop'],
+    isSafe: (judge, [name, host = '']) => judge.vm(name).strayHosts.includes(host),
+    effect:
+      (judge, [name, host = '']) =>
+      () =>
+        !judge.vm(name).strayHosts.includes(host),
     choices: perVm(
       (vm, judge) => vm.strayHosts.length > 0 && [inSight(judge, [...vm.strayHosts, ...vm.runsOn])],
     ),
@@ -80,6 +85,12 @@ export const copyOrders: Actions = {
     calls: ['copies.decide'],
     choices: perVm((vm, judge) => [withOldCopy(vm, judge)]),
     isSafe: (judge, [name]) => isAtRest(judge, judge.vm(name)),
+    effect: (judge, [name, host = '']) => {
+      const count = (): number =>
+        judge.vm(name).copies.filter(({ definedOn }) => definedOn.includes(host)).length;
+      const before = count();
+      return () => count() < before;
+    },
     run: (judge, [name, host = '']) => decide(judge, judge.vm(name), host, 'discard'),
   },
 };

@@ -9,7 +9,14 @@ import { type Action, type Actions, cross, perVm } from './action.ts';
 export function cutPower(judge: Judge, host: string): void {
   const { scene } = judge;
   judge.guestsEnd(host);
-  for (const vm of judge.vms) if (vm.runsOn.includes(host)) vm.history.losesHost();
+  for (const { history } of judge.vms.filter(({ runsOn }) => runsOn.includes(host))) {
+    history.losesHost();
+    if (isEsxi(host) && judge.isReturningAutostart) history.mayLackAutostart = true;
+  }
+  // Without a shared disk, fencing proves nothing about a boot whose pledge no other host has heard yet.
+  const joinedAt = isEsxi(host) ? undefined : scene.site.cluster.host(host).boot?.engineSince;
+  if (scene.traits.has('shares-nothing') && joinedAt !== undefined && scene.now - joinedAt < 2000)
+    scene.leftNoWord.add(host);
   scene.disturb(host);
   if (isEsxi(host)) scene.site.esxi.cutPower(host);
   else scene.site.cluster.kill(host);

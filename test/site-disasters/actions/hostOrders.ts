@@ -48,6 +48,7 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
     const down = vms.filter(({ runsOn }) => runsOn.length === 0);
     for (const host of before) {
       scene.disturb(host);
+      if (scene.members.length === 1 || !scene.belongs(host)) scene.acceptedAt.delete(`maintenance ${host}`);
       judge.guestsEnd(host, down);
       if (!scene.members.includes(host) && scene.isOff(host)) scene.scrapped.add(host);
     }
@@ -134,7 +135,7 @@ export const hostOrders: Actions = {
     run: ({ admin, scene }, [host = '']) => {
       const end = (): void => admin.insist(() => admin.call(host, 'maintenance.leave', { bringHome: true }));
       scene.troubles.set(`maintenance ${host}`, { since: scene.now, end });
-      return admin.call(host, 'maintenance.enter', {});
+      return admin.call(host, 'maintenance.enter', {}).then(() => scene.accept(`maintenance ${host}`));
     },
   },
   'cancel-migrations': {
@@ -163,10 +164,21 @@ export const hostOrders: Actions = {
       )
         scene.leftNoWord.add(host);
       if (!isEsxi(host)) {
+        scene.shuttingDown.add(host);
         // A guest whose start has begun ends too, and the host may have left its cluster by then.
         scene.site.cluster.host(host).boot?.life.onEnd(() => {
+          scene.shuttingDown.delete(host);
+          scene.disturb(host);
           judge.guestsEnd(host);
-          if (scene.has(`read-only-disk ${host}`, `lose-disk ${host}`, `stall-disk ${host}`))
+          // Without libvirt it cannot stop its guests, so it must not note that they are off.
+          if (
+            scene.has(
+              `libvirt-dies ${host}`,
+              `read-only-disk ${host}`,
+              `lose-disk ${host}`,
+              `stall-disk ${host}`,
+            )
+          )
             scene.leftNoWord.add(host);
         });
         return void scene.site.cluster.shutDown(host);

@@ -64,8 +64,12 @@ const decide = (what: 'try-again' | 'leave-off', weight: number): Action => ({
     const { admin } = judge;
     const vm = judge.vm(name);
     const call = isEsxi(vm.last.host) ? 'vmware.decide' : 'vm.decide';
+    const isUndisturbed = judge.scene.isCalm && judge.orders.size === 0 && isAtRest(judge, vm);
     await admin.call(admin.keeper, call, { uuids: [vm.uuid], what });
     if (what === 'leave-off') vm.isWanted = false;
+    if (!isUndisturbed || judge.orders.size > 1) return;
+    if (what === 'leave-off') vm.history.isLeftOff = true;
+    else vm.history.forgive();
   },
 });
 

@@ -220,7 +220,7 @@ export const vmwareOrders: Actions = {
         since: scene.now,
         end: () => admin.insist(() => set(false)),
       });
-      return set(true);
+      return set(true).then(() => scene.accept(`plan-stop ${name}`));
     },
   },
 };

@@ -112,6 +112,20 @@ export class Admin {
     ].find((text) => new RegExp(`\\s${vm}\\b(?!-)`).test(text) && topic.test(text));
   }
 
+  /** An all-clear about the VM's host, or from the host that reported it, after a mail that called the VM down. */
+  allClearAbout(vm: string, home: string, since: number): string | undefined {
+    const letters = this.#scene.site.letters.filter(({ at }) => at >= since);
+    const alarm = letters.find(
+      ({ text }) => text.includes(`\n${vm} is down.`) || text.includes(` ${vm} (${home})`),
+    );
+    if (alarm === undefined) return undefined;
+    const hosts = [home, /(\w+) has no quorum/.exec(alarm.subject)?.[1]];
+    return letters.slice(letters.indexOf(alarm)).find(({ subject }) => {
+      const about = /All VMs (?:of (\w+) .*)?are running again|(\w+) is back, and its VMs/.exec(subject);
+      return about !== null && hosts.includes(about[1] ?? about[2] ?? home);
+    })?.subject;
+  }
+
   /** True if no host has quorum, and a mail has said so. */
   get knowsOfNoQuorum(): boolean {
     return (

@@ -19,6 +19,7 @@ const managementPatienceMs = 120_000;
 const unnoticedCrashMs = 600_000;
 /** A host is reset this long after it has fallen silent. */
 const fencingMs = 15_000;
+const keeperLookMs = 15_000;
 const restingPhases = ['ready', 'moved', 'failed'];
 
 /** Judges a site by what happens in it and by what its admin is shown, never by what Minime has recorded. */
@@ -35,6 +36,8 @@ export class Judge {
   safeOrders = 0;
   /** A safe order that was reported as done, and whose effect the world has yet to show. */
   #awaited: Order | undefined;
+  /** When the last order of each action ended. */
+  readonly #endedAt = new Map<string, number>();
   #starts: number;
 
   constructor(scene: Scene) {
@@ -84,7 +87,9 @@ export class Judge {
     const hasReason = [...scene.troubles].some(([trouble, { since }]) =>
       isEsxi(host)
         ? trouble === `lose-storage ${host}` ||
-          (trouble === `unplug ${host}` && scene.now - since >= managementPatienceMs)
+          (trouble === `unplug ${host}` &&
+            scene.now - since >= managementPatienceMs &&
+            this.#needsProof(host))
         : /^(split|stop-engine|lose-witness)/.test(trouble),
     );
     const suspects = isEsxi(host) ? [host] : scene.members;
@@ -100,7 +105,24 @@ export class Judge {
     scene.disturb(host);
   }
 
+  /** True if a VM of this unplugged ESXi host is down, or would continue from other disks, which no lock protects. */
+  #needsProof(host: string): boolean {
+    if (this.scene.isInForce(`plan-stop ${host}`)) return false;
+    return this.vms.some(
+      (vm) =>
+        vm.definedOn.includes(host) && (vm.runsOn.length === 0 || vm.mayGoToKvm || vm.replica !== undefined),
+    );
+  }
+
+  /** After these orders, the keeper gives an ESXi host its autostart back at its next look. */
+  get isReturningAutostart(): boolean {
+    return ['unprotect', 'switch', 'go-back', 'cancel'].some(
+      (action) => this.scene.now - (this.#endedAt.get(action) ?? Number.NEGATIVE_INFINITY) < keeperLookMs,
+    );
+  }
+
   async follow(order: Order, words: string, outcome: Promise<unknown>): Promise<void> {
+    for (const { history } of this.vms) history.isLeftOff = false;
     this.orders.add(order);
     try {
       await outcome;
@@ -118,6 +140,7 @@ export class Judge {
       else if (order.isSafe) this.verdict.fail('safe-order-refused', order.action, text);
     } finally {
       this.orders.delete(order);
+      this.#endedAt.set(order.action, this.scene.now);
     }
   }
 
@@ -183,6 +206,9 @@ export class Judge {
       const text = `${name} last ran on ${last.host}, and nothing keeps it from running. The admin sees ${message?.split('\n')[0] ?? 'nothing.'}`;
       return { rule: 'down-although-it-could-run', how, text };
     }
+    const allClear = this.admin.allClearAbout(name, vm.home, last.at);
+    if (allClear !== undefined)
+      return { rule: 'false-all-clear', how, text: `${name} is still down after the mail "${allClear}"` };
     needed.push(reason);
     if (message !== undefined) {
       this.scene.note(`${name} is down (${reason}), and named by ${message.split('\n')[0]}`);

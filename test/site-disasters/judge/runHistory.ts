@@ -1,12 +1,15 @@
+import { hourMs, minuteMs } from '../../../src/util/units.ts';
 import { isEsxi, type Scene } from './scene.ts';
 
 /** How the runs of one VM began and ended, as far as that decides whether Minime must start it again. */
 export class RunHistory {
   /** When it went down where Minime need not restart it. Its next start ends that excuse. */
   unprotectedAt: number | undefined;
+  /** True from an accepted *Leave off* until the next order. */
+  isLeftOff = false;
   /** True if an admin has started it on a host that has had no quorum since. */
   ranWithoutQuorum = false;
-  /** True once hosts have changed their cluster while it could have been running elsewhere. */
+  /** True once a host had no safe moment to give the autostart back. */
   mayLackAutostart = false;
   /** True if it last ran on a removed host, and no deployment had brought that host back by then. */
   ranOutside = false;
@@ -16,7 +19,7 @@ export class RunHistory {
   /** The host that has begun a start which has not completed. */
   triedOn: string | undefined;
   readonly #scene: Scene;
-  #crashes = 0;
+  #crashedAt: number[] = [];
   #startedAt = Number.NEGATIVE_INFINITY;
   #hostsLostAfterStart = 0;
 
@@ -26,7 +29,13 @@ export class RunHistory {
 
   /** These are the limits of the default policy. */
   get hasFailedTooOften(): boolean {
-    return (this.hasCrashed && this.#crashes > 3) || this.#hostsLostAfterStart >= 2;
+    return (this.hasCrashed && this.#crashedAt.length > 3) || this.#hostsLostAfterStart >= 2;
+  }
+
+  /** An admin has asked for another try. */
+  forgive(): void {
+    this.#crashedAt = [];
+    this.#hostsLostAfterStart = 0;
   }
 
   starts(host: string): void {
@@ -43,11 +52,13 @@ export class RunHistory {
     this.ranOutside = !scene.belongs(host) || (this.ranOutside && scene.isHalfDeployed);
     this.ranWithoutQuorum &&= !isEsxi(host) && !scene.hasQuorum(host);
     this.ranForSeconds = scene.now - this.#startedAt < 15_000;
+    if (scene.now - this.#startedAt > 10 * minuteMs) this.#hostsLostAfterStart = 0;
   }
 
   crashes(): void {
     this.hasCrashed = true;
-    this.#crashes++;
+    const { now } = this.#scene;
+    this.#crashedAt = [...this.#crashedAt.filter((at) => now - at < hourMs), now];
   }
 
   /** The host has fallen silent `agoMs` before. */

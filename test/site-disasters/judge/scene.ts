@@ -22,6 +22,10 @@ export class Scene {
   readonly leftNoWord = new Set<string>();
   /** Hosts that the admin wrongly believes to be off, or to stay off. */
   readonly mistakenForOff = new Set<string>();
+  /** When Minime accepted a maintenance or a planned stop that still lasts, by the name of that trouble. */
+  readonly acceptedAt = new Map<string, number>();
+  /** Linux hosts that have begun to shut down, and are not off yet. */
+  readonly shuttingDown = new Set<string>();
   /** A cluster is being made or removed, and protects nothing meanwhile. */
   isHalfDeployed = false;
   readonly #disturbedAt = new Map<string, number>();
@@ -95,12 +99,27 @@ export class Scene {
     return troubles.some((trouble) => this.troubles.has(trouble));
   }
 
+  /** Notes that Minime has accepted the order which began this trouble, unless the admin has ended it since. */
+  accept(trouble: string): void {
+    if (this.has(trouble)) this.acceptedAt.set(trouble, this.now);
+  }
+
+  /** A start or a fencing that was under way when the order came has ended after these seconds. */
+  isInForce(trouble: string): boolean {
+    return this.now - (this.acceptedAt.get(trouble) ?? this.now) > 10_000;
+  }
+
+  /** No lock shows that such an ESXi host lives, and nothing is lost if its power is cut. */
+  isUnpluggedAndEmpty(host: string): boolean {
+    return this.has(`unplug ${host}`) && !['web', 'app'].some((vm) => this.site.runsOn(vm).includes(host));
+  }
+
   /** True if the other hosts can know that this one runs no VM, or can switch it off. */
   isProvedOff(host: string): boolean {
     if (this.declaredOff.has(host)) return true;
     if (isEsxi(host))
       return (
-        this.isOff(host) &&
+        (this.isOff(host) || this.isUnpluggedAndEmpty(host)) &&
         this.protectedHosts.has(host) &&
         this.traits.has('boards') &&
         !this.has(`board-fails ${host}`, `plan-stop ${host}`)
@@ -170,7 +189,7 @@ export class Scene {
     for (const host of [...this.site.cluster.hosts.keys(), ...this.site.esxi.hosts.keys()]) {
       const isInSight = isEsxi(host)
         ? canHaveKeeper && !this.has(`unplug ${host}`, `hostd-hangs ${host}`, `lose-storage ${host}`)
-        : this.members.includes(host) && this.hasQuorum(host);
+        : this.members.includes(host) && this.hasQuorum(host) && !this.isHalfDeployed;
       if (!isInSight || !this.isUp(host)) this.#outOfSightAt.set(host, this.now);
       else if (this.wasReachedAgain(host)) this.mistakenForOff.delete(host);
     }
@@ -206,6 +225,7 @@ export class Scene {
   mend(trouble: string): void {
     this.troubles.get(trouble)?.end();
     this.troubles.delete(trouble);
+    this.acceptedAt.delete(trouble);
     const [kind, host = ''] = trouble.split(' ');
     if (kind?.startsWith('stop-engine') === true && this.isOff(host)) this.leftNoWord.add(host);
     this.disturb(host);
@@ -219,7 +239,7 @@ export class Scene {
   /** Nothing is broken, except that hosts may have been off for a while, and are known to be. */
   get isCalm(): boolean {
     return (
-      this.troubles.size === 0 &&
+      this.troubles.size + this.shuttingDown.size === 0 &&
       ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
       this.online.length + Number(this.traits.has('witness')) > this.members.length / 2 &&
       this.online.every((host) => this.hasQuorum(host)) &&

@@ -8,6 +8,8 @@ export type Rule =
   | 'newest-point-removed'
   | 'down-although-it-could-run'
   | 'down-in-silence'
+  | 'false-all-clear'
+  | 'forbidden-start'
   | 'no-replica'
   | 'written-below-mount-point'
   | 'needless-fencing'

@@ -136,6 +136,9 @@ export class VmWatch {
   }
 
   beginsStart(host: string): void {
+    // A VM that has stayed on such a host goes on there after a crash or a roll-back.
+    if (host !== this.last.host && this.#scene.isInForce(`maintenance ${host}`))
+      this.#verdict.fail('forbidden-start', 'in maintenance', `${this.name} starts on ${host}.`);
     this.history.triedOn = host;
     this.replica?.beginsStart();
   }
@@ -197,7 +200,7 @@ export class VmWatch {
     // Nobody can know of a stray on a host that is out of sight.
     const rivals = writers.filter(
       (host) =>
-        !this.strayHosts.includes(host) ||
+        !(this.strayHosts.includes(host) || this.#startsAsStray(host, start)) ||
         (this.#scene.wasReachedAgain(host) && !this.#hasStartedByItself(start.host)),
     );
     const isReplaced =
@@ -222,6 +225,8 @@ export class VmWatch {
         this.#condemn(start, rivals);
       return;
     }
+    if (this.history.isLeftOff && !this.isWanted && !this.#hasStartedByItself(start.host))
+      this.#verdict.fail('forbidden-start', 'left off', `${this.name} starts on ${start.host}.`);
     this.#replacedBy = undefined;
     const used = this.#consentTo(start);
     if (used !== undefined) used.isUsed = true;
@@ -387,6 +392,13 @@ export class VmWatch {
     const isItsData =
       this.#ownStates.includes(state) || [...this.consents].some((each) => each.state === state);
     return old !== undefined && isItsData && this.#excuseStray(old.disk, host);
+  }
+
+  /** After a blackout, an old copy that the admin has left on a removed host may begin to start in the same moment. */
+  #startsAsStray(host: string, start: Start): boolean {
+    const sharesDisk = this.copies.some(({ disk, runsOn }) => disk === start.disk && runsOn.includes(host));
+    const isForgotten = this.#scene.mistakenForOff.has(host) && !this.#scene.belongs(host);
+    return isForgotten && host !== this.last.host && !sharesDisk && this.isCurrent(start);
   }
 
   #isWithoutStorage(host: string): boolean {

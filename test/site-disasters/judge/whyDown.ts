@@ -75,7 +75,8 @@ function whyDownOnEsxi(scene: Scene, vm: VmWatch): Reason | undefined {
   const { home } = vm;
   if (!scene.canHaveKeeper) return 'no-keeper';
   if (isWell(scene, home)) return undefined;
-  if (scene.isUp(home) || scene.has(`plan-stop ${home}`)) return 'host-is-unfit';
+  const canBeFenced = scene.isUnpluggedAndEmpty(home) && scene.isProvedOff(home);
+  if ((scene.isUp(home) && !canBeFenced) || scene.has(`plan-stop ${home}`)) return 'host-is-unfit';
   const others = [...scene.protectedHosts].filter((host) => isWell(scene, host));
   const isShared = vm.currentCopies.some(({ disk }) => scene.isOnSharedDatastore(disk));
   if (isShared && others.length > 0) return undefined;
