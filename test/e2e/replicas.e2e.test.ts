@@ -91,6 +91,7 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
     await page.getByRole('link', { name: 'accounting', exact: true }).click();
     await click('Start accounting from its replica…');
     await see(/It loses up to/);
+    await page.getByRole('radio', { name: /replica on esxi-2/i, checked: true }).waitFor();
     await click('Accept the loss and start');
     await page.getByRole('dialog').waitFor({ state: 'detached' });
     await findVm(page, 'accounting');

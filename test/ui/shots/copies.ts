@@ -8,6 +8,15 @@ const shot = (name: string, place: string): Shot => ({
 
 export const copiesShots: readonly Shot[] = [
   shot('overview', 'overview'),
+  { ...shot('dead-disk', 'overview'), scenario: 'deadDisk' },
+  {
+    ...shot('start-states', 'overview'),
+    scenario: 'deadDisk',
+    act: async (page) => {
+      await press(page, 'Start web-1 from its replica…');
+      await page.getByText(/^kvm2 forces/).waitFor();
+    },
+  },
   {
     ...shot('list', 'vms'),
     act: async (page) => {

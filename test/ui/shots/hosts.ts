@@ -62,6 +62,24 @@ export const hostsShots: readonly Shot[] = [
     hash: '#/hosts/kvm2',
     act: (page) => page.getByRole('button', { name: 'Leave maintenance' }).click(),
   },
+  {
+    name: 'host-leaves-cluster',
+    scenario: 'healthy',
+    hash: '#/hosts/kvm2',
+    act: async (page) => {
+      await page.getByRole('button', { name: 'Host', exact: true }).click();
+      await page.getByRole('menuitem', { name: 'Remove from cluster' }).click();
+    },
+  },
+  {
+    name: 'hosts-shrink',
+    scenario: 'healthy',
+    hash: `#/clusters/${CLUSTER}/hosts`,
+    act: async (page) => {
+      await page.getByRole('button', { name: 'Cluster', exact: true }).click();
+      await page.getByRole('menuitem', { name: 'Shrink to one host' }).click();
+    },
+  },
   { name: 'host-away', scenario: 'recovered', hash: '#/hosts/kvm3' },
   { name: 'host-maintenance', scenario: 'recovered', hash: '#/hosts/kvm2' },
   { name: 'hosts-recovered', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/hosts` },

@@ -12,6 +12,7 @@ import * as embedded from '../fixtures/embedded.ts';
 import * as failovers from '../fixtures/failovers.ts';
 import * as largeClusters from '../fixtures/largeClusters.ts';
 import { editedElsewhere, policySection } from '../fixtures/policy.ts';
+import { deadDisk } from '../fixtures/replicas.ts';
 import * as scenarios from '../fixtures/scenarios.ts';
 import { selfTested } from '../fixtures/selfTests.ts';
 import * as vmware from '../fixtures/vmware.ts';
@@ -28,6 +29,7 @@ const known: Record<string, () => Snapshot> = {
   atWork,
   restarted,
   outdatedCopies,
+  deadDisk,
   backedUpHostDown,
   hostDown: scenarios.hostDown,
   selfTested,

@@ -1,6 +1,7 @@
 import type { VmNeed } from '../../../contract/vm/vmNeeds.ts';
 import { copyPreview } from '../fixtures/copies.ts';
 import { operation } from '../fixtures/deployment.ts';
+import { startStates } from '../fixtures/replicas.ts';
 import type { Handlers } from '../scriptedBridge.ts';
 
 const names = ['kvm1', 'kvm2', 'kvm3'];
@@ -32,6 +33,11 @@ export const vmHandlers: Handlers = {
     ],
   }),
   'copies.preview': () => copyPreview,
+  'vm.states': () => startStates,
+  'replica.start': () => ({
+    lossS: 42,
+    warning: 'kvm2 forces web-1 off, and gives it up. What is left of its disks there is kept for a week.',
+  }),
   'vm.resume': () => ({}),
   'vm.decide': () => ({}),
   'vm.targets': ({ vms }) => ({
