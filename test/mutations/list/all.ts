@@ -1,12 +1,15 @@
 import type { Mutation } from '../mutation.ts';
 import { allIsWell } from './allIsWell.ts';
 import { esxiFailover } from './esxiFailover.ts';
+import { formatting } from './formatting.ts';
 import { judgedToo } from './judge.ts';
 import { kvmFailover } from './kvmFailover.ts';
 import { locks } from './locks.ts';
+import { onlyJudged } from './onlyJudged.ts';
 import { pointDeletions } from './pointDeletions.ts';
 import { protection } from './protection.ts';
 import { recordOfCopies } from './recordOfCopies.ts';
+import { replicaStates } from './replicaStates.ts';
 import { replicas } from './replicas.ts';
 import { starts } from './starts.ts';
 import { verification } from './verification.ts';
@@ -16,14 +19,16 @@ const changes: Mutation[] = [
   ...recordOfCopies,
   ...kvmFailover,
   ...replicas,
+  ...replicaStates,
   ...esxiFailover,
   ...starts,
   ...pointDeletions,
   ...vmDeletions,
+  ...formatting,
   ...protection,
   ...verification,
   ...locks,
   ...allIsWell,
 ];
 
-export const mutations: Mutation[] = [...changes, ...judgedToo(changes)];
+export const mutations: Mutation[] = [...changes, ...onlyJudged, ...judgedToo(changes)];

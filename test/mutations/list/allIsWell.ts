@@ -155,4 +155,15 @@ export const allIsWell: Mutation[] = [
       name: 'the overview calls the hosts healthy not after one has failed',
     },
   },
+  {
+    name: 'well-in-maintenance',
+    promise: 'A VM on a host in maintenance is reported.',
+    file: 'src/health/problems/maintenanceProblems.ts',
+    from: 'names.length === 0',
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/maintenanceStarts.test.ts',
+      name: 'a VM that could not leave is reported, and runs again after a roll-back',
+    },
+  },
 ];

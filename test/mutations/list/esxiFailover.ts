@@ -156,4 +156,15 @@ export const esxiFailover: Mutation[] = [
       name: 'a second copy of a VMware VM > is neither started nor backed up after its move has left the list',
     },
   },
+  {
+    name: 'esxi-power-not-cut',
+    promise: 'An ESXi host counts as fenced only after its power was cut.',
+    file: 'src/host/vmware/recovery/fencer.ts',
+    from: 'await host.vmware.fence(board, this.#steps.signal);',
+    to: '',
+    caughtBy: {
+      sequence: 'esxi local protected boards to-kvm watched; 1s unplug e1',
+      rule: 'runs-twice',
+    },
+  },
 ];

@@ -13,6 +13,16 @@ const sequences: [name: string, rule: Rule, sequence: string][] = [
   ['esxi-start-by-failover', down, 'esxi protected; 1s kill e1'],
   ['esxi-start-on-kvm', down, 'esxi local protected boards to-kvm; 1s kill e1'],
   ['esxi-start-replica', down, 'esxi local protected boards replica; 1s kill e1'],
+  [
+    'restart-after-crash',
+    down,
+    'plain; 1s reset n3; 30s blackout; 45s blackout; 70s try-again web; 700s vm-crashes web n1',
+  ],
+  [
+    'start-in-maintenance',
+    'forbidden-start',
+    'local; 1s kill n3; 30s restore web n1 shared when-complete newest; 3s maintenance n1',
+  ],
   ['outdated-copy', 'outdated-start', `${restored}; 30s start web n3`],
   [
     'pledge-heard',
@@ -26,26 +36,9 @@ const sequences: [name: string, rule: Rule, sequence: string][] = [
   ],
 ];
 
-const onlyJudged: Mutation[] = [
-  {
-    name: 'start-without-quorum',
-    promise: 'A host without quorum starts no VM that may have failed over.',
-    file: 'src/host/vm-actions/start.ts',
-    from: 'await mustNotHaveFailedOver(host, vm)',
-    to: 'undefined',
-    caughtBy: {
-      sequence:
-        'no-locks careless; 1s fencing-fails n3; 0s split n3; 30s confirm-off n3; done shut-down web n3; 30s start web n3',
-      rule: 'runs-twice',
-    },
-  },
-];
-
 export const judgedToo = (mutations: readonly Mutation[]): Mutation[] =>
-  onlyJudged.concat(
-    sequences.map(([name, rule, sequence]) => {
-      const mutation = mutations.find((each) => each.name === name);
-      if (mutation === undefined) throw new Error(`No mutation is called ${name}.`);
-      return { ...mutation, name: `judge-${name}`, caughtBy: { sequence, rule } };
-    }),
-  );
+  sequences.map(([name, rule, sequence]) => {
+    const mutation = mutations.find((each) => each.name === name);
+    if (mutation === undefined) throw new Error(`No mutation is called ${name}.`);
+    return { ...mutation, name: `judge-${name}`, caughtBy: { sequence, rule } };
+  });

@@ -200,4 +200,15 @@ export const pointDeletions: Mutation[] = [
       name: 'a chain expires whole once a new one has begun',
     },
   },
+  {
+    name: 'delete-unconfirmed',
+    promise: 'A restore point is deleted only after a confirmation.',
+    file: 'src/host/api/cli/backup/repositoryCommands.ts',
+    from: 'if (flags.yes === true) {',
+    to: 'if (true) {',
+    caughtBy: {
+      file: 'src/host/api/cli/backup/repositoryCommands.system.test.ts',
+      name: 'on a host without a console > an admin sees how full a repository is, and deletes a restore point',
+    },
+  },
 ];

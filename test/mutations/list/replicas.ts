@@ -149,8 +149,8 @@ export const replicas: Mutation[] = [
     name: 'loss-after-shutdown',
     promise: 'A clean shutdown of a host loses no writes.',
     file: 'src/host/replicas/loss.ts',
-    from: 'fate?.record?.shutdown?.stoppedAt !== undefined',
-    to: 'false',
+    from: 'if (stoppedAt !== undefined) {',
+    to: 'if (false) {',
     caughtBy: {
       file: 'src/host/replicas/loss.test.ts',
       name: 'after a clean shutdown, a replica that lacks its snapshots waits',
@@ -171,7 +171,7 @@ export const replicas: Mutation[] = [
     name: 'accepted-loss',
     promise: 'A replica loses no more than the admin has accepted.',
     file: 'src/host/vm-start/takeReplica.ts',
-    from: 'obstacle !== undefined && lossS > acceptedS',
+    from: 'obstacle !== undefined && lossS > (acceptedS ?? -1)',
     to: 'false',
     caughtBy: {
       file: 'src/host/replicas/replicaGuards.test.ts',
@@ -181,7 +181,7 @@ export const replicas: Mutation[] = [
   {
     name: 'replica-source-lives',
     promise: 'A replica starts only if its source is confirmed to be off.',
-    file: 'src/host/vm-start/takeReplica.ts',
+    file: 'src/host/vm-start/handOver.ts',
     from: 'runsNothing(fate)',
     to: 'true',
     caughtBy: {
@@ -193,7 +193,7 @@ export const replicas: Mutation[] = [
     name: 'replica-of-rivals',
     promise: 'No replica starts while two copies claim to be the VM.',
     file: 'src/host/vm-start/takeReplica.ts',
-    from: '(entry?.rivals.length ?? 0) > 0',
+    from: 'entry.rivals.length > 0',
     to: 'false',
     caughtBy: {
       file: 'src/host/replicas/replicaGuards.test.ts',

@@ -14,7 +14,7 @@ export const starts: Mutation[] = [
     name: 'takeReplica',
     promise: 'A failover starts the replica of a VM whose host is dead.',
     file: 'src/host/vm-start/takeReplica.ts',
-    from: 'obstacle !== undefined && lossS > acceptedS',
+    from: 'obstacle !== undefined && lossS > (acceptedS ?? -1)',
     to: 'true',
     caughtBy: { sequence: 'replica local shares-nothing; 1s kill n3', rule: 'down-although-it-could-run' },
   },
@@ -219,6 +219,50 @@ export const starts: Mutation[] = [
     caughtBy: {
       file: 'test/embedded/vmwareGoBack.slow.test.ts',
       name: 'Go back > can be cancelled while the guest shuts down',
+    },
+  },
+  {
+    name: 'start-in-maintenance',
+    promise: 'A restore adds no running VM to a host in maintenance.',
+    file: 'src/host/copies/gate.ts',
+    from: '!Object.hasOwn(maintenance, name)',
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/maintenanceStarts.test.ts',
+      name: 'a restore leaves its VM off if the host has entered maintenance meanwhile',
+    },
+  },
+  {
+    name: 'start-after-failed-roll-back',
+    promise: 'A VM is started again if its roll-back fails.',
+    file: 'src/host/backup/restore/kvm/whileOff.ts',
+    from: 'await startUnlessOn(host, vm).catch(',
+    to: 'await Promise.resolve().catch(',
+    caughtBy: {
+      file: 'src/host/backup/restore/restore.system.test.ts',
+      name: 'a restore > says that a VM is off if its roll-back fails and it does not start again',
+    },
+  },
+  {
+    name: 'restart-after-crash',
+    promise: 'A VM that crashes is restarted.',
+    file: 'src/host/recovery/crashes.ts',
+    from: 'ends.length > most',
+    to: 'true',
+    caughtBy: {
+      sequence: 'plain; 1s vm-crashes web n3',
+      rule: 'down-although-it-could-run',
+    },
+  },
+  {
+    name: 'start-by-retry',
+    promise: 'A VM that stays down is tried again.',
+    file: 'src/host/recovery/retry.ts',
+    from: 'return Math.min(mostMs',
+    to: 'return 1e8 + Math.min(mostMs',
+    caughtBy: {
+      sequence: 'plain; 1s libvirt-dies n1; 0s libvirt-dies n2; 1s kill n3; 300s mend libvirt-dies n1',
+      rule: 'down-although-it-could-run',
     },
   },
 ];

@@ -160,8 +160,8 @@ export const vmDeletions: Mutation[] = [
     name: 'last-replica',
     promise: 'A replica is not given up if the VM has lost its own disks.',
     file: 'src/host/replicas/status.ts',
-    from: "error?.kind === 'not-found' && error.host === source",
-    to: 'false',
+    from: 'if (fault !== undefined)',
+    to: 'if (false)',
     caughtBy: {
       file: 'test/scenarios/replicaRivals.test.ts',
       name: 'on KVM > a VM without its disk does not revert to a snapshot',
@@ -181,7 +181,7 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'old-disks-week',
     promise: 'The disks from before a failover stay for a week.',
-    file: 'src/host/backup/replication/oldCopies.ts',
+    file: 'src/host/backup/replication/oldDisks.ts',
     from: 'host.clock.now() > set.until',
     to: 'true',
     caughtBy: {
@@ -192,9 +192,9 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'old-disks-attached',
     promise: 'The disks from before a failover stay while a VM has them attached.',
-    file: 'src/host/backup/replication/oldCopies.ts',
-    from: 'isInUse(host, file)',
-    to: 'false',
+    file: 'src/host/backup/replication/oldDisks.ts',
+    from: 'if (await areInUse(host, set)) return',
+    to: 'if (false) return',
     caughtBy: {
       file: 'src/host/replicas/replicaGuards.test.ts',
       name: 'the disks from before a failover stay until their date, and while a VM has them attached',
@@ -286,6 +286,17 @@ export const vmDeletions: Mutation[] = [
     caughtBy: {
       file: 'src/host/sync/removals.test.ts',
       name: 'a sync neither replaces nor removes the definition of a VM that cannot be read',
+    },
+  },
+  {
+    name: 'restore-overwrites',
+    promise: 'A restore overwrites no file that has appeared meanwhile.',
+    file: 'src/host/backup/restore/diskFiles.ts',
+    from: "'wx'",
+    to: "'w'",
+    caughtBy: {
+      file: 'src/host/backup/restore/restore.system.test.ts',
+      name: 'a restore > keeps a file that another process has created meanwhile, and reports it',
     },
   },
 ];
