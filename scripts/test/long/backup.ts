@@ -109,6 +109,13 @@ export const backupSuites: readonly LongSuite[] = [
     ],
   },
   {
+    name: 'replica-disks',
+    needs: ['lab'],
+    runs: [lab('replicaDisks')],
+    minutes: 9,
+    guards: ['src/host/backup/replication', 'src/host/backup/targets/replica', 'src/host/vm-start'],
+  },
+  {
     name: 'shared-nothing',
     needs: ['lab'],
     runs: [lab('sharedNothing'), { argv: ['npm', 'run', 'demo:replica'] }],

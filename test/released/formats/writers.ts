@@ -55,6 +55,8 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/api/monitoring/textfile.ts': [5, 'metricsSetting'],
     'src/host/backup/images/makeImage.ts': [5, 'pointDisk'],
     'src/host/backup/import/unpack.ts': [1, 'temporary'],
+    'src/host/backup/replication/linux/appArmorProfile.ts': [1, 'foreign'],
+    'src/host/backup/replication/linux/diskProbe.ts': [2, 'temporary'],
     'src/host/backup/replication/takeFromEsxi.ts': [2, 'foreign'],
     'src/host/backup/restore/diskFiles.ts': [1, 'foreign'],
     'src/host/backup/restore/files/guestfish.ts': [1, 'temporary'],
