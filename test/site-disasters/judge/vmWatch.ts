@@ -136,8 +136,11 @@ export class VmWatch {
   }
 
   beginsStart(host: string): void {
-    // A VM that has stayed on such a host goes on there after a crash or a roll-back.
-    if (host !== this.last.host && this.#scene.isInForce(`maintenance ${host}`))
+    // A VM that has stayed on such a host goes on there after a crash, a roll-back or a boot.
+    const { acceptedAt, site } = this.#scene;
+    const hasRejoined =
+      (site.cluster.hosts.get(host)?.boot?.engineSince ?? 0) > (acceptedAt.get(`maintenance ${host}`) ?? 0);
+    if (host !== this.last.host && !hasRejoined && this.#scene.isInForce(`maintenance ${host}`))
       this.#verdict.fail('forbidden-start', 'in maintenance', `${this.name} starts on ${host}.`);
     this.history.triedOn = host;
     this.replica?.beginsStart();
