@@ -24,13 +24,13 @@ export type Rule =
  */
 const reasons = {
   /** It went down where Minime restarts nothing: on an unprotected ESXi host, a single host, or outside a cluster. */
-  unprotected: 0.13,
+  unprotected: 0.1,
   /** No Linux host has quorum. */
-  'no-quorum': 0.11,
+  'no-quorum': 0.09,
   /** No Linux host can mount the quorum disk that the keeper of the ESXi hosts needs. */
-  'no-keeper': 0.005,
+  'no-keeper': 0.003,
   /** A change of the cluster was cut off, and waits for the admin to repeat it. */
-  'half-deployed': 0.01,
+  'half-deployed': 0.005,
   /** The quorum disk with its definition is gone, stalled or read-only. */
   'quorum-disk-is-away': 0.015,
   /** Its only disk is in a host that is off or outside the cluster. */
@@ -38,25 +38,25 @@ const reasons = {
   /** Its host lives, but has lost the disk that holds it. The admin repairs that, or starts the replica. */
   'data-disk-has-failed': 0.02,
   /** Nothing can prove that its host, or one that is missing after a cold start, is off, and no admin has confirmed that. */
-  'not-proved-off': 0.015,
+  'not-proved-off': 0.01,
   /** No disk holds a replica that is whole, and within the loss limit. */
   'no-replica-within-limit': 0.01,
   /** Its host lives, so nothing fails over, but cannot start it: it is in maintenance, unplugged, or broken. */
   'host-is-unfit': 0.015,
   /** Each host that reaches its disk or replica is off, in maintenance, or broken. */
-  'no-host': 0.01,
+  'no-host': 0.007,
   /** Each host that could start it has too little memory. */
-  'no-room': 0.015,
+  'no-room': 0.008,
   /** One of two hosts has failed seconds after they met, so the other cannot know whether its own records are old. */
   'pair-had-just-met': 0.002,
   /** An admin has started it on a host without quorum, which could record that nowhere, and has then failed. */
-  'started-without-quorum': 0.002,
+  'started-without-quorum': 0.001,
   /** It was down, and its restore has ended with an error after the new copy was defined. The admin starts that. */
-  'restore-has-failed': 0.01,
+  'restore-has-failed': 0.007,
   /** It has crashed more often than the policy allows, or two hosts have failed just after they started it. */
   'failed-too-often': 0.005,
   /** It has crashed on an ESXi host that marks a crash and a power-off alike. */
-  'crash-looks-like-power-off': 0.005,
+  'crash-looks-like-power-off': 0.003,
   /** An outdated copy runs, which Minime never stops by itself. */
   'other-copy-runs': 0.005,
   /** Two copies claim to be the VM, since an admin had one started from its old disks. */
@@ -78,9 +78,9 @@ export const excuses = {
   /** An unprotected ESXi host cannot tell a crash from a shutdown, and nobody wants a mail at each shutdown. */
   'crash-taken-for-shutdown': 0.002,
   /** A VM is down on a host that the admin has removed, after a dialog that names it and says that nobody will tell. */
-  'left-with-its-host': 0.06,
+  'left-with-its-host': 0.045,
   /** ESXi's own autostart has started an old copy, as a preview had warned. An error must name the VM. */
-  'autostart-was-announced': 0.02,
+  'autostart-was-announced': 0.012,
   /** A host has started its old disks on the word of an admin, who was warned of that. */
   'old-disks-were-announced': 0.002,
   /** A guest is left in the memory of an ESXi host without storage, where it cannot write. */
@@ -92,7 +92,7 @@ export const excuses = {
   /** Hosts without quorum may have missed the start of a VM, and can only say that VMs stay down. Until the repairs. */
   'named-as-a-group': 0.005,
   /** An unprotected VM is down while no Linux host is up, as on a dead single host. It is judged after the repairs. */
-  'unprotected-and-nobody-to-report': 0.025,
+  'unprotected-and-nobody-to-report': 0.012,
   /** While a VM was down, no Linux host was up that could have said so. It is judged after the repairs. */
   'nobody-to-report': 0.01,
 };
