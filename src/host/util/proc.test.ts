@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import {
   cpuPercent,
   mountOf,
+  parseFstab,
   parseMeminfo,
   parseMountinfo,
   parseOsRelease,
@@ -60,4 +61,14 @@ describe('/proc', () => {
       prettyName: 'Debian 12',
     });
   });
+});
+
+it('reads the mount points of fstab, without comments and swap', () => {
+  const lines = [
+    '# /dev/sdz /old ext4',
+    'UUID=1 / ext4 defaults',
+    '/dev/sda2 none swap sw',
+    '  LABEL=vms\t/srv/my\\040vms/ xfs nofail',
+  ];
+  expect(parseFstab(lines.join('\n'))).toEqual(['/', '/srv/my vms']);
 });

@@ -166,4 +166,26 @@ export const allIsWell: Mutation[] = [
       name: 'a VM that could not leave is reported, and runs again after a roll-back',
     },
   },
+  {
+    name: 'backups-good-again',
+    promise: 'The backups of a host are not called good because a damaged VM has left it.',
+    file: 'src/host/backup/schedule/news.ts',
+    from: 'now.length === 0 && told.some((concern) => here.some((uuid) => concern.startsWith(uuid)))',
+    to: 'now.length === 0',
+    caughtBy: {
+      file: 'src/host/backup/schedule/keeper.test.ts',
+      name: 'the backup keeper > reports nothing good of a VM with damaged data that has just left',
+    },
+  },
+  {
+    name: 'failover-all-running',
+    promise: 'The end of a failover says that all VMs run only if they do.',
+    file: 'src/host/notify/message.ts',
+    from: 'lost === 0 ?',
+    to: 'true ?',
+    caughtBy: {
+      file: 'test/scenarios/scenarios.test.ts',
+      name: 'scenarios > 32-target-falls-silent-for-good',
+    },
+  },
 ];
