@@ -242,7 +242,9 @@ export class Scene {
       this.troubles.size + this.shuttingDown.size === 0 &&
       ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
       this.online.length + Number(this.traits.has('witness')) > this.members.length / 2 &&
-      this.online.every((host) => this.hasQuorum(host)) &&
+      this.online.every(
+        (host) => this.hasQuorum(host) && !(this.members.length > 1 && this.isStoppingEngine(host)),
+      ) &&
       [...this.esxiHosts, ...this.leftNoWord, ...this.#unwitnessed].every(
         (host) => this.isUp(host) || this.declaredOff.has(host),
       )
