@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { realPath } from './realPath.ts';
+import { mountAt, realPath } from './realPath.ts';
 
 let folder = '';
 beforeEach(async () => {
@@ -29,4 +29,8 @@ it('gives up links that lead to each other', async () => {
   await symlink('b', join(folder, 'a'));
   await symlink('a', join(folder, 'b'));
   expect(await realPath(join(folder, 'a'), [mount('/', 'ext4')])).toBe(join(folder, 'a'));
+});
+
+it('finds the mount of the root folder', async () => {
+  expect(await mountAt('/')).toMatchObject({ folder: '/' });
 });

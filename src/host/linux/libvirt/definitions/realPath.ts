@@ -36,7 +36,7 @@ export async function realPath(path: string, mounts: readonly Mount[]): Promise<
     if (target.startsWith('/')) done = '';
     rest.unshift(...target.split('/'));
   }
-  return done;
+  return done || '/';
 }
 
 let known: { text: string; mounts: readonly Mount[] } = { text: '', mounts: [] };
