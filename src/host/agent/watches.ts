@@ -1,6 +1,7 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import { DiskCopiesWatch } from '../disk-copies/pledging.ts';
 import type { Host } from '../host.ts';
+import { shareMaintenance } from '../migration/calls.ts';
 import { deliverWaiting } from '../notify/deliver.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
 import { forgetStarted } from '../run-files/failedStarts.ts';
@@ -69,6 +70,9 @@ export function beginWatches(
   const reports = new RoutineReports(host, self);
   const lookAfter = async (): Promise<void> => {
     if (await unattended.look()) startOwnVms();
+    await shareMaintenance(host).catch((error: unknown) =>
+      host.log.warn({ error }, 'cannot tell the cluster that this host is in maintenance'),
+    );
   };
   const tryLocks = async (): Promise<void> => {
     // The run record says which VMs are protected.

@@ -3,8 +3,10 @@ import { isActive } from '../../contract/vm/vm.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { enterMaintenance, leaveMaintenance } from '../policy/notes.ts';
+import { pacemakerAnswers } from '../ports/clusterEngine.ts';
 import { movedOrNone, ownOnly } from '../quorum-disk/movedVms.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
+import { clearFlag, hasFlag, setFlag } from '../run-files/flags.ts';
 import { addRequest, readRequests } from '../run-files/moveRequests.ts';
 import { survey } from '../survey/survey.ts';
 
@@ -14,6 +16,7 @@ const moveToTimeoutMs = 45_000;
 export async function beginMaintenance(host: Host, by?: string): Promise<void> {
   const self = await nodeNameOf(host);
   await enterMaintenance(host, self);
+  if (!(await host.engine.state()).quorate) await setFlag(host, 'maintenance-unshared');
   await noteEvent(host, {
     kind: 'maintenance-begun',
     severity: 'info',
@@ -23,6 +26,16 @@ export async function beginMaintenance(host: Host, by?: string): Promise<void> {
   });
   await addRequest(host, { kind: 'evacuate', reason: 'maintenance' });
   await host.agent.startMoves();
+}
+
+/** The CIB of returning hosts may replace one that was changed without quorum, so such a maintenance is entered again. */
+export async function shareMaintenance(host: Host): Promise<void> {
+  if (!(await hasFlag(host, 'maintenance-unshared'))) return;
+  const state = await host.engine.state();
+  // A quorum disk is mounted only after Pacemaker has merged the CIBs.
+  if (!state.quorate || !pacemakerAnswers(state) || (await host.quorumDisks.mounted()).length === 0) return;
+  await enterMaintenance(host, await nodeNameOf(host));
+  await clearFlag(host, 'maintenance-unshared');
 }
 
 /**
@@ -35,6 +48,7 @@ export async function endMaintenance(
 ): Promise<void> {
   const name = await nodeNameOf(host);
   if ((await readRequests(host)).some(({ kind }) => kind === 'evacuate')) await host.agent.cancelMoves();
+  await clearFlag(host, 'maintenance-unshared');
   await leaveMaintenance(host, name);
   await noteEvent(host, {
     kind: 'maintenance-ended',

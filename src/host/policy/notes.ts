@@ -2,7 +2,8 @@ import { z } from 'zod';
 import { type Fencing, fencingSchema, lastRealFencing } from '../../contract/cluster/clusterState.ts';
 import { hostDocuments } from '../../contract/cluster/documents.ts';
 import { type PolicySection } from '../../contract/host-api/hostState.ts';
-import type { Host } from '../host.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { hasFlag } from '../run-files/flags.ts';
 import { parseJson } from '../util/json.ts';
 import { nextText } from '../util/storedFile.ts';
 
@@ -21,7 +22,11 @@ const fenceTestedSchema = z.object({
 
 /** Hosts in maintenance, by name. Even an invalid document means that its host is in maintenance. */
 export async function readMaintenance(host: Host): Promise<PolicySection['maintenance']> {
-  const documents = await host.engine.documents(maintenancePrefix);
+  const documents = new Map(await host.engine.documents(maintenancePrefix));
+  if (await hasFlag(host, 'maintenance-unshared')) {
+    const own = hostDocuments.maintenance(await nodeNameOf(host));
+    documents.set(own, documents.get(own) ?? '');
+  }
   return Object.fromEntries(
     [...documents].map(([name, text]) => [
       name.slice(maintenancePrefix.length),
