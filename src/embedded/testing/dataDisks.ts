@@ -1,12 +1,14 @@
 import { routeFiles } from '../../host/util/files.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
-import { DataDisk } from '../world/dataDisk.ts';
+import type { DataDisk } from '../world/dataDisk.ts';
 import { localFolder } from '../world/sharedStorage.ts';
+import { FolderDisk } from './folderDisk.ts';
 import { polledFiles } from './polledFiles.ts';
 
 /** Gives each host a disk of its own for local VMs and replicas, whose faults reach the host program's file calls. */
 export function addDataDisks(cluster: EmbeddedCluster): { stop(): void } {
-  for (const host of cluster.hosts.values()) host.dataDisk = new DataDisk(cluster.at(localFolder, host.name));
+  for (const host of cluster.hosts.values())
+    host.dataDisk = new FolderDisk(cluster.at(localFolder, host.name));
   const guarded =
     <Rest extends unknown[], T>(
       access: 'read' | 'change',

@@ -1,7 +1,4 @@
-import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import type { Mount } from '../../host/ports/machine.ts';
-import { fileError } from '../files/fileError.ts';
-import { localFolder } from './sharedStorage.ts';
 
 /**
  * `dead` fails every call, although it is still mounted. `full` fails writes to images, although it has just reported
@@ -9,69 +6,22 @@ import { localFolder } from './sharedStorage.ts';
  */
 export type DataDiskFault = 'read-only' | 'dead' | 'full';
 
-/** The disk that a host mounts at `localFolder`. Its content is a real folder, which moves away while it is not mounted. */
-export class DataDisk {
+/** The disk that a host mounts at `localFolder`. Only tests give a host one. */
+export interface DataDisk {
   fault: DataDiskFault | undefined;
   /** False stands for a disk that a ZFS pool or a script mounts. */
-  isInFstab = false;
-  isMounted = true;
+  isInFstab: boolean;
+  readonly isMounted: boolean;
   /** When the snapshot was taken, in Unix milliseconds. */
   snapshotAt: number | undefined;
-  readonly #mountPoint: string;
-
-  /** `mountPoint` is a real path. */
-  constructor(mountPoint: string) {
-    this.#mountPoint = mountPoint;
-  }
-
-  get mounts(): Mount[] {
-    const readOnly = this.fault === 'read-only';
-    return this.isMounted ? [{ folder: localFolder, fsType: 'ext4', source: '/dev/vdb1', readOnly }] : [];
-  }
-
+  readonly mounts: Mount[];
   /** True while a guest could neither start from it nor write to it. */
-  get stopsGuests(): boolean {
-    return this.fault === 'dead' || this.fault === 'read-only';
-  }
-
+  readonly stopsGuests: boolean;
   /** The names that were written to the system disk while this one was not mounted. */
-  get writtenBelow(): string[] {
-    const folder = this.isMounted ? `${this.#mountPoint}.below` : this.#mountPoint;
-    return existsSync(folder) ? readdirSync(folder) : [];
-  }
-
-  get #content(): string {
-    return this.isMounted ? this.#mountPoint : `${this.#mountPoint}.unmounted`;
-  }
-
-  setMounted(isMounted: boolean): void {
-    if (isMounted === this.isMounted) return;
-    const [hidden, shown] = isMounted ? ['below', 'unmounted'] : ['unmounted', 'below'];
-    renameSync(this.#mountPoint, `${this.#mountPoint}.${hidden}`);
-    mkdirSync(`${this.#mountPoint}.${shown}`, { recursive: true });
-    renameSync(`${this.#mountPoint}.${shown}`, this.#mountPoint);
-    this.isMounted = isMounted;
-  }
-
-  takeSnapshot(now: number): void {
-    replaceFolder(`${this.#mountPoint}.snapshot`, this.#content);
-    this.snapshotAt = now;
-  }
-
-  rollBack(): void {
-    replaceFolder(this.#content, `${this.#mountPoint}.snapshot`);
-  }
-
+  readonly writtenBelow: string[];
+  setMounted(isMounted: boolean): void;
+  takeSnapshot(now: number): void;
+  rollBack(): void;
   /** Throws what the kernel would, if this real path lies on the disk. A `change` needs no room, and a `write` does. */
-  mustAllow(access: 'read' | 'change' | 'write', path: string): void {
-    if (this.fault === undefined || !this.isMounted || !path.startsWith(this.#mountPoint)) return;
-    if (this.fault === 'dead') throw fileError('EIO', access, path);
-    if (this.fault === 'read-only' && access !== 'read') throw fileError('EROFS', access, path);
-    if (access === 'write') throw fileError('ENOSPC', access, path);
-  }
-}
-
-function replaceFolder(folder: string, by: string): void {
-  rmSync(folder, { recursive: true, force: true });
-  cpSync(by, folder, { recursive: true, preserveTimestamps: true });
+  mustAllow(access: 'read' | 'change' | 'write', path: string): void;
 }

@@ -3,6 +3,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { FindingId } from '../../contract/findingIds.ts';
 import type { SurveyedVm } from '../../contract/host-api/survey.ts';
 import type { StartOffer } from '../../contract/vm/vmStart.ts';
+import { downButWanted } from '../copies/wantedDown.ts';
 import { noteEvent } from '../history/note.ts';
 import { listRecords } from '../history/store.ts';
 import { type Host, nodeNameOf } from '../host.ts';
@@ -20,7 +21,6 @@ import { requestRetry, takeRetries } from '../run-files/retries.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { survey } from '../survey/survey.ts';
 import { wantVm } from '../sync/run-record/changeWanted.ts';
-import { downButWanted } from '../sync/run-record/wantedDown.ts';
 import { powerVms } from './power.ts';
 import { startFromHere } from './startFromHere.ts';
 

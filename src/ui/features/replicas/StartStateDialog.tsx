@@ -6,7 +6,7 @@ import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { fullTime } from '../../components/time/moment.ts';
 import { useAnswer } from '../../components/useAnswer.ts';
-import { routeHref } from '../../routes/routes.ts';
+import { navigate } from '../../routes/useRoute.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { texts } from './texts.ts';
 
@@ -52,7 +52,7 @@ export function StartStateDialog({
   const perform = async (): Promise<void> => {
     if (order !== undefined) await call('replica.start', { ...order, acceptedS: preview?.lossS });
     else if (chosen !== undefined)
-      window.location.hash = routeHref({
+      navigate({
         screen: 'restore-points',
         key: clusterKey,
         repository: chosen.place,

@@ -61,8 +61,10 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     tryLater(vm, now, soon);
     const placed = refused.get(vm.uuid);
     // Its first obstacle may be gone, and the admin must learn of the next. A failed start stays the better reason.
-    if (placed?.outcome === 'down' && placed.why !== undefined && vm.attempts.length === 0 && !soon)
-      [vm.reasons, vm.why] = [placed.reasons, placed.why];
+    if (placed?.outcome === 'down' && placed.why !== undefined && vm.attempts.length === 0 && !soon) {
+      vm.reasons = placed.reasons;
+      vm.why = placed.why;
+    }
     if (vm.chosen === undefined) continue;
     // The admin who chose that host sees why it could not take the VM.
     delete vm.chosen;

@@ -1,14 +1,14 @@
-import type { WantedVm } from '../../../contract/host-api/survey.ts';
-import { isActive } from '../../../contract/vm/vm.ts';
-import { isOutdatedOnKvm } from '../../copies/entry.ts';
-import { knownCopies } from '../../copies/store.ts';
-import type { Host } from '../../host.ts';
-import { movedOrNone } from '../../quorum-disk/movedVms.ts';
-import { ownDisk } from '../../quorum-disk/ownDisk.ts';
-import { trustedRunRecord } from '../../quorum-disk/runRecord.ts';
-import { hasFlag } from '../../run-files/flags.ts';
-import { readMoves } from '../../run-files/moves.ts';
-import { shutDownVms, unfinishedStarts } from '../../run-files/starting.ts';
+import type { WantedVm } from '../../contract/host-api/survey.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import type { Host } from '../host.ts';
+import { movedOrNone } from '../quorum-disk/movedVms.ts';
+import { ownDisk } from '../quorum-disk/ownDisk.ts';
+import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
+import { hasFlag } from '../run-files/flags.ts';
+import { readMoves } from '../run-files/moves.ts';
+import { shutDownVms, unfinishedStarts } from '../run-files/starting.ts';
+import { isOutdatedOnKvm } from './entry.ts';
+import { knownCopies } from './store.ts';
 
 /**
  * VMs of this host that are down but should run, according to the run record on its quorum disk. Leaves out
