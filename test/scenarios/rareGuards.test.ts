@@ -39,14 +39,14 @@ it('a keeper that has lost its own network takes no ESXi host for dead', () =>
   }));
 
 it('a host whose API hangs keeps its power and its VM while it answers pings', () =>
-  withSite(
-    { vms: [{ ...web, settings: { 'disk.locking': 'FALSE' } }], boards: ['e1'] },
-    async ({ esxi, wait }) => {
-      esxi.set('e1', { hostdHangs: true });
-      await wait(420);
-      expect([esxi.host('e1').power, esxi.runsOn('web')]).toEqual(['on', ['e1']]);
-    },
-  ));
+  withSite({ vms: [{ ...web, settings: { 'disk.locking': 'FALSE' } }], boards: ['e1'] }, async (site) => {
+    const { esxi } = site;
+    esxi.set('e1', { hostdHangs: true });
+    await site.wait(420);
+    expect(site.problems()).toContain('vmware-vms-unseen');
+      expect(site.mails()).not.toMatch(/takes over|cut the power/);
+    expect([esxi.host('e1').power, esxi.runsOn('web')]).toEqual(['on', ['e1']]);
+  }));
 
 it('an isolated host is not fenced for a VM without locks while the lock of another VM holds', () => {
   const db = { name: 'db', host: 'e1', settings: { 'disk.locking': 'FALSE' } };

@@ -19,8 +19,8 @@ export const replicaStates: Mutation[] = [
     from: 'opened.get(file)?.inode === found?.inode',
     to: 'true',
     caughtBy: {
-      file: 'test/scenarios/replicaProof.test.ts',
-      name: 'an image that is exchanged during a pass gets no stamp',
+      file: 'src/host/backup/targets/replica/proof.test.ts',
+      name: 'an image that has taken the place of a written one gets no stamp',
     },
   },
   {

@@ -29,6 +29,7 @@ export function hostAt({ files, identity, at }: Moment, folder: string): Host {
     config: async () => identity?.config ?? hostConfigSchema.parse(JSON.parse(text('etc/host.json'))),
     clusterKey: async () => Buffer.from(identity?.key ?? text('etc/cluster.key').trim(), 'hex'),
     engine: { documents },
+    machine: { identity: async () => ({ bootId: 'a later boot' }) },
     clock: { now: () => at },
     log: { warn: complain, error: complain },
   } as unknown as Host;

@@ -108,9 +108,11 @@ export class Judge {
   /** True if a VM of this unplugged ESXi host is down, or would continue from other disks, which no lock protects. */
   #needsProof(host: string): boolean {
     if (this.scene.isInForce(`plan-stop ${host}`)) return false;
+    // Its guests have just died with it. The judge lets them write at least every 40 s.
+    const ranUntilNow = ({ last, history }: VmWatch): boolean =>
+      last.host === host && !history.hasCrashed && this.scene.now - last.at <= 41_000;
     return this.vms.some(
-      (vm) =>
-        vm.definedOn.includes(host) && (vm.runsOn.length === 0 || vm.mayGoToKvm || vm.replica !== undefined),
+      (vm) => vm.definedOn.includes(host) && (!ranUntilNow(vm) || vm.mayGoToKvm || vm.replica !== undefined),
     );
   }
 
