@@ -44,7 +44,7 @@ it('a host whose API hangs keeps its power and its VM while it answers pings', (
     esxi.set('e1', { hostdHangs: true });
     await site.wait(420);
     expect(site.problems()).toContain('vmware-vms-unseen');
-      expect(site.mails()).not.toMatch(/takes over|cut the power/);
+    expect(site.mails()).not.toMatch(/takes over|cut the power/);
     expect([esxi.host('e1').power, esxi.runsOn('web')]).toEqual(['on', ['e1']]);
   }));
 
