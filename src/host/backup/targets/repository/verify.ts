@@ -40,17 +40,19 @@ export async function verify(
     const { vm, name, files, disks } = point.manifest;
     const problems: string[] = [];
     const damaged: string[] = [];
+    const { repository } = point;
+    const isDeleted = async (): Promise<boolean> => !(await repository.pointNames(vm.uuid)).includes(name);
     const succeeds = async (work: () => Promise<unknown>): Promise<boolean> => {
       try {
         await work();
         return true;
       } catch (error) {
-        if (signal.aborted || !isDamage(error)) throw explainError(error, point.repository);
+        const isOfPoint = isDamage(error) || (toErrorInfo(error).kind === 'not-found' && (await isDeleted()));
+        if (signal.aborted || !isOfPoint) throw explainError(error, repository);
         problems.push(toErrorInfo(error).message);
         return false;
       }
     };
-    const { repository } = point;
     await whileKept(point, clock.now(), async () => {
       for (const { path, sha256 } of files) await succeeds(() => readPointFile(point, path, sha256));
       for (const disk of disks) {
@@ -66,7 +68,7 @@ export async function verify(
         read = before + disk.size;
       }
     });
-    if (problems.length > 0 && !(await repository.pointNames(vm.uuid)).includes(name)) continue;
+    if (problems.length > 0 && (await isDeleted())) continue;
     const verified = { at: clock.now(), problems, damaged };
     // Read-only repositories can be verified too.
     await noteVerified(repository, { uuid: vm.uuid, name }, verified).catch(() => undefined);
