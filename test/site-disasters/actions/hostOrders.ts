@@ -230,6 +230,11 @@ export const hostOrders: Actions = {
     weight: 1,
     isSafe: isWhole,
     choices: (judge) => (isDeploying(judge) ? [] : cross(inCluster(judge.scene))),
-    run: (judge, [keep = '']) => growOrShrink(judge, () => judge.scene.site.membership.shrink(keep)),
+    run: (judge, [keep = '']) =>
+      growOrShrink(judge, async () => {
+        await judge.scene.site.membership.shrink(keep);
+        // The hosts that have left keep the files of their replicas, but no record of them.
+        for (const { replica } of judge.vms) replica?.upset();
+      }),
   },
 };

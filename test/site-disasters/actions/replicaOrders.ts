@@ -199,7 +199,10 @@ export const replicaOrders: Actions = {
   'add-disk': {
     weight: 3,
     choices: (judge) =>
-      runningOnKvm(judge).flatMap((given) => ['raw', 'vmdk'].map((format) => [...given, format])),
+      runningOnKvm(judge)
+        // A local disk would tie any other VM to its host, and the judge sees only the first disk.
+        .filter(([name]) => !judge.vm(name).currentCopies.some(({ disk }) => disk.startsWith('/shared')))
+        .flatMap((given) => ['raw', 'vmdk'].map((format) => [...given, format])),
     run: addDisk,
   },
   'grow-disk': ofDisk((guest, { scene }) => {

@@ -101,7 +101,7 @@ export class Scene {
 
   /** Notes that Minime has accepted the order which began this trouble, unless the admin has ended it since. */
   accept(trouble: string): void {
-    if (this.has(trouble)) this.acceptedAt.set(trouble, this.now);
+    if (this.has(trouble) && !this.acceptedAt.has(trouble)) this.acceptedAt.set(trouble, this.now);
   }
 
   /** A start or a fencing that was under way when the order came has ended after these seconds. */

@@ -104,7 +104,8 @@ export class VmWatch {
     const tried = this.history.triedOn;
     if (tried !== undefined && this.goodCopies.some(({ definedOn }) => definedOn.includes(tried)))
       return tried;
-    const hosts = this.currentCopies.flatMap(({ definedOn }) => definedOn);
+    const copies = this.awaitsStartAfterRestore ? this.#restoredButDown : this.currentCopies;
+    const hosts = copies.flatMap(({ definedOn }) => definedOn);
     return hosts.includes(this.last.host) ? this.last.host : (hosts[0] ?? this.last.host);
   }
 
@@ -132,7 +133,13 @@ export class VmWatch {
 
   /** True if a restore has defined its new copy, and has then failed before the start. */
   get awaitsStartAfterRestore(): boolean {
-    return this.copies.some((copy) => copy.definedOn.length > 0 && this.#consentTo(copy)?.hasFailedWhileDown);
+    return this.#restoredButDown.length > 0;
+  }
+
+  get #restoredButDown(): Copy[] {
+    return this.copies.filter(
+      (copy) => copy.definedOn.length > 0 && this.#consentTo(copy)?.hasFailedWhileDown,
+    );
   }
 
   beginsStart(host: string): void {
@@ -228,7 +235,12 @@ export class VmWatch {
         this.#condemn(start, rivals);
       return;
     }
-    if (this.history.isLeftOff && !this.isWanted && !this.#hasStartedByItself(start.host))
+    // Minime stands in for the autostart that it has taken over.
+    const isAutostart =
+      this.name === 'web' &&
+      this.#scene.traits.has('autostart') &&
+      this.#scene.wasSwitchedOnSince(start.host, this.last.at);
+    if (this.history.isLeftOff && !this.isWanted && !isAutostart && !this.#hasStartedByItself(start.host))
       this.#verdict.fail('forbidden-start', 'left off', `${this.name} starts on ${start.host}.`);
     this.#replacedBy = undefined;
     const used = this.#consentTo(start);
