@@ -22,17 +22,6 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
   const statesOf = async (host, vm) =>
     JSON.parse(await site.sh(host, `vmcl replica states ${vm} --json`)).states;
 
-  /** Sends requests in the words of qemu-io to the first disk, as its guest would. */
-  const guestIo = (host, vm, ...requests) =>
-    site.lab.exec(host, ['virsh', '-q'], {
-      stdin: requests
-        .map(
-          (each) =>
-            `qemu-monitor-command ${vm} --hmp 'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "${each}"'\n`,
-        )
-        .join(''),
-    });
-
   async function addReplicated(name, { folder, before = 'true', nvram = false }) {
     await site.lab.addVm('n1', { name, disk: 'local', nvram });
     await site.sh('n2', `mkdir -p ${folder}`);
@@ -59,7 +48,7 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
 
   test('a trim of 100 GiB is not read, and frees the space in the replica', async () => {
     await addReplicated('thin', { folder: '/thin', before: 'qemu-img resize -q /thin/thin.qcow2 100G' });
-    await guestIo('n1', 'thin', 'aio_write -q -P 9 64M 64M', 'aio_write -q -P 5 2G 64M', 'flush');
+    await site.guestIo('n1', 'thin', 'aio_write -q -P 9 64M 64M', 'aio_write -q -P 5 2G 64M', 'flush');
     const backUp = 'vmcl backup run thin -r /var/backups/vms --limit 0';
     await site.sh('n1', `vmcl backup init /var/backups/vms --on-system-disk; ${backUp}`);
     await site.untilReplicated('n1', 'thin');
@@ -67,7 +56,7 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
       Number(await site.sh('n2', 'du -m /thin/.minime-replicas/*-vda | cut -f1'));
     expect(await replicaMiB()).toBeGreaterThanOrEqual(128);
 
-    await guestIo('n1', 'thin', ...Array.from({ length: 99 }, (_, at) => `discard -q ${at + 1}G 1G`));
+    await site.guestIo('n1', 'thin', ...Array.from({ length: 99 }, (_, at) => `discard -q ${at + 1}G 1G`));
     const trimmedAt = Date.now();
     await site.untilReplicated('n1', 'thin');
     console.log(`The replica had the trim after ${Date.now() - trimmedAt} ms.`);
@@ -83,7 +72,7 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
   test('a host whose disk has died names the VM, and hands it over', async () => {
     await site.sh('n1', `mkfs.ext4 -q -F ${spare}; mount --mkdir ${spare} /raid`);
     await addReplicated('mail', { folder: '/raid' });
-    await guestIo('n1', 'mail', 'aio_write -q -P 3 16M 1M', 'flush');
+    await site.guestIo('n1', 'mail', 'aio_write -q -P 3 16M 1M', 'flush');
     await site.untilReplicated('n1', 'mail');
     await site.lab.breakDisk('spare', 'unwritable');
     const brokenAt = Date.now();
@@ -120,7 +109,7 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
     await site.sh('n2', `mount --mkdir -t tmpfs data-disk /srv/data-disk; ${mount}`);
     await addReplicated('ledger', { folder: '/vms' });
     await site.sh('n2', 'umount --lazy /vms');
-    await guestIo('n1', 'ledger', 'aio_write -q -P 7 16M 8M', 'flush');
+    await site.guestIo('n1', 'ledger', 'aio_write -q -P 7 16M 8M', 'flush');
     await until('n1 names the missing disk', async () =>
       JSON.stringify(await site.sent('n1', 'ledger')).includes('Nothing is mounted at /vms on n2'),
     );
@@ -146,7 +135,7 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
       `vmcl replica limit 1; head -c 96M /dev/urandom >/vms/data; chmod a+r /vms/data
       for try in $(seq 30); do virsh blockresize ledger vda 256M && break; sleep 1; done`,
     );
-    await guestIo('n2', 'ledger', 'write -q -s /vms/data 16M 96M');
+    await site.guestIo('n2', 'ledger', 'write -q -s /vms/data 16M 96M');
     await site.lab.boot('n1');
     await until('n1 has put its old disk aside', () => works('n1', 'ls /vms/ledger.qcow2.before-failover-*'));
     await until(

@@ -116,6 +116,13 @@ export const backupSuites: readonly LongSuite[] = [
     guards: ['src/host/backup/replication', 'src/host/backup/targets/replica', 'src/host/vm-start'],
   },
   {
+    name: 'replica-backups',
+    needs: ['lab'],
+    runs: [lab('replicaBackups')],
+    minutes: 8,
+    guards: ['src/host/backup/replication'],
+  },
+  {
     name: 'shared-nothing',
     needs: ['lab'],
     runs: [lab('sharedNothing'), { argv: ['npm', 'run', 'demo:replica'] }],
@@ -168,5 +175,12 @@ export const backupSuites: readonly LongSuite[] = [
       'src/host/backup/sources/libvirt',
       'test/lab/machines',
     ],
+  },
+  {
+    name: 'machines-replicas',
+    needs: ['machines'],
+    runs: [{ ...lab('machineReplicas'), env: slowMotion }],
+    minutes: 28,
+    guards: ['src/host/backup/replication/linux', 'src/provision/apparmor.ts', 'test/lab/machines'],
   },
 ];

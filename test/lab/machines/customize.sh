@@ -1,6 +1,6 @@
 #!/bin/sh
 # Run by mmdebstrap with the new root as $1. From the environment: MACHINES_OUT, the directory for kernel and initial RAM disk.
-# The one image serves as host and as NFS server. libvirt, its AppArmor profiles and NFS keep Debian's settings.
+# The one image serves as host, witness and NFS server. libvirt, its AppArmor profiles and NFS keep Debian's settings.
 set -eu
 root=$1
 units=$root/etc/systemd/system
@@ -21,7 +21,8 @@ printf '127.0.0.1 localhost\n10.99.1.11 n1\n10.99.1.12 n2\n10.99.2.10 nas\n' >"$
 : >"$root/etc/resolv.conf"
 : >"$root/etc/apt/sources.list"
 # The packages enable the cluster engine. It must not run before deployment has configured it.
-chroot "$root" systemctl disable --quiet corosync.service pacemaker.service sbd.service logd.service nfs-server.service
+chroot "$root" systemctl disable --quiet corosync.service pacemaker.service sbd.service logd.service nfs-server.service \
+  corosync-qdevice.service corosync-qnetd.service
 
 # --- NFS. All machines boot at once, so the hosts wait for the server.
 for folder in vms backup old; do mkdir -p "$root/export/$folder" "$root/srv/$folder"; done

@@ -85,7 +85,20 @@ export async function deploy(site: Site): Promise<void> {
     [true, true],
   );
   assert.equal(facts.sharedFolders.find(({ path }) => path === sharedFolder)?.source, 'nas:/export/vms');
+  await runDeployment(site, spec);
+}
 
+/** The hosts share no storage, and are fenced by their watchdogs alone. */
+export const deployWithWitness = (site: Site): Promise<void> =>
+  runDeployment(site, {
+    ...specOf(site),
+    sharedFolders: [],
+    quorumDisks: { kind: 'copies' },
+    fencing: { method: 'sbd-watchdog', watchdog: { device } },
+    witness: { hostId: site.console.hostIds.get('nas') ?? '', address: '10.99.2.10' },
+  });
+
+async function runDeployment(site: Site, spec: DeploymentSpec): Promise<void> {
   const { state, error, findings } = await untilEnded(
     site,
     'the deployment',

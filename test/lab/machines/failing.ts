@@ -37,19 +37,25 @@ export async function bringBack(site: Site, host: HostName): Promise<void> {
  * Freezes SBD and Corosync. The host is lost to the cluster and reads no poison pill, but its VM goes on writing:
  * only the watchdog can end that.
  */
-export async function hang(site: Site, failed: HostName, survivor: HostName): Promise<void> {
+export async function hang(
+  site: Site,
+  failed: HostName,
+  survivor: HostName,
+  disk: 'shared' | 'local' = 'shared',
+): Promise<void> {
   const { machines } = site;
   const machine = machines[failed];
   assert.deepEqual(machine.watchdogResets, []);
   const since = Date.now();
   await machine.shell('kill -STOP $(pgrep --exact sbd) $(pgrep --exact corosync)');
   await machine.disconnect();
-  const written = (await recordsOf(machines)).length;
+  // A local disk cannot be read once its host is off.
+  const written = disk === 'shared' ? (await recordsOf(machines)).length : undefined;
   const reset = await until(`the watchdog has reset ${failed}`, () => machine.watchdogResets.at(0));
   // Whether it would be back before the failover has ended depends on the speed of this machine.
   await machine.cutPower();
   assert.ok(
-    (await recordsOf(machines)).length > written,
+    written === undefined || (await recordsOf(machines)).length > written,
     'The VM did not go on writing while its host hung.',
   );
   const { fenced } = (await untilFailedOver(site, failed, survivor, since)).times;

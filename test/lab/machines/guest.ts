@@ -17,6 +17,7 @@ export async function startGuest(
   machines: Machines,
   host: HostName,
   disk: 'shared' | 'local' = 'shared',
+  moreDevices = '',
 ): Promise<void> {
   const file = (extension: string): string => join(machines.room.folder, `guest.${extension}`);
   // A test boot ends as soon as a guest asks for a login, so this one does in every record.
@@ -32,7 +33,9 @@ export async function startGuest(
     disk === 'shared' ? [machines.nas, diskOnServer] : [machines[host], guestDiskPath(options)];
   await keeper.shell(`base64 --decode >${path}`, await readFile(file('qcow2'), 'base64'));
 
-  const xml = guestXml(options).replace('</name>', `</name><uuid>${vm.uuid}</uuid>`);
+  const xml = guestXml(options)
+    .replace('</name>', `</name><uuid>${vm.uuid}</uuid>`)
+    .replace('</devices>', `${moreDevices}</devices>`);
   const start = `cat >/run/guest.xml && virsh define /run/guest.xml && virsh start ${vm.name}`;
   await during(`libvirt on ${host} has started the VM`, () => machines[host].shell(start, xml));
 }
@@ -57,10 +60,10 @@ export async function expectConfined(machines: Machines, host: HostName): Promis
  * Waits until the VM has written in this many boots, and still writes. Checks that no two instances have ever
  * written to its disk: ticks have no duplicates or gaps, and boots do not overlap.
  */
-export async function expectBoots(machines: Machines, count: number): Promise<void> {
-  const before = (await recordsOf(machines)).length;
+export async function expectBoots(machines: Machines, count: number, keeper?: HostName): Promise<void> {
+  const before = (await recordsOf(machines, keeper)).length;
   const records = await until(`the VM writes in its boot number ${count}`, async () => {
-    const now = await recordsOf(machines);
+    const now = await recordsOf(machines, keeper);
     return now.length > before && new Set(now.map(({ boot }) => boot)).size >= count && now;
   });
   assert.deepEqual(
@@ -71,10 +74,14 @@ export async function expectBoots(machines: Machines, count: number): Promise<vo
   assert.equal(boots.length, count, `The boots that wrote, in order: ${boots.join(', ')}`);
 }
 
-/** What has reached the server, oldest first. */
-export async function recordsOf({ nas }: Machines): Promise<{ tick: number; boot: string }[]> {
+/** What has reached the server, or the local disk of `keeper`, oldest first. */
+export async function recordsOf(
+  machines: Machines,
+  keeper?: HostName,
+): Promise<{ tick: number; boot: string }[]> {
+  const path = keeper === undefined ? diskOnServer : guestDiskPath({ name: vm.name, disk: 'local' });
   // -U: the guest holds the lock. The first two sectors have the program and a copy of the newest record.
-  const read = `qemu-img convert -U -f qcow2 -O raw ${diskOnServer} /run/raw && tail -c +1025 /run/raw | tr -d '\\0'`;
-  const found = (await nas.shell(read)).matchAll(/^tick=(\d+) login: (\S+)$/gm);
+  const read = `qemu-img convert -U -f qcow2 -O raw ${path} /run/raw && tail -c +1025 /run/raw | tr -d '\\0'`;
+  const found = (await machines[keeper ?? 'nas'].shell(read)).matchAll(/^tick=(\d+) login: (\S+)$/gm);
   return [...found].map(([, tick, boot = '']) => ({ tick: Number(tick), boot }));
 }

@@ -20,7 +20,7 @@ const packages = [
   ...['libvirt-daemon-system', 'libvirt-clients', 'qemu-system-x86', 'qemu-utils'],
   ...['nfs-kernel-server', 'nfs-common'],
   ...['corosync', 'pacemaker', 'pacemaker-cli-utils', 'sbd', 'fence-agents-sbd', 'resource-agents'],
-  ...['nodejs', 'psmisc', 'xfsprogs'],
+  ...['corosync-qdevice', 'corosync-qnetd', 'nodejs', 'psmisc', 'xfsprogs'],
 ];
 const sources = [
   'deb http://deb.debian.org/debian trixie main',

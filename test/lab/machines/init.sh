@@ -1,7 +1,8 @@
 #!/bin/sh
 # The first program of every machine. It does what sets the machines apart, at a fraction of what network managers cost when emulated.
 # Hosts then boot with systemd; the NFS server needs none.
-# From the kernel's command line: `number`, which is 1 or 2 for a host, and 0 for the server.
+# From the kernel's command line: `number`, which is 1 or 2 for a host, and 0 for the server; and `server=witness`
+# if the server is a witness instead.
 set -eu
 export PATH=/usr/sbin:/usr/bin
 # Its name and its SSH keys.
@@ -27,6 +28,7 @@ if [ "$number" != 0 ]; then
 fi
 
 for host in 1 2; do ip address add 10.99.2.10 peer "10.99.2.1$host" dev "eth$host"; done
+[ "${server:-nfs}" = nfs ] || exec /sbin/init
 hostname nas
 mount -t tmpfs tmpfs /run
 mkdir /run/sshd /run/rpc_pipefs

@@ -2,7 +2,7 @@ import type { HostView, Snapshot } from '../../../src/contract/console-api/conso
 import { isHealthy } from '../../support/goodOrder.ts';
 import { LabConsole } from '../../support/labConsole.ts';
 import type { Lab } from '../lab.ts';
-import { type HostName, hostNames } from './hardware.ts';
+import { type HostName, hostNames, type MachineName } from './hardware.ts';
 import { loginKey } from './machine.ts';
 import type { Machines } from './machines.ts';
 import { during, until } from './progress.ts';
@@ -18,7 +18,7 @@ export class Site {
   }
 
   static async open(machines: Machines): Promise<Site> {
-    const hosts = hostNames.map((name) => ({
+    const hosts = ([...hostNames, 'nas'] as const).map((name) => ({
       name,
       address: '127.0.0.1',
       sshPort: machines.room.sshPorts[name],
@@ -29,8 +29,8 @@ export class Site {
     return new Site(machines, await LabConsole.open(lab));
   }
 
-  async logIn(): Promise<void> {
-    await during('the console has logged in', () => this.console.addHosts());
+  async logIn(names: readonly MachineName[] = hostNames): Promise<void> {
+    await during('the console has logged in', () => this.console.addHosts(names));
   }
 
   /** Resolves with the first answer of `look` that is neither undefined nor false. */
@@ -57,7 +57,10 @@ export class Site {
   }
 
   async untilHealthy(): Promise<void> {
-    await this.until('both hosts are in good order', (snapshot) => isHealthy(snapshot, hostNames.length));
+    await this.until('both hosts are in good order', (snapshot) => {
+      const hosts = snapshot.hosts.filter(({ entry }) => entry.id !== this.console.hostIds.get('nas'));
+      return isHealthy({ ...snapshot, hosts }, hostNames.length);
+    });
   }
 
   clusterId(): Promise<string> {
@@ -74,7 +77,7 @@ function summaryOf({ hosts, operations }: Snapshot): string {
     .flatMap((operation) => operation.steps.filter(({ state }) => state === 'running'))
     .map(({ host, title }) => `${host ?? 'cluster'}: ${title}`);
   const states = hosts.map(({ connection, sections: { cluster, system } }, index) => {
-    const name = hostNames[index];
+    const name = hostNames[index] ?? 'the witness';
     if (connection.state !== 'online' || cluster === undefined) return `${name} is ${connection.state}`;
     if (system?.selfTest?.step !== undefined) return `${name} tests itself: ${system.selfTest.step}`;
     const members = cluster.members.filter(({ online }) => online).length;

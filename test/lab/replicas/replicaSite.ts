@@ -57,6 +57,18 @@ export class ReplicaSite {
     return (await this.lab.exec(host, ['sh', '-ec', script])).trim();
   }
 
+  /** Sends requests in the words of qemu-io to the first disk, as its guest would. */
+  async guestIo(host: string, vm: string, ...requests: string[]): Promise<void> {
+    await this.lab.exec(host, ['virsh', '-q'], {
+      stdin: requests
+        .map(
+          (each) =>
+            `qemu-monitor-command ${vm} --hmp 'qemu-io -d /machine/peripheral/virtio-disk0/virtio-backend "${each}"'\n`,
+        )
+        .join(''),
+    });
+  }
+
   async sent(host: string, vm: string): Promise<SentReplica | undefined> {
     return (await this.console.view(host)).sections.replicas?.sent.find(({ name }) => name === vm);
   }

@@ -72,7 +72,11 @@ export async function coverVm(
       facts.flatMap(({ bitmaps }) => bitmaps.map(({ name }) => name)).filter((name) => !name.includes(kept)),
     );
   };
-  for (const name of await others()) await checkpoints.removeEverywhere(name);
+  for (const name of await others()) {
+    // QEMU opens the image below for writing to remove a bitmap from it.
+    for (const { path } of disks) await liftWriteDenial(uuid, await realpath(path));
+    await checkpoints.removeEverywhere(name);
+  }
   const left = [...(await others())];
   if (left.length > 0)
     throw new MinimeError({
