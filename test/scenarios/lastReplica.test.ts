@@ -153,6 +153,16 @@ describe.each([{ peer: 'e2' }, { peer: 'n2', folder: vmFolder }])('of a VM on ES
     }),
   );
 
+  it('it is reported and listed after its host is removed, and starts', () =>
+    withSite(async (site) => {
+      await loseHost(site);
+      expect(site.mails.join()).toContain('No ESXi host has web any more');
+      const { states } = await site.order('n3', 'vm.states', { uuid, withBackups: false });
+      expect(states).toMatchObject([{ kind: 'replica', place: wish.peer }]);
+      await site.order(states[0].node, 'replica.start', { uuid, acceptedS: states[0].lossS });
+      expect(running(site)).toEqual([[wish.peer, [1]]]);
+    }));
+
   it('a restore warns of it after its host is removed', () =>
     withSite(async (site) => {
       await site.backUp('web');

@@ -1,10 +1,11 @@
 import { rmSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { lossOfReplica } from '../../src/contract/vm/replicas.ts';
+import { lossOfOldDisks, lossOfReplica } from '../../src/contract/vm/replicas.ts';
 import { setStartFault } from '../../src/embedded/breakage.ts';
 import { dataDiskOf } from '../../src/embedded/testing/dataDisks.ts';
 import {
   failOver,
+  imagesOf,
   replicasOf,
   running,
   statesOf,
@@ -38,7 +39,11 @@ it('after a second failure, the old disks of the returned host are listed, and s
     await backUp(site);
     site.cluster.host('n3').isFull = true;
     await failOverAndReturn(site);
+    const words = async (host) => lossOfOldDisks({ uuid, name: 'web' }, [await replicasOf(site, host)]);
+    expect(await words('n1')).toContain('the writes that the failover has lost');
     expect(await failOver(site, 'n1')).toEqual([]);
+    expect(await words('n3')).toContain('all that is left');
+    expect((await problem(site, 'vms-stay-down')).cause).toContain('old disks');
     expect(await listed(site, 'n3')).toEqual(['old-disks n3', 'restore-point Main']);
     const [{ id, lossS }] = await statesOf(site, 'n3');
     expect(lossS).toBeGreaterThanOrEqual(160);
@@ -65,24 +70,75 @@ it('if the chosen state fails to start, the others are still there', () =>
     expect([running(site), await listed(site, 'n3')]).toEqual([[['n3', [1, 3]]], ['old-disks n3']]);
   }));
 
+async function failToRollBack(site) {
+  await backUp(site);
+  await writeAndSend(site);
+  setStartFault(site.cluster, 'web', 'n3', { kind: 'fails' });
+  const to = { kind: 'in-place', start: 'when-complete' };
+  const request = {
+    kind: 'restore',
+    vm: { uuid, name: 'web' },
+    repository: 'Main',
+    point: site.points('web')[0].name,
+    to,
+  };
+  await site.task('n3', await site.ask('n3', request));
+  await site.wait(60);
+  expect(running(site)).toEqual([]);
+}
+
+it('a reboot after a roll-back that fails to start keeps the replica too', () =>
+  withReplica(async (site) => {
+    await failToRollBack(site);
+    void site.cluster.shutDown('n3');
+    await site.wait(120);
+    expect(site.cluster.host('n3').boot).toBeUndefined();
+    site.cluster.powerOn('n3');
+    await site.wait(120);
+    await start(site, 'n1');
+    expect(running(site)).toEqual([['n1', [1, 2]]]);
+  }));
+
+it('a start from old disks says that it gives up a newer replica', () =>
+  withReplica(async (site) => {
+    await failOverAndReturn(site);
+    await site.order('n1', 'vm.power', { uuids: [uuid], action: 'force-off' });
+    await site.wait(20);
+    const { id } = (await statesOf(site)).find(({ kind }) => kind === 'old-disks');
+    const { warning } = await site.order('n3', 'replica.start', { uuid, oldDisks: id });
+    expect(warning).toContain('that replica is given up');
+  }));
+
+it('a replica that is lost early in a long interval is reported and made again at once', () =>
+  withReplica(async (site) => {
+    await site.order('n1', 'replica.set', {
+      vms: { [uuid]: { name: 'web', intervalS: 3600, mostLossS: 9000 } },
+    });
+    await site.wait(30);
+    await writeAndSend(site);
+    rmSync(imagesOf(site)[0]);
+    await site.wait(60);
+    expect(site.mails.join()).toContain('is not what Minime has written there');
+    expect(await failOver(site)).toEqual([['n1', [1, 2]]]);
+  }));
+
+it('a replica that is lost while no pass can begin no longer counts', () =>
+  withReplica(async (site) => {
+    dataDiskOf(site.cluster, 'n3').fault = 'dead';
+    await site.wait(45);
+    expect((await replicasOf(site, 'n3')).sent[0].lossS).toBeDefined();
+    rmSync(imagesOf(site)[0]);
+    await site.wait(30);
+    expect((await replicasOf(site, 'n3')).sent[0].lossS).toBeUndefined();
+  }));
+
 it('a roll-back that fails to start does not replace the replica, which undoes it', () =>
   withReplica(async (site) => {
-    await backUp(site);
-    await writeAndSend(site);
-    setStartFault(site.cluster, 'web', 'n3', { kind: 'fails' });
-    const to = { kind: 'in-place', start: 'when-complete' };
-    const request = {
-      kind: 'restore',
-      vm: { uuid, name: 'web' },
-      repository: 'Main',
-      point: site.points('web')[0].name,
-      to,
-    };
-    await site.task('n3', await site.ask('n3', request));
-    await site.wait(60);
-    expect(running(site)).toEqual([]);
+    await failToRollBack(site);
     expect((await site.order('n1', 'replica.start', { uuid })).warning).toContain('This undoes the last');
     await start(site, 'n1');
+    await site.wait(60);
+    expect(await problem(site, 'restore-not-started')).toBeUndefined();
     expect(running(site)).toEqual([['n1', [1, 2]]]);
   }));
 
@@ -134,7 +190,8 @@ it('the replica of a VM that a living host no longer has is called all that is l
     await site.order('n3', 'vm.power', { uuids: [uuid], action: 'force-off' });
     await site.outcome(site.host('n3').hypervisor.undefine(uuid));
     rmSync(site.cluster.at(site.cluster.guests.copiesOf(uuid)[0].disk, 'n3'));
-    await site.wait(30);
+    await site.wait(160);
+    expect(site.mails.join()).toContain('web has no local disks on n3 any more');
     expect(await words()).toContain('all that is left');
     await site.order('n1', 'maintenance.enter', {});
     await expect(start(site, 'n1')).rejects.toThrow('in maintenance');

@@ -11,6 +11,7 @@ import { sightingSchema } from '../vm/copies.ts';
 import { passedDeviceSchema } from '../vm/passedDevice.ts';
 import { replicasSectionSchema } from '../vm/replicas.ts';
 import { startOutcomeSchema } from '../vm/startOutcome.ts';
+import { startStateSchema } from '../vm/startStates.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { hostDisksSchema } from './blockDevice.ts';
 import { hostStatusSchema } from './hostState.ts';
@@ -310,6 +311,8 @@ export const dispatchCalls = {
     params: uuid.extend({ mark: z.uuid().optional() }),
     result: z.object({ warning: z.string() }),
   },
+  /** The replica that this host could start of a VM which no ESXi host has any more. */
+  'replica.ofLostVm': { params: uuid, result: z.object({ state: startStateSchema.optional() }) },
   /** The mark of the new copy, once the migration can begin. */
   'replica.placed': { params: uuid, result: z.object({ mark: z.uuid().optional() }) },
   /** That migration has ended, well or not. */

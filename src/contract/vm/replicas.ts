@@ -194,12 +194,29 @@ export const replicasSectionSchema = z.object({
 });
 export type ReplicasSection = z.infer<typeof replicasSectionSchema>;
 
+const hasWorkingDisks = (uuid: string, sections: readonly ReplicasSection[]): boolean =>
+  sections.some(({ sent }) => sent.some((each) => each.uuid === uuid && each.diskFault === undefined));
+
+/** Says what giving up the disks from before a failover loses. */
+export function lossOfOldDisks(
+  { uuid, name }: z.infer<typeof named>,
+  sections: readonly ReplicasSection[],
+): string {
+  const isReplicated = sections.some(({ settings }) => uuid in settings.vms);
+  const hasReplica = sections.some(({ held }) =>
+    held.some((each) => each.uuid === uuid && each.lossS !== undefined),
+  );
+  return isReplicated && !hasReplica && !hasWorkingDisks(uuid, sections)
+    ? `No host that answers has working disks or a replica of ${name}. Apart from backups, its old disks are all that is left of it.`
+    : 'Only these files have the writes that the failover has lost, and the VM can no longer start from them.';
+}
+
 /** Says what deleting the replica of a VM gives up. `sections` are those of the hosts that answer. */
 export const lossOfReplica = (
   { uuid, name }: z.infer<typeof named>,
   sections: readonly ReplicasSection[],
 ): string =>
-  sections.some(({ sent }) => sent.some((each) => each.uuid === uuid && each.diskFault === undefined))
+  hasWorkingDisks(uuid, sections)
     ? `${name} is not touched, but stays down if its host fails.`
     : `No host that answers has working disks of ${name}. Apart from backups, its replica is all that is left of it.`;
 

@@ -5,17 +5,22 @@ import { type Host, nodeNameOf } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { readSending, readUntidy } from '../replicas/status.ts';
 
-/** Reports the failed disks of replicated VMs, and tidying up that keeps failing. Neither ends without an admin. */
+/** An admin who deletes a VM has this long to delete its replica too. */
+const patienceMs = 120_000;
+
+/** Reports replicated VMs that are gone or whose disks have failed, and tidying up that keeps failing. None of that ends without an admin. */
 export class ReplicaAlarms {
   readonly #host: Host;
   #told = new Set<string>();
+  /** Since when only the replica of a VM is left, by the title of that problem and by `clock.elapsed`. */
+  #leftSince = new Map<string, number>();
 
   constructor(host: Host) {
     this.#host = host;
   }
 
-  /** Returns the problems, and sends a notification of each new one. */
-  async look(): Promise<Finding[]> {
+  /** Returns the problems, and sends a notification of each new one. `unused` are those of replicas that get no passes. */
+  async look(unused: readonly Finding[]): Promise<Finding[]> {
     const host = this.#host;
     const self = await nodeNameOf(host);
     const untidy = (await readUntidy(host)).map(
@@ -30,14 +35,21 @@ export class ReplicaAlarms {
       }),
     );
     const problems = [...failedDisks(self, await readSending(host)), ...untidy];
-    for (const problem of problems.filter(({ title }) => !this.#told.has(title)))
+    const toTell = [...problems, ...this.#lasting(unused.filter(({ stranded }) => stranded !== undefined))];
+    for (const problem of toTell.filter(({ title }) => !this.#told.has(title)))
       notifyInBackground(host, {
-        kind: problem.id === 'replica-untidy' ? 'vm-copies' : 'vms-down',
+        kind: problem.id === 'vm-disk-failed' ? 'vms-down' : 'vm-copies',
         title: problem.title,
         lines: [problem.cause, problem.remedy].filter((line) => line !== undefined),
       });
-    this.#told = new Set(problems.map(({ title }) => title));
+    this.#told = new Set(toTell.map(({ title }) => title));
     return problems;
+  }
+
+  #lasting(problems: readonly Finding[]): Finding[] {
+    const now = this.#host.clock.elapsed();
+    this.#leftSince = new Map(problems.map(({ title }) => [title, this.#leftSince.get(title) ?? now]));
+    return problems.filter(({ title }) => now - (this.#leftSince.get(title) ?? now) >= patienceMs);
   }
 }
 

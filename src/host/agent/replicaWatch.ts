@@ -131,7 +131,7 @@ export class ReplicaWatch {
         lines: ended,
       });
     await this.#troubles.show(found.map(({ uuid, peer, trouble }) => [uuid, peer, trouble]));
-    await this.#show([], [...(await this.#alarms.look()), ...problems, ...gone]);
+    await this.#show([], [...(await this.#alarms.look(gone)), ...problems, ...gone]);
   }
 
   /** The failover reports the VMs of a silent host. */

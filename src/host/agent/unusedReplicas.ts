@@ -61,6 +61,7 @@ export async function goneFromEsxi(
     else
       gone.push({
         ...unused(name, self),
+        stranded: [{ uuid, name }],
         title: `No ESXi host has ${name} any more, so its replica is not renewed.`,
         remedy:
           'If it is lost, start it from its replica: "vmcl replica start". If you have deleted it, run "vmcl replica remove".',
@@ -92,6 +93,7 @@ export async function goneWithHost(
     if (held?.isReady === true && held.vmware === undefined && held.generation === id)
       found.push({
         ...unused(name, self),
+        stranded: [{ uuid, name }],
         title: `${copy.host} has left the cluster with ${name}, and ${self} still has its replica.`,
         remedy: `If the VM is lost, run "vmcl replica start" on ${self}. Otherwise run "vmcl replica remove".`,
       });

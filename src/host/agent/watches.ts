@@ -1,4 +1,6 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
+import { isOutdatedOnKvm } from '../copies/entry.ts';
+import { knownCopies } from '../copies/store.ts';
 import { DiskCopiesWatch } from '../disk-copies/pledging.ts';
 import type { Host } from '../host.ts';
 import { shareMaintenance } from '../migration/calls.ts';
@@ -98,7 +100,9 @@ export function beginWatches(
       vmsLeftOffReport({ ...host, hypervisor: shown.hypervisor }, self, vmEvents),
     ),
     every(10_000, 'check whether restored VMs have started', () =>
-      forgetStarted({ ...host, hypervisor: shown.hypervisor }),
+      forgetStarted({ ...host, hypervisor: shown.hypervisor }, async (vm) =>
+        isOutdatedOnKvm(await knownCopies(host), vm),
+      ),
     ),
     every(10_000, 'send the notifications that wait', () => deliverWaiting(host)),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),

@@ -1,6 +1,6 @@
 import { minuteMs } from '../../util/units.ts';
 import type { Host } from '../host.ts';
-import { readSending, type SendingStatus } from '../replicas/status.ts';
+import { earlierReplicaIsKept, readSending, type SendingStatus } from '../replicas/status.ts';
 import { onlineMembers } from '../survey/members.ts';
 
 const lookEveryMs = 1000;
@@ -22,7 +22,9 @@ export async function untilLastPasses(host: Host, end: number): Promise<Record<s
   for (; ; await clock.sleep(lookEveryMs)) {
     const now = clock.elapsed();
     const all = (await readSending(host)).filter(({ from }) => from === undefined);
-    const behind = all.filter((each) => !isWhole(each));
+    const behind = all.filter(
+      (each) => !isWhole(each) && each.error?.message !== earlierReplicaIsKept.message,
+    );
     const mark = JSON.stringify(behind.map(({ sent, copying }) => [sent, copying?.share]));
     if (mark !== progress.mark) progress = { mark, at: now };
     // Without its engine, this host cannot record its shutdown, so no other would start the VMs.

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { errorInfoSchema, MinimeError } from '../../contract/errors.ts';
+import { type ErrorInfo, errorInfoSchema, MinimeError } from '../../contract/errors.ts';
 import { type Finding } from '../../contract/finding.ts';
 import {
   noReplicas,
@@ -30,6 +30,11 @@ const statusSchema = z.array(
     .extend({ at: z.number().optional(), failures: z.number().optional() }),
 );
 export type SendingStatus = z.infer<typeof statusSchema>[number];
+
+export const earlierReplicaIsKept: ErrorInfo = {
+  kind: 'busy',
+  message: 'Its earlier replica is kept until the VM has started, or is left off.',
+};
 
 export const sendingFile = (host: Host): StatusFile<SendingStatus[]> =>
   new StatusFile(host, 'replicas/sending.json');

@@ -3,6 +3,7 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import { type Finding, findingSchema } from '../../contract/finding.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
+import type { VmRecord } from '../ports/hypervisor.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { rm } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
@@ -37,10 +38,14 @@ export async function readFailedStarts(host: Host): Promise<Finding[]> {
   return (await Promise.all(reading)).flatMap((problem) => problem ?? []);
 }
 
-/** Forgets those that run, or are gone from this host. */
-export async function forgetStarted(host: Host): Promise<void> {
+/** Forgets those that run, are gone from this host, or have been replaced by another copy. */
+export async function forgetStarted(
+  host: Host,
+  isOutdated: (vm: VmRecord) => Promise<boolean>,
+): Promise<void> {
   for (const uuid of await noted(host)) {
     const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
-    if (vm === undefined || isActive(vm.state)) await rm(pathOf(host, uuid), { force: true });
+    if (vm === undefined || isActive(vm.state) || (await isOutdated(vm)))
+      await rm(pathOf(host, uuid), { force: true });
   }
 }

@@ -6,7 +6,7 @@ import type { ReplicasSection } from '../../contract/vm/replicas.ts';
 import type { StartState, StartStates } from '../../contract/vm/startStates.ts';
 import { withTimeout } from '../../util/time.ts';
 import { readBackupSettings } from '../backup/schedule/settings.ts';
-import { pollReplicas } from '../copies/poll.ts';
+import { poll, pollReplicas } from '../copies/poll.ts';
 import type { Host } from '../host.ts';
 
 /** A repository that is slower is named as a gap, so that the other states can be chosen. */
@@ -24,12 +24,28 @@ export async function readStartStates(
   ]);
   const parts = [
     ...[...answers.values()].map((section) => statesOn(section, uuid, host.clock.now())),
+    await statesOfOrphan(host, uuid, [...answers.values()]),
     ...backups,
   ];
   return {
     states: parts.flatMap(({ states }) => states).sort((one, other) => other.at - one.at),
-    gaps: [...parts.flatMap(({ gaps }) => gaps), ...silent.values()],
+    gaps: [...new Set([...parts.flatMap(({ gaps }) => gaps), ...silent.values()])],
   };
+}
+
+/** The keeper does not report the replica of a VM that no ESXi host has any more, so the hosts search for it. */
+async function statesOfOrphan(
+  host: Host,
+  uuid: string,
+  sections: readonly ReplicasSection[],
+): Promise<StartStates> {
+  const isWished = sections.some(({ settings }) => settings.vmware?.[uuid] !== undefined);
+  if (!isWished || sections.some(({ onEsxi }) => onEsxi?.[uuid] !== undefined))
+    return { states: [], gaps: [] };
+  const { answers, silent } = await poll(host, 'members', (other) =>
+    host.peers.call(other, 'replica.ofLostVm', { uuid }, { timeoutMs: listingMs }),
+  );
+  return { states: [...answers.values()].flatMap(({ state }) => state ?? []), gaps: [...silent.values()] };
 }
 
 const secondsSince = (at: number, now: number): number => Math.max(0, Math.ceil((now - at) / 1000));

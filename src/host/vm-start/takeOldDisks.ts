@@ -2,6 +2,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { CopyEntry } from '../../contract/vm/copies.ts';
 import type { NamedVm } from '../copies/entry.ts';
 import { readEntry } from '../copies/majority.ts';
+import { pollReplicas } from '../copies/poll.ts';
 import { fromOldDisks } from '../copies/words.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../replicas/locks.ts';
@@ -30,9 +31,22 @@ export async function previewOldDisks(
       message: `Two copies of ${vm.name} claim to be the VM.`,
       remedy: 'Choose one of them first: "vmcl copies list".',
     });
-  const { warning } = await mustBeReleased(host, entry);
+  const warnings = [
+    (await mustBeReleased(host, entry)).warning,
+    ...(await newerReplicas(host, vm, state.at)),
+  ];
+  const warning = warnings.filter(Boolean).join(' ') || undefined;
   const lossS = Math.ceil(Math.abs(host.clock.now() - state.at) / 1000);
   return { entry, definition: state.definition, lossS, warning };
+}
+
+async function newerReplicas(host: Host, { uuid }: NamedVm, than: number): Promise<string[]> {
+  return [...(await pollReplicas(host)).answers]
+    .filter(([, { held }]) => held.some((each) => each.uuid === uuid && (each.at ?? 0) > than))
+    .map(
+      ([name]) =>
+        `The replica on ${name} is newer. Once the VM runs from these disks, that replica is given up.`,
+    );
 }
 
 /** Makes those disks the VM, defined and wanted here. */

@@ -1,6 +1,7 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { type HostCallParams, type HostCallResult } from '../../contract/host-api/hostProtocol.ts';
 import { lossInWords } from '../../contract/vm/replicas.ts';
+import type { StartState } from '../../contract/vm/startStates.ts';
 import { knownCopies } from '../copies/store.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
@@ -8,7 +9,7 @@ import { generationIn, hasLeftVmware } from '../replicas/generation.ts';
 import { lossUntil, momentNow } from '../replicas/loss.ts';
 import { mustBeNowhere } from '../replicas/mustBeNowhere.ts';
 import { findOnDatastores } from '../replicas/onDatastore.ts';
-import { canStart, heldReplicas } from '../replicas/records.ts';
+import { canStart, type Held, heldReplicas } from '../replicas/records.ts';
 import { replicaSettings } from '../replicas/settings.ts';
 import { replicatedOnEsxi } from '../replicas/status.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
@@ -56,16 +57,11 @@ export async function acceptLoss(
   return { lossS };
 }
 
-/** The loss grows while the admin decides. */
-const decidingS = 300;
-
-/** For a VM that no ESXi host has any more, as after a reinstallation. No failover knows of it. */
-async function startOrphan(
+/** Looks on this host and, if it is the keeper, on the datastores. */
+async function newestReplica(
   host: Host,
-  { uuid, acceptedS, by }: HostCallParams<'replica.start'>,
-): Promise<HostCallResult<'replica.start'> | undefined> {
-  if ((await replicaSettings(host)).vmware?.[uuid] === undefined || (await hasLeftVmware(host, uuid)))
-    return undefined;
+  uuid: string,
+): Promise<{ on: string; held: Held | undefined } | undefined> {
   const [self, { keeper }, copies] = await Promise.all([
     nodeNameOf(host),
     readVmwareStatus(host),
@@ -77,7 +73,29 @@ async function startOrphan(
   const [newest] = found
     .filter((each) => canStart(each.held) && each.held?.generation === generationIn(copies.get(uuid)))
     .sort((one, other) => (other.held?.moment.at ?? 0) - (one.held?.moment.at ?? 0));
-  const { on = '', held } = newest ?? {};
+  return newest;
+}
+
+/** What `startOrphan` would start on this host. */
+export async function stateOfOrphan(host: Host, uuid: string): Promise<StartState | undefined> {
+  const { on: place = '', held } = (await newestReplica(host, uuid)) ?? {};
+  if (held?.vmware === undefined) return undefined;
+  const lossS = lossUntil(held.moment, await momentNow(host));
+  return { kind: 'replica', place, node: await nodeNameOf(host), at: held.moment.at, lossS };
+}
+
+/** The loss grows while the admin decides. */
+const decidingS = 300;
+
+/** For a VM that no ESXi host has any more, as after a reinstallation. No failover knows of it. */
+async function startOrphan(
+  host: Host,
+  { uuid, acceptedS, by }: HostCallParams<'replica.start'>,
+): Promise<HostCallResult<'replica.start'> | undefined> {
+  if ((await replicaSettings(host)).vmware?.[uuid] === undefined || (await hasLeftVmware(host, uuid)))
+    return undefined;
+  const self = await nodeNameOf(host);
+  const { on = '', held } = (await newestReplica(host, uuid)) ?? {};
   if (held?.vmware === undefined)
     throw new MinimeError({
       kind: 'not-found',

@@ -56,4 +56,37 @@ export const replicaStates: Mutation[] = [
       name: 'a clean shutdown leaves no VM down, and loses no write, although its last pass takes minutes',
     },
   },
+  {
+    name: 'replica-kept-at-shutdown',
+    promise: 'A state that has never started does not replace the replica when its host shuts down.',
+    file: 'src/host/backup/replication/unstartedStates.ts',
+    from: 'this.#waiting.has(copyId)',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'a reboot after a roll-back that fails to start keeps the replica too',
+    },
+  },
+  {
+    name: 'doubt-reaches-sender',
+    promise: 'A replica that was found changed no longer counts as protection.',
+    file: 'src/host/backup/replication/sender.ts',
+    from: '?.doubtedBy(name)',
+    to: '',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'a replica that is lost while no pass can begin no longer counts',
+    },
+  },
+  {
+    name: 'last-old-disks-named',
+    promise: 'Before old disks are given up, Minime says if they are all that is left.',
+    file: 'src/contract/vm/replicas.ts',
+    from: 'isReplicated && !hasReplica',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'after a second failure, the old disks of the returned host are listed, and start',
+    },
+  },
 ];

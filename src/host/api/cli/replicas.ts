@@ -4,6 +4,7 @@ import { inSentences } from '../../../contract/finding.ts';
 import { printable } from '../../../contract/printable.ts';
 import {
   lossInWords,
+  lossOfOldDisks,
   lossOfReplica,
   type ReplicaChange,
   type ReplicasSection,
@@ -250,16 +251,13 @@ export function addReplicaCommands(program: Command, context: HostContext): void
     .description('give up the disks that a VM had on this host before its failover')
     .option(...yes)
     .action(async (given: string, flags: { yes?: boolean }) => {
-      const { uuid, sets } = named(given, await oldDisks.all(host), 'old disks of');
+      const { uuid, name, sets } = named(given, await oldDisks.all(host), 'old disks of');
+      const loss = lossOfOldDisks({ uuid, name }, [...(await pollReplicas(host)).answers.values()]);
       if (flags.yes !== true)
-        return say(
-          'Only these files have the writes that the failover has lost, and the VM can no longer start from them:',
-          ...sets.flatMap(({ disks }) => disks.map(({ file }) => file)),
-          unchanged,
-        );
+        return say(loss, ...sets.flatMap(({ disks }) => disks.map(({ file }) => file)), unchanged);
       await discardOldDisks(host, uuid, await adminHere(host));
       await allTold(host);
-      say('They are given up.');
+      say(loss, 'They are given up.');
     });
 }
 

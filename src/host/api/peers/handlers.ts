@@ -42,6 +42,7 @@ import { handOver } from '../../vm-start/handOver.ts';
 import { noteHomeEarly } from '../../vm-start/noteHome.ts';
 import { secured } from '../../vm-start/secured.ts';
 import { startVm } from '../../vm-start/startVm.ts';
+import { stateOfOrphan } from '../../vmware/acceptLoss.ts';
 import { withHost } from '../../vmware/hosts/reach.ts';
 import { answerKeeperState } from '../../vmware/keeperState.ts';
 import { statusForPeer } from '../healthStatus.ts';
@@ -152,6 +153,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'replica.list': () => readReplicasSection(host),
     'replica.receive': (vm) => receiveWithReplica(host, asker, vm).then(() => ({})),
     'replica.handOver': (asked) => handOver(host, asked),
+    'replica.ofLostVm': async ({ uuid }) => ({ state: await stateOfOrphan(host, uuid) }),
     'replica.placed': ({ uuid }) => placedMark(host, uuid),
     'replica.migrated': (vm) => noteMigrated(host, asker, vm).then(() => ({})),
     'vault.sends': async ({ name }) => ({

@@ -1,14 +1,12 @@
 import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
-import type { CopyEntry } from '../../../contract/vm/copies.ts';
 import { type ReplicaSettings, type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { kvmCopyId, standingOf } from '../../copies/entry.ts';
 import { knownCopies } from '../../copies/store.ts';
-import { downButWanted } from '../../copies/wantedDown.ts';
-import { configOf, type Host } from '../../host.ts';
+import { configOf } from '../../host.ts';
 import { type VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf, overlayOf } from '../../replicas/localDisks.ts';
 import { disksInUse } from '../../replicas/locks.ts';
@@ -23,6 +21,7 @@ import { choosePeer, plannedHosts, viewOfPeers } from './choosePeer.ts';
 import { kvmSource, offStamp } from './kvmSource.ts';
 import { diskIsGone, type OwnDisks, olderDisk } from './ownDisks.ts';
 import { type Replicating } from './ports.ts';
+import { UnstartedStates } from './unstartedStates.ts';
 import { assignedIn, type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
 
 const askPeersEveryMs = 10 * minuteMs;
@@ -31,12 +30,14 @@ const askPeersEveryMs = 10 * minuteMs;
 export class KvmVms implements ReplicatedVms {
   readonly #platform: Replicating;
   readonly #ownDisks: OwnDisks;
+  readonly #unstarted: UnstartedStates;
   #askedAt: number;
   #judged = '';
 
   constructor(platform: Replicating, ownDisks: OwnDisks) {
     this.#ownDisks = ownDisks;
     this.#platform = platform;
+    this.#unstarted = new UnstartedStates(platform.host);
     this.#askedAt = platform.host.clock.elapsed();
   }
 
@@ -92,7 +93,7 @@ export class KvmVms implements ReplicatedVms {
           whyNotNow(vm, run) ??
           diskFault ??
           (failed?.kind === 'storage' ? failed : undefined) ??
-          (await whyNotYet(host, vm, copies.get(vm.uuid))),
+          (await this.#unstarted.obstacleOf(vm, copies.get(vm.uuid))),
         mark: [generation, vm.definitionHash, run, writes].join(),
         wanted: [wished.get(vm.uuid), wish.peer].find(
           (name) => name !== nodeName && dispatch?.hosts[name ?? ''] !== undefined,
@@ -148,21 +149,6 @@ async function unwrittenS(
 ): Promise<number> {
   const times = await Promise.all(disks.map(({ path }) => replication.writtenAt(path).catch(() => 0)));
   return Math.ceil(Math.abs(host.clock.now() - Math.max(0, ...times)) / 1000) + shortestIntervalS;
-}
-
-/** A restored or chosen state that fails to start must not replace the replica, which may be the next one to try. */
-async function whyNotYet(
-  host: Host,
-  { uuid, state, spec }: VmRecord,
-  entry: CopyEntry | undefined,
-): Promise<ErrorInfo | undefined> {
-  if (!isOff(state) || spec.copyMark === undefined) return undefined;
-  const source = await replicaSources.read(host, uuid);
-  if (source?.copyId === kvmCopyId(spec.copyMark) && source.writtenAt !== undefined) return undefined;
-  const isToStart = entry?.order !== undefined || (await downButWanted(host)).some((vm) => vm.uuid === uuid);
-  return isToStart
-    ? { kind: 'busy', message: 'Its earlier replica is kept until the VM has started, or is left off.' }
-    : undefined;
 }
 
 function whyNotNow(

@@ -123,17 +123,12 @@ class Sender {
     const looked = new Map<string, { link: ReplicaPeer; idle: { uuid: string; pass: string }[] }>();
     const look = async (name: string): Promise<void> => {
       const link = links.to(name);
-      await withTimeout(link.ask('look', {}), answerMs, { clock });
+      const { doubted = [] } = await withTimeout(link.ask('look', {}), answerMs, { clock });
+      for (const uuid of doubted) this.#vms.get(uuid)?.doubtedBy(name);
       looked.set(name, { link, idle: [] });
     };
     await Promise.allSettled(
-      [
-        ...new Set(
-          [...this.#vms.values()].flatMap(({ status }) =>
-            status.error === undefined ? (status.peer ?? []) : [],
-          ),
-        ),
-      ].map(look),
+      [...new Set([...this.#vms.values()].flatMap(({ peerToAsk }) => peerToAsk ?? []))].map(look),
     );
     for (const [sender, seen] of await this.#sight()) {
       const peer = looked.get(sender.status.peer ?? '');

@@ -92,6 +92,18 @@ export class VmSender {
     return [this.status.peer, this.#next].filter((name) => name !== undefined);
   }
 
+  /** A round does not wait for a peer that may be the cause of an error. */
+  get peerToAsk(): string | undefined {
+    const { peer, error, from } = this.status;
+    const isHeldUpHere = from === undefined && (error?.kind === 'busy' || this.seen?.obstacle !== undefined);
+    return error === undefined || isHeldUpHere ? peer : undefined;
+  }
+
+  /** That host has found its replica changed or missing, so the next pass is due at once. */
+  doubtedBy(peer: string): void {
+    if (peer === this.status.peer && this.working === undefined) this.status.at = undefined;
+  }
+
   /** Begins a pass if one is due. If the VM has not changed, returns the last one instead. */
   look(seen: Sighted): string | undefined {
     this.status.uncheckedS = seen.uncheckedS;

@@ -1,6 +1,11 @@
 import { Button, Progress } from '@patternfly/react-core';
 import { useState } from 'react';
-import { lossOfReplica, type ReplicasSection, type SentReplica } from '../../../contract/vm/replicas.ts';
+import {
+  lossOfOldDisks,
+  lossOfReplica,
+  type ReplicasSection,
+  type SentReplica,
+} from '../../../contract/vm/replicas.ts';
 import { type Cluster } from '../../../health/site/clusters.ts';
 import { type VmRow } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
@@ -61,7 +66,13 @@ export function ReplicaPanel({ cluster, row }: { cluster: Cluster; row: VmRow })
           <ErrorNotice error={sent.error} />
         ))}
       {sections.map((section) => (
-        <OldDisksOn key={section.host} clusterId={clusterId} uuid={uuid} section={section} />
+        <OldDisksOn
+          key={section.host}
+          clusterId={clusterId}
+          uuid={uuid}
+          section={section}
+          loss={lossOfOldDisks(row, sections)}
+        />
       ))}
       {dialog === 'set' ? <ReplicateDialog cluster={cluster} rows={[row]} close={close} /> : null}
       {dialog === 'end' ? (
@@ -92,10 +103,12 @@ function OldDisksOn({
   clusterId,
   uuid,
   section: { host, old },
+  loss,
 }: {
   clusterId: string;
   uuid: string;
   section: ReplicasSection;
+  loss: string;
 }) {
   const call = useCall();
   const sets = old.filter((each) => each.uuid === uuid && each.until > 0);
@@ -120,7 +133,7 @@ function OldDisksOn({
             perform={() => call('replica.discard', { clusterId, node: host, uuid })}
             close={close}
           >
-            <p>{words.meaning}</p>
+            <p>{loss}</p>
           </ActionDialog>
         )}
       </DialogButton>

@@ -67,7 +67,6 @@ export const texts = {
       `${host} keeps the disks from before a failover, because ${why}:`,
     button: 'Give them up…',
     title: (host: string) => `Give up the old disks on ${host}?`,
-    meaning: 'Only they have the writes that a failover has lost, and the VM can no longer start from them.',
     action: 'Give them up',
   },
 };

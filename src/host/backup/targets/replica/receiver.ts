@@ -53,7 +53,8 @@ export class ReplicaReceiver {
     },
     look: async () => {
       this.#looked = await momentNow(this.#store.host);
-      return {};
+      const all = await this.#store.readAll?.();
+      return { doubted: all?.flatMap(({ uuid, doubt }) => (doubt === undefined ? [] : uuid)) };
     },
     unchanged: ({ vms }) => this.#renew(vms),
     begin: (params) => this.#begin(params),

@@ -25,7 +25,13 @@ export const replicaCalls = {
     result: z.object({ free: z.number(), has: z.boolean() }),
   },
   /** Notes the time for `unchanged`. */
-  look: { params: nothing, result: nothing },
+  look: {
+    params: nothing,
+    result: z.object({
+      /** The UUIDs of the VMs whose replicas were found changed or missing. */
+      doubted: z.array(z.string()).max(10_000).optional(),
+    }),
+  },
   /** These VMs have written nothing from their `pass` until after the last `look`. `lacking`: their replica is not of that pass. */
   unchanged: {
     params: z.object({ vms: z.array(vm.extend({ pass: z.uuid() })).max(10_000) }),

@@ -126,7 +126,7 @@ function withReplica(placed: Placed, { surveys }: Surveyed): Placed {
     return placed;
   const remedy =
     best === undefined
-      ? remedies.unprotected
+      ? 'Bring its own host or its replica back. Or start it from old disks or a backup: "vmcl replica states" lists them.'
       : `Bring its own host back. Or start it from its replica ("vmcl replica start" on ${best.host}), which shows what that loses.`;
   return { ...placed, why: { ...placed.why, remedy } };
 }
