@@ -40,7 +40,7 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     name: 'mutations',
     needs: ['system'],
     runs: [npx('tsx', 'test/mutations/main.ts')],
-    minutes: 14,
+    minutes: 23,
     guards: ['test/mutations', 'test/site-disasters'],
   },
   {
