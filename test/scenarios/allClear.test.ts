@@ -36,6 +36,26 @@ describe('after web was reported as down', () => {
     }));
 });
 
+test('an admin who leaves a VM of a dead ESXi host off gets no word that it runs', () =>
+  VmwareSite.run(
+    {
+      linux: {},
+      datastores: [{ name: 'local', hosts: ['e1'] }],
+      vms: [{ name: 'web', host: 'e1', datastore: 'local' }],
+    },
+    async (site) => {
+      await site.order('n1', 'vmware.protect', { hosts: ['e1', 'e2'], boards: {} });
+      await site.wait(15);
+      site.esxi.cutPower('e1');
+      await site.wait(60);
+      await site.order('n1', 'vmware.decide', { uuids: [uuid], what: 'leave-off' });
+      await site.wait(30);
+      expect(endsOfAlarms(site)).toEqual([
+        '[embedded] Minime has no more VMs of e1 to restart. It has not restarted web.',
+      ]);
+    },
+  ));
+
 describe('on an ESXi host that is not protected', () => {
   const withSite = (autostart: boolean, work: (site: VmwareSite) => Promise<void>) =>
     VmwareSite.run(

@@ -14,6 +14,17 @@ export const allIsWell: Mutation[] = [
     },
   },
   {
+    name: 'untrue-run-again-on-esxi',
+    promise: 'The end of a failover on ESXi says that its VMs run only if they do.',
+    file: 'src/host/vmware/recovery/reports.ts',
+    from: "outcome === 'not-wanted' && reasons.length > 0",
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/allClear.test.ts',
+      name: 'an admin who leaves a VM of a dead ESXi host off gets no word that it runs',
+    },
+  },
+  {
     name: 'untold-on-esxi',
     promise: 'The admins hear of a VM that has crashed on an unprotected ESXi host.',
     file: 'src/host/vmware/stoppedVms.ts',

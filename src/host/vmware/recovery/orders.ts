@@ -75,7 +75,8 @@ function isDone(failover: FailoverState, observation: Observation, { at, wish }:
       failover.crashes = failover.crashes.filter(({ vmx }) => !down.some((vm) => vm.vmx === vmx));
       return true;
     }
-    for (const vm of down) close(failover, observation, vm, 'not-wanted', { reasons: [] });
+    for (const vm of down)
+      close(failover, observation, vm, 'not-wanted', { reasons: ['An admin has left it off.'] });
     for (const uuid of wish.uuids)
       if (!down.some((vm) => vm.uuid === uuid)) failover.stopping.push({ uuid, twins, until: now + validMs });
     return true;
