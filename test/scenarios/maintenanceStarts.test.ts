@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
 import { setFlag } from '../../src/host/run-files/flags.ts';
-import { beginRestore, expectDone, kill, ofWeb, power, restore, running, withWeb } from './run/web.ts';
+import { beginRestore, expectDone, kill, ofWeb, power, restore, running, uuid, withWeb } from './run/web.ts';
 
 const enter = (site: VmwareSite, host: string) => site.order(host, 'maintenance.enter', {});
 
@@ -39,6 +39,16 @@ test.each(['before', 'during'])('a new VM does not start if maintenance begins %
     expect(site.cluster.host('n1').domains.size).toBe(when === 'before' ? 0 : 1);
   }),
 );
+
+test('a VM that is off does not start on another host that is in maintenance', () =>
+  withWeb({}, async (site) => {
+    await power(site, 'n3', 'shut-down');
+    await enter(site, 'n1');
+    await expect(site.order('n3', 'vm.startOn', { uuid, to: 'n1' })).rejects.toThrow('n1 is in maintenance');
+    expect(site.starts).toEqual([]);
+    await site.order('n3', 'vm.startOn', { uuid, to: 'n2' });
+    expect(running(site)).toEqual([{ host: 'n2', data: [1, 2] }]);
+  }));
 
 test('a VM that could not leave is reported, and runs again after a roll-back', () =>
   withWeb({ local: true }, async (site) => {

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import { isOff } from '../../contract/vm/vm.ts';
-import { mustBeStartable } from '../copies/gate.ts';
+import { mustAcceptVms, mustBeStartable } from '../copies/gate.ts';
 import { mustHaveNoOrder } from '../copies/order.ts';
 import { configOf, type Host } from '../host.ts';
 import { startOn } from '../kvm/recovery/start/starter.ts';
@@ -40,6 +40,7 @@ export async function startFromHere(
     const leaving = start === undefined ? {} : { start: { ...start, maintenance: false } };
     const obstacle = obstacleTo('start', copy, { ...circumstances, ...leaving });
     if (obstacle !== undefined) throw new MinimeError(obstacle);
+    await mustAcceptVms(host, name, to);
     await mustHaveNoOrder(host, copy);
     await mustBeStartable(host, copy, { thorough: true });
     const definition = encodeDefinition(await ownDefinition(host, config, copy), await host.clusterKey());

@@ -233,6 +233,17 @@ export const starts: Mutation[] = [
     },
   },
   {
+    name: 'start-on-host-in-maintenance',
+    promise: 'A VM that is off does not start on another host that is in maintenance.',
+    file: 'src/host/vm-actions/startFromHere.ts',
+    from: 'await mustAcceptVms(host, name, to)',
+    to: 'undefined',
+    caughtBy: {
+      file: 'test/scenarios/maintenanceStarts.test.ts',
+      name: 'a VM that is off does not start on another host that is in maintenance',
+    },
+  },
+  {
     name: 'start-after-failed-roll-back',
     promise: 'A VM is started again if its roll-back fails.',
     file: 'src/host/backup/restore/kvm/whileOff.ts',
