@@ -55,6 +55,29 @@ it('after a second failure, the old disks of the returned host are listed, and s
     expect(await problem(site, 'vms-stay-down')).toBeUndefined();
   }));
 
+it('old disks do not start if they would lose more than the admin has accepted', () =>
+  withReplica(async (site) => {
+    site.cluster.host('n3').isFull = true;
+    await failOverAndReturn(site);
+    await failOver(site, 'n1');
+    const [{ id, lossS }] = await statesOf(site, 'n3');
+    await site.wait(310);
+    await expect(site.order('n3', 'replica.start', { uuid, oldDisks: id, acceptedS: lossS })).rejects.toThrow(
+      'no admin has accepted',
+    );
+    expect(running(site)).toEqual([]);
+  }));
+
+it('a living host whose disk is dead stops its VM before the old disks start', () =>
+  withReplica(async (site) => {
+    await failOverAndReturn(site);
+    const { id } = (await statesOf(site)).find(({ kind }) => kind === 'old-disks');
+    dataDiskOf(site.cluster, 'n1').fault = 'dead';
+    await site.wait(45);
+    await start(site, 'n3', id);
+    expect(running(site)).toEqual([['n3', [1, 2]]]);
+  }));
+
 it('if the chosen state fails to start, the others are still there', () =>
   withReplica(async (site) => {
     await failOverAndReturn(site);

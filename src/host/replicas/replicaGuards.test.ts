@@ -29,7 +29,7 @@ import { previewReplica, takeReplica } from '../vm-start/takeReplica.ts';
 import { signedDefinition } from './definition.ts';
 import { judgeReplica, replicasRunPath } from './loss.ts';
 import { heldReplicas, oldDisks, replicaSources } from './records.ts';
-import { isGivenUp, replicaDocument } from './settings.ts';
+import { fetchReplicaSettings, isGivenUp, replicaDocument } from './settings.ts';
 import { isReplaced } from './unneeded.ts';
 
 const disk = { target: 'vda', path: '/web.img' };
@@ -168,4 +168,25 @@ it('the disks from before a failover stay until their date, and while a VM has t
   expect(await stays()).toBe(true);
   defineCopy(n1, 'new', 'running');
   expect(await stays()).toBe(false);
+});
+
+it.each([
+  ['the VM has no replica yet', true, false],
+  ['only they have its snapshots', false, true],
+])('old disks stay beyond their date if %s', async (_why, isReplicated, hasSnapshots) => {
+  const { n1, n3 } = await fakeCluster();
+  await record(n1, { current: generationOf('new', 'n1') });
+  defineCopy(n1, 'new', 'running');
+  const wish = { name: web.name, intervalS: 10, mostLossS: 90 };
+  if (isReplicated)
+    await replicaDocument.change(n3.host.engine, () => ({ vms: { [web.uuid]: wish }, limit: 50 }));
+  await fetchReplicaSettings(n3.host);
+  const platform = platformOf(n3);
+  const file = '/web.img.before-failover';
+  const state = { id: '0123abcd', definition: '', at: 0, hasSnapshots };
+  const sets = [{ disks: [{ ...disk, file }], until: n3.now - dayMs, isSeed: false, state }];
+  await oldDisks.write(n3.host, { format: 1, ...web, sets });
+  await writeFile(platform.images.at(file), 'the last writes');
+  await tendOldDisks(platform, web.uuid, signal);
+  expect(existsSync(platform.images.at(file))).toBe(true);
 });

@@ -167,4 +167,37 @@ export const esxiFailover: Mutation[] = [
       rule: 'runs-twice',
     },
   },
+  {
+    name: 'esxi-replica-unfenced',
+    promise: 'An admin can accept the loss of a replica only once its ESXi host is confirmed to be off.',
+    file: 'src/host/vmware/acceptLoss.ts',
+    from: 'isFenced !== true',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/esxiReplicas.test.ts',
+      name: 'a VM waits for the word that its host is off, and for that on a loss beyond the limit',
+    },
+  },
+  {
+    name: 'to-kvm-holder',
+    promise: 'A failover to KVM replaces no copy that a Linux host has.',
+    file: 'src/host/vmware/recovery/toKvm.ts',
+    from: 'holder !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/vmwareRecovery.test.ts',
+      name: 'a failover to KVM > does not replace a copy that is defined there, although no record names it',
+    },
+  },
+  {
+    name: 'to-kvm-old-point',
+    promise: 'A failover to KVM starts no restore point of an outdated copy.',
+    file: 'src/host/vmware/recovery/toKvm.ts',
+    from: '(isPointOf(current, { at }) || name === current?.point)',
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/copiesInTrouble.test.ts',
+      name: 'a failover to KVM does not start the data that Go back has discarded',
+    },
+  },
 ];

@@ -89,4 +89,92 @@ export const replicaStates: Mutation[] = [
       name: 'after a second failure, the old disks of the returned host are listed, and start',
     },
   },
+  {
+    name: 'old-disks-accepted-loss',
+    promise: 'Old disks start only within the loss that the admin has accepted.',
+    file: 'src/host/vm-start/takeOldDisks.ts',
+    from: 'lossS > acceptedS',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'old disks do not start if they would lose more than the admin has accepted',
+    },
+  },
+  {
+    name: 'old-disks-released',
+    promise: 'Old disks become the VM only after its host has stopped it.',
+    file: 'src/host/vm-start/takeOldDisks.ts',
+    from: 'release: (mark) => mustBeReleased(host, entry, mark)',
+    to: 'release: async () => undefined',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'a living host whose disk is dead stops its VM before the old disks start',
+    },
+  },
+  {
+    name: 'old-disks-last-state',
+    promise: 'Old disks stay while no host has the VM.',
+    file: 'src/host/backup/replication/oldDisks.ts',
+    from: 'await hasNewerState(host, uuid)',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'the disks from before a failover stay until their date, and while a VM has them attached',
+    },
+  },
+  {
+    name: 'old-disks-without-replica',
+    promise: 'Old disks of a replicated VM stay until it has a replica again.',
+    file: 'src/host/backup/replication/oldDisks.ts',
+    from: 'if (await isReplicated(host, uuid)) return [',
+    to: 'if (false) return [',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'old disks stay beyond their date if the VM has no replica yet',
+    },
+  },
+  {
+    name: 'old-disks-snapshots',
+    promise: 'Old disks stay if only they have the snapshots of the VM.',
+    file: 'src/host/backup/replication/oldDisks.ts',
+    from: 'set.state?.hasSnapshots === true',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'old disks stay beyond their date if only they have its snapshots',
+    },
+  },
+  {
+    name: 'hand-over-healthy',
+    promise: 'A host does not give up a VM that runs from sound disks.',
+    file: 'src/host/vm-start/handOver.ts',
+    from: 'runs && diskFault === undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'a living host whose disk is dead says so within a minute, and hands its VM over',
+    },
+  },
+  {
+    name: 'hand-over-elsewhere',
+    promise: 'No replica starts while another host has the copy that is the VM.',
+    file: 'src/host/vm-start/handOver.ts',
+    from: 'elsewhere !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/replicaRivals.test.ts',
+      name: 'on KVM > an export does not replace the replica of a dead host',
+    },
+  },
+  {
+    name: 'replica-start-in-maintenance',
+    promise: 'An admin starts no replica on a host in maintenance.',
+    file: 'src/host/vm-actions/replicaActions.ts',
+    from: 'await mustAcceptVms(host, vm.name)',
+    to: 'undefined',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'the replica of a VM that a living host no longer has is called all that is left, and starts',
+    },
+  },
 ];

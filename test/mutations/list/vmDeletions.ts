@@ -299,4 +299,15 @@ export const vmDeletions: Mutation[] = [
       name: 'a restore > keeps a file that another process has created meanwhile, and reports it',
     },
   },
+  {
+    name: 'forget-before-rejoin',
+    promise: 'A host forgets no VM before its rejoin.',
+    file: 'src/host/stale-copies/forgetVm.ts',
+    from: "!(await hasFlag(host, 'rejoined'))",
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/stale-copies/forgetVm.test.ts',
+      name: 'the copy of a VM that another host holds > is kept before the rejoin',
+    },
+  },
 ];
