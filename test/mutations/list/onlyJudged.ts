@@ -90,4 +90,24 @@ export const onlyJudged: Mutation[] = [
         'esxi careless; 1s unplug e1; 70s restore web n1 shared at-once newest; done mend unplug e1; 90s stop-copy web e1',
     },
   },
+  {
+    name: 'failover-starts-what-was-off',
+    promise: 'A failover does not start a VM that an admin has shut down.',
+    file: 'src/host/kvm/recovery/read/wanted.ts',
+    from: "record.state !== 'good' && view.withoutRecord === 'all'",
+    to: 'true',
+    caughtBy: { rule: 'forbidden-start', sequence: 'plain; 1s shut-down web n3; 70s kill n3' },
+  },
+  {
+    name: 'start-on-ignored',
+    promise: 'A VM starts on the host that an admin has chosen.',
+    file: 'src/host/api/consoles/consoleServer.ts',
+    from: 'done(startVmOn(host, request, context))',
+    to: 'Promise.resolve({})',
+    caughtBy: {
+      rule: 'done-without-effect',
+      sequence:
+        'plain; 1s vm-crashes web n3; 70s vm-crashes web n3; 70s vm-crashes web n3; 100s vm-crashes web n3; 70s start-on web n1',
+    },
+  },
 ];

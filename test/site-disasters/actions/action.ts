@@ -19,6 +19,8 @@ export interface Action {
   isSafe?: (judge: Judge, given: Words) => boolean;
   /** Is called before a safe order. The function that it returns says whether the world shows the order's effect. */
   effect?: (judge: Judge, given: Words) => () => boolean;
+  /** Is called before a safe order. True if that leaves its VM off, and no host may then start it. */
+  keepsOff?: (given: Words) => boolean;
   /** An order returns a promise, which settles when the admin sees its end. */
   run: (judge: Judge, given: Words) => Promise<unknown> | void;
 }

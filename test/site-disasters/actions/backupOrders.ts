@@ -157,6 +157,7 @@ export const backupOrders: Actions = {
         ],
     ),
     isSafe: isLostForGood,
+    keepsOff: ([, , , start]) => start === 'no',
     run: (judge, [name, host, place, start, age]) => {
       const to = { kind: 'in-place' as const, folder: folderOf(place), start: start as RestoreStart };
       return replace(judge, judge.vm(name), host, { age, to, isLost: true });

@@ -1,6 +1,8 @@
+import { toErrorInfo } from '../../../src/contract/errors.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi } from '../judge/scene.ts';
 import type { VmWatch } from '../judge/vmWatch.ts';
+import { whyDown } from '../judge/whyDown.ts';
 import {
   type Action,
   type Actions,
@@ -51,15 +53,28 @@ const stop = (action: 'shut-down' | 'force-off', weight: number): Action => ({
     (judge, [name]) =>
     () =>
       judge.vm(name).runsOn.length === 0,
+  keepsOff: () => true,
   run: (judge, [name, host = '']) => turnOff(judge, judge.vm(name), host, action),
 });
 
 const isMissed = ({ isWanted, runsOn }: VmWatch): boolean => isWanted && runsOn.length === 0;
 
+/** It has crashed too often on a Linux host that is up, so only an admin's word is missing. */
+function waitsForAdmin(judge: Judge, name: string | undefined): boolean {
+  const vm = judge.vm(name);
+  return (
+    isAtRest(judge, vm) &&
+    judge.scene.online.includes(vm.home) &&
+    vm.history.hasCrashed &&
+    whyDown(judge.scene, vm) === 'failed-too-often'
+  );
+}
+
 const decide = (what: 'try-again' | 'leave-off', weight: number): Action => ({
   weight,
   calls: ['vm.decide', 'vmware.decide'],
   choices: perVm((vm) => isMissed(vm) && []),
+  isSafe: (judge, [name]) => waitsForAdmin(judge, name),
   run: async (judge, [name]) => {
     const { admin } = judge;
     const vm = judge.vm(name);
@@ -111,7 +126,14 @@ export const vmOrders: Actions = {
   'start-on': {
     weight: 2,
     calls: ['vm.startOn'],
-    choices: perVm((vm, { scene }) => isMissed(vm) && !isEsxi(vm.last.host) && [scene.online]),
+    choices: perVm((vm, { scene }) => vm.runsOn.length === 0 && !isEsxi(vm.last.host) && [scene.online]),
+    isSafe: (judge, [name]) =>
+      waitsForAdmin(judge, name) &&
+      judge.vm(name).currentCopies.every(({ disk }) => disk.startsWith('/shared')),
+    effect:
+      (judge, [name, to]) =>
+      () =>
+        judge.vm(name).runsOn.join() === to,
     run: async (judge, [name, to = '']) => {
       const { admin, scene } = judge;
       const { uuid } = judge.vm(name);
@@ -136,7 +158,10 @@ export const vmOrders: Actions = {
       () =>
         judge.vm(name).runsOn.join() === to,
     run: (judge, [name, from, to = '']) =>
-      judge.admin.call(from, 'vm.migrate', { uuid: judge.vm(name).uuid, to }),
+      judge.admin.call(from, 'vm.migrate', { uuid: judge.vm(name).uuid, to }).catch((error: unknown) => {
+        if (toErrorInfo(error).kind === 'unreachable') judge.vm(name).history.sentTo = to;
+        throw error;
+      }),
   },
   failback: {
     weight: 1,

@@ -11,6 +11,8 @@ interface Order {
   isSafe: boolean;
   /** True if the world shows what the order was meant to bring about. */
   hasWorked?: (() => boolean) | undefined;
+  /** The VM that must stay off if the order is still safe when it ends. */
+  keepsOff?: VmWatch | undefined;
 }
 
 /** A host whose guests are well must not lose its power for a fault of its management that is shorter. */
@@ -131,6 +133,7 @@ export class Judge {
       this.succeeded.push(order.action);
       this.scene.note(`< ${words}: done`);
       if (order.isSafe) this.safeOrders++;
+      if (order.isSafe && order.keepsOff !== undefined) this.#keepOff(order.keepsOff);
       if (order.isSafe && order.hasWorked?.() === false) this.#awaited = order;
     } catch (error) {
       const { kind, message, cause = '', details = '' } = toErrorInfo(error);
@@ -144,6 +147,12 @@ export class Judge {
       this.orders.delete(order);
       this.#endedAt.set(order.action, this.scene.now);
     }
+  }
+
+  #keepOff({ name, history, runsOn }: VmWatch): void {
+    history.isLeftOff = true;
+    if (runsOn.length > 0)
+      this.verdict.fail('forbidden-start', 'left off', `${name} runs on ${runsOn.join()}.`);
   }
 
   /** What must not stay as it is now. `isRepaired`: no fault is left that could hold anything up. */

@@ -5,7 +5,7 @@ import { isEsxi, type Scene } from './scene.ts';
 export class RunHistory {
   /** When it went down where Minime need not restart it. Its next start ends that excuse. */
   unprotectedAt: number | undefined;
-  /** True from an accepted *Leave off* until the next order. */
+  /** True from an accepted *Leave off*, a shutdown or a restore without a start, until the next order. */
   isLeftOff = false;
   /** True if an admin has started it on a host that has had no quorum since. */
   ranWithoutQuorum = false;
@@ -18,6 +18,8 @@ export class RunHistory {
   ranForSeconds = false;
   /** The host that has begun a start which has not completed. */
   triedOn: string | undefined;
+  /** The target of a migration that has lost its source. It may have the VM, until that starts again. */
+  sentTo: string | undefined;
   readonly #scene: Scene;
   #crashedAt: number[] = [];
   #startedAt = Number.NEGATIVE_INFINITY;
@@ -42,6 +44,7 @@ export class RunHistory {
     this.unprotectedAt = undefined;
     this.hasCrashed = false;
     this.triedOn = undefined;
+    this.sentTo = undefined;
     this.ranWithoutQuorum = !isEsxi(host);
     this.#startedAt = this.#scene.now;
     this.runsOn(host);

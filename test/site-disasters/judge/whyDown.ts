@@ -52,6 +52,9 @@ const lacksQuorumDisk = (scene: Scene, home: string): boolean =>
 function whyDownOnKvm(scene: Scene, vm: VmWatch): Reason | undefined {
   const { home } = vm;
   if (lacksQuorumDisk(scene, home)) return 'quorum-disk-is-away';
+  const { sentTo } = vm.history;
+  if (sentTo !== undefined && sentTo !== home && scene.online.includes(sentTo) && !scene.hasQuorum(sentTo))
+    return 'not-proved-off';
   const isShared = vm.currentCopies.some(({ disk }) => disk.startsWith('/shared'));
   if (!isShared && scene.online.includes(home) && scene.lacksDataDisk(home)) return 'data-disk-has-failed';
   if (scene.online.includes(home) && scene.hasQuorum(home))

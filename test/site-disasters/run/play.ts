@@ -129,6 +129,9 @@ class Game {
       if (name === 'web' && traits.has('ready')) this.#do('prepare', name, target, 'shared');
       else this.#do('back-up', name, last.host);
     await this.#wait('done');
+    // The next order has disturbed this one, and an unprotected host excuses each VM that stays down.
+    if (traits.has('protected') && scene.protectedHosts.size === 0)
+      this.judge.verdict.fail('safe-order-refused', 'protect', 'No ESXi host could be protected.');
     // Otherwise a Minime that replicates nothing would always have a reason for a VM that is down.
     // The VM app is on a shared datastore, so it gets no replica.
     for (const { name, replica, replicaHosts } of vms)
@@ -158,8 +161,10 @@ class Game {
     judge.disturbOrders();
     scene.note(`> ${words}${isSafe ? ' (safe)' : ''}`);
     const hasWorked = isSafe ? action.effect?.(judge, given) : undefined;
+    const keepsOff = isSafe && action.keepsOff?.(given) === true ? judge.vm(given[0]) : undefined;
     const outcome = action.run(judge, given);
-    if (outcome instanceof Promise) void judge.follow({ action: name, isSafe, hasWorked }, words, outcome);
+    if (outcome instanceof Promise)
+      void judge.follow({ action: name, isSafe, hasWorked, keepsOff }, words, outcome);
   }
 
   async #wait(wait: string): Promise<void> {
