@@ -51,6 +51,9 @@ it.each([
   ["no network with matching name 'office'", "no network with matching name 'NAME'"],
   ['anna@nas1, büro.müller.example, HTTPS://NAS1/tax', 'NAME, NAME, URL'],
   ['a line that was cut: name="/home/anna m/ta', 'a line that was cut: name="PATH'],
+  ['ip_10.1.2.3 and 10.1.2.3_443 in 2001:db8::', 'ip_ADDRESS and ADDRESS_443 in ADDRESS'],
+  ['cannot open C:\\acme\\vm or acme.corp.service', 'cannot open PATH or NAME'],
+  ['Kvm-Z\\303\\274rich, kunde%20müller or qemu\\x2d1\\x2dtax is 90% full', 'NAME, NAME or NAME is 90% full'],
 ])('hides names that the host does not know in %s', (text, wanted) =>
   expect(anonymous(text, [])).toBe(wanted),
 );
@@ -61,6 +64,9 @@ it('lets no name uncover what overlaps it', () => {
   );
 });
 
-it.each(['a-', 'a.', 'a+', 'A', "'/", 'name="', 'a:'])('gets through a long run of %s', (piece) => {
-  expect(anonymous(`${piece.repeat(100_000)}"\nkvm1 is full.`, names).slice(-14)).toBe('\nNAME is full.');
-});
+it.each(['a-', 'a.', 'a+', 'A', "'/", 'name="', 'a:', '1.', 'a%', 'a\\'])(
+  'gets through a long run of %s',
+  (piece) => {
+    expect(anonymous(`${piece.repeat(100_000)}"\nkvm1 is full.`, names).slice(-14)).toBe('\nNAME is full.');
+  },
+);

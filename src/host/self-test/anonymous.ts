@@ -23,7 +23,7 @@ interface Rule {
 /** Tells domains, accounts and files from other words. */
 const isPrivateWord = (word: string): boolean =>
   /@|^xn--|\.qcow2|\.\p{L}{2,}(?!\w)/iu.test(word) &&
-  !/\.(service|socket|sock|log|conf|js|cjs|bin|fd|rom)$/.test(word);
+  !/^[^.]*\.(service|socket|sock|log|conf|js|cjs|bin|fd|rom)$/.test(word);
 
 /**
  * These find what is private by its form. To take linear time, a pattern that reads a run of characters must either
@@ -40,19 +40,25 @@ const rules: readonly Rule[] = [
   { label: 'URL', pattern: /(?<![a-z\d+])[a-z\d+]+:\/\/[^\s'"]+/gi },
   {
     label: 'PATH',
-    pattern: /(?<=(['"]))\/.*?(?=\1|$)|(?<![\w'"])\/[^\s'"]*[^\s'".,:;)]|\\\\[^\s'"]+/gm,
+    pattern: /(?<=(['"]))\/.*?(?=\1|$)|(?<![\w'"])\/[^\s'"]*[^\s'".,:;)]|(?:\\|\b[A-Za-z]:)\\[^\s'"]+/gm,
     keeps: (path) => commonPath.test(path) || packagedPath.test(path),
   },
   { label: 'ID', pattern: /\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b|\b[0-9a-f]{16,}\b|SHA256:\S+/gi },
   {
     label: 'ADDRESS',
     pattern:
-      /\b\d{1,3}(\.\d{1,3}){3}\b|(?:(?<![\w:])|(?<=\b(?:addr|address|ip|mac):))([0-9a-f]{0,4}:){2,7}[0-9a-f]{1,4}\b/gi,
+      /(?<!\d)\d{1,3}(\.\d{1,3}){3}(?!\d)|(?:(?<![\w:])|(?<=\b(?:addr|address|ip|mac):))([0-9a-f]{0,4}:){2,7}([0-9a-f]{1,4}\b|(?<=[0-9a-f]::))/gi,
   },
   {
     label: 'NAME',
     pattern: /[\p{L}\p{N}\p{M}_-]+(?:[.@][\p{L}\p{N}\p{M}_-]+)*/gu,
     keeps: (word) => !isPrivateWord(word),
+  },
+  {
+    // Shells, URLs and systemd escape the characters of a name, which then no longer looks like a known one.
+    label: 'NAME',
+    pattern: /[\p{L}\p{N}\p{M}_%\\-]+/gu,
+    keeps: (word) => !/%[\da-f]{2}|\\([0-3][0-7]{2}|[xu][\da-f]{2})/i.test(word),
   },
   {
     // This is the server in `nas1:/export`.
