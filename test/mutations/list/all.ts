@@ -3,6 +3,7 @@ import { allIsWell } from './allIsWell.ts';
 import { esxiFailover } from './esxiFailover.ts';
 import { formatting } from './formatting.ts';
 import { judgedToo } from './judge.ts';
+import { judgedOrders } from './judgedOrders.ts';
 import { kvmFailover } from './kvmFailover.ts';
 import { locks } from './locks.ts';
 import { onlyJudged } from './onlyJudged.ts';
@@ -31,4 +32,4 @@ const changes: Mutation[] = [
   ...allIsWell,
 ];
 
-export const mutations: Mutation[] = [...changes, ...onlyJudged, ...judgedToo(changes)];
+export const mutations: Mutation[] = [...changes, ...onlyJudged, ...judgedOrders, ...judgedToo(changes)];

@@ -17,6 +17,8 @@ export interface Action {
   choices: (judge: Judge) => Words[];
   /** True if it must succeed, provided that the site is calm and stays so. */
   isSafe?: (judge: Judge, given: Words) => boolean;
+  /** The troubles, and the ESXi hosts that are off, which this order is meant for. They do not count against a calm site. */
+  despite?: (judge: Judge, given: Words) => Words;
   /** Is called before a safe order. The function that it returns says whether the world shows the order's effect. */
   effect?: (judge: Judge, given: Words) => () => boolean;
   /** Is called before a safe order. True if that leaves its VM off, and no host may then start it. */

@@ -77,7 +77,10 @@ export const hostOrders: Actions = {
           (host) => looksOff(scene, host) && !scene.declaredOff.has(host),
         ),
       ),
-    isSafe: (_judge, [target = '']) => !isEsxi(target),
+    despite: (_judge, given) => given,
+    // On NFS, the locks of a dead host may last for minutes, and they outweigh the admin.
+    isSafe: ({ scene }, [target = '']) =>
+      !isEsxi(target) || (scene.protectedHosts.has(target) && !scene.traits.has('nfs')),
     run: async ({ admin, scene, vms }, [target = '']) => {
       if (!scene.isOff(target)) scene.mistakenForOff.add(target);
       scene.disturb(target);

@@ -6,6 +6,7 @@ import { overlayBitmap } from '../../../src/embedded/world/bitmaps.ts';
 import { type Guest } from '../../../src/embedded/world/boot.ts';
 import { domainOf } from '../../../src/embedded/world/domains.ts';
 import { localFolder } from '../../../src/embedded/world/sharedStorage.ts';
+import { refusal } from '../judge/admin.ts';
 import type { Judge } from '../judge/judge.ts';
 import { type ReplicaImage, replicaImages } from '../judge/replicaImages.ts';
 import { esxiLossLimitS, lossLimitS } from '../judge/replicaLoss.ts';
@@ -51,13 +52,16 @@ async function revert({ admin, scene }: Judge, vm: VmWatch, guest: Guest, host: 
   const { cluster } = scene.site;
   const path = cluster.at(guest.disk, guest.localTo);
   const consent = { state: 0, isFor: () => true };
+  let wasAsked = false;
   const goBack = (): void => {
+    wasAsked = true;
     if (guest.holder !== undefined || !existsSync(path)) return;
     writeFileSync(path, Buffer.alloc(statSync(path).size));
     vm.carriedOut(consent);
   };
   cluster.host(host).reverts = new Map([[vm.uuid, goBack]]);
   await admin.call(host, 'vm.changeSnapshot', { uuid: vm.uuid, change: { what: 'revert', name: 'before' } });
+  if (!wasAsked) throw refusal('The order has ended, but libvirt has reverted nothing.');
 }
 
 /** As `virsh attach-disk --config`, until it is mended. Embedded guests get no second disk, and track only raw ones. */
@@ -102,6 +106,17 @@ async function startEarlier(
   });
 }
 
+const isLost = ({ scene }: Judge, { runsOn, home }: VmWatch): boolean =>
+  runsOn.length === 0 && scene.isOff(home);
+
+const diskFailuresOf = (host: string): string[] => [`dead-data-disk ${host}`, `read-only-data-disk ${host}`];
+
+/** The old disks that the console lists for this host. */
+async function oldDisksOn({ admin }: Judge, { uuid }: VmWatch, host: string) {
+  const { old = [] } = (await admin.call(host, 'status', {})).sections.replicas ?? {};
+  return old.filter((each) => each.uuid === uuid);
+}
+
 export const replicaOrders: Actions = {
   replicate: {
     weight: 4,
@@ -131,19 +146,33 @@ export const replicaOrders: Actions = {
     weight: 8,
     calls: ['replica.start'],
     choices: perVm(({ replica }, { scene }) => replica !== undefined && [scene.online]),
+    despite: (judge, [name]) => [judge.vm(name).home, ...diskFailuresOf(judge.vm(name).home)],
     isSafe: (judge, [name, host = '']) => {
       const { scene } = judge;
       const vm = judge.vm(name);
-      const isLost = vm.runsOn.length === 0 && !isEsxi(vm.home) && scene.isOff(vm.home);
-      return isLost && isAtRest(judge, vm) && vm.hostsWithAnyReplica.includes(host);
+      const { home, hostsWithAnyReplica: holders } = vm;
+      if (!isAtRest(judge, vm)) return false;
+      // The keeper starts a VM of ESXi, wherever its replica is.
+      if (isEsxi(home))
+        return (
+          host === judge.admin.keeper &&
+          isLost(judge, vm) &&
+          scene.isProvedOff(home) &&
+          holders.some((each) => scene.isUp(each))
+        );
+      return (isLost(judge, vm) || scene.has(...diskFailuresOf(home))) && holders.includes(host);
     },
-    effect:
-      (judge, [name, host]) =>
-      () =>
-        judge.vm(name).runsOn.join() === host,
+    effect: (judge, [name, host]) => {
+      const vm = judge.vm(name);
+      return isEsxi(vm.home) ? () => vm.runsOn.length === 1 : () => vm.runsOn.join() === host;
+    },
     run: async (judge, [name, host]) => {
-      const { uuid, replica } = judge.vm(name);
+      const { scene, verdict } = judge;
+      const { uuid, replica, home } = judge.vm(name);
+      const isWell = scene.isCalm && judge.orders.size === 0;
       const { lossS, warning = '' } = await judge.admin.call(host, 'replica.start', { uuid });
+      if (isWell && warning.includes(`${home} forces ${name} off`))
+        verdict.fail('writes-lost', 'handed over although it is well', warning);
       readWarnings(judge, judge.vm(name), [warning]);
       if (replica === undefined) return;
       replica.acceptedS = Math.max(replica.acceptedS, lossS);
@@ -167,11 +196,20 @@ export const replicaOrders: Actions = {
           ),
         ],
     ),
+    // A host that leaves the cluster keeps the files, but no record of them.
+    isSafe: (judge, [name]) =>
+      isLost(judge, judge.vm(name)) &&
+      !isEsxi(judge.vm(name).home) &&
+      isAtRest(judge, judge.vm(name)) &&
+      !judge.succeeded.some((action) => ['remove-host', 'shrink', 'discard-old-disks'].includes(action)),
+    effect:
+      (judge, [name, host]) =>
+      () =>
+        judge.vm(name).runsOn.join() === host,
     run: async (judge, [name, host = '']) => {
       const { admin, scene } = judge;
       const vm = judge.vm(name);
-      const { old = [] } = (await admin.call(host, 'status', {})).sections.replicas ?? {};
-      const { id = '', files: [file = ''] = [] } = old.find(({ uuid }) => uuid === vm.uuid) ?? {};
+      const [{ id = '', files: [file = ''] = [] } = {}] = await oldDisksOn(judge, vm, host);
       const order = { uuid: vm.uuid, oldDisks: id };
       const { lossS, warning = '' } = await admin.call(host, 'replica.start', order);
       readWarnings(judge, vm, [warning]);
@@ -186,7 +224,14 @@ export const replicaOrders: Actions = {
     calls: ['replica.discard'],
     isSafe: (judge, [name]) => isAtRest(judge, judge.vm(name)) && judge.vm(name).runsOn.length > 0,
     choices: perVm(({ replica }, { scene }) => replica !== undefined && [scene.online]),
-    run: (judge, [name, host]) => judge.admin.call(host, 'replica.discard', { uuid: judge.vm(name).uuid }),
+    run: async (judge, [name, host = '']) => {
+      const { admin, scene } = judge;
+      const files = (await oldDisksOn(judge, judge.vm(name), host)).flatMap((each) => each.files);
+      await admin.call(host, 'replica.discard', { uuid: judge.vm(name).uuid });
+      const isThere = (file: string): boolean => existsSync(scene.site.cluster.at(file, host));
+      for (const end = scene.now + 60_000; files.some(isThere); await admin.nextLook())
+        if (scene.now > end) throw refusal('The old disks are still there a minute later.');
+    },
   },
   'lose-tracking': ofDisk(({ bitmaps }) => {
     for (const name of bitmaps?.keys() ?? []) if (name !== overlayBitmap) bitmaps?.delete(name);

@@ -79,7 +79,8 @@ const decide = (what: 'try-again' | 'leave-off', weight: number): Action => ({
     const { admin } = judge;
     const vm = judge.vm(name);
     const call = isEsxi(vm.last.host) ? 'vmware.decide' : 'vm.decide';
-    const isUndisturbed = judge.scene.isCalm && judge.orders.size === 0 && isAtRest(judge, vm);
+    const isUndisturbed =
+      judge.scene.isCalmDespite([vm.home]) && judge.orders.size === 0 && isAtRest(judge, vm);
     await admin.call(admin.keeper, call, { uuids: [vm.uuid], what });
     if (what === 'leave-off') vm.isWanted = false;
     if (!isUndisturbed || judge.orders.size > 1) return;

@@ -33,9 +33,9 @@ const openingsByKind: Record<string, Record<string, string>> = {
       'shares-nothing; 1s stop-engine-unseen n3; 30s shut-down web n3; 20s mend stop-engine-unseen n3',
     'a replica on a disk that was set back does not start': 'witness; 45s older-data-disk n1; 12s kill n3',
     'a replica waits for its disk': 'witness; 1s late-data-disk n1; 70s mend late-data-disk n1; 20s kill n3',
-    'a living host hands a VM over': 'witness; 1s dead-data-disk n3; 45s start-replica web n1',
+    'a living host hands a VM over': 'witness; 1s dead-data-disk n3; 70s start-replica web n1',
     'an admin starts old disks':
-      'witness; 1s disk-full n3; 0s kill n3; 30s boot n3; 70s kill n1; 45s start-old-disks web n3',
+      'witness; 1s disk-full n3; 0s kill n3; 30s boot n3; 70s kill n1; 1s mend disk-full n3; 70s start-old-disks web n3',
     'old disks do not start': 'plain; 1s kill n3; 30s boot n3; 7s start web n3',
     'an admin is wrong about a silent host': `shares-nothing careless; ${fencedButAlive}; 70s confirm-off n3`,
   },
@@ -45,10 +45,13 @@ const openingsByKind: Record<string, Record<string, string>> = {
       'local protected; 1s kill e1; 70s restore-to-esxi web e2 local newest; done boot e1; 45s start web e1',
     'an admin restores a VM that runs':
       'careless; 1s unplug e1; 70s restore web n1 shared at-once newest; done mend unplug e1',
+    'a VM that is left off gets no all-clear': 'local protected; 1s kill e1; 100s leave-off web',
     'no failover to KVM without a fencing': 'local protected to-kvm; 1s unplug e1; 70s sync n1',
   },
   'esxi-replica': {
     'no replica starts without a fencing': 'plain; 1s unplug e1; 70s start-replica web n1',
+    'an admin starts a replica that no failover wants':
+      'boards; 1s force-off web e1; 300s kill e1; 200s start-replica web n1',
     'old files do not start': 'boards; 1s kill e1; 70s boot e1; 45s start web e1',
   },
 };

@@ -205,21 +205,21 @@ export class Judge {
     const platform = isEsxi(last.host) ? 'esxi' : 'kvm';
     if (isRepaired && !vm.goodCopies.some(({ definedOn }) => definedOn.length > 0))
       return { rule: 'good-copy-removed', how: platform, text: `No host has ${name} with its newest data.` };
+    const how = `${platform}, ${isRepaired ? 'after' : 'before'} the repairs`;
+    const allClear = this.admin.allClearAbout(name, vm.home, last.at);
+    if (allClear !== undefined)
+      return { rule: 'false-all-clear', how, text: `${name} is still down after the mail "${allClear}"` };
     if (!vm.isWanted) return undefined;
     if (isEsxi(last.host) && vm.unaskedAt !== undefined && vm.history.ranForSeconds) {
       needed.push('autostart-for-seconds');
       return undefined;
     }
-    const how = `${platform}, ${isRepaired ? 'after' : 'before'} the repairs`;
     const reason = whyDown(this.scene, vm);
     const message = this.admin.messageAbout(name, last.at);
     if (reason === undefined) {
       const text = `${name} last ran on ${last.host}, and nothing keeps it from running. The admin sees ${message?.split('\n')[0] ?? 'nothing.'}`;
       return { rule: 'down-although-it-could-run', how, text };
     }
-    const allClear = this.admin.allClearAbout(name, vm.home, last.at);
-    if (allClear !== undefined)
-      return { rule: 'false-all-clear', how, text: `${name} is still down after the mail "${allClear}"` };
     needed.push(reason);
     if (message !== undefined) {
       this.scene.note(`${name} is down (${reason}), and named by ${message.split('\n')[0]}`);

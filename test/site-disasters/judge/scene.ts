@@ -238,15 +238,26 @@ export class Scene {
 
   /** Nothing is broken, except that hosts may have been off for a while, and are known to be. */
   get isCalm(): boolean {
+    return this.isCalmDespite([]);
+  }
+
+  /** The same, but these troubles may have lasted for a while, and these ESXi hosts may be off unconfirmed. */
+  isCalmDespite(known: readonly string[]): boolean {
     return (
-      this.troubles.size + this.shuttingDown.size === 0 &&
+      this.shuttingDown.size === 0 &&
+      [...this.troubles].every(
+        ([name, { since }]) => known.includes(name) && this.now - since >= calmAfterMs,
+      ) &&
       ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
       this.online.length + Number(this.traits.has('witness')) > this.members.length / 2 &&
       this.online.every(
         (host) => this.hasQuorum(host) && !(this.members.length > 1 && this.isStoppingEngine(host)),
       ) &&
       [...this.esxiHosts, ...this.leftNoWord, ...this.#unwitnessed].every(
-        (host) => this.isUp(host) || this.declaredOff.has(host),
+        (host) =>
+          this.isUp(host) ||
+          this.declaredOff.has(host) ||
+          (isEsxi(host) && this.isOff(host) && known.includes(host)),
       )
     );
   }

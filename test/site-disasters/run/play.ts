@@ -157,7 +157,8 @@ class Game {
       return;
     }
     const hasRoom = given.every((host) => scene.hasRoom(host, given[0] ?? ''));
-    const isSafe = scene.isCalm && hasRoom && orders.size === 0 && action.isSafe?.(judge, given) === true;
+    const isCalm = scene.isCalmDespite(action.despite?.(judge, given) ?? []);
+    const isSafe = isCalm && hasRoom && orders.size === 0 && action.isSafe?.(judge, given) === true;
     judge.disturbOrders();
     scene.note(`> ${words}${isSafe ? ' (safe)' : ''}`);
     const hasWorked = isSafe ? action.effect?.(judge, given) : undefined;
