@@ -1,7 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { setStartFault } from '../../src/embedded/breakage.ts';
+import { diskOf, overwrite, setStartFault } from '../../src/embedded/breakage.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
-import { boot, kill, restore, uuid, withWeb } from './run/web.ts';
+import { runRecordFile } from '../../src/host/quorum-disk/runRecord.ts';
+import { raiseAlarm } from '../../src/host/recovery/alarm.ts';
+import { boot, kill, power, restore, uuid, withWeb } from './run/web.ts';
 
 const endsOfAlarms = (site: VmwareSite) =>
   site.mails.filter((subject) => /running again|is back|no more VMs/.test(subject));
@@ -35,6 +37,23 @@ describe('after web was reported as down', () => {
       expect(endsOfAlarms(site)).toEqual([leftOff]);
     }));
 });
+
+test('a host that is back says that its VMs run only if it can read its run record', () =>
+  withWeb({}, async (site) => {
+    await power(site, 'n3', 'shut-down');
+    for (const isDamaged of [false, true]) {
+      await kill(site, 'n3');
+      // An alarm that names no VM leaves the run record as the only evidence.
+      await site.outcome(raiseAlarm(site.host(), 'n3'));
+      if (isDamaged)
+        await overwrite(site.cluster, `${diskOf(site.cluster, 'n3').folder}/${runRecordFile}`, '{}');
+      await boot(site, 'n3');
+    }
+    expect(endsOfAlarms(site)).toEqual([
+      '[embedded] n3 is back, and its VMs are running.',
+      '[embedded] n3 is back, but it is not known which of its VMs should run.',
+    ]);
+  }));
 
 test('an admin who leaves a VM of a dead ESXi host off gets no word that it runs', () =>
   VmwareSite.run(

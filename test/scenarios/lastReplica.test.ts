@@ -153,7 +153,7 @@ describe.each([{ peer: 'e2' }, { peer: 'n2', folder: vmFolder }])('of a VM on ES
     }),
   );
 
-  it('it is reported and listed after its host is removed, and starts', () =>
+  it('the replica is reported and listed after its host is removed, and starts', () =>
     withSite(async (site) => {
       await loseHost(site);
       expect(site.mails.join()).toContain('No ESXi host has web any more');

@@ -2,7 +2,9 @@ import { expect, it, vi } from 'vitest';
 import { powerOn } from '../../src/embedded/esxi/power.ts';
 import { setAutostart } from '../../src/embedded/esxi/settings.ts';
 import { act, order, ready, runsOn, small } from '../../src/embedded/testing/moveSteps.ts';
-import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
+import { withHost } from '../../src/host/vmware/hosts/reach.ts';
+import { pendingRestarts, recordRestart } from '../../src/host/vmware/hosts/restarts.ts';
 import { web, withSite } from '../esxi-disasters/withSite.ts';
 import { expectDone, ofWeb, power, running, uuid, withWeb } from './run/web.ts';
 
@@ -11,6 +13,56 @@ it('an admin starts a VM that is off on another host', () =>
     await power(site, 'n3', 'shut-down');
     await site.order('n3', 'vm.startOn', { uuid, to: 'n1', by: 'admin' });
     expect(running(site)).toEqual([{ host: 'n1', data: [1, 2] }]);
+  }));
+
+it('a VM does not start on another host while a copy that no record knows runs on ESXi', () =>
+  VmwareSite.run(
+    { linux: { vms: [{ name: 'web', host: 'n3', running: false }] }, vms: [web], ...small },
+    async (site) => {
+      const start = () => site.order('n3', 'vm.startOn', { uuid, to: 'n1' });
+      await expect(start()).rejects.toThrow('another copy of it runs on e1');
+      expect(runsOn(site)).toEqual(['e1']);
+      site.esxi.shutDownVm('web');
+      await site.wait(15);
+      await start();
+      expect(runsOn(site)).toEqual(['n1']);
+    },
+  ));
+
+it('a restore starts the new VM that it has made', () =>
+  withWeb({}, async (site) => {
+    const id = await site.ask('n1', {
+      kind: 'restore',
+      ...ofWeb,
+      point: site.points('web')[0]?.name ?? '',
+      to: { kind: 'new-vm', name: 'twin', folder: vmFolder, start: 'when-complete' },
+    });
+    expectDone(await site.task('n1', id));
+    expect(site.starts).toMatchObject([{ name: 'twin', host: 'n1', data: [1] }]);
+  }));
+
+/** With these settings, ESXi neither locks the disks nor asks whether the VM was moved. */
+const unguarded = { 'disk.locking': 'FALSE', 'uuid.action': 'keep' };
+
+it('the keeper does not restart a VM without locks that an admin has started on another ESXi host', () =>
+  VmwareSite.run({ vms: [{ ...web, settings: unguarded }], ...small }, async (site) => {
+    const { esxi } = site;
+    const [vm = expect.unreachable()] = esxi.state('e1').vms;
+    const askForRestart = async (): Promise<void> => {
+      await site.outcome(withHost(site.host(), 'e1', (reached) => recordRestart(reached, vm)));
+      await site.wait(30);
+    };
+    esxi.shutDownVm('web');
+    await site.outcome(withHost(site.host(), 'e2', ({ vmware }) => vmware.register(vm.vmx)));
+    esxi.startVm('web', 'e2');
+    await site.wait(15);
+    await askForRestart();
+    expect(esxi.runsOn('web')).toEqual(['e2']);
+    expect(await site.outcome(pendingRestarts.read(site.host().engine))).toMatchObject({ restarts: [] });
+    esxi.shutDownVm('web', 'e2');
+    await site.wait(15);
+    await askForRestart();
+    expect(esxi.runsOn('web')).toEqual(['e1']);
   }));
 
 it('a VM without locks does not fail over while its dead host would start it at its boot', () =>

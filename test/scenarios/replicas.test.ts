@@ -237,14 +237,14 @@ it.each(['n1', 'n2'])(
         vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 90, peer } },
       });
       await site.wait(60);
-      const allClear = () => site.mails.filter((mail) => mail.includes('are running'));
+      const allClear = () => site.mails.filter((mail) => /are running|no more VMs/.test(mail));
       setStartFault(site.cluster, 'web', peer, { kind: 'fails' });
       site.cluster.kill('n3');
       await site.wait(150);
       expect([running(site), allClear()]).toEqual([[], []]);
       setStartFault(site.cluster, 'web', peer, undefined);
       await site.wait(400);
-      expect([running(site), allClear().length]).toEqual([[[peer, [1]]], 1]);
+      expect([running(site), allClear()]).toEqual([[[peer, [1]]], [expect.stringContaining('are running')]]);
     }),
 );
 

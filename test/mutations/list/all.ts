@@ -14,6 +14,7 @@ import { replicaStates } from './replicaStates.ts';
 import { replicas } from './replicas.ts';
 import { starts } from './starts.ts';
 import { verification } from './verification.ts';
+import { vmCleanUps } from './vmCleanUps.ts';
 import { vmDeletions } from './vmDeletions.ts';
 
 const changes: Mutation[] = [
@@ -25,6 +26,7 @@ const changes: Mutation[] = [
   ...starts,
   ...pointDeletions,
   ...vmDeletions,
+  ...vmCleanUps,
   ...formatting,
   ...protection,
   ...verification,

@@ -199,4 +199,26 @@ export const allIsWell: Mutation[] = [
       name: 'scenarios > 32-target-falls-silent-for-good',
     },
   },
+  {
+    name: 'back-without-run-record',
+    promise: 'A host that is back without a run record does not say that its VMs run.',
+    file: 'src/host/kvm/recovery/rejoin.ts',
+    from: "backMessage(world.self, view.record.state === 'good')",
+    to: 'backMessage(world.self)',
+    caughtBy: {
+      file: 'test/scenarios/allClear.test.ts',
+      name: 'a host that is back says that its VMs run only if it can read its run record',
+    },
+  },
+  {
+    name: 'alarm-passes-to-heir',
+    promise: 'An alarm continues while a replica that another host has taken fails to start.',
+    file: 'src/host/kvm/recovery/round/roundEnd.ts',
+    from: 'withdrawn.size === 0',
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/replicas.test.ts',
+      name: 'no mail says that all VMs run while a replica that n2 has taken fails to start',
+    },
+  },
 ];

@@ -200,4 +200,59 @@ export const esxiFailover: Mutation[] = [
       name: 'a failover to KVM does not start the data that Go back has discarded',
     },
   },
+  {
+    name: 'to-kvm-partial-point',
+    promise: 'A failover to KVM starts no restore point that lacks a disk.',
+    file: 'src/host/vmware/recovery/toKvm.ts',
+    from: 'point.leftOut?.some(isGap) !== true',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/vm-start/stateGuards.test.ts',
+      name: 'a failover to KVM takes no restore point that lacks a disk, unless an admin has excluded it',
+    },
+  },
+  {
+    name: 'esxi-restart-runs-elsewhere',
+    promise: 'The keeper does not restart a VM that runs on another ESXi host.',
+    file: 'src/host/vmware/restarter.ts',
+    from: '|| runsElsewhere ||',
+    to: '||',
+    caughtBy: {
+      file: 'test/scenarios/rareGuards.test.ts',
+      name: 'the keeper does not restart a VM without locks that an admin has started on another ESXi host',
+    },
+  },
+  {
+    name: 'esxi-replica-taken-generation',
+    promise: 'A replica of an earlier copy of a VM on ESXi does not start.',
+    file: 'src/host/backup/replication/takeFromEsxi.ts',
+    from: 'found.generation !== generationIn(entry)',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/vm-start/stateGuards.test.ts',
+      name: 'the replica of a VM on ESXi is taken only if it is of the one present copy, and its loss is accepted',
+    },
+  },
+  {
+    name: 'esxi-replica-taken-rivals',
+    promise: 'No replica of a VM on ESXi starts while two copies claim to be the VM.',
+    file: 'src/host/backup/replication/takeFromEsxi.ts',
+    from: '(entry?.rivals.length ?? 0) > 0',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/vm-start/stateGuards.test.ts',
+      name: 'the replica of a VM on ESXi is taken only if it is of the one present copy, and its loss is accepted',
+    },
+  },
+  {
+    name: 'esxi-replica-taken-loss',
+    promise: 'No replica of a VM on ESXi starts with more loss than is allowed.',
+    file: 'src/host/backup/replication/takeFromEsxi.ts',
+    from: 'lostS > allowedS',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/vm-start/stateGuards.test.ts',
+      name: 'the replica of a VM on ESXi is taken only if it is of the one present copy, and its loss is accepted',
+    },
+  },
 ];

@@ -290,4 +290,26 @@ export const kvmFailover: Mutation[] = [
       name: 'the text of a journal > never yields a line that was not written, whichever byte is changed',
     },
   },
+  {
+    name: 'start-on-beside-esxi-copy',
+    promise: 'An admin cannot start a VM on another host while a copy of it runs on ESXi.',
+    file: 'src/host/vm-actions/startFromHere.ts',
+    from: 'await mustBeStartable(host, copy, { thorough: true })',
+    to: 'undefined',
+    caughtBy: {
+      file: 'test/scenarios/rareGuards.test.ts',
+      name: 'a VM does not start on another host while a copy that no record knows runs on ESXi',
+    },
+  },
+  {
+    name: 'start-on-while-running',
+    promise: 'An order to start a VM that already runs is refused with the name of its host.',
+    file: 'src/host/vm-actions/startOn.ts',
+    from: 'there !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'src/embedded/startOn.test.ts',
+      name: 'reports why the chosen host cannot start a VM, and refuses a VM that is running',
+    },
+  },
 ];

@@ -177,4 +177,48 @@ export const replicaStates: Mutation[] = [
       name: 'the replica of a VM that a living host no longer has is called all that is left, and starts',
     },
   },
+  {
+    name: 'hand-over-without-successor',
+    promise: 'A host gives its VM up only for the successor that the record of copies names.',
+    file: 'src/host/vm-start/handOver.ts',
+    from: 'mark !== undefined && entry?.order?.next?.id !== mark',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/vm-start/stateGuards.test.ts',
+      name: 'a host forces its VM off only for the successor that the record names',
+    },
+  },
+  {
+    name: 'old-disks-of-rivals',
+    promise: 'Old disks do not start while two copies claim to be the VM.',
+    file: 'src/host/vm-start/takeOldDisks.ts',
+    from: 'entry.rivals.length > 0',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/vm-start/stateGuards.test.ts',
+      name: 'old disks are not offered while two copies claim to be the VM',
+    },
+  },
+  {
+    name: 'orphan-generation',
+    promise: 'A VM that no ESXi host has is offered no replica of an earlier generation.',
+    file: 'src/host/vmware/acceptLoss.ts',
+    from: '&& each.held?.generation === generationIn(copies.get(uuid))',
+    to: '',
+    caughtBy: {
+      file: 'src/host/vm-start/stateGuards.test.ts',
+      name: 'the replica of a VM that no ESXi host has is offered only if it is of the present generation',
+    },
+  },
+  {
+    name: 'replica-start-without-quorum',
+    promise: 'An admin cannot start a replica on a host without quorum.',
+    file: 'src/host/vm-actions/replicaActions.ts',
+    from: "await mustHaveQuorum(host, 'start replicas')",
+    to: 'undefined',
+    caughtBy: {
+      file: 'src/host/vm-start/stateGuards.test.ts',
+      name: 'an admin starts a replica only on a host with quorum',
+    },
+  },
 ];

@@ -276,4 +276,48 @@ export const starts: Mutation[] = [
       rule: 'down-although-it-could-run',
     },
   },
+  {
+    name: 'start-new-vm',
+    promise: 'A restore starts the new VM that it has made.',
+    file: 'src/host/backup/worker/work.ts',
+    from: 'await startIfAccepted(host, vm)',
+    to: 'await Promise.resolve()',
+    caughtBy: {
+      file: 'test/scenarios/rareGuards.test.ts',
+      name: 'a restore starts the new VM that it has made',
+    },
+  },
+  {
+    name: 'start-orphan-on-esxi',
+    promise: 'An admin can start a replica on ESXi whose VM no host has any more.',
+    file: 'src/host/vmware/acceptLoss.ts',
+    from: 'actOnVmware(host, { ...order, host: on })',
+    to: '[]',
+    caughtBy: {
+      file: 'test/scenarios/esxiReplicas.test.ts',
+      name: 'a replica on e2 outlives the removal of its dead host',
+    },
+  },
+  {
+    name: 'start-orphan-on-kvm',
+    promise: 'An admin can start a replica on KVM whose VM no ESXi host has any more.',
+    file: 'src/host/vmware/acceptLoss.ts',
+    from: 'powerVms(host, order, new AbortController().signal)',
+    to: '[]',
+    caughtBy: {
+      file: 'test/scenarios/esxiReplicas.test.ts',
+      name: 'a replica on n2 outlives the removal of its dead host',
+    },
+  },
+  {
+    name: 'start-old-disks',
+    promise: 'An admin can start a VM from its old disks.',
+    file: 'src/host/vm-actions/replicaActions.ts',
+    from: 'takeOldDisks(host, vm, id, mostS)',
+    to: 'undefined',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'a living host whose disk is dead stops its VM before the old disks start',
+    },
+  },
 ];

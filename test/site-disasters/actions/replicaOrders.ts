@@ -209,7 +209,7 @@ export const replicaOrders: Actions = {
     run: async (judge, [name, host = '']) => {
       const { admin, scene } = judge;
       const vm = judge.vm(name);
-      const [{ id = '', files: [file = ''] = [] } = {}] = await oldDisksOn(judge, vm, host);
+      const { id = '', files: [file = ''] = [] } = (await oldDisksOn(judge, vm, host)).at(0) ?? {};
       const order = { uuid: vm.uuid, oldDisks: id };
       const { lossS, warning = '' } = await admin.call(host, 'replica.start', order);
       readWarnings(judge, vm, [warning]);
