@@ -38,6 +38,27 @@ describe('after web was reported as down', () => {
     }));
 });
 
+test('a VM that is tied to its dead host gets no all-clear when another one starts late', () =>
+  VmwareSite.run(
+    {
+      hosts: [],
+      datastores: [],
+      linux: {
+        vms: [
+          { name: 'web', host: 'n3', local: true },
+          { name: 'db', host: 'n3' },
+        ],
+      },
+    },
+    async (site) => {
+      for (const host of ['n1', 'n2']) setStartFault(site.cluster, 'db', host, { kind: 'fails' });
+      await kill(site, 'n3');
+      for (const host of ['n1', 'n2']) setStartFault(site.cluster, 'db', host, undefined);
+      await site.wait(150);
+      expect([site.runsOn('db').length, endsOfAlarms(site)]).toEqual([1, [leftOff]]);
+    },
+  ));
+
 test('a host that is back says that its VMs run only if it can read its run record', () =>
   withWeb({}, async (site) => {
     await power(site, 'n3', 'shut-down');

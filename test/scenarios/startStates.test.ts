@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { lossOfOldDisks, lossOfReplica } from '../../src/contract/vm/replicas.ts';
 import { setStartFault } from '../../src/embedded/breakage.ts';
 import { dataDiskOf } from '../../src/embedded/testing/dataDisks.ts';
+import { freezeRunRecord } from '../../src/host/sync/run-record/freeze.ts';
 import {
   failOver,
   imagesOf,
@@ -113,6 +114,9 @@ async function failToRollBack(site) {
 it('a reboot after a roll-back that fails to start keeps the replica too', () =>
   withReplica(async (site) => {
     await failToRollBack(site);
+    // The shutdown begins with this, and other guests may then need a minute to stop.
+    await site.outcome(freezeRunRecord(site.host('n3')));
+    await site.wait(60);
     void site.cluster.shutDown('n3');
     await site.wait(120);
     expect(site.cluster.host('n3').boot).toBeUndefined();

@@ -17,6 +17,8 @@ export const lastRunningSchema = z.object({
   bootId: z.string(),
   running: z.array(z.string()),
   missed: z.array(z.string()),
+  /** True if this was a single host when it wrote the list. */
+  wasAlone: z.boolean().optional(),
 });
 
 /**
@@ -35,7 +37,8 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
     if (before?.bootId === bootId) return before;
     // A cluster restarts them. Its hosts keep the list all the same, since it may shrink just before a boot.
     // A host that grows into a cluster after this boot still owes its report, so the file must say so at once.
-    const ended = isAlone(await host.config()) ? (before?.running ?? []) : [];
+    const isUnprotected = before?.wasAlone === true || isAlone(await host.config());
+    const ended = isUnprotected ? (before?.running ?? []) : [];
     if (ended.length > 0) isWritten = false;
     return { format: 1, bootId, running: [], missed: [...ended, ...(before?.missed ?? [])] };
   };
@@ -50,6 +53,7 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
     const isDue = off.length > 0 && host.clock.elapsed() - since >= patienceMs;
     const next = {
       ...saved,
+      wasAlone: isAlone(await host.config()),
       running: vms.flatMap(({ uuid, state }) => (isActive(state) ? uuid : [])).sort(),
       missed: isDue ? [] : off.map(({ uuid }) => uuid).sort(),
     };

@@ -221,4 +221,15 @@ export const allIsWell: Mutation[] = [
       name: 'no mail says that all VMs run while a replica that n2 has taken fails to start',
     },
   },
+  {
+    name: 'all-clear-beside-local-vm',
+    promise: 'No all-clear is sent while a VM that no failover can start is down.',
+    file: 'src/host/kvm/recovery/round/roundEnd.ts',
+    from: "|| ['down', 'refused'].includes(vm.phase)",
+    to: '',
+    caughtBy: {
+      file: 'test/scenarios/allClear.test.ts',
+      name: 'a VM that is tied to its dead host gets no all-clear when another one starts late',
+    },
+  },
 ];

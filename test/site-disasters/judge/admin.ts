@@ -112,18 +112,25 @@ export class Admin {
     ].find((text) => new RegExp(`\\s${vm}\\b(?!-)`).test(text) && topic.test(text));
   }
 
-  /** An all-clear about the VM's host, or from the host that reported it, after a mail that called the VM down. */
-  allClearAbout(vm: string, home: string, since: number): string | undefined {
+  /**
+   * An all-clear that ends the alarm in which a mail has called the VM down. If `home` is still to start the VM, an
+   * all-clear about that host counts too.
+   */
+  allClearAbout(vm: string, home: string, since: number, isOwed: boolean): string | undefined {
     const letters = this.#scene.site.letters.filter(({ at }) => at >= since);
     const alarm = letters.find(
       ({ text }) => text.includes(`\n${vm} is down.`) || text.includes(` ${vm} (${home})`),
     );
     if (alarm === undefined) return undefined;
-    const hosts = [home, /(\w+) has no quorum/.exec(alarm.subject)?.[1]];
-    return letters.slice(letters.indexOf(alarm)).find(({ subject }) => {
+    const [, failed, reporter] = /The failover of (\w+)|(\w+) has no quorum/.exec(alarm.subject) ?? [];
+    const hosts = [failed ?? reporter, ...(isOwed ? [home] : [])];
+    for (const { subject, text } of letters.slice(letters.indexOf(alarm))) {
+      // This mail has ended the alarm, and has said that the VM does not run.
+      if (!isOwed && subject.includes('no more VMs') && text.includes(` ${vm}`)) return undefined;
       const about = /All VMs (?:of (\w+) .*)?are running again|(\w+) is back, and its VMs/.exec(subject);
-      return about !== null && hosts.includes(about[1] ?? about[2] ?? home);
-    })?.subject;
+      if (about !== null && hosts.includes(about[1] ?? about[2] ?? home)) return subject;
+    }
+    return undefined;
   }
 
   /** True if no host has quorum, and a mail has said so. */

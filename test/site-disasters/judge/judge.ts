@@ -206,7 +206,8 @@ export class Judge {
     if (isRepaired && !vm.goodCopies.some(({ definedOn }) => definedOn.length > 0))
       return { rule: 'good-copy-removed', how: platform, text: `No host has ${name} with its newest data.` };
     const how = `${platform}, ${isRepaired ? 'after' : 'before'} the repairs`;
-    const allClear = this.admin.allClearAbout(name, vm.home, last.at);
+    const isOwed = vm.isWanted && !vm.awaitsStartAfterRestore;
+    const allClear = this.admin.allClearAbout(name, vm.home, last.at, isOwed);
     if (allClear !== undefined)
       return { rule: 'false-all-clear', how, text: `${name} is still down after the mail "${allClear}"` };
     if (!vm.isWanted) return undefined;

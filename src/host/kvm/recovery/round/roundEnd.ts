@@ -132,11 +132,13 @@ class EndNotifier {
     if (down.length > 0) {
       if (message === undefined) return;
       this.#told = new Set(down.map(({ uuid }) => uuid));
+      // The mail also calls VMs down that no failover waits for, such as those with a local disk.
+      const reported = vms.filter((vm) => isDown(state, vm) || ['down', 'refused'].includes(vm.phase));
       for (const home of record.failed)
         await raiseAlarm(
           world,
           home,
-          down.filter(({ homes }) => homes.includes(home)).map(({ figures }) => figures),
+          reported.filter(({ homes }) => homes.includes(home)).map(({ figures }) => figures),
         );
       return;
     }
