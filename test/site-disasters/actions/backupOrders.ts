@@ -115,6 +115,10 @@ const isLostForGood = (judge: Judge, given: readonly string[]): boolean =>
 const wasOnlyOnEsxi = ({ copies }: VmWatch): boolean => copies.every(({ platform }) => platform === 'esxi');
 const cameFromEsxi = ({ copies }: VmWatch): boolean => copies.some(({ platform }) => platform === 'esxi');
 
+/** A new VM that was started at once reads from its restore point until its disks are copied. */
+const mayRunFromPoint = ({ scene }: Judge): boolean =>
+  scene.site.events.some(({ at, text }) => /^copy-\d+ runs/.test(text) && scene.now - at < 60_000);
+
 function getsNewPoint(vm: VmWatch): () => boolean {
   const before = vm.points.at(-1)?.name;
   return () => vm.points.at(-1)?.name !== before;
@@ -224,6 +228,7 @@ export const backupOrders: Actions = {
     // A VM on a host that is off or removed may have been started from the point, which then stays.
     isSafe: (judge, given) =>
       isUndisturbed(judge, given) &&
+      !mayRunFromPoint(judge) &&
       judge.scene.scrapped.size === 0 &&
       inSight(judge, judge.scene.machines).length === judge.scene.machines.length,
     effect: (judge, [name, age]) => {

@@ -16,6 +16,20 @@ const looksOff = (scene: Scene, host: string): boolean =>
   (scene.traits.has('careless') &&
     scene.has(`unplug ${host}`, `split ${host}`, `stop-engine-unseen ${host}`));
 
+const unfitForPasses = (scene: Scene): string[] =>
+  scene.members.filter(
+    (host) =>
+      !scene.isUp(host) ||
+      scene.lacksDataDisk(host) ||
+      scene.has(
+        `disk-full ${host}`,
+        `split ${host}`,
+        `split-links ${host}`,
+        `stop-engine ${host}`,
+        `stop-engine-unseen ${host}`,
+      ),
+  );
+
 /** All hosts are up, and no move or restore is half done. */
 const isWhole = (judge: Judge): boolean =>
   judge.scene.damage === 0 && judge.vms.every((vm) => isAtRest(judge, vm));
@@ -167,10 +181,13 @@ export const hostOrders: Actions = {
       )
         scene.leftNoWord.add(host);
       if (!isEsxi(host)) {
+        const unfit = unfitForPasses(scene);
         scene.shuttingDown.add(host);
         // A guest whose start has begun ends too, and the host may have left its cluster by then.
         scene.site.cluster.host(host).boot?.life.onEnd(() => {
           scene.shuttingDown.delete(host);
+          const missed = scene.lacksDataDisk(host) ? scene.members : [...unfit, ...unfitForPasses(scene)];
+          scene.missedShutdownOf.set(host, missed);
           scene.disturb(host);
           judge.guestsEnd(host);
           // Without libvirt it cannot stop its guests, so it must not note that they are off.

@@ -237,7 +237,9 @@ export const replicaOrders: Actions = {
     for (const name of bitmaps?.keys() ?? []) if (name !== overlayBitmap) bitmaps?.delete(name);
   }),
   // Only a lie that a start follows can be found within the time of a case.
-  'tracking-lies': whileOff((_judge, _vm, { bitmaps }) => {
+  'tracking-lies': whileOff((_judge, { replica }, { bitmaps }) => {
+    // The first pass finds the lie, and only the second one has compared all blocks.
+    replica?.upset(20_000);
     for (const [name, blocks] of bitmaps ?? []) if (name !== overlayBitmap) blocks.clear();
   }),
   revert: { ...whileOff(revert), calls: ['vm.changeSnapshot'] },

@@ -206,7 +206,7 @@ export const vmwareOrders: Actions = {
       await judge.admin.call(judge.admin.keeper, 'vmware.toKvm', { uuids: [vm.uuid], target });
       vm.isKvmWithdrawn = target === null;
       // A failover that has begun may go on.
-      if (target === null && vm.runsOn.length > 0) vm.mayGoToKvm = false;
+      if (target === null && vm.runsOn.length > 0 && vm.history.triedOn === undefined) vm.mayGoToKvm = false;
     },
   },
   'plan-stop': {

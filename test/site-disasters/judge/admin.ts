@@ -128,6 +128,8 @@ export class Admin {
       // This mail has ended the alarm, and has said that the VM does not run.
       if (!isOwed && subject.includes('no more VMs') && text.includes(` ${vm}`)) return undefined;
       const about = /All VMs (?:of (\w+) .*)?are running again|(\w+) is back, and its VMs/.exec(subject);
+      // A host also says that it is back after an alarm of its own, which is not about a VM that nobody waits for.
+      if (!isOwed && about?.[2] !== undefined && !alarm.text.includes('keeps trying')) continue;
       if (about !== null && hosts.includes(about[1] ?? about[2] ?? home)) return subject;
     }
     return undefined;

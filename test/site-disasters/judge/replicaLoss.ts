@@ -47,8 +47,9 @@ export class ReplicaLoss {
     return this.isHandedOver || this.#wasCutOffAtStart || this.#hasGoneDown();
   }
 
-  upset(): void {
-    this.#upsetAt = this.#scene.now;
+  /** `forMs` is the time after which the next whole state can be there. */
+  upset(forMs = 0): void {
+    this.#upsetAt = Math.max(this.#upsetAt, this.#scene.now + forMs);
   }
 
   /** The hosts whose disks hold a replica that must start. `own` are the VM's states, the present one first. */

@@ -54,7 +54,9 @@ export class RunHistory {
     const scene = this.#scene;
     this.ranOutside = !scene.belongs(host) || (this.ranOutside && scene.isHalfDeployed);
     this.ranWithoutQuorum &&= !isEsxi(host) && !scene.hasQuorum(host);
-    this.ranForSeconds = scene.now - this.#startedAt < 15_000;
+    // While a change of the cluster is cut off, no keeper looks at the ESXi hosts.
+    const isUnseen = this.ranForSeconds && isEsxi(host) && scene.has('deployment');
+    this.ranForSeconds = isUnseen || scene.now - this.#startedAt < 15_000;
     if (scene.now - this.#startedAt > 10 * minuteMs) this.#hostsLostAfterStart = 0;
   }
 

@@ -26,6 +26,8 @@ export class Scene {
   readonly acceptedAt = new Map<string, number>();
   /** Linux hosts that have begun to shut down, and are not off yet. */
   readonly shuttingDown = new Set<string>();
+  /** For each Linux host that is off after a clean shutdown, the hosts that could take no last pass from it. */
+  readonly missedShutdownOf = new Map<string, string[]>();
   /** A cluster is being made or removed, and protects nothing meanwhile. */
   isHalfDeployed = false;
   readonly #disturbedAt = new Map<string, number>();
@@ -126,7 +128,20 @@ export class Scene {
       );
     return (
       !this.has(`fencing-fails ${host}`, `stop-engine ${host}`, `stop-engine-unseen ${host}`) &&
-      !this.leftNoWord.has(host)
+      !this.leftNoWord.has(host) &&
+      !this.#hasOutlivedLateFencing(host)
+    );
+  }
+
+  /** True if the host is up, and was fenced for an earlier loss after it had joined again. No later loss was noticed. */
+  #hasOutlivedLateFencing(host: string): boolean {
+    const lastOf = (pattern: RegExp): number =>
+      this.site.events.findLastIndex(({ text }) => pattern.test(text));
+    const joined = lastOf(new RegExp(`^members: [^(]*${host}[^(]*$`));
+    return (
+      this.isUp(host) &&
+      lastOf(new RegExp(`^${host} is lost`)) < joined &&
+      joined < lastOf(new RegExp(`^${host} is fenced`))
     );
   }
 
@@ -210,6 +225,7 @@ export class Scene {
     this.disturb(host);
     this.declaredOff.delete(host);
     this.leftNoWord.delete(host);
+    this.missedShutdownOf.delete(host);
     if (isEsxi(host)) this.site.esxi.powerOn(host, 30_000);
     else this.site.cluster.powerOn(host);
   }

@@ -41,6 +41,8 @@ const reasons = {
   'not-proved-off': 0.01,
   /** No disk holds a replica that is whole, and within the loss limit. */
   'no-replica-within-limit': 0.01,
+  /** Its host was shut down cleanly while no replica could take its last writes. Only an admin gives those up. */
+  'replica-missed-the-shutdown': 0.002,
   /** Its host lives, so nothing fails over, but cannot start it: it is in maintenance, unplugged, or broken. */
   'host-is-unfit': 0.015,
   /** Each host that reaches its disk or replica is off, in maintenance, or broken. */
@@ -73,7 +75,7 @@ export const excuses = {
   'admin-checked-first': 0.12,
   /** A change of the cluster has failed, and has left hosts without an agent. The VM is judged again after the repairs. */
   'agents-half-installed': 0.002,
-  /** An unprotected VM has run for less than the time between two looks of the agent, which so never saw it run. */
+  /** An unprotected VM has run only between two looks of the agent, which so never saw it run. */
   'unprotected-for-seconds': 0.002,
   /** An unprotected ESXi host cannot tell a crash from a shutdown, and nobody wants a mail at each shutdown. */
   'crash-taken-for-shutdown': 0.002,

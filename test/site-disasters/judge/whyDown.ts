@@ -63,6 +63,8 @@ function whyDownOnKvm(scene: Scene, vm: VmWatch): Reason | undefined {
   if (!scene.isProvedOff(home)) return 'not-proved-off';
   const hosts = isShared ? scene.members : vm.replicaHosts;
   if (hosts.length === 0) return 'no-replica-within-limit';
+  const missed = isShared ? undefined : scene.missedShutdownOf.get(home);
+  if (hosts.every((host) => missed?.includes(host))) return 'replica-missed-the-shutdown';
   const able = hosts.filter((host) => canStartVms(scene, host));
   return able.length > 0 ? whyNoRoom(scene, vm, able) : 'no-host';
 }
