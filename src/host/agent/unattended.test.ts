@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { allSent } from '../notify/send.ts';
 import { setNotifications } from '../notify/settings.ts';
+import { hasFlag, setFlag } from '../run-files/flags.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { UnattendedNotifier } from './unattended.ts';
 
@@ -32,9 +33,19 @@ it('notifies the admins once if there is no quorum for two minutes, and has the 
     return fake.mails.length;
   };
   expect([await mailsAt(2), await mailsAt(3), await mailsAt(4), await mailsAt(8)]).toEqual([0, 0, 1, 1]);
+  expect(await hasFlag(fake.host, 'alarm-unshared')).toBe(true);
   fake.engine = { ...fake.engine, quorate: true };
   expect(await notifier.look()).toBe(true);
   expect([...fake.documents.keys()]).toContain('alarm-n1');
+  expect(await hasFlag(fake.host, 'alarm-unshared')).toBe(false);
+});
+
+it('lets a rejoin give the all-clear that an earlier agent has held back', async () => {
+  const fake = new FakeHost(folder);
+  await setFlag(fake.host, 'alarm-unshared');
+  const notifier = new UnattendedNotifier(fake.host, 'n1', () => new Map());
+  expect([await notifier.look(), await notifier.look()]).toEqual([true, false]);
+  expect(await hasFlag(fake.host, 'alarm-unshared')).toBe(false);
 });
 
 it('starts the engine again after a boot if only Corosync runs, and says so after two minutes', async () => {

@@ -12,7 +12,7 @@ import { copyChannels } from '../notify/settings.ts';
 import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
 import { readRecord } from '../quorum-disk/syncMark.ts';
 import { raiseAlarm } from '../recovery/alarm.ts';
-import { hasFlag } from '../run-files/flags.ts';
+import { clearFlag, hasFlag, setFlag } from '../run-files/flags.ts';
 import { cannotLookAfter, unfencedHosts, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 
 /** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */
@@ -73,15 +73,27 @@ export class UnattendedNotifier {
       await this.#standIn.reconcile(await this.#untold(unmountedDisks(state)));
       await this.#unfenced.reconcile(unfencedHosts(state, this.#self, host.clock.now()));
       if (hasEngine) await copyChannels(host).catch((error: unknown) => this.#notCopied(error));
-      const named = this.#toldAlone;
-      if (!this.#isInService || named === undefined || (await this.#awaitsVmsElsewhere(named))) return false;
-      this.#toldAlone = undefined;
-      await raiseAlarm(host, this.#self, [...named.values()]);
-      return true;
+      return await this.#shareAlarm();
     } catch (error) {
       host.log.warn({ error }, 'cannot check that a host looks after every VM');
       return false;
     }
+  }
+
+  /** True once the cluster knows what this host has reported alone. Until then, the flag keeps a rejoin from giving the all-clear. */
+  async #shareAlarm(): Promise<boolean> {
+    const host = this.#host;
+    const named = this.#toldAlone;
+    const isFlagged = await hasFlag(host, 'alarm-unshared');
+    if (named !== undefined) {
+      if (!isFlagged) await setFlag(host, 'alarm-unshared');
+      if (!this.#isInService || (await this.#awaitsVmsElsewhere(named))) return false;
+      this.#toldAlone = undefined;
+      await raiseAlarm(host, this.#self, [...named.values()]);
+    } else if (!isFlagged) return false;
+    // A flag without VMs is that of an earlier agent.
+    await clearFlag(host, 'alarm-unshared');
+    return true;
   }
 
   /** A rejoin waits only for this host's own VMs, and would give the all-clear before the others run. */

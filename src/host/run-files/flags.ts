@@ -10,14 +10,16 @@ import { readIfExists } from '../util/filesIfThere.ts';
  * `rejoined`: the VMs that ran before the boot have been restarted, or none had to be. `shutting-down`: the
  * host is shutting down cleanly, and VMs that stop now still count as wanted. `copies-current`: this host has missed
  * no new entry in the record of copies. `copies-unchecked`: it is one of two, and has not compared records and copied quorum disks with the other yet.
- * `maintenance-unshared`: it has entered maintenance without quorum.
+ * `maintenance-unshared`: it has entered maintenance without quorum. `alarm-unshared`: it has reported VMs as down
+ * without quorum, and has not noted them in the cluster yet.
  */
 export type BootFlag =
   | 'rejoined'
   | 'shutting-down'
   | 'copies-current'
   | 'copies-unchecked'
-  | 'maintenance-unshared';
+  | 'maintenance-unshared'
+  | 'alarm-unshared';
 
 export async function hasFlag(host: Host, flag: BootFlag): Promise<boolean> {
   const { bootId } = await host.machine.identity();

@@ -10,7 +10,6 @@ import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
 import { backMessage, waitsMessage } from '../../notify/message.ts';
 import type { HomeDisk } from '../../quorum-disk/homeDisk.ts';
-import { endAlarm } from '../../recovery/alarm.ts';
 import { hasFlag, setFlag } from '../../run-files/flags.ts';
 import { clearMoved, forgetStrays } from '../../stale-copies/ownCopies.ts';
 import { onlineMembers } from '../../survey/members.ts';
@@ -176,7 +175,7 @@ class Rejoin {
     const idle = vms.every(({ phase }) => phase === 'not-wanted' || phase === 'handed');
     const isBack = async (): Promise<void> => {
       await onSettled();
-      const reported = await endAlarm(world, world.self);
+      const reported = await world.endAlarm(world.self);
       if (reported !== undefined)
         await notifyEndOfAlarm(
           world,

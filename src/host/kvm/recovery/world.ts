@@ -12,8 +12,10 @@ import { FileHomeDisk } from '../../quorum-disk/fileHomeDisk.ts';
 import { gone, type HomeDisk, withTimeLimit } from '../../quorum-disk/homeDisk.ts';
 import { movedLock } from '../../quorum-disk/movedVms.ts';
 import type { DiskKey } from '../../quorum-disk/signedFile.ts';
+import { endAlarm } from '../../recovery/alarm.ts';
 import { type ActivityKind, activityWriter } from '../../run-files/activity.ts';
 import { announcer } from '../../run-files/announced.ts';
+import { hasFlag } from '../../run-files/flags.ts';
 import { pendingRetries, takeRetries } from '../../run-files/retries.ts';
 import { fatesOf } from '../../survey/fates.ts';
 import { surveyThroughEngine } from '../../survey/throughEngine.ts';
@@ -63,6 +65,10 @@ export async function worldOf(
       }
     },
     missingVms: () => missingVms(host),
+    endAlarm: async (home) =>
+      home === nodeName && (await hasFlag(host, 'alarm-unshared').catch(() => false))
+        ? undefined
+        : await endAlarm(host, home),
     isOutdated: async (uuid, mark) =>
       standingOf((await knownCopies(host)).get(uuid), kvmCopyId(mark)) === 'outdated',
     policy: () => policyForFailover(host),

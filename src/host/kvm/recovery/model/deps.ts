@@ -35,6 +35,11 @@ export interface FailoverWorld {
   noteDisk(disk: HomeDisk): Promise<void>;
   /** VMs that should run and are not seen running, for messages. Never rejects. */
   missingVms(): Promise<{ uuid: string; name: string; host: string }[]>;
+  /**
+   * Ends the alarm of `home`, and returns the VMs that it named. Undefined if there is none, or if it is this host's own
+   * and still lacks VMs that this host has reported: a later rejoin ends it then. Never rejects.
+   */
+  endAlarm(home: string): Promise<{ uuid: string; name: string }[] | undefined>;
   /** True if this host knows that the copy on KVM with this mark is no longer the VM. */
   isOutdated(uuid: string, mark: string | undefined): Promise<boolean>;
   /** The policy as far as it is known, and its problems. Never rejects. */

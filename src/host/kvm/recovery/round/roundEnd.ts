@@ -1,7 +1,7 @@
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
 import { endDrill } from '../../../history/drillMark.ts';
 import { runAgainMessage } from '../../../notify/message.ts';
-import { endAlarm, raiseAlarm } from '../../../recovery/alarm.ts';
+import { raiseAlarm } from '../../../recovery/alarm.ts';
 import { outcomeMessage } from '../../../recovery/report.ts';
 import { survey } from '../../../survey/survey.ts';
 import { isWaiting } from '../model/again.ts';
@@ -143,7 +143,7 @@ class EndNotifier {
       return;
     }
     this.#told = new Set();
-    const over = await Promise.all(record.failed.map((home) => endAlarm(world, home)));
+    const over = await Promise.all(record.failed.map((home) => world.endAlarm(home)));
     if (message !== undefined || over.every((each) => each === undefined)) return;
     const started = new Set(vms.filter(({ phase }) => phase === 'running').map(({ uuid }) => uuid));
     const unsure = over.flatMap((each) => each ?? []).filter(({ uuid }) => !started.has(uuid));
