@@ -65,6 +65,22 @@ describe('of a VM on KVM', () => {
       expect(await notesOn(site, 'n3')).toContain('n1 may have a replica of web');
     }));
 
+  it('which has missed the shutdown of its host: the admin is told how to start it', () =>
+    withSite(async (site) => {
+      // Unlike n1, which takes over, n2 learns of the shutdown only when it is told to start the VM.
+      await site.order('n1', 'replica.set', {
+        vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 300, peer: 'n2' } },
+      });
+      await site.order('n3', 'vm.power', { uuids: [uuid], action: 'start' });
+      await site.wait(60);
+      site.cluster.host('n3').dataDisk.fault = 'read-only';
+      await site.wait(30);
+      void site.cluster.shutDown('n3');
+      await site.wait(120);
+      expect(running(site)).toEqual([]);
+      expect(site.letters.at(-1).text).toContain('start it from its replica ("vmcl replica start" on n2)');
+    }));
+
   it('whose dead host is removed: it is reported, a restore warns, and it starts', () =>
     withSite(async (site) => {
       site.cluster.kill('n3');

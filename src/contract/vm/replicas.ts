@@ -247,3 +247,6 @@ export const replicaLeaveSchema = z.object({
   allowedS: z.number(),
 });
 export type ReplicaLeave = z.infer<typeof replicaLeaveSchema>;
+
+/** Ends the reason of a start that was refused for its loss. Hosts pass reasons on as text, so a failover knows it by this. */
+export const notAcceptedWords = 'which no admin has accepted';

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { CopyEntry } from '../../contract/vm/copies.ts';
-import { lossInWords } from '../../contract/vm/replicas.ts';
+import { lossInWords, notAcceptedWords } from '../../contract/vm/replicas.ts';
 import { kvmCopyId } from '../copies/entry.ts';
 import { withOrder } from '../copies/order.ts';
 import { saveOutdatedHere } from '../copies/saveDefinition.ts';
@@ -50,6 +50,6 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
 export const notAccepted = (what: string, lossS: number, { current }: CopyEntry): MinimeError =>
   new MinimeError({
     kind: 'conflict',
-    message: `${what} would lose up to ${lossInWords(lossS)}, which no admin has accepted.`,
+    message: `${what} would lose up to ${lossInWords(lossS)}, ${notAcceptedWords}.`,
     remedy: `Bring ${current?.copy.host} back, or accept that loss.`,
   });

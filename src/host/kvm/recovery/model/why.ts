@@ -1,6 +1,7 @@
 import type { Why } from '../../../../contract/cluster/failover.ts';
 import { hasLostDisk } from '../../../../contract/cluster/lostDisk.ts';
 import { listed } from '../../../../contract/listed.ts';
+import { notAcceptedWords } from '../../../../contract/vm/replicas.ts';
 import type { DiskLock, RoundVm } from './roundVm.ts';
 
 /** For each way in which a VM stays down, the one cause and what to do. */
@@ -15,10 +16,19 @@ export const notTrusted = ({ reasons }: RoundVm): Why => ({
   remedy: 'Start its own host, which has the definition, or restore the VM from a backup.',
 });
 
+/** The remedy for a VM whose replica on `host` starts only on an admin's word. */
+export const acceptLossOn = (host: string): string =>
+  `Bring its own host back. Or start it from its replica ("vmcl replica start" on ${host}), which shows what that loses.`;
+
 /** Undefined unless starts have failed in this try. Such a failure says more than that no host is left. */
-export function startsFailed({ attempts, excluded }: RoundVm): Why | undefined {
+export function startsFailed({
+  attempts,
+  excluded,
+}: Pick<RoundVm, 'attempts' | 'excluded'>): Why | undefined {
   const last = attempts.findLast(({ outcome }) => outcome === 'failed' || outcome === 'hung');
   if (last === undefined || !excluded.some(({ host }) => host === last.host)) return undefined;
+  if (last.reason?.includes(notAcceptedWords) === true)
+    return { cause: last.reason, remedy: acceptLossOn(last.host) };
   const alike = attempts.filter(({ reason }) => reason === last.reason).map(({ host }) => host);
   return {
     cause: `Its start failed on ${listed([...new Set(alike)])}: ${(last.reason ?? 'no reason was given').replace(/\.$/, '')}.`,

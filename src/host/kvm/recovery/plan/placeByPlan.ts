@@ -13,6 +13,7 @@ import { plan } from '../../../../planner/plan.ts';
 import { bestReplica, tiedToReplica } from '../../../../planner/replicas.ts';
 import type { Surveyed } from '../../../survey/survey.ts';
 import { type RoundVm, runsSomewhere } from '../model/roundVm.ts';
+import { acceptLossOn } from '../model/why.ts';
 
 /** Longer than hosts take to report what they run. */
 const surveyMs = 30_000;
@@ -127,7 +128,7 @@ function withReplica(placed: Placed, { surveys }: Surveyed): Placed {
   const remedy =
     best === undefined
       ? 'Bring its own host or its replica back. Or start it from old disks or a backup: "vmcl replica states" lists them.'
-      : `Bring its own host back. Or start it from its replica ("vmcl replica start" on ${best.host}), which shows what that loses.`;
+      : acceptLossOn(best.host);
   return { ...placed, why: { ...placed.why, remedy } };
 }
 
