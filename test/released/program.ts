@@ -40,21 +40,17 @@ fs.readFileSync = (path, ...rest) => {
 
 /** The host program of this checkout, kept away from this machine: its folders and tools are below `folder`. */
 export class Program {
-  /** The bundle as it was built. */
-  readonly text: string;
   readonly #folder: string;
 
-  private constructor(folder: string, text: string) {
+  private constructor(folder: string) {
     this.#folder = folder;
-    this.text = text;
   }
 
   /** `now`: the time that its clock shows at each start, in Unix milliseconds. */
   static async build(folder: string, now: number): Promise<Program> {
     const path = join(folder, 'vmcl.cjs');
     await buildHostProgram(path);
-    const text = readFileSync(path, 'utf8').replaceAll('\\\n', '');
-    let moved = text;
+    let moved = readFileSync(path, 'utf8').replaceAll('\\\n', '');
     for (const from of [toolPath, ...hostFolders]) {
       if (!moved.includes(from)) throw new Error(`The program no longer names ${from}: it cannot be moved.`);
       moved = moved.replaceAll(from, from === toolPath ? join(folder, 'bin') : join(folder, 'host', from));
@@ -62,7 +58,7 @@ export class Program {
     writeFileSync(path, moved);
     writeFileSync(join(folder, 'clock.cjs'), clockScript(now));
     mkdirSync(join(folder, 'bin'));
-    return new Program(folder, text);
+    return new Program(folder);
   }
 
   /** Gives it QEMU's tools, and a `cibadmin` that prints `cib/cib.xml`. */

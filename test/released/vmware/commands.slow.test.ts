@@ -1,6 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HostStatus } from '../../../src/contract/host-api/hostState.ts';
+import { metricsOf } from '../../../src/host/api/monitoring/metrics.ts';
+import { statusWith } from '../../../src/host/api/monitoring/testing/statuses.ts';
 import { lost, lostFields } from '../lost.ts';
 import { shownBy } from './shown.ts';
 import { SingleHost, stateFolder, VmwareFixture } from './vmwareFixture.ts';
@@ -72,10 +74,14 @@ describe.each(VmwareFixture.all().map((one) => [one.facts.release, one] as const
       expect(files.names(`single/host${setting.folder}`)).toEqual([]);
     });
 
-    test('still names the metrics and labels that need a cluster', () => {
-      const words = new Set(host.program.text.match(/\w+/g));
-      const names = [...facts.metricNames, ...facts.metricLabels];
-      expect(names.filter((name) => !words.has(name) && !words.has(name.replace('minime_', '')))).toEqual([]);
+    test('still has the metrics and labels that need a cluster', () => {
+      const status = statusWith(({ cluster, vmware }) => {
+        cluster.problems.push({ id: 'serial-heartbeat-down', severity: 'warning', title: 'Link 1 is down.' });
+        vmware.keeper = { hosts: [{ name: 'e1' }], progress: {} };
+      });
+      const series = metricsOf(status).match(/^\w.*/gm)?.join('\n') ?? '';
+      expect(series.match(/^\w+/gm)).toEqual(expect.arrayContaining(facts.metricNames));
+      expect(series.match(/\w+(?==")/g)).toEqual(expect.arrayContaining(facts.metricLabels));
     });
   },
 );
