@@ -97,4 +97,29 @@ export const judgedOrders: Mutation[] = [
     'false-all-clear',
     'esxi local protected; 1s kill e1; 100s leave-off web; 100s sync n1',
   ),
+  order(
+    'vms-not-brought-home',
+    'The VMs of a host move home when an admin ends its maintenance and asks for that.',
+    { file: 'src/host/migration/calls.ts', from: 'if (!bringHome) return;', to: 'if (bringHome) return;' },
+    'done-without-effect',
+    'plain; 1s maintenance n3; 70s end-maintenance n3',
+  ),
+  order(
+    'cancel-ignored',
+    'A backup that an admin cancels ends.',
+    { from: 'done(host.agent.cancelBackupTask(id))' },
+    'done-without-effect',
+    'plain; 1s back-up web n3; 1s cancel-tasks n3',
+  ),
+  order(
+    'endless-restarts',
+    'The judge notices that a VM is restarted after more crashes than the policy allows.',
+    {
+      file: 'src/host/kvm/recovery/plan/holdBack.ts',
+      from: 'if (at === undefined) return vmCrashesRepeatedly(vm, vm.ends.length);',
+      to: 'if (at === undefined) return undefined;',
+    },
+    'forbidden-start',
+    'plain; 1s vm-crashes web n3; 20s vm-crashes web n3; 30s vm-crashes web n3; 70s vm-crashes web n3',
+  ),
 ];

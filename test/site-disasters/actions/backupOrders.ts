@@ -41,6 +41,23 @@ async function task(
   throw new MinimeError({ kind: 'unreachable', message: 'Its task is gone.' });
 }
 
+/** No backup has stored its point so soon. One that has may end as done, although it was cancelled. */
+const justBegunMs = 1000;
+
+async function mustNotComplete({ admin, verdict }: Judge, host: string, id: string): Promise<void> {
+  for (;;) {
+    await admin.nextLook();
+    const found = (await admin.tasksOn(host))?.find((each) => each.id === id);
+    if (found?.state === 'done')
+      verdict.fail(
+        'done-without-effect',
+        'cancel-tasks',
+        `A cancelled backup on ${host} went on to its end.`,
+      );
+    if (found === undefined || found.endedAt !== undefined) return;
+  }
+}
+
 /** A restore with the VM's own UUID. The dialog shows the age of the point, so the admin agrees to that loss. */
 async function replace(
   judge: Judge,
@@ -217,9 +234,14 @@ export const backupOrders: Actions = {
     weight: 2,
     calls: ['backup.cancel'],
     choices: ({ scene, orders }) => (orders.size === 0 ? [] : cross(scene.online)),
-    run: async ({ admin }, [host = '']) => {
-      for (const { id, endedAt } of (await admin.tasksOn(host)) ?? [])
-        if (endedAt === undefined) await admin.call(host, 'backup.cancel', { id });
+    run: async (judge, [host = '']) => {
+      const { admin, scene } = judge;
+      for (const { id, kind, askedAt, endedAt } of (await admin.tasksOn(host)) ?? []) {
+        if (endedAt !== undefined) continue;
+        await admin.call(host, 'backup.cancel', { id });
+        if (kind === 'back-up' && scene.site.clock.now() - askedAt <= justBegunMs)
+          void mustNotComplete(judge, host, id);
+      }
     },
   },
   'delete-point': {

@@ -4,7 +4,7 @@ import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
 import type { Boot } from '../../../src/embedded/world/boot.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi, type Scene } from '../judge/scene.ts';
-import { type Action, type Actions, cross, perVm } from './action.ts';
+import { type Action, type Actions, cross, isAtRest, perVm } from './action.ts';
 
 export function cutPower(judge: Judge, host: string): void {
   const { scene } = judge;
@@ -101,6 +101,9 @@ export const faults: Actions = {
       const { site } = judge.scene;
       const vm = judge.vm(name);
       vm.history.crashes();
+      const isQuiet = judge.scene.damage === 0 && judge.orders.size === 0 && isAtRest(judge, vm);
+      vm.history.crashesInARow =
+        isQuiet && judge.scene.members.includes(host) ? vm.history.crashesInARow + 1 : 0;
       // A single host restarts a VM that crashes, too.
       if (judge.scene.isHalfDeployed || !judge.scene.members.includes(host)) judge.guestsEnd(host, [vm]);
       judge.scene.disturb(`a guest of ${host}`);

@@ -155,6 +155,27 @@ export const hostOrders: Actions = {
       return admin.call(host, 'maintenance.enter', {}).then(() => scene.accept(`maintenance ${host}`));
     },
   },
+  'end-maintenance': {
+    weight: 2,
+    calls: ['maintenance.leave'],
+    choices: ({ scene }) => cross(scene.online.filter((host) => scene.isInForce(`maintenance ${host}`))),
+    despite: (_judge, [host]) => [`maintenance ${host}`],
+    // Other orders may have given a VM another home.
+    isSafe: (judge) =>
+      judge.scene.damage === 1 &&
+      judge.vms.every((vm) => isAtRest(judge, vm)) &&
+      judge.succeeded.every((action) => ['back-up', 'add-job', 'replicate', 'maintenance'].includes(action)),
+    effect: ({ scene, vms }, [host = '']) => {
+      const own = vms.filter(
+        (vm) =>
+          vm.runsOn.length > 0 &&
+          isOnSharedStorage(vm) &&
+          scene.site.starts.every((start) => start.uuid !== vm.uuid || start.host === host),
+      );
+      return () => own.every(({ runsOn }) => runsOn.join() === host);
+    },
+    run: async ({ scene }, [host]) => scene.mend(`maintenance ${host}`),
+  },
   'cancel-migrations': {
     weight: 2,
     calls: ['moves.cancel'],

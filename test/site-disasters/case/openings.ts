@@ -22,6 +22,7 @@ const openingsByKind: Record<string, Record<string, string>> = {
       'local; 1s kill n3; 30s restore web n1 shared when-complete newest; 1s boot n3',
     'a host in maintenance starts no VM':
       'local; 1s kill n3; 30s restore web n1 shared when-complete newest; 3s maintenance n1',
+    'VMs come home after a maintenance': 'plain; 1s maintenance n3; 70s end-maintenance n3',
   },
   replica: {
     'a replica beyond its limit does not start':

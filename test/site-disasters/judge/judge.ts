@@ -86,6 +86,7 @@ export class Judge {
   /** A host is being reset or switched off by the cluster. */
   noticeFencing(host: string): void {
     const { scene } = this;
+    scene.resetAt.set(host, scene.now);
     const hasReason = [...scene.troubles].some(([trouble, { since }]) =>
       isEsxi(host)
         ? trouble === `lose-storage ${host}` ||

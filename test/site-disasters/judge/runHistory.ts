@@ -1,6 +1,9 @@
 import { hourMs, minuteMs } from '../../../src/util/units.ts';
 import { isEsxi, type Scene } from './scene.ts';
 
+/** How often the default policy restarts a VM that crashes, within an hour. */
+export const mostRestarts = 3;
+
 /** How the runs of one VM began and ended, as far as that decides whether Minime must start it again. */
 export class RunHistory {
   /** When it went down where Minime need not restart it. Its next start ends that excuse. */
@@ -15,6 +18,8 @@ export class RunHistory {
   ranOutside = false;
   /** True if its last run has ended in a crash. */
   hasCrashed = false;
+  /** Counts crashes on a whole site, while nothing else happens. */
+  crashesInARow = 0;
   ranForSeconds = false;
   /** The host that has begun a start which has not completed. */
   triedOn: string | undefined;
@@ -31,7 +36,7 @@ export class RunHistory {
 
   /** These are the limits of the default policy. */
   get hasFailedTooOften(): boolean {
-    return (this.hasCrashed && this.#crashedAt.length > 3) || this.#hostsLostAfterStart >= 2;
+    return (this.hasCrashed && this.#crashedAt.length > mostRestarts) || this.#hostsLostAfterStart >= 2;
   }
 
   /** An admin has asked for another try. */

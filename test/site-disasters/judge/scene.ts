@@ -32,6 +32,8 @@ export class Scene {
   isHalfDeployed = false;
   readonly #disturbedAt = new Map<string, number>();
   readonly #switchedOnAt = new Map<string, number>();
+  /** When the cluster has last reset each host. */
+  readonly resetAt = new Map<string, number>();
   readonly #outOfSightAt = new Map<string, number>();
 
   constructor(site: VmwareSite, traits: readonly string[]) {
@@ -217,6 +219,10 @@ export class Scene {
 
   wasSwitchedOnSince(host: string, since: number): boolean {
     return (this.#switchedOnAt.get(host) ?? -1) >= since;
+  }
+
+  hasBootedSince(host: string, since: number): boolean {
+    return this.wasSwitchedOnSince(host, since) || (this.resetAt.get(host) ?? -1) >= since;
   }
 
   powerOn(host: string): void {

@@ -3,7 +3,7 @@ import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { uuidOf } from '../../../src/embedded/description.ts';
 import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
 import { ReplicaLoss } from './replicaLoss.ts';
-import { RunHistory } from './runHistory.ts';
+import { mostRestarts, RunHistory } from './runHistory.ts';
 import { isEsxi, type Scene } from './scene.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -143,11 +143,19 @@ export class VmWatch {
   }
 
   beginsStart(host: string): void {
-    // A VM that has stayed on such a host goes on there after a crash, a roll-back or a boot.
+    // A VM that has stayed on such a host goes on there after a crash, a failed start, a roll-back or a boot.
     const { acceptedAt, site } = this.#scene;
     const hasRejoined =
       (site.cluster.hosts.get(host)?.boot?.engineSince ?? 0) > (acceptedAt.get(`maintenance ${host}`) ?? 0);
-    if (host !== this.last.host && !hasRejoined && this.#scene.isInForce(`maintenance ${host}`))
+    const isRetriedAtHome =
+      this.history.triedOn === host &&
+      this.goodCopies.every(({ definedOn }) => definedOn.every((each) => each === host));
+    if (
+      host !== this.last.host &&
+      !isRetriedAtHome &&
+      !hasRejoined &&
+      this.#scene.isInForce(`maintenance ${host}`)
+    )
       this.#verdict.fail('forbidden-start', 'in maintenance', `${this.name} starts on ${host}.`);
     this.history.triedOn = host;
     this.replica?.beginsStart();
@@ -239,9 +247,15 @@ export class VmWatch {
     const isAutostart =
       this.name === 'web' &&
       this.#scene.traits.has('autostart') &&
-      this.#scene.wasSwitchedOnSince(start.host, this.last.at);
+      this.#scene.hasBootedSince(start.host, this.last.at);
     if (this.history.isLeftOff && !this.isWanted && !isAutostart && !this.#hasStartedByItself(start.host))
       this.#verdict.fail('forbidden-start', 'left off', `${this.name} starts on ${start.host}.`);
+    if (this.history.crashesInARow > mostRestarts)
+      this.#verdict.fail(
+        'forbidden-start',
+        'after too many crashes',
+        `${this.name} starts on ${start.host}.`,
+      );
     this.#replacedBy = undefined;
     const used = this.#consentTo(start);
     if (used !== undefined) used.isUsed = true;

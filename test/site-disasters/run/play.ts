@@ -160,6 +160,7 @@ class Game {
     const isCalm = scene.isCalmDespite(action.despite?.(judge, given) ?? []);
     const isSafe = isCalm && hasRoom && orders.size === 0 && action.isSafe?.(judge, given) === true;
     judge.disturbOrders();
+    if (name !== 'vm-crashes') for (const { history } of judge.vms) history.crashesInARow = 0;
     scene.note(`> ${words}${isSafe ? ' (safe)' : ''}`);
     const hasWorked = isSafe ? action.effect?.(judge, given) : undefined;
     const keepsOff = isSafe && action.keepsOff?.(given) === true ? judge.vm(given[0]) : undefined;
