@@ -173,6 +173,7 @@ export class EmbeddedHypervisor implements Hypervisor {
     const { host, boot } = this.#options;
     if (boot.instances.has(uuid)) throw this.#failed(`VM ${uuid} runs: it is not undefined.`);
     await this.snapshots.keep(uuid, []);
+    boot.off.delete(uuid);
     if (host.domains.delete(uuid)) this.#options.onChange();
   }
 

@@ -33,6 +33,8 @@ export async function migrate(
   if (!(await isExpected(cluster, to, source.host, uuid)))
     throw migration.failed(`${target} does not expect it`);
   to.arriving.set(uuid, domain);
+  // libvirt keeps one state for each domain, so the reason for which it was last off there is gone.
+  to.off.delete(uuid);
   const end = (): void => {
     if (to.arriving.delete(uuid)) cluster.vmsChanged(to);
   };
@@ -159,7 +161,6 @@ class Migration {
     moved.guest.holder = moved;
     to.arriving.delete(vm.uuid);
     to.instances.set(vm.uuid, moved);
-    to.off.delete(vm.uuid);
     const { snapshots: _, ...content } = domain.content;
     const { domains } = this.#cluster.host(to.host);
     // Autostart is a link on each host, and no part of the definition.
