@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type { MoveOrder, MovePhase } from '../../../src/contract/host-api/kvmMove.ts';
 import { below, removeFile } from '../../../src/embedded/esxi/files.ts';
+import { guestOf } from '../../../src/embedded/esxi/registry.ts';
 import { vmFolder } from '../../../src/embedded/testing/vmwareSite.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi } from '../judge/scene.ts';
@@ -168,6 +169,8 @@ export const vmwareOrders: Actions = {
     calls: ['vmware.act'],
     isSafe: (judge, given) =>
       hasClearWay(judge, given) &&
+      // VMware refuses while it still removes the snapshot of a backup.
+      judge.scene.site.esxi.registrations(given[0] ?? '').every((vm) => guestOf(vm).snapshots.length === 0) &&
       !judge.scene.traits.has('no-tools') &&
       !judge.scene.traits.has('slow-guest'),
     choices: perVm((vm, judge) => judge.scene.traits.has('untracked') && [onEsxi(vm, judge)]),

@@ -189,7 +189,9 @@ export class Scene {
   /** The keeper runs where the quorum disk of the first member is mounted. */
   get canHaveKeeper(): boolean {
     const [home] = this.members;
-    if (home === undefined || !this.online.some((host) => this.hasQuorum(host))) return false;
+    // Of two hosts, the one that is cut off from all networks may be the one that keeps quorum.
+    const isAble = (host: string): boolean => this.hasQuorum(host) && !this.has(`split ${host}`);
+    if (home === undefined || !this.online.some(isAble)) return false;
     if (this.has(`lose-disk ${home}`, `stall-disk ${home}`, `read-only-disk ${home}`)) return false;
     return this.hasQuorum(home) || !this.has(`fencing-fails ${home}`);
   }
@@ -271,7 +273,8 @@ export class Scene {
         ([name, { since }]) => known.includes(name) && this.now - since >= calmAfterMs,
       ) &&
       ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
-      this.online.length + Number(this.traits.has('witness')) > this.members.length / 2 &&
+      this.online.length + Number(this.traits.has('witness') && this.members.length > 1) >
+        this.members.length / 2 &&
       this.online.every(
         (host) => this.hasQuorum(host) && !(this.members.length > 1 && this.isStoppingEngine(host)),
       ) &&

@@ -301,6 +301,7 @@ export class VmWatch {
       this.#become(consent.state);
       this.#replacedBy = consent;
     } else if (consent.isFor(running.disk)) {
+      this.#replacedBy = undefined;
       // A failover is starting it with the data that the admin has chosen, or the admin has chosen a stray.
       if (running.data.includes(consent.state) || consent.state === 0) this.#become(stateOf(running));
     } else
