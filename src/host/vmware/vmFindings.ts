@@ -28,8 +28,9 @@ export function vmFindings(
         ...of,
         id: 'vmware-vm-invalid',
         severity: 'warning',
-        title: `${host} cannot read ${vm.vmx}, so that VM is not backed up there.`,
-        cause: 'Its datastore is gone, its .vmx is damaged, or it runs on another host.',
+        title: `${host} cannot read the files of ${vm.name}, so it can neither start nor back up that VM.`,
+        // A host may show such a VM under a placeholder's name, so the path is given too.
+        cause: `The datastore of ${vm.vmx} is gone, that file is damaged, or the VM runs on another host.`,
         remedy: 'Repair that, or unregister it. Do not delete it: that deletes its files.',
       },
     ];

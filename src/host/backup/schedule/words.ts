@@ -129,7 +129,8 @@ export class HasMoved extends MinimeError {
   constructor(name: string) {
     super({
       kind: 'cancelled',
-      message: `${name} has moved to another host, which makes its scheduled backups.`,
+      message: `${name} has moved to another host, or its host cannot read its files.`,
+      remedy: 'If it has moved, its new host makes its scheduled backups.',
     });
   }
 }

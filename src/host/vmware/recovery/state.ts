@@ -234,7 +234,7 @@ export function noteFailure(vm: PendingVm, host: string, reason: string, now: nu
   const until = now + retryPauseMs('slow-start', now - vm.since);
   vm.failedOn = [
     ...vm.failedOn.filter((each) => each.host !== host),
-    { host, reason: `its start there failed: ${reason}`, until },
+    { host, reason: `its start there failed: ${reason.replace(/\.$/, '')}`, until },
   ];
 }
 
