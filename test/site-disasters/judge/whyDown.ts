@@ -92,5 +92,11 @@ function whyDownOnEsxi(scene: Scene, vm: VmWatch): Reason | undefined {
     return 'not-proved-off';
   const hosts = hasReplica ? vm.replicaHosts : scene.members;
   if (hosts.length === 0) return 'no-replica-within-limit';
+  // A Linux host that has left without a word may have got the VM since.
+  if (
+    !hosts.some(isEsxi) &&
+    scene.members.some((host) => scene.leftNoWord.has(host) && !scene.isProvedOff(host))
+  )
+    return 'not-proved-off';
   return hosts.some((host) => others.includes(host) || canStartVms(scene, host)) ? undefined : 'no-host';
 }
