@@ -16,7 +16,7 @@ import { diskFilesOf } from '../hosts/diskFiles.ts';
 import { lastStateOf } from '../hosts/lastState.ts';
 import { withHost } from '../hosts/reach.ts';
 import { vmwareSettings } from '../hosts/settings.ts';
-import { isKvmCopy } from './record.ts';
+import { isKvmCopy, vmxToSwitch } from './record.ts';
 
 /* Checked when an order is given, and again before the VM is shut down, which may be hours later. */
 
@@ -133,7 +133,7 @@ export async function mustBeSwitchable(host: Host, move: KvmMove): Promise<void>
     );
   const vm = source?.state?.vms.find((each) => each.uuid === uuid && each.outdated !== true);
   if (vm !== undefined) mustHaveBridges(vm, networks);
-  const own = vmwareCopyId(vm?.vmx ?? move.vmx);
+  const own = vmwareCopyId(vm?.vmx ?? (await vmxToSwitch(host, move)));
   const entry = await mustBeTheVm(host, move, { id: own, host: from }, 'switched');
   const other = found.copies.find(
     ({ id, power, silent }) =>

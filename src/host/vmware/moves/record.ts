@@ -14,6 +14,12 @@ export const isKvmCopy = ({ id }: Copy): boolean => vmxOfCopy(id) === undefined;
 
 export const oldCopyOf = ({ vmx, from }: KvmMove): Copy => ({ id: vmwareCopyId(vmx), host: from });
 
+/** The `.vmx` to switch. A failover or a restore may have given the VM other files on its host since the move was prepared. */
+export async function vmxToSwitch(host: Host, move: KvmMove): Promise<string> {
+  const copy = move.was === undefined ? (await readEntry(host, move))?.current?.copy : undefined;
+  return (copy?.host === move.from ? vmxOfCopy(copy.id) : undefined) ?? move.vmx;
+}
+
 /** ID of the copy that *Go back* gives up. A move of release 0.3.0 has left neither an entry nor a mark. */
 export async function kvmCopyOf(host: Host, move: KvmMove): Promise<string> {
   const copy = (await readEntry(host, move))?.current?.copy;

@@ -5,13 +5,14 @@ import { pause } from '../../../util/time.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { hasAutostart, takeAutostart } from '../hosts/autostart.ts';
 import { ownSnapshots } from '../hosts/ownThings.ts';
-import { type Reached, stateOnce, vmIn, withHost } from '../hosts/reach.ts';
+import { type Reached, stateOnce, type VmwareRef, vmIn, withHost } from '../hosts/reach.ts';
 import { recordRestart } from '../hosts/restarts.ts';
 import { isWantedByFailover } from '../keeperState.ts';
 import { becomesOff, shutdownMs } from '../power.ts';
 import { advance, tell } from './advance.ts';
 import { mustBeWhole, pass, type Step } from './copying.ts';
 import { mustBeSwitchable, refuse } from './preconditions.ts';
+import { vmxToSwitch } from './record.ts';
 import { awaitRehearsal } from './rehearsal.ts';
 
 /**
@@ -26,7 +27,8 @@ export async function switchOver(step: Step): Promise<void> {
   try {
     await withHost(host, move.from, async (reached) => {
       const { vmware } = reached;
-      const vmNow = async (): Promise<VmwareVm> => vmIn(await vmware.state(), move, move.from);
+      const which = { uuid: move.uuid, vmx: await vmxToSwitch(host, move) };
+      const vmNow = async (): Promise<VmwareVm> => vmIn(await vmware.state(), which, move.from);
       const isThere = (await vmware.state()).vms.some(({ vmx }) => vmx === move.vmx);
       if (move.point !== undefined && !isThere) return await vmware.saveSettings();
       if (was === undefined) {
@@ -37,7 +39,7 @@ export async function switchOver(step: Step): Promise<void> {
           ? await pass(step, 'Copying what has changed', { freeze: false, readAll })
           : undefined;
         if (copied !== undefined) await awaitRehearsal(step, copied.point.name);
-        await settled(reached, step);
+        await settled(reached, which, step);
         fallback = 'ready';
         await mustBeSwitchable(host, move);
         const vm = await vmNow();
@@ -81,11 +83,11 @@ export async function switchOver(step: Step): Promise<void> {
 }
 
 /** A snapshot that is being removed would add to the downtime. */
-async function settled(reached: Reached, { move, signal, show }: Step): Promise<void> {
+async function settled(reached: Reached, which: VmwareRef, { move, signal, show }: Step): Promise<void> {
   show('Waiting until its snapshot is removed');
   await stateOnce(
     reached,
-    (state) => ownSnapshots(reached.prefix, vmIn(state, move, move.from)).length === 0,
+    (state) => ownSnapshots(reached.prefix, vmIn(state, which, move.from)).length === 0,
     { ms: 60 * minuteMs, signal },
   );
 }
