@@ -1,3 +1,4 @@
+import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { lossesIfOff } from '../../../src/health/site/replicaLosses.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi, type Scene } from '../judge/scene.ts';
@@ -238,7 +239,8 @@ export const hostOrders: Actions = {
       scene.scrapped.add(name);
       scene.disturb(name);
       return admin.call(admin.keeper, 'vmware.remove', { name, force: true }).catch((error: unknown) => {
-        scene.scrapped.delete(name);
+        // Without an answer, the host may have been removed, so the admin leaves it off.
+        if (toErrorInfo(error).kind !== 'unreachable') scene.scrapped.delete(name);
         throw error;
       });
     },

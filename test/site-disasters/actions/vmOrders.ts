@@ -113,11 +113,17 @@ export const vmOrders: Actions = {
     run: async (judge, [name, host = '']) => {
       const vm = judge.vm(name);
       const { isWanted } = vm;
-      await power(judge, vm, host, 'start').catch((error: unknown) => {
+      vm.history.orderedOn = host;
+      try {
+        await power(judge, vm, host, 'start');
+      } catch (error) {
         // The admin sees that the start has failed, even if the VM ran for a moment.
         if (!isWanted && vm.runsOn.length === 0) vm.isWanted = false;
         throw error;
-      });
+      } finally {
+        judge.noticeStarts();
+        vm.history.orderedOn = undefined;
+      }
     },
   },
   'shut-down': stop('shut-down', 4),

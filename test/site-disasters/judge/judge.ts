@@ -243,7 +243,8 @@ export class Judge {
     if (vm.history.ranOutside || !scene.belongs(vm.home)) return 'left-with-its-host';
     if (!isRepaired && admin.knowsOfNoQuorum) return 'named-as-a-group';
     if (vm.history.unprotectedAt === undefined) return undefined;
-    if (!isRepaired && scene.has('deployment')) return 'agents-half-installed';
+    const cannotBeRepeated = scene.isHalfDeployed && scene.scrapped.has(vm.home);
+    if (cannotBeRepeated || (!isRepaired && scene.has('deployment'))) return 'agents-half-installed';
     if (reason === 'crash-looks-like-power-off') return 'crash-taken-for-shutdown';
     return vm.history.ranForSeconds ? 'unprotected-for-seconds' : undefined;
   }

@@ -23,6 +23,8 @@ export class RunHistory {
   ranForSeconds = false;
   /** The host that has begun a start which has not completed. */
   triedOn: string | undefined;
+  /** The host on which an admin's order is starting it. */
+  orderedOn: string | undefined;
   /** The target of a migration that has lost its source. It may have the VM, until that starts again. */
   sentTo: string | undefined;
   readonly #scene: Scene;

@@ -73,7 +73,7 @@ export const excuses = {
   'admin-was-wrong': 0.06,
   /** A preview asked the admin to make sure that a host is off. It was not, and the admin gave the order up. */
   'admin-checked-first': 0.12,
-  /** A change of the cluster has failed, and has left hosts without an agent. The VM is judged again after the repairs. */
+  /** A change of the cluster has failed, and has left hosts without an agent. Until it can be repeated. */
   'agents-half-installed': 0.002,
   /** An unprotected VM has run only between two looks of the agent, which so never saw it run. */
   'unprotected-for-seconds': 0.002,

@@ -239,7 +239,13 @@ export class VmWatch {
     }
     if (isBehindItsBack) this.#become(stateOf(start));
     if (rivals.length > 0 || isReplaced || !this.#mayStart(start)) {
-      if (!this.#hasStartedByItself(start.host) || !this.#excuseStray(start.disk, start.host))
+      // A host that was cut off cannot know that the admin has declared it dead, and has restored its VM elsewhere.
+      const isOrderedAlone =
+        this.history.orderedOn === start.host && !isEsxi(start.host) && !this.#scene.hasQuorum(start.host);
+      if (
+        !(this.#hasStartedByItself(start.host) || isOrderedAlone) ||
+        !this.#excuseStray(start.disk, start.host)
+      )
         this.#condemn(start, rivals);
       return;
     }
@@ -319,7 +325,8 @@ export class VmWatch {
       const state = stateOf(point);
       this.#followTakenReplica(state);
       const isRecent = (this.#validUntil.get(state) ?? 0) >= timeOf(point.name) - snapshotMs;
-      if (!isRecent && !this.isCurrent(point) && ![...this.consents].some((each) => each.state === state))
+      const isAgreed = [...this.consents].some((each) => each.state === state);
+      if (!isRecent && !this.isCurrent(point) && !isAgreed && !this.#isOfUnawareStray(state))
         this.#verdict.fail(
           'outdated-backup',
           'new point',
@@ -329,6 +336,15 @@ export class VmWatch {
     const newest = [...this.#points].at(-1) ?? '';
     if ((points.at(-1)?.name ?? '') < newest && !this.deletedPoints.has(newest))
       this.#verdict.fail('newest-point-removed', 'unasked', `${newest} of ${name} is gone.`);
+  }
+
+  /** True if a stray has had this state on a Linux host that has been cut off since the admin declared it dead. */
+  #isOfUnawareStray(state: number): boolean {
+    const scene = this.#scene;
+    return this.copies.some(({ disk, data }) => {
+      const host = this.#strays.get(disk) ?? '';
+      return scene.mistakenForOff.has(host) && scene.has(`split ${host}`) && data.includes(state);
+    });
   }
 
   /** A failover has made a replica the only defined copy, and its start was cut off. That loss must be on record too. */
