@@ -89,6 +89,41 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
     await site.lab.mendDisk('spare');
   });
 
+  test('a disk that is cut short does not overwrite its replica, which starts', async () => {
+    await addReplicated('cut', { folder: '/cut' });
+    await site.guestIo('n1', 'cut', 'aio_write -q -P 4 16M 8M', 'flush');
+    await site.untilReplicated('n1', 'cut');
+    await site.sh('n1', 'virsh destroy cut');
+    await site.untilReplicated('n1', 'cut');
+    // What a compaction leaves that is interrupted.
+    await site.sh(
+      'n1',
+      'cd /cut; qemu-img convert -U -O qcow2 cut.qcow2 new; truncate -s 4M new; mv new cut.qcow2',
+    );
+    await until('n1 calls the disk damaged', async () =>
+      (await site.sent('n1', 'cut')).diskFault?.message.includes('is damaged'),
+    );
+    await expect(
+      site.sh('n1', 'vmcl replica remove cut 2>&1 | grep "all that is left"'),
+    ).resolves.toBeTruthy();
+    await site.sh('n2', 'vmcl replica start cut --yes');
+    expect(await holds('n2', '/cut/cut.qcow2', '4 16M 8M')).toBe(true);
+    await site.sh('n2', 'virsh destroy cut');
+  });
+
+  test('a VM whose disk was deleted is not moved, and starts from its replica', async () => {
+    await addReplicated('gone', { folder: '/gone' });
+    await site.guestIo('n1', 'gone', 'aio_write -q -P 6 16M 1M', 'flush');
+    await site.untilReplicated('n1', 'gone');
+    await site.sh('n1', 'rm /gone/gone.qcow2');
+    await expect(site.move('gone', 'n1', 'n2')).rejects.toThrow('cannot find its disk');
+    expect(await site.sh('n1', 'ls /gone')).toBe('');
+    await until('n1 reports the fault', async () => (await site.sent('n1', 'gone')).diskFault !== undefined);
+    await site.sh('n2', 'vmcl replica start gone --yes');
+    expect(await holds('n2', '/gone/gone.qcow2', '6 16M 1M')).toBe(true);
+    await site.sh('n2', 'virsh destroy gone');
+  });
+
   const variables = guestNvramPath('uefi');
   const hasVariables = (host) => works(host, `grep -q 'only this VM' ${variables}`);
 

@@ -185,6 +185,9 @@ it.each(['dead', 'read-only'])(
       await expect(site.order('n1', 'replica.set', { vms: { [uuid]: null } })).rejects.toThrow(
         'all that is left',
       );
+      await expect(site.order('n3', 'vm.migrate', { uuid, to: 'n1' })).rejects.toMatchObject({
+        info: { cause: expect.stringContaining('n3 cannot write to') },
+      });
       expect((await site.order('n1', 'replica.start', { uuid })).warning).toContain('n3 forces web off');
       expect(running(site)).toEqual([['n3', [1]]]);
       await start(site, 'n1');

@@ -38,6 +38,8 @@ async function untilReplicaOn(
   for (let wellAt = host.clock.elapsed(); ; await host.clock.sleep(1000, signal)) {
     await wishReplicaOn(host, uuid, to);
     const sent = (await readSending(host)).find((each) => each.uuid === uuid);
+    // A move would put overlays on these disks, and send what failing storage returns.
+    if (sent?.diskFault !== undefined) throw new MinimeError({ ...sent.diskFault, kind: 'conflict' });
     if (sent?.peer === to && sent.lossS !== undefined && sent.copying === undefined) return;
     if (sent !== undefined && (sent.error?.kind ?? 'busy') === 'busy') wellAt = host.clock.elapsed();
     if (host.clock.elapsed() - wellAt > failingMs)

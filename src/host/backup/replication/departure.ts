@@ -1,5 +1,5 @@
 import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
-import { toErrorInfo } from '../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
 import { shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
@@ -15,6 +15,7 @@ import { heldReplicas, type ReplicaSource, replicaSources } from '../../replicas
 import { hasFile, hasFileOnItsDisk, moveFile } from '../targets/replica/replicaFiles.ts';
 import { kvmSource, replicaXml, trackingId } from './kvmSource.ts';
 import { adoptImages } from './oldCopies.ts';
+import { diskIsGone } from './ownDisks.ts';
 import { makePass } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
@@ -40,6 +41,9 @@ export async function coverDisks(
   )
     throw replicaInUse();
   const { disks } = source;
+  // The sender looks for missing files only now and then.
+  for (const { path } of disks)
+    if (!(await hasFile(images, path))) throw new MinimeError(diskIsGone(await nodeNameOf(host), path));
   const links = new PeerLinks(host.clock, (name) => replication.reach(name));
   const of = { vm, disks, run: (await replication.writeMarks([vm])).get(vm.name)?.run };
   const order = {

@@ -15,11 +15,13 @@ import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../re
 import { wishedPeers } from '../../replicas/status.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import { isSharedPath } from '../../util/sharedPaths.ts';
+import { DamagedImage } from '../sources/libvirt/imageDamage.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { hasFile } from '../targets/replica/replicaFiles.ts';
 import { choosePeer, plannedHosts, viewOfPeers } from './choosePeer.ts';
 import { kvmSource, offStamp } from './kvmSource.ts';
 import { diskIsGone, type OwnDisks, olderDisk } from './ownDisks.ts';
+import type { PassSource } from './pass.ts';
 import { type Replicating } from './ports.ts';
 import { UnstartedStates } from './unstartedStates.ts';
 import { assignedIn, type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
@@ -31,6 +33,8 @@ export class KvmVms implements ReplicatedVms {
   readonly #platform: Replicating;
   readonly #ownDisks: OwnDisks;
   readonly #unstarted: UnstartedStates;
+  /** By UUID: what a pass has found, which holds until the files of that VM are written again. */
+  readonly #damaged = new Map<string, { writes: string; fault: ErrorInfo }>();
   #askedAt: number;
   #judged = '';
 
@@ -77,8 +81,11 @@ export class KvmVms implements ReplicatedVms {
       );
       const { run, writes = await offStamp(images, disks).catch(() => '') } = marks.get(vm.name) ?? {};
       const generation = copies.get(vm.uuid)?.current?.id;
+      if (this.#damaged.get(vm.uuid)?.writes !== writes) this.#damaged.delete(vm.uuid);
       const diskFault =
-        writes === '' ? await lostDisk(platform, disks, nodeName) : await olderDisk(platform, vm);
+        writes === ''
+          ? await lostDisk(platform, disks, nodeName)
+          : (this.#damaged.get(vm.uuid)?.fault ?? (await olderDisk(platform, vm)));
       // What failing storage returns may be no state of the guest. A deleted file is still whole while QEMU has it open.
       const failed = this.#ownDisks.faultOf(disks);
       return {
@@ -101,12 +108,22 @@ export class KvmVms implements ReplicatedVms {
         restMs: 0,
         uncheckedS: isChecked || run !== undefined ? undefined : await unwrittenS(platform, disks),
         choosePeer: (links, among) => choosePeer(platform, links, { vm, disks }, among),
-        source: (to) => kvmSource(platform, { vm, disks, run }, to),
+        source: async (to) =>
+          this.#notingDamage(await kvmSource(platform, { vm, disks, run }, to), vm.uuid, writes),
         record: (peer) => record(platform, vm, disks, peer),
         endTracking: (checkpoint) => replication.endTracking(vm, checkpoint),
       };
     };
     return await Promise.all(own.map((vm) => sight(vm, wishes[vm.uuid] as ReplicaWish)));
+  }
+
+  #notingDamage(source: PassSource, uuid: string, writes: string): PassSource {
+    const freeze: PassSource['freeze'] = (base) =>
+      source.freeze(base).catch((error: unknown) => {
+        if (error instanceof DamagedImage) this.#damaged.set(uuid, { writes, fault: error.info });
+        throw error;
+      });
+    return { ...source, freeze };
   }
 
   /** Finds the VMs that their peers could not run. No round waits for that. */

@@ -11,6 +11,7 @@ import { mustNotDelayFailover } from '../guards.ts';
 import { type DiskSnapshot, type SnapshotOptions } from '../source.ts';
 import { chooseDisks } from './chooseDisks.ts';
 import { directDisks } from './directDisks.ts';
+import { mustBeIntact } from './imageDamage.ts';
 import { jobDiskOf } from './jobXml.ts';
 import { readStopped } from './stoppedVm.ts';
 
@@ -58,7 +59,11 @@ export async function readStoppedTracked(
   const images = await Promise.all(
     disks.map(async (disk) => {
       const path = pathOf(disk.source && (await findVolume(virsh, disk.source))) ?? '';
-      return { ...jobDiskOf(disk), ...(await imageFacts(runner, path)), path };
+      const facts = await imageFacts(runner, path).catch(async (error: unknown) => {
+        await mustBeIntact(runner, path);
+        throw error;
+      });
+      return { ...jobDiskOf(disk), ...facts, path };
     }),
   );
   const isTracked =
@@ -68,6 +73,8 @@ export async function readStoppedTracked(
         tracked.get(target) === image &&
         bitmaps.some(({ name, flags }) => name === last && flags.join() === 'auto'),
     );
+  // An image that was cut short or exchanged has lost its bitmap, and would overwrite all of a whole replica.
+  for (const { path } of isTracked ? [] : images) await mustBeIntact(runner, path);
   const checkpoint = isTracked ? last : `minime-${repositoryId}-${randomBytes(4).toString('hex')}`;
   for (const { path, bitmaps } of isTracked ? [] : images) {
     for (const { name } of bitmaps)
