@@ -32,6 +32,8 @@ export interface HeldOrder {
   mark: string;
   /** Records that the VM is to run on this host afterwards, also if the order is interrupted. Call it before a shutdown. */
   wishStart(): Promise<void>;
+  /** Has the agent treat the order as interrupted once it ends, and so fulfil that wish as soon as it can. */
+  leaveToAgent(): void;
   /** If it rejects, the new copy is the VM only if this host has its definition all the same. */
   switchTo: (change: CopySwitch) => Promise<void>;
 }
@@ -50,6 +52,7 @@ export const seenGeneration = (host: Host, vm: NamedVm): Promise<string | undefi
 const unrecorded = (): HeldOrder => ({
   mark: randomUUID(),
   wishStart: () => Promise.resolve(),
+  leaveToAgent: () => undefined,
   switchTo: (change) => change.make(),
 });
 
@@ -82,7 +85,7 @@ export async function withOrder<T>(
       void (await change((entry, order) => ({ ...entry, order: { ...order, ...fields } })));
     const warn = (error: unknown): void =>
       host.log.warn({ error, vm: vm.name }, `cannot record the end of a ${cause}; the agent does`);
-    /** Set if its switch may or may not be recorded. The agent then treats the order as interrupted. */
+    /** Set if its switch may or may not be recorded, or its VM still has to start. The agent then treats the order as interrupted. */
     let isInDoubt = false;
     const switchTo = async (copy: CopySwitch): Promise<void> => {
       const next = {
@@ -121,6 +124,9 @@ export async function withOrder<T>(
       return await work({
         mark: own.id,
         wishStart: () => add({ startWishedAt: host.clock.now() }),
+        leaveToAgent: () => {
+          isInDoubt = true;
+        },
         switchTo,
       });
     } finally {

@@ -65,6 +65,8 @@ export async function whileOff(
     return true;
   } catch (error) {
     await startUnlessOn(host, vm).catch((failure: unknown) => {
+      // Such as a majority that is missing for the moment.
+      if (toErrorInfo(failure).kind === 'busy') order.leaveToAgent();
       throw leftOff(vm.name, error, failure);
     });
     throw error;
@@ -110,7 +112,7 @@ const leftOff = (name: string, error: unknown, failure: unknown): MinimeError =>
     kind: toErrorInfo(error).kind,
     message: `The roll-back of ${name} failed, and it could not be started again. It is off.`,
     cause: `The roll-back: ${toErrorInfo(error).message} The start: ${toErrorInfo(failure).message}`,
-    remedy: 'Fix the cause, then start it. Its former disks are still there.',
+    remedy: `${toErrorInfo(failure).kind === 'busy' ? 'Minime starts it as soon as it can.' : 'Fix the cause, then start it.'} Its former disks are still there.`,
   });
 
 /** `replaced`: files of its former disks. */
