@@ -55,7 +55,8 @@ export class Reports {
         void report.plan.then((plan) => report.sender.update({ ...copy, plan }));
       }
       const isOpen = failover.down.some((vm) => vm.incident === record.id);
-      if (!report.isNotifying) this.#notify(incident, report, isOpen);
+      if (!report.isNotifying)
+        this.#notify(incident, report, { isOpen, hasOthersDown: hasVmsDown(failover, failed) });
       // Lower tiers of other failovers may still wait for its VMs to be ready.
       if (
         incident.told !== 'over' ||
@@ -93,12 +94,18 @@ export class Reports {
     return report;
   }
 
-  #notify(incident: Incident, report: Report, isOpen: boolean): void {
+  #notify(
+    incident: Incident,
+    report: Report,
+    { isOpen, hasOthersDown }: Record<'isOpen' | 'hasOthersDown', boolean>,
+  ): void {
     const { record, told } = incident;
     const next =
       told === undefined ? 'begun' : record.times.ended === undefined ? told : isOpen ? 'down' : 'over';
     if (next === told) return;
-    const message = messageOf(record, told, next);
+    const due = messageOf(record, told, next);
+    // The host has failed again meanwhile. The failover that ends last gives the all-clear.
+    const message = due?.kind === 'vms-run-again' && hasOthersDown ? undefined : due;
     report.isNotifying = true;
     void Promise.resolve(message && notify(this.#host, message)).then(() => {
       incident.told = next;
@@ -106,6 +113,15 @@ export class Reports {
     });
   }
 }
+
+/** True if some failover of this host has told the admins of VMs that are still down. */
+const hasVmsDown = ({ incidents, down }: FailoverState, failed: string): boolean =>
+  incidents.some(
+    ({ record, told }) =>
+      told === 'down' &&
+      record.failed.includes(failed) &&
+      down.some(({ incident }) => incident === record.id),
+  );
 
 /** The part of a plan that is about the VMs of this record. */
 export function planOf(
