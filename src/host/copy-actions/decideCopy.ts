@@ -17,6 +17,7 @@ import { localDisksOf } from '../replicas/localDisks.ts';
 import { replicaSources } from '../replicas/records.ts';
 import { dropCopy } from '../stale-copies/dropCopy.ts';
 import { sync } from '../sync/sync.ts';
+import { takeAutostart } from '../vmware/hosts/autostart.ts';
 import { withHost } from '../vmware/hosts/reach.ts';
 import { isStartedByFailover } from '../vmware/keeperState.ts';
 /** An admin's decision about a copy that is not the VM. For one on KVM, its own host carries it out. */
@@ -69,7 +70,7 @@ export async function decideCopy(
 ): Promise<void> {
   const { name, uuid } = copy;
   const check = (): Promise<Situation> => situationOf(host, copy);
-  await check();
+  const { found } = await check();
   await withOrder(host, { uuid, name, generation }, 'choice', async (order) => {
     if (what === 'choose') {
       // All definitions without a mark have one ID, so others would become the VM with this one.
@@ -88,10 +89,25 @@ export async function decideCopy(
     mustBeDiscardable(entry, copy, own);
     await discard(host, copy);
   });
+  if (what === 'choose') await takeAutostartOfOthers(host, copy, found);
   if (what === 'choose' && vmxOfCopy(copy.id) === undefined)
     await sync(host).catch((error: unknown) => host.log.warn({ error }, 'cannot sync; retrying later'));
   const text = `${name}: its copy on ${copy.host} was ${what === 'choose' ? 'made the VM' : 'removed'}.`;
   await noteEvent(host, { kind: 'vm-decided', severity: 'info', text, by });
+}
+
+/** The keeper does this at its next look, but the ESXi host may be shut down before. Never rejects. */
+async function takeAutostartOfOthers(host: Host, chosen: NamedCopy, { copies }: Located): Promise<void> {
+  for (const { id, host: on, autostart, silent } of copies) {
+    const vmx = vmxOfCopy(id);
+    if (vmx === undefined || id === chosen.id || autostart !== true || silent === true) continue;
+    await withHost(host, on, async (reached) => {
+      for (const vm of (await reached.vmware.state()).vms)
+        if (vm.vmx === vmx) await takeAutostart(reached, vm);
+    }).catch((error: unknown) =>
+      host.log.warn({ error, on }, 'cannot switch autostart off; the keeper retries'),
+    );
+  }
 }
 
 interface Situation {
