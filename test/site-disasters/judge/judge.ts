@@ -163,7 +163,9 @@ export class Judge {
       const text = `The admin never learns what came of "${order.action}".`;
       return { rule: order.isSafe ? 'safe-order-refused' : 'never-ends', how: `${order.action} waits`, text };
     }
-    if (this.#awaited?.hasWorked?.() === false) {
+    // A repair may undo the effect, as the end of a maintenance does.
+    if (this.#awaited?.hasWorked?.() === true) this.#awaited = undefined;
+    if (this.#awaited !== undefined) {
       const { action } = this.#awaited;
       return {
         rule: 'done-without-effect',

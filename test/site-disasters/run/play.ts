@@ -243,7 +243,8 @@ class Game {
     for (const trouble of scene.troubles.keys()) scene.mend(trouble);
     for (const host of scene.machines) if (scene.isOff(host)) scene.powerOn(host);
     for (const { name, phase, stuck } of admin.moves) {
-      const waitsForGuest = scene.traits.has('no-tools') || stuck?.message.includes('has not shut down');
+      const waitsForGuest =
+        (name === 'web' && scene.traits.has('no-tools')) || stuck?.message.includes('has not shut down');
       const [host] = scene.site.esxi.runsOn(name);
       if (phase === 'switching' && waitsForGuest && host !== undefined)
         scene.site.esxi.shutDownVm(name, host);
