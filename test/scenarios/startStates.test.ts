@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { lossOfOldDisks, lossOfReplica } from '../../src/contract/vm/replicas.ts';
 import { setStartFault } from '../../src/embedded/breakage.ts';
 import { dataDiskOf } from '../../src/embedded/testing/dataDisks.ts';
+import { localFolder } from '../../src/embedded/world/sharedStorage.ts';
 import { freezeRunRecord } from '../../src/host/sync/run-record/freeze.ts';
 import {
   failOver,
@@ -202,6 +203,32 @@ it.each(['dead', 'read-only'])(
       expect(await failOver(site, 'n1')).toEqual([['n3', [1, 2]]]);
     }),
 );
+
+it('old disks that were lost with their disk are no longer offered', () =>
+  withReplica(async (site) => {
+    dataDiskOf(site.cluster, 'n3').fault = 'read-only';
+    await site.wait(45);
+    await start(site, 'n1');
+    await site.wait(60);
+    rmSync(site.cluster.at(`${localFolder}/web.qcow2`, 'n3'));
+    dataDiskOf(site.cluster, 'n3').fault = undefined;
+    await site.wait(90);
+    expect(await listed(site)).toEqual(['replica n3']);
+  }));
+
+it('a host that boots without the disk of a VM does not deny its replica', () =>
+  withReplica(async (site) => {
+    await site.order('n3', 'vm.power', { uuids: [uuid], action: 'force-off' });
+    await site.wait(30);
+    site.cluster.kill('n3');
+    rmSync(site.cluster.at(`${localFolder}/web.qcow2`, 'n3'));
+    await site.wait(30);
+    site.cluster.powerOn('n3');
+    await site.wait(90);
+    const said = JSON.stringify((await site.order('n3', 'status', {})).sections);
+    expect(said).toContain('Its replica cannot be renewed.');
+    expect(said).not.toContain('no replica that could start');
+  }));
 
 it('a VM that its host cannot stop does not start a second time', () =>
   withReplica(async (site) => {

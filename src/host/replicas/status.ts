@@ -92,7 +92,7 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
 /** Why a failover would not start the VM by itself. The texts have no figure that changes. Pure. */
 export function replicaTrouble(
   { mostLossS }: ReplicaWish,
-  { peer, lossS, copying, error, isRenewed, uncheckedS }: Partial<SentReplica> = {},
+  { peer, lossS, copying, error, isRenewed, uncheckedS, diskFault }: Partial<SentReplica> = {},
 ): Finding | undefined {
   const why = error && {
     cause: [error.message, error.cause].filter(Boolean).join(' '),
@@ -116,7 +116,11 @@ export function replicaTrouble(
       : {
           id: 'vm-replica-missing',
           severity: 'warning',
-          title: 'It has no replica that could start.',
+          // After a boot, only a pass tells this host of the replica.
+          title:
+            diskFault === undefined
+              ? 'It has no replica that could start.'
+              : 'Its replica cannot be renewed.',
           ...why,
         };
   if (lossS + fencingS <= mostLossS)

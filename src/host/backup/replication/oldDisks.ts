@@ -48,6 +48,8 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
     const isOver = isDue && keptBecause === undefined;
     // An admin may have deleted one, to make room.
     const areThere = await Promise.all(set.disks.map(({ file }) => hasFileOnItsDisk(platform, file)));
+    // They are on record before they are renamed, and a failed disk may have been replaced in between.
+    if (!isLeaving && !areThere.includes(true)) continue;
     if (set.isSeed && !hasReplica && (await isReplicated(host, uuid))) {
       if (isLeaving || !(isOver || (await hasRoomForSeed(platform, set)))) return;
       await adoptImages(
