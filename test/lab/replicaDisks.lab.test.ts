@@ -101,7 +101,7 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
       'cd /cut; qemu-img convert -U -O qcow2 cut.qcow2 new; truncate -s 4M new; mv new cut.qcow2',
     );
     await until('n1 calls the disk damaged', async () =>
-      (await site.sent('n1', 'cut')).diskFault?.message.includes('is damaged'),
+      (await site.sent('n1', 'cut'))?.diskFault?.message.includes('is damaged'),
     );
     await expect(
       site.sh('n1', 'vmcl replica remove cut 2>&1 | grep "all that is left"'),
@@ -118,7 +118,7 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
     await site.sh('n1', 'rm /gone/gone.qcow2');
     await expect(site.move('gone', 'n1', 'n2')).rejects.toThrow('cannot find its disk');
     expect(await site.sh('n1', 'ls /gone')).toBe('');
-    await until('n1 reports the fault', async () => (await site.sent('n1', 'gone')).diskFault !== undefined);
+    await until('n1 reports the fault', async () => (await site.sent('n1', 'gone'))?.diskFault !== undefined);
     await site.sh('n2', 'vmcl replica start gone --yes');
     expect(await holds('n2', '/gone/gone.qcow2', '6 16M 1M')).toBe(true);
     await site.sh('n2', 'virsh destroy gone');
@@ -146,7 +146,7 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
     await site.sh('n2', 'umount --lazy /vms');
     await site.guestIo('n1', 'ledger', 'aio_write -q -P 7 16M 8M', 'flush');
     await until('n1 names the missing disk', async () =>
-      JSON.stringify(await site.sent('n1', 'ledger')).includes('Nothing is mounted at /vms on n2'),
+      JSON.stringify((await site.sent('n1', 'ledger')) ?? '').includes('Nothing is mounted at /vms on n2'),
     );
     expect(await site.sh('n2', 'ls -A /vms')).toBe('');
     await site.sh('n2', mount);
