@@ -205,6 +205,8 @@ export const vmwareOrders: Actions = {
     run: async (judge, [name, to = '']) => {
       const vm = judge.vm(name);
       const target = to === 'never' ? null : { to, folder: vmFolder, repository: 'Main' };
+      // An order that fails may or may not have taken effect, so it allows that failover, and does not demand it.
+      vm.isKvmWithdrawn ||= !vm.mayGoToKvm;
       vm.mayGoToKvm = true;
       await judge.admin.call(judge.admin.keeper, 'vmware.toKvm', { uuids: [vm.uuid], target });
       vm.isKvmWithdrawn = target === null;

@@ -245,6 +245,9 @@ export class Judge {
     if (vm.history.ranOutside || !scene.belongs(vm.home)) return 'left-with-its-host';
     if (!isRepaired && admin.knowsOfNoQuorum) return 'named-as-a-group';
     if (vm.history.unprotectedAt === undefined) return undefined;
+    // It went down on a single host, which alone knows that, and is off again.
+    if (!isRepaired && !isEsxi(vm.home) && scene.isOff(vm.home) && !scene.has('deployment'))
+      return 'unprotected-and-nobody-to-report';
     const cannotBeRepeated = scene.isHalfDeployed && scene.scrapped.has(vm.home);
     if (cannotBeRepeated || (!isRepaired && scene.has('deployment'))) return 'agents-half-installed';
     if (reason === 'crash-looks-like-power-off') return 'crash-taken-for-shutdown';

@@ -135,15 +135,13 @@ export class Scene {
     );
   }
 
-  /** True if the host is up, and was fenced for an earlier loss after it had joined again. No later loss was noticed. */
+  /** True if the host was fenced for an earlier loss after it had joined again. No later loss was noticed. */
   #hasOutlivedLateFencing(host: string): boolean {
     const lastOf = (pattern: RegExp): number =>
       this.site.events.findLastIndex(({ text }) => pattern.test(text));
     const joined = lastOf(new RegExp(`^members: [^(]*${host}[^(]*$`));
     return (
-      this.isUp(host) &&
-      lastOf(new RegExp(`^${host} is lost`)) < joined &&
-      joined < lastOf(new RegExp(`^${host} is fenced`))
+      lastOf(new RegExp(`^${host} is lost`)) < joined && joined < lastOf(new RegExp(`^${host} is fenced`))
     );
   }
 
