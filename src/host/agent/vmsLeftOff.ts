@@ -54,7 +54,10 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
     const next = {
       ...saved,
       wasAlone: isAlone(await host.config()),
-      running: vms.flatMap(({ uuid, state }) => (isActive(state) ? uuid : [])).sort(),
+      // One that has crashed waits for its restart, which a boot forgets.
+      running: vms
+        .flatMap(({ uuid, state, off }) => (isActive(state) || off === 'crashed' ? uuid : []))
+        .sort(),
       missed: isDue ? [] : off.map(({ uuid }) => uuid).sort(),
     };
     if (isWritten && isSameJson(next, saved)) return;
