@@ -23,10 +23,11 @@ const give = ({ admin }: Judge, order: MoveOrder): Promise<unknown> =>
   admin.call(admin.keeper, 'vmware.move', { order });
 
 /** Ends when the move waits for the admin again, or has left the list. */
-async function untilAtRest({ admin }: Judge, { name }: VmWatch): Promise<void> {
+async function untilAtRest({ admin }: Judge, vm: VmWatch): Promise<void> {
   for (;;) {
     await admin.nextLook();
-    const move = admin.moveOf(name);
+    const move = admin.moveOf(vm.name);
+    if (move?.stuck !== undefined && vm.strayHosts.length > 0) throw new MinimeError(move.stuck);
     if (move !== undefined && !['ready', 'moved', 'failed'].includes(move.phase)) continue;
     if (move?.error !== undefined) throw new MinimeError(move.error);
     return;

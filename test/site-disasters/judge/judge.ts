@@ -173,7 +173,11 @@ export class Judge {
         text: `"${action}" was accepted, but has had no effect.`,
       };
     }
-    const move = this.admin.moves.find(({ phase }) => !restingPhases.includes(phase));
+    // Only an admin stops a stray, so a move may wait for that if it says so.
+    const move = this.admin.moves.find(
+      ({ name, phase, stuck }) =>
+        !restingPhases.includes(phase) && (stuck === undefined || this.vm(name).strayHosts.length === 0),
+    );
     if (isRepaired && move !== undefined)
       return {
         rule: 'never-ends',
