@@ -38,6 +38,9 @@ export class UnattendedNotifier {
   /** Set if the admins were notified while the cluster could not note that: the VMs that were named, by UUID. */
   #toldAlone: Map<string, NamedVm> | undefined;
 
+  /** This is true while the flag `alarm-unshared` is set. Only this class writes that flag, so it reads the file once. */
+  #isFlagged: boolean | undefined;
+
   /** `failures`: by home, why its failover or rejoin keeps failing here. */
   constructor(host: Host, self: string, failures: () => ReadonlyMap<string, ErrorInfo>) {
     this.#failures = failures;
@@ -84,15 +87,17 @@ export class UnattendedNotifier {
   async #shareAlarm(): Promise<boolean> {
     const host = this.#host;
     const named = this.#toldAlone;
-    const isFlagged = await hasFlag(host, 'alarm-unshared');
+    this.#isFlagged ??= await hasFlag(host, 'alarm-unshared');
     if (named !== undefined) {
-      if (!isFlagged) await setFlag(host, 'alarm-unshared');
+      if (!this.#isFlagged) await setFlag(host, 'alarm-unshared');
+      this.#isFlagged = true;
       if (!this.#isInService || (await this.#awaitsVmsElsewhere(named))) return false;
       this.#toldAlone = undefined;
       await raiseAlarm(host, this.#self, [...named.values()]);
-    } else if (!isFlagged) return false;
+    } else if (!this.#isFlagged) return false;
     // A flag without VMs is that of an earlier agent.
     await clearFlag(host, 'alarm-unshared');
+    this.#isFlagged = false;
     return true;
   }
 

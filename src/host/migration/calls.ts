@@ -15,9 +15,12 @@ const moveToTimeoutMs = 45_000;
 /** Excludes this host from planning, and has its running VMs moved to other hosts. */
 export async function beginMaintenance(host: Host, by?: string): Promise<void> {
   const self = await nodeNameOf(host);
-  await clearFlag(host, 'maintenance-end-unshared');
+  if (!(await hasFlag(host, 'maintenance-unshared'))) await clearFlag(host, 'maintenance-to-share');
   await enterMaintenance(host, self);
-  if (!(await host.engine.state()).quorate) await setFlag(host, 'maintenance-unshared');
+  if (!(await host.engine.state()).quorate) {
+    await setFlag(host, 'maintenance-unshared');
+    await setFlag(host, 'maintenance-to-share');
+  }
   await noteEvent(host, {
     kind: 'maintenance-begun',
     severity: 'info',
@@ -31,13 +34,14 @@ export async function beginMaintenance(host: Host, by?: string): Promise<void> {
 
 /** The CIB of returning hosts may replace one that was changed without quorum, so such a maintenance is entered or left again. */
 export async function shareMaintenance(host: Host): Promise<void> {
-  const hasBegun = await hasFlag(host, 'maintenance-unshared');
-  if (!hasBegun && !(await hasFlag(host, 'maintenance-end-unshared'))) return;
+  if (!(await hasFlag(host, 'maintenance-to-share'))) return;
   const state = await host.engine.state();
   // A quorum disk is mounted only after Pacemaker has merged the CIBs.
   if (!state.quorate || !pacemakerAnswers(state) || (await host.quorumDisks.mounted()).length === 0) return;
+  const hasBegun = await hasFlag(host, 'maintenance-unshared');
   await (hasBegun ? enterMaintenance : leaveMaintenance)(host, await nodeNameOf(host));
-  await clearFlag(host, hasBegun ? 'maintenance-unshared' : 'maintenance-end-unshared');
+  await clearFlag(host, 'maintenance-to-share');
+  await clearFlag(host, 'maintenance-unshared');
 }
 
 /**
@@ -52,7 +56,7 @@ export async function endMaintenance(
   if ((await readRequests(host)).some(({ kind }) => kind === 'evacuate')) await host.agent.cancelMoves();
   await clearFlag(host, 'maintenance-unshared');
   await leaveMaintenance(host, name);
-  if (!(await host.engine.state()).quorate) await setFlag(host, 'maintenance-end-unshared');
+  if (!(await host.engine.state()).quorate) await setFlag(host, 'maintenance-to-share');
   await noteEvent(host, {
     kind: 'maintenance-ended',
     severity: 'info',

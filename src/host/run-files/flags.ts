@@ -10,7 +10,7 @@ import { readIfExists } from '../util/filesIfThere.ts';
  * `rejoined`: the VMs that ran before the boot have been restarted, or none had to be. `shutting-down`: the
  * host is shutting down cleanly, and VMs that stop now still count as wanted. `copies-current`: this host has missed
  * no new entry in the record of copies. `copies-unchecked`: it is one of two, and has not compared records and copied quorum disks with the other yet.
- * `maintenance-unshared`: it has entered maintenance without quorum; `maintenance-end-unshared`: it has left it so.
+ * `maintenance-unshared`: it has entered maintenance without quorum; `maintenance-to-share`: it has entered or left it so.
  * `alarm-unshared`: it has reported VMs as down
  * without quorum, and has not noted them in the cluster yet.
  */
@@ -20,7 +20,7 @@ export type BootFlag =
   | 'copies-current'
   | 'copies-unchecked'
   | 'maintenance-unshared'
-  | 'maintenance-end-unshared'
+  | 'maintenance-to-share'
   | 'alarm-unshared';
 
 export async function hasFlag(host: Host, flag: BootFlag): Promise<boolean> {

@@ -240,8 +240,10 @@ export class VmWatch {
     if (isBehindItsBack) this.#become(stateOf(start));
     if (rivals.length > 0 || isReplaced || !this.#mayStart(start)) {
       // A host that was cut off cannot know that the admin has declared it dead, and has restored its VM elsewhere.
+      // It must reckon with a failover, so this holds only for a local disk without a replica.
+      const cannotFailOver = !isEsxi(start.host) && start.disk.includes(':') && this.replica === undefined;
       const isOrderedAlone =
-        this.history.orderedOn === start.host && !isEsxi(start.host) && !this.#scene.hasQuorum(start.host);
+        this.history.orderedOn === start.host && cannotFailOver && !this.#scene.hasQuorum(start.host);
       if (
         !(this.#hasStartedByItself(start.host) || isOrderedAlone) ||
         !this.#excuseStray(start.disk, start.host)

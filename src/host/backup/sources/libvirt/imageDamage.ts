@@ -11,7 +11,7 @@ export class DamagedImage extends MinimeError {
       kind: 'storage',
       message: `Its disk ${path} is damaged.`,
       cause,
-      remedy: `Start the VM from its replica. Or repair that file with "qemu-img check -r all", and the replica follows it.`,
+      remedy: `Start the VM from its replica. A repair with "qemu-img check -r all" brings no lost data back, and the repaired file then overwrites the replica.`,
     });
   }
 }
@@ -20,7 +20,10 @@ const infoSchema = z.object({ 'dirty-flag': z.boolean().default(false) });
 /** The exit code of `qemu-img check` for a corrupt image. Leaked clusters, which every crash leaves, have another one. */
 const corrupt = 2;
 
-/** Of a qcow2 image that no VM writes to. It reads all tables, so call it only before all data is read anyway. */
+/**
+ * Rejects with `DamagedImage` if a qcow2 image is corrupt. No VM may write to that image. The check reads all of its
+ * tables, so it belongs only before a pass that reads all data anyway.
+ */
 export async function mustBeIntact(runner: Runner, path: string): Promise<void> {
   const image = ['--force-share', '-f', 'qcow2', path];
   const info = await runner.run(['qemu-img', 'info', '--output=json', ...image]);
