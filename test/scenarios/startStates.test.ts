@@ -112,6 +112,64 @@ async function failToRollBack(site) {
   expect(running(site)).toEqual([]);
 }
 
+/** web is off, and set back to its first write. Its replica has the second one too. */
+async function restoreWithoutStart(site) {
+  await backUp(site);
+  await writeAndSend(site);
+  await site.order('n3', 'vm.power', { uuids: [uuid], action: 'force-off' });
+  await site.wait(20);
+  const [{ name: point }] = site.points('web');
+  const to = { kind: 'in-place', start: 'no' };
+  const request = { kind: 'restore', vm: { uuid, name: 'web' }, repository: 'Main', point, to };
+  expect((await site.task('n3', await site.ask('n3', request))).state).toBe('done');
+  await site.wait(120);
+}
+
+it.each([
+  ['its start fails', (site) => site.order('n3', 'vm.power', { uuids: [uuid], action: 'start' })],
+  [
+    'its host has booted',
+    async (site) => {
+      void site.cluster.shutDown('n3');
+      await site.wait(120);
+      site.cluster.powerOn('n3');
+      await site.wait(120);
+    },
+  ],
+])('a restore that leaves the VM off keeps the newer replica, also after %s', (_what, happen) =>
+  withReplica(async (site) => {
+    await restoreWithoutStart(site);
+    setStartFault(site.cluster, 'web', 'n3', { kind: 'fails' });
+    await happen(site).catch(() => undefined);
+    await site.wait(60);
+    expect((await replicasOf(site, 'n3')).sent[0].error?.message).toContain('earlier replica is kept');
+    await start(site, 'n1');
+    expect(running(site)).toEqual([['n1', [1, 2]]]);
+  }),
+);
+
+it.each([
+  ['it has started', (site) => site.order('n3', 'vm.power', { uuids: [uuid], action: 'start' })],
+  [
+    'its earlier replica is deleted',
+    async (site) => {
+      await site.order('n1', 'replica.set', { vms: { [uuid]: null } });
+      await site.wait(60);
+      await site.order('n1', 'replica.set', {
+        vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 90 } },
+      });
+    },
+  ],
+])('a VM that was restored without a start is replicated again once %s', (_what, happen) =>
+  withReplica(async (site) => {
+    await restoreWithoutStart(site);
+    await happen(site);
+    await site.wait(120);
+    const { sent } = await replicasOf(site, 'n3');
+    expect(sent.map(({ lossS, error }) => [lossS < 30, error])).toEqual([[true, undefined]]);
+  }),
+);
+
 it('a reboot after a roll-back that fails to start keeps the replica too', () =>
   withReplica(async (site) => {
     await failToRollBack(site);

@@ -33,7 +33,7 @@ export type SendingStatus = z.infer<typeof statusSchema>[number];
 
 export const earlierReplicaIsKept: ErrorInfo = {
   kind: 'busy',
-  message: 'Its earlier replica is kept until the VM has started, or is left off.',
+  message: 'Its earlier replica is kept until the VM has started.',
 };
 
 export const sendingFile = (host: Host): StatusFile<SendingStatus[]> =>

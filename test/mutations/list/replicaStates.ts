@@ -68,6 +68,17 @@ export const replicaStates: Mutation[] = [
     },
   },
   {
+    name: 'replica-kept-after-restore',
+    promise: 'A restore that leaves the VM off does not replace the replica before the first start.',
+    file: 'src/host/backup/replication/unstartedStates.ts',
+    from: "entry?.current?.cause !== 'restore'",
+    to: 'true',
+    caughtBy: {
+      file: 'test/scenarios/startStates.test.ts',
+      name: 'a restore that leaves the VM off keeps the newer replica, also after its start fails',
+    },
+  },
+  {
     name: 'doubt-reaches-sender',
     promise: 'A replica that was found changed no longer counts as protection.',
     file: 'src/host/backup/replication/sender.ts',

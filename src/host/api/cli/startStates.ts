@@ -35,5 +35,5 @@ export function stateLines(vm: NamedVm, { states, gaps }: StartStates, now: numb
 function commandFor({ uuid }: NamedVm, { kind, node, id = '', folder = '' }: StartState): string {
   if (kind === 'replica') return `On ${node}: vmcl replica start ${uuid}`;
   if (kind === 'old-disks') return `On ${node}: vmcl replica start ${uuid} --old-disks ${quoted(id)}`;
-  return `On the host that is to run it (this starts nothing, and gives the replica up): vmcl backup restore ${uuid} -r ${quoted(folder)} --point ${id} --replace`;
+  return `On the host that is to run it (then start it there): vmcl backup restore ${uuid} -r ${quoted(folder)} --point ${id} --replace`;
 }

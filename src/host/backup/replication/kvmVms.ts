@@ -41,7 +41,7 @@ export class KvmVms implements ReplicatedVms {
   constructor(platform: Replicating, ownDisks: OwnDisks) {
     this.#ownDisks = ownDisks;
     this.#platform = platform;
-    this.#unstarted = new UnstartedStates(platform.host);
+    this.#unstarted = new UnstartedStates(platform);
     this.#askedAt = platform.host.clock.elapsed();
   }
 
