@@ -37,3 +37,24 @@ it.each([0, 4096, 4 * 2 ** 20, 17 * 2 ** 20])('refuses an image that is cut to %
   truncateSync(path, size);
   await expect(mustBeIntact(runner, path)).rejects.toThrow(DamagedImage);
 });
+
+it.each([4 * 2 ** 20, 17 * 2 ** 20])(
+  'refuses an image with lazy refcounts that is cut to %i bytes after a crash',
+  async (size) => {
+    const path = written('lazy_refcounts=on', 'flush', 'sigraise 9');
+    truncateSync(path, size);
+    await expect(mustBeIntact(runner, path)).rejects.toThrow(DamagedImage);
+    expect(statSync(path).size).toBe(size);
+  },
+);
+
+it('refuses an image whose check cannot complete', async () => {
+  const path = written();
+  // This is the exit code of "qemu-img check" after an internal error, such as a table that cannot be read.
+  const failing = {
+    run: (argv, options) => runner.run(argv.includes('check') ? ['false'] : argv, options),
+  };
+  await expect(mustBeIntact(failing, path)).rejects.toMatchObject({
+    info: { cause: expect.stringContaining('cannot complete') },
+  });
+});

@@ -17,20 +17,29 @@ export class DamagedImage extends MinimeError {
 }
 
 const infoSchema = z.object({ 'dirty-flag': z.boolean().default(false) });
-/** The exit code of `qemu-img check` for a corrupt image. Leaked clusters, which every crash leaves, have another one. */
-const corrupt = 2;
+/** The exit codes of `qemu-img check`. Every crash leaves leaked clusters, which do no harm. */
+const checked = { intact: 0, corrupt: 2, leaked: 3 };
+const cutShort = '"qemu-img check" finds errors in it. It may have been cut short.';
 
 /**
- * Rejects with `DamagedImage` if a qcow2 image is corrupt. No VM may write to that image. The check reads all of its
- * tables, so it belongs only before a pass that reads all data anyway.
+ * Rejects with `DamagedImage` if a qcow2 image is corrupt, or cannot be checked. No VM may write to that image. The check reads
+ * all of its tables, so it belongs only before a pass that reads all data anyway.
  */
 export async function mustBeIntact(runner: Runner, path: string): Promise<void> {
   const image = ['--force-share', '-f', 'qcow2', path];
   const info = await runner.run(['qemu-img', 'info', '--output=json', ...image]);
   if (info.code !== 0) throw new DamagedImage(path, info.stderr.trim().slice(0, 500));
-  // With lazy refcounts, a crash leaves counts that look corrupt until the image is next opened for writing.
-  if (infoSchema.parse(parseJson(info.stdout))['dirty-flag']) return;
-  const { code } = await runner.run(['qemu-img', 'check', '-q', ...image], { timeoutMs: hourMs });
-  if (code === corrupt)
-    throw new DamagedImage(path, '"qemu-img check" finds errors in it. It may have been cut short.');
+  const check = ['qemu-img', 'check', '-q', ...image];
+  if (infoSchema.parse(parseJson(info.stdout))['dirty-flag']) {
+    // With lazy refcounts, a crash leaves counts that look corrupt until the image is next opened for writing. The check
+    // prints a line for each of them, which can be more than the runner accepts.
+    const filter = '"$@" 2>&1 | grep -m 1 -F "exceeding the end of the file"';
+    const { stdout } = await runner.run(['sh', '-c', filter, 'sh', ...check], { timeoutMs: hourMs });
+    if (stdout !== '') throw new DamagedImage(path, cutShort);
+    return;
+  }
+  const { code } = await runner.run(check, { timeoutMs: hourMs });
+  if (code === checked.corrupt) throw new DamagedImage(path, cutShort);
+  if (code !== checked.intact && code !== checked.leaked)
+    throw new DamagedImage(path, `"qemu-img check" cannot complete, and ends with the code ${code}.`);
 }
