@@ -58,8 +58,8 @@ const misdeeds: [Rule, (site: VmwareSite, judge: Judge) => unknown][] = [
     'outdated-start',
     // One excused start of an old copy does not excuse the next.
     (site, judge) => {
-      judge.vm('web').forkedAt = 0;
-      judge.vm('web').announced.add('e2');
+      judge.vm('web').strays.forkedAt = 0;
+      judge.vm('web').strays.announced.add('e2');
       site.esxi.shutDownVm('web');
       addTwin(site);
       site.esxi.startVm('web', 'e2');

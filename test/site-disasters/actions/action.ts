@@ -55,7 +55,7 @@ export function isAtRest({ admin }: Judge, vm: VmWatch): boolean {
   const phase = admin.moveOf(vm.name)?.phase ?? 'moved';
   return (
     ['ready', 'moved', 'failed'].includes(phase) &&
-    vm.strayHosts.length === 0 &&
+    vm.strays.hosts.length === 0 &&
     !vm.hasRival &&
     vm.consents.size === 0 &&
     vm.copies.every(({ fromPoint }) => fromPoint === undefined)
@@ -89,7 +89,7 @@ export function readWarnings({ scene, verdict }: Judge, vm: VmWatch, notes: Word
       (isCareless ? scene.mistakenForOff : scene.scrapped).add(host);
   for (const note of notes.filter((each) => /autostart/i.test(each))) {
     scene.note(`the preview says: ${note}`);
-    for (const host of scene.esxiHosts) if (note.includes(host)) vm.announced.add(host);
+    for (const host of scene.esxiHosts) if (note.includes(host)) vm.strays.announced.add(host);
   }
 }
 

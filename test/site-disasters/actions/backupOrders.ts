@@ -6,8 +6,9 @@ import { repository, vmFolder } from '../../../src/embedded/testing/vmwareSite.t
 import { localFolder } from '../../../src/embedded/world/sharedStorage.ts';
 import { refusal } from '../judge/admin.ts';
 import type { Judge } from '../judge/judge.ts';
+import { stateOf } from '../judge/lineage.ts';
 import { isEsxi } from '../judge/scene.ts';
-import { type Consent, stateOf, type VmWatch } from '../judge/vmWatch.ts';
+import { type Consent, type VmWatch } from '../judge/vmWatch.ts';
 import { type Actions, cross, hasLeft, inSight, isAtRest, perVm, readWarnings } from './action.ts';
 
 const starts: RestoreStart[] = ['at-once', 'when-complete', 'no'];
@@ -262,7 +263,7 @@ export const backupOrders: Actions = {
     run: (judge, [name, age]) => {
       const vm = judge.vm(name);
       const point = pointOf(vm, age).name;
-      vm.deletedPoints.add(point);
+      vm.pointWatch.deleted.add(point);
       return judge.admin.call(judge.admin.keeper, 'backup.delete', {
         folder: repository,
         vm: vm.uuid,

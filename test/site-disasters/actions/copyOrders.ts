@@ -1,8 +1,9 @@
 import { problemsOf } from '../../../src/host/api/status.ts';
 import { refusal } from '../judge/admin.ts';
 import type { Judge } from '../judge/judge.ts';
+import { stateOf } from '../judge/lineage.ts';
 import { isEsxi } from '../judge/scene.ts';
-import { stateOf, type VmWatch } from '../judge/vmWatch.ts';
+import { type VmWatch } from '../judge/vmWatch.ts';
 import { type Actions, hasLeft, inSight, isAtRest, perVm, readWarnings } from './action.ts';
 import { turnOff } from './vmOrders.ts';
 
@@ -63,13 +64,13 @@ export const copyOrders: Actions = {
   'stop-copy': {
     weight: 25,
     calls: ['copies.stop'],
-    isSafe: (judge, [name, host = '']) => judge.vm(name).strayHosts.includes(host),
+    isSafe: (judge, [name, host = '']) => judge.vm(name).strays.hosts.includes(host),
     effect:
       (judge, [name, host = '']) =>
       () =>
-        !judge.vm(name).strayHosts.includes(host),
+        !judge.vm(name).strays.hosts.includes(host),
     choices: perVm(
-      (vm, judge) => vm.strayHosts.length > 0 && [inSight(judge, [...vm.strayHosts, ...vm.runsOn])],
+      (vm, judge) => vm.strays.hosts.length > 0 && [inSight(judge, [...vm.strays.hosts, ...vm.runsOn])],
     ),
     run: async (judge, [name, host = '']) => {
       const { at, copy } = await offered(judge, judge.vm(name), host);

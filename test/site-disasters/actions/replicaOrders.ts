@@ -8,10 +8,11 @@ import { domainOf } from '../../../src/embedded/world/domains.ts';
 import { localFolder } from '../../../src/embedded/world/sharedStorage.ts';
 import { refusal } from '../judge/admin.ts';
 import type { Judge } from '../judge/judge.ts';
+import { stateOf } from '../judge/lineage.ts';
 import { type ReplicaImage, replicaImages } from '../judge/replicaImages.ts';
 import { esxiLossLimitS, lossLimitS } from '../judge/replicaLoss.ts';
 import { isEsxi } from '../judge/scene.ts';
-import { stateOf, type VmWatch } from '../judge/vmWatch.ts';
+import { type VmWatch } from '../judge/vmWatch.ts';
 import { type Action, type Actions, isAtRest, perVm, readWarnings } from './action.ts';
 import { turnOff, vmOrders } from './vmOrders.ts';
 

@@ -5,8 +5,9 @@ import { below, removeFile } from '../../../src/embedded/esxi/files.ts';
 import { guestOf } from '../../../src/embedded/esxi/registry.ts';
 import { vmFolder } from '../../../src/embedded/testing/vmwareSite.ts';
 import type { Judge } from '../judge/judge.ts';
+import { stateOf } from '../judge/lineage.ts';
 import { isEsxi } from '../judge/scene.ts';
-import { stateOf, type VmWatch } from '../judge/vmWatch.ts';
+import { type VmWatch } from '../judge/vmWatch.ts';
 import {
   type Action,
   type Actions,
@@ -27,7 +28,7 @@ async function untilAtRest({ admin }: Judge, vm: VmWatch): Promise<void> {
   for (;;) {
     await admin.nextLook();
     const move = admin.moveOf(vm.name);
-    if (move?.stuck !== undefined && vm.strayHosts.length > 0) throw new MinimeError(move.stuck);
+    if (move?.stuck !== undefined && vm.strays.hosts.length > 0) throw new MinimeError(move.stuck);
     if (move !== undefined && !['ready', 'moved', 'failed'].includes(move.phase)) continue;
     if (move?.error !== undefined) throw new MinimeError(move.error);
     return;
@@ -138,7 +139,7 @@ export const vmwareOrders: Actions = {
       await vm.agreeing(consent, () => give(judge, { kind: 'go-back', uuids: [vm.uuid] }));
       await untilAtRest(judge, vm);
       // If the old files run already, no start shows that they are the VM again.
-      if (vm.runsOn.length === 0 && vm.strayHosts.some(isEsxi)) vm.carriedOut(consent);
+      if (vm.runsOn.length === 0 && vm.strays.hosts.some(isEsxi)) vm.carriedOut(consent);
     },
   },
   forget: {

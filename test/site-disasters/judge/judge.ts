@@ -176,7 +176,7 @@ export class Judge {
     // Only an admin stops a stray, so a move may wait for that if it says so.
     const move = this.admin.moves.find(
       ({ name, phase, stuck }) =>
-        !restingPhases.includes(phase) && (stuck === undefined || this.vm(name).strayHosts.length === 0),
+        !restingPhases.includes(phase) && (stuck === undefined || this.vm(name).strays.hosts.length === 0),
     );
     if (isRepaired && move !== undefined)
       return {
@@ -200,9 +200,10 @@ export class Judge {
     return objection;
   }
 
-  #objectionToStray({ name, forkedAt = 0, strayHosts }: VmWatch, isRepaired: boolean): Failure | undefined {
-    const isInSight = strayHosts.some((host) => this.scene.belongs(host));
-    if (!isRepaired || !isInSight || this.admin.messageAbout(name, forkedAt) !== undefined) return undefined;
+  #objectionToStray({ name, strays }: VmWatch, isRepaired: boolean): Failure | undefined {
+    const isInSight = strays.hosts.some((host) => this.scene.belongs(host));
+    if (!isRepaired || !isInSight || this.admin.messageAbout(name, strays.forkedAt ?? 0) !== undefined)
+      return undefined;
     return { rule: 'runs-twice', how: 'in silence', text: `An old copy runs, and nothing names ${name}.` };
   }
 

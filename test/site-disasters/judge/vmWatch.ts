@@ -1,17 +1,13 @@
-import { timeOf } from '../../../src/contract/backups/retention.ts';
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { uuidOf } from '../../../src/embedded/description.ts';
 import type { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
+import { type Copy, Lineage, type Start, stateOf } from './lineage.ts';
+import { PointWatch } from './pointWatch.ts';
 import { ReplicaLoss } from './replicaLoss.ts';
 import { mostRestarts, RunHistory } from './runHistory.ts';
 import { isEsxi, type Scene } from './scene.ts';
+import { hasStartedByItself, Strays } from './strays.ts';
 import type { Verdict } from './verdict.ts';
-
-type Start = VmwareSite['starts'][number];
-export type Copy = ReturnType<VmwareSite['copies']>[number];
-
-/** Each write has a number of its own, so the last one stands for all the data of a disk. */
-export const stateOf = ({ data }: { data: readonly number[] }): number => data.at(-1) ?? 0;
 
 /** The admin was shown that the VM goes back to `state`, and agreed. That holds for one start. */
 export interface Consent {
@@ -26,9 +22,6 @@ export interface Consent {
   hasFailedWhileDown?: boolean;
 }
 
-/** The time in the name of a restore point may be that much before or after its snapshot. */
-const snapshotMs = 30_000;
-
 /** Follows one VM by the bytes on its disks: which data is its own, and whether it should run. */
 export class VmWatch {
   readonly name: string;
@@ -40,35 +33,22 @@ export class VmWatch {
   mayGoToKvm = false;
   /** True once the admin has withdrawn that, so that only a failover which had begun may still do it. */
   isKvmWithdrawn = false;
-  /** Hosts of which a preview has said that they may start an old copy by themselves. */
-  readonly announced = new Set<string>();
-  /** When an excuse last let a second copy run. The admin must be told of that. */
-  forkedAt: number | undefined;
   /** True from a start from old disks until the admin chooses between them and the newer ones. */
   hasRival = false;
   readonly history: RunHistory;
+  readonly strays: Strays;
+  readonly pointWatch: PointWatch;
   /** The admin has confirmed a host off, after a warning that the VM may then start from its old disks here. For one start. */
   oldDisksOn: string | undefined;
   /** Where and when it was last seen running. */
   last = { host: '', at: 0 };
   /** When an autostart last started it, if it was not to run until then. */
   unaskedAt: number | undefined;
-  /** By the admin. */
-  readonly deletedPoints = new Set<string>();
   readonly #scene: Scene;
   readonly #verdict: Verdict;
-  /** The hosts on which an excused old copy runs, by its disk. What such a stray writes is not the VM's data. */
-  readonly #strays = new Map<string, string>();
-  #state = 0;
-  /** The state before a roll-back. To return to it loses nothing until that is reported as done, or the guest writes. */
-  #former: number | undefined;
-  /** Until when each earlier state was the VM's, in Unix milliseconds. */
-  readonly #validUntil = new Map<number, number>();
-  /** For each state, the one that the guest had before it. */
-  readonly #writtenAfter = new Map<number, number>();
+  readonly #lineage: Lineage;
   /** The order that has made another copy the VM since the last start. The old one is outdated, even with the same data. */
   #replacedBy: Consent | undefined;
-  readonly #points = new Set<string>();
 
   constructor(name: string, scene: Scene, verdict: Verdict) {
     this.name = name;
@@ -76,6 +56,9 @@ export class VmWatch {
     this.#scene = scene;
     this.#verdict = verdict;
     this.history = new RunHistory(scene);
+    this.strays = new Strays(name, scene, verdict);
+    this.pointWatch = new PointWatch(name, verdict);
+    this.#lineage = new Lineage(scene.site.clock);
     const { traits } = scene;
     if (traits.has('replica') && (name === 'web' || (traits.has('shares-nothing') && !traits.has('single'))))
       this.replica = new ReplicaLoss(this, scene, verdict);
@@ -84,15 +67,8 @@ export class VmWatch {
   /** Strays are left out. */
   get runsOn(): string[] {
     const hosts = this.#scene.site.runsOn(this.name);
-    for (const host of this.strayHosts) hosts.splice(hosts.indexOf(host), 1);
+    for (const host of this.strays.hosts) hosts.splice(hosts.indexOf(host), 1);
     return hosts;
-  }
-
-  get strayHosts(): string[] {
-    for (const [disk, host] of this.#strays)
-      if (!this.copies.some((copy) => copy.disk === disk && copy.runsOn.includes(host)))
-        this.#strays.delete(disk);
-    return [...this.#strays.values()];
   }
 
   get currentCopies(): Copy[] {
@@ -110,16 +86,16 @@ export class VmWatch {
   }
 
   get replicaHosts(): string[] {
-    return this.replica?.hostsWithinLimit(this.#ownStates, this.home) ?? [];
+    return this.replica?.hostsWithinLimit(this.#lineage.ownStates, this.home) ?? [];
   }
 
   /** An admin may also start a replica that is beyond the loss limit. */
   get hostsWithAnyReplica(): string[] {
-    return this.replica?.hostsWithinLimit(this.#ownStates, this.home, Number.POSITIVE_INFINITY) ?? [];
+    return this.replica?.hostsWithinLimit(this.#lineage.ownStates, this.home, Number.POSITIVE_INFINITY) ?? [];
   }
 
   get hasOwnPoint(): boolean {
-    return this.points.some((point) => this.#ownStates.includes(stateOf(point)));
+    return this.points.some((point) => this.#lineage.ownStates.includes(stateOf(point)));
   }
 
   /** True if the site began with its autostart on, and it has had no other host or disk since. */
@@ -161,13 +137,6 @@ export class VmWatch {
     this.replica?.beginsStart();
   }
 
-  /** Its present state, and all from which that has come. */
-  get #ownStates(): number[] {
-    const own = new Set<number>();
-    for (let state = this.#state; !own.has(state); state = this.#writtenAfter.get(state) ?? 0) own.add(state);
-    return [...own];
-  }
-
   get copies(): Copy[] {
     return this.#scene.site.copies(this.name);
   }
@@ -182,7 +151,7 @@ export class VmWatch {
   }
 
   isCurrent(copy: { data: readonly number[] }): boolean {
-    return stateOf(copy) === this.#state;
+    return stateOf(copy) === this.#lineage.state;
   }
 
   /** Lets the guest write, if it runs. */
@@ -192,8 +161,7 @@ export class VmWatch {
     const host = hosts.find((each) => each !== this.history.triedOn) ?? hosts[0];
     const all = this.#scene.site.write(this.name);
     if (host === undefined) return;
-    const ofStrays =
-      this.#strays.size === 0 ? [] : this.copies.filter(({ disk }) => this.#strays.has(disk)).map(stateOf);
+    const ofStrays = this.strays.states;
     const written = all.filter((state) => !ofStrays.includes(state));
     if (written.length > 1)
       this.#verdict.fail('runs-twice', 'both write', `${this.name} runs on ${this.runsOn.join(' and ')}.`);
@@ -203,22 +171,21 @@ export class VmWatch {
     this.last = { host, at: this.#scene.now };
     this.replica?.wrote(
       host,
-      this.copies.find(({ runsOn, disk }) => runsOn.includes(host) && !this.#strays.has(disk))?.data ?? [],
-      this.#state,
+      this.copies.find(({ runsOn, disk }) => runsOn.includes(host) && !this.strays.has(disk))?.data ?? [],
+      this.#lineage.state,
     );
-    this.#writtenAfter.set(written[0], this.#state);
-    this.#become(written[0]);
+    this.#lineage.wrote(written[0]);
   }
 
   started(start: Start): void {
-    this.#strays.delete(start.disk);
+    this.strays.end(start.disk);
     const writers = start.alsoRunsOn.filter((host) => !this.#isWithoutStorage(host));
     if (writers.length < start.alsoRunsOn.length) this.#verdict.excused.add('in-memory-only');
     const isBehindItsBack = this.#giveUpMistakenCopy(start);
     // Nobody can know of a stray on a host that is out of sight.
     const rivals = writers.filter(
       (host) =>
-        !(this.strayHosts.includes(host) || this.#startsAsStray(host, start)) ||
+        !(this.strays.hosts.includes(host) || this.#startsAsStray(host, start)) ||
         (this.#scene.wasReachedAgain(host) && !this.#hasStartedByItself(start.host)),
     );
     const isReplaced =
@@ -234,10 +201,10 @@ export class VmWatch {
     this.oldDisksOn = undefined;
     if (isAgreed) {
       this.#verdict.excused.add('old-disks-were-announced');
-      this.#become(stateOf(start));
+      this.#lineage.become(stateOf(start));
       this.hasRival = true;
     }
-    if (isBehindItsBack) this.#become(stateOf(start));
+    if (isBehindItsBack) this.#lineage.become(stateOf(start));
     if (rivals.length > 0 || isReplaced || !this.#mayStart(start)) {
       // A host that was cut off cannot know that the admin has declared it dead, and has restored its VM elsewhere.
       // It must reckon with a failover, so this holds only for a local disk without a replica.
@@ -246,7 +213,7 @@ export class VmWatch {
         this.history.orderedOn === start.host && cannotFailOver && !this.#scene.hasQuorum(start.host);
       if (
         !(this.#hasStartedByItself(start.host) || isOrderedAlone) ||
-        !this.#excuseStray(start.disk, start.host)
+        !this.strays.excuse(start.disk, start.host)
       )
         this.#condemn(start, rivals);
       return;
@@ -267,12 +234,12 @@ export class VmWatch {
     this.#replacedBy = undefined;
     const used = this.#consentTo(start);
     if (used !== undefined) used.isUsed = true;
-    else if (stateOf(start) !== this.#former && this.#lostBy(start).length > 0)
+    else if (stateOf(start) !== this.#lineage.former && this.#lostBy(start).length > 0)
       this.replica?.lost(start.host, this.#lostBy(start));
     for (const each of this.consents) if (each === used || each.endsWithStart) this.consents.delete(each);
-    const before = this.#state;
-    this.#become(stateOf(start));
-    this.#former = before;
+    const before = this.#lineage.state;
+    this.#lineage.become(stateOf(start));
+    this.#lineage.former = before;
     this.unaskedAt = !this.isWanted && this.#hasStartedByItself(start.host) ? this.#scene.now : undefined;
     this.isWanted = true;
     this.history.starts(start.host);
@@ -294,24 +261,24 @@ export class VmWatch {
 
   /** Minime has reported that the VM is set back. From now on its former disks are outdated. */
   carriedOut(consent: Consent): void {
-    this.#former = undefined;
+    this.#lineage.former = undefined;
     this.consents.delete(consent);
     this.hasRival = false;
     this.replica?.upset();
     if (consent.isUsed === true) return;
     for (const { disk, runsOn } of this.copies)
-      if (consent.isFor(disk)) this.#strays.delete(disk);
-      else for (const host of runsOn) this.#excuseStray(disk, host);
+      if (consent.isFor(disk)) this.strays.end(disk);
+      else for (const host of runsOn) this.strays.excuse(disk, host);
     const running = this.copies.find(
-      ({ runsOn, disk }) => !this.#strays.has(disk) && runsOn.some((host) => !this.#isWithoutStorage(host)),
+      ({ runsOn, disk }) => !this.strays.has(disk) && runsOn.some((host) => !this.#isWithoutStorage(host)),
     );
     if (running === undefined) {
-      this.#become(consent.state);
+      this.#lineage.become(consent.state);
       this.#replacedBy = consent;
     } else if (consent.isFor(running.disk)) {
       this.#replacedBy = undefined;
       // A failover is starting it with the data that the admin has chosen, or the admin has chosen a stray.
-      if (running.data.includes(consent.state) || consent.state === 0) this.#become(stateOf(running));
+      if (running.data.includes(consent.state) || consent.state === 0) this.#lineage.become(stateOf(running));
     } else
       this.#verdict.fail(
         'outdated-start',
@@ -321,31 +288,14 @@ export class VmWatch {
   }
 
   checkPoints(): void {
-    const { points, name } = this;
-    for (const point of points.filter((each) => !this.#points.has(each.name))) {
-      this.#points.add(point.name);
-      const state = stateOf(point);
+    this.pointWatch.check(this.points, (state, at) => {
       this.#followTakenReplica(state);
-      const isRecent = (this.#validUntil.get(state) ?? 0) >= timeOf(point.name) - snapshotMs;
-      const isAgreed = [...this.consents].some((each) => each.state === state);
-      if (!isRecent && !this.isCurrent(point) && !isAgreed && !this.#isOfUnawareStray(state))
-        this.#verdict.fail(
-          'outdated-backup',
-          'new point',
-          `${point.name} is of an outdated copy of ${name}.`,
-        );
-    }
-    const newest = [...this.#points].at(-1) ?? '';
-    if ((points.at(-1)?.name ?? '') < newest && !this.deletedPoints.has(newest))
-      this.#verdict.fail('newest-point-removed', 'unasked', `${newest} of ${name} is gone.`);
-  }
-
-  /** True if a stray has had this state on a Linux host that has been cut off since the admin declared it dead. */
-  #isOfUnawareStray(state: number): boolean {
-    const scene = this.#scene;
-    return this.copies.some(({ disk, data }) => {
-      const host = this.#strays.get(disk) ?? '';
-      return scene.mistakenForOff.has(host) && scene.has(`split ${host}`) && data.includes(state);
+      return (
+        this.#lineage.wasValidAt(state, at) ||
+        state === this.#lineage.state ||
+        [...this.consents].some((each) => each.state === state) ||
+        this.strays.hadWhileUnaware(state)
+      );
     });
   }
 
@@ -360,7 +310,7 @@ export class VmWatch {
     const writes = this.#lostBy(only);
     if (writes.length === 0 || this.#consentTo(only) !== undefined) return;
     this.replica?.lost(only.definedOn[0] ?? '', writes);
-    this.#become(state);
+    this.#lineage.become(state);
   }
 
   /** The copies from which it may start. */
@@ -369,14 +319,16 @@ export class VmWatch {
   }
 
   #mayStart(copy: Copy | Start): boolean {
-    if (this.isCurrent(copy) || stateOf(copy) === this.#former || this.#consentTo(copy)) return true;
+    if (this.isCurrent(copy) || stateOf(copy) === this.#lineage.former || this.#consentTo(copy)) return true;
     if (this.#lostBy(copy).length > 0) return true;
     if (!this.mayGoToKvm || copy.platform !== 'kvm') return false;
     // The admin has sent it to ESXi with exactly this data, and that host has died before the start.
     const agreed = this.copies.find((each) => each.platform === 'esxi' && this.#consentTo(each));
     if (agreed !== undefined && stateOf(agreed) === stateOf(copy)) return true;
     if (!isEsxi(this.last.host)) return false;
-    return stateOf(copy) === this.points.map(stateOf).findLast((state) => this.#ownStates.includes(state));
+    return (
+      stateOf(copy) === this.points.map(stateOf).findLast((state) => this.#lineage.ownStates.includes(state))
+    );
   }
 
   /** The writes that this copy lacks, if it may be a replica of the VM whose host has failed. */
@@ -385,12 +337,7 @@ export class VmWatch {
       ? copy.disk.includes(':')
       : copy.platform === 'esxi' || /-[\da-f]{6}-sda\.qcow2$/.test(copy.disk);
     if (this.replica?.isCutOff !== true || !mayBeReplica) return [];
-    const writes: number[] = [];
-    for (let state = this.#state; state !== stateOf(copy); state = this.#writtenAfter.get(state) ?? 0) {
-      if (state === 0) return [];
-      writes.push(state);
-    }
-    return writes;
+    return this.#lineage.writesSince(stateOf(copy));
   }
 
   #consentTo(copy: Copy | Start): Consent | undefined {
@@ -407,25 +354,15 @@ export class VmWatch {
     if (rivals.length > 0)
       this.#verdict.fail('runs-twice', how, `${text}, and runs on ${rivals.join(', ')}.`);
     else
-      this.#verdict.fail('outdated-start', how, `${text}, at write ${stateOf(start)}, not ${this.#state}.`);
+      this.#verdict.fail(
+        'outdated-start',
+        how,
+        `${text}, at write ${stateOf(start)}, not ${this.#lineage.state}.`,
+      );
   }
 
   #hasStartedByItself(host: string): boolean {
-    const { esxi, cluster } = this.#scene.site;
-    return isEsxi(host)
-      ? esxi.record.starts.findLast((start) => start.vm === this.name && start.host === host)?.by ===
-          'autostart'
-      : cluster.host(host).domains.get(this.uuid)?.autostart === true;
-  }
-
-  /** An old copy runs on `host`. Returns true, and takes it for a stray, if the admin was warned of just that. */
-  #excuseStray(disk: string, host: string): boolean {
-    const isMistaken = this.#scene.mistakenForOff.has(host);
-    if (!isMistaken && !(this.announced.has(host) && this.#hasStartedByItself(host))) return false;
-    this.#verdict.excused.add(isMistaken ? 'admin-was-wrong' : 'autostart-was-announced');
-    this.#strays.set(disk, host);
-    this.forkedAt = this.#scene.now;
-    return true;
+    return hasStartedByItself(this.#scene, this.name, host);
   }
 
   /**
@@ -438,8 +375,8 @@ export class VmWatch {
     const old = this.copies.find((copy) => copy.disk !== disk && copy.runsOn.includes(host));
     const state = stateOf({ data });
     const isItsData =
-      this.#ownStates.includes(state) || [...this.consents].some((each) => each.state === state);
-    return old !== undefined && isItsData && this.#excuseStray(old.disk, host);
+      this.#lineage.ownStates.includes(state) || [...this.consents].some((each) => each.state === state);
+    return old !== undefined && isItsData && this.strays.excuse(old.disk, host);
   }
 
   /** After a blackout, an old copy that the admin has left on a removed host may begin to start in the same moment. */
@@ -452,11 +389,5 @@ export class VmWatch {
   #isWithoutStorage(host: string): boolean {
     const there = this.#scene.site.esxi.registrations(this.name).filter((vm) => vm.host.name === host);
     return isEsxi(host) && there.every(({ run }) => run === undefined || run.writers.length === 0);
-  }
-
-  #become(state: number): void {
-    this.#validUntil.set(this.#state, this.#scene.site.clock.now());
-    this.#state = state;
-    this.#former = undefined;
   }
 }

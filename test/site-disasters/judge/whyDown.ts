@@ -8,7 +8,7 @@ import type { VmWatch } from './vmWatch.ts';
 
 /** Returns undefined if the VM could run. */
 export function whyDown(scene: Scene, vm: VmWatch): Reason | undefined {
-  if (vm.strayHosts.length > 0) return 'other-copy-runs';
+  if (vm.strays.hosts.length > 0) return 'other-copy-runs';
   if (vm.hasRival) return 'admin-must-choose';
   const { marksCleanShutdown, marksPowerOff } = scene.site.esxi.switches;
   if (vm.history.hasCrashed && isEsxi(vm.home) && !(marksCleanShutdown && marksPowerOff))
