@@ -7,20 +7,21 @@ import { readIfExists } from '../util/filesIfThere.ts';
 /**
  * Flags that are valid for this boot only. Their folder is emptied at every boot. They also contain the boot
  * id, for systems where it is not.
- * `rejoined`: the VMs that ran before the boot have been restarted, or none had to be. `shutting-down`: the
- * host is shutting down cleanly, and VMs that stop now still count as wanted. `copies-current`: this host has missed
- * no new entry in the record of copies. `copies-unchecked`: it is one of two, and has not compared records and copied quorum disks with the other yet.
- * `maintenance-unshared`: it has entered maintenance without quorum; `maintenance-to-share`: it has entered or left it so.
- * `alarm-unshared`: it has reported VMs as down
- * without quorum, and has not noted them in the cluster yet.
  */
 export type BootFlag =
+  /** The VMs that ran before the boot have been restarted, or none had to be. */
   | 'rejoined'
+  /** The host is shutting down cleanly, and VMs that stop now still count as wanted. */
   | 'shutting-down'
+  /** The host has missed no new entry in the record of copies. */
   | 'copies-current'
+  /** The host is one of two, and has not compared records and copied quorum disks with the other yet. */
   | 'copies-unchecked'
+  /** The host has entered maintenance without quorum. */
   | 'maintenance-unshared'
+  /** The host has entered or left maintenance without quorum. */
   | 'maintenance-to-share'
+  /** The host has reported VMs as down without quorum, and has not noted them in the cluster yet. */
   | 'alarm-unshared';
 
 export async function hasFlag(host: Host, flag: BootFlag): Promise<boolean> {
