@@ -69,7 +69,7 @@ export class Judge {
   /** An excuse about a host ends once the cluster has reached that host again. */
   endExcuses(): void {
     this.scene.noticeWhoIsInSight();
-    for (const { announced } of this.vms)
+    for (const { announced } of this.vms.map((vm) => vm.strays))
       for (const host of announced) if (this.scene.wasReachedAgain(host)) announced.delete(host);
   }
 
