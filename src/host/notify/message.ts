@@ -101,8 +101,11 @@ const outdatedLines = ({ findings }: FailoverRecord): string[] =>
     .filter(({ id }) => id === 'definitions-outdated')
     .map(({ title, remedy = '' }) => `${title} ${remedy}`.trim());
 
-function leftLines({ vms: all }: FailoverRecord): string[] {
-  const left = all.filter(({ outcome }) => outcome === 'stays-down' || outcome === 'refused');
+/** `running` has the UUIDs of VMs that were seen running after the record was written. */
+function leftLines({ vms: all }: FailoverRecord, running?: ReadonlySet<string>): string[] {
+  const left = all.filter(
+    ({ uuid, outcome }) => (outcome === 'stays-down' || outcome === 'refused') && running?.has(uuid) !== true,
+  );
   return [
     ...left.slice(0, mostVms).map((vm) => `${vm.name} is down. ${causeText(vm)}`.trim()),
     ...(left.length > mostVms ? [`and ${left.length - mostVms} more.`] : []),
@@ -122,10 +125,10 @@ export const staysDownMessage = (record: FailoverRecord): Message => {
   };
 };
 
-export const runAgainMessage = (record: FailoverRecord): Message => ({
+export const runAgainMessage = (record: FailoverRecord, running?: ReadonlySet<string>): Message => ({
   kind: 'vms-run-again',
   title: `All VMs of ${listed(record.failed)} that should be running are running again.`,
-  lines: [...downtimeLines(record), ...lossLines(record), ...leftLines(record)],
+  lines: [...downtimeLines(record), ...lossLines(record), ...leftLines(record, running)],
   record,
 });
 

@@ -177,10 +177,7 @@ class Rejoin {
       await onSettled();
       const reported = await world.endAlarm(world.self);
       if (reported !== undefined)
-        await notifyEndOfAlarm(
-          world,
-          [world.self],
-          reported,
+        await notifyEndOfAlarm(world, [world.self], reported, () =>
           backMessage(world.self, view.record.state === 'good'),
         );
       if (!back) await this.#noteBack(world, unknown);

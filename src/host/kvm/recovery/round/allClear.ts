@@ -4,28 +4,48 @@ import { onlineMembers } from '../../../survey/members.ts';
 import { survey } from '../../../survey/survey.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 
-/** Asks all members, or only `fallback` if the engine does not answer: the end of an alarm must be reported even then. */
+type World = Pick<FailoverWorld, 'peers' | 'clock' | 'engine'>;
+
+/**
+ * Asks all members, and then the `homes` of these VMs that are none, since a host runs VMs without its engine too. An
+ * engine that does not answer counts as having no members: the end of an alarm must be reported even then.
+ */
 export async function notSeenRunning(
-  world: Pick<FailoverWorld, 'peers' | 'clock' | 'engine'>,
+  world: World,
   vms: readonly NamedVm[],
-  fallback: readonly string[],
+  homes: readonly string[],
 ): Promise<NamedVm[]> {
-  const members = vms.length === 0 ? [] : await onlineMembers(world.engine).catch(() => fallback);
-  const { surveys } = await survey(world.peers, world.clock, members);
+  const members = vms.length === 0 ? [] : await onlineMembers(world.engine).catch((): string[] => []);
+  const outside = homes.filter((home) => !members.includes(home));
+  return await notRunningOn(world, outside, await notRunningOn(world, members, vms), new Set(outside));
+}
+
+/** The `hurried` hosts are asked only once, because they are probably dead. */
+async function notRunningOn(
+  { peers, clock }: World,
+  hosts: readonly string[],
+  vms: readonly NamedVm[],
+  hurried?: ReadonlySet<string>,
+): Promise<NamedVm[]> {
+  if (vms.length === 0) return [];
+  const { surveys } = await survey(peers, clock, hosts, hurried && { hurried });
   const running = new Set(surveys.flatMap((each) => each.running.map(({ uuid }) => uuid)));
   return vms.filter(({ uuid }) => !running.has(uuid));
 }
 
 /**
- * Tells the admins that the alarm of `homes` has ended. It also ends when a VM is left off, restored or removed, so
- * `allRun` is sent only if each VM that was `reported` as down is seen running.
+ * Tells the admins that the alarm of `homes` has ended. It also ends when a VM is left off, restored or removed, so the
+ * message of `allRun` is sent only if each VM that was `reported` as down is seen running. That function gets the UUIDs
+ * of those that are.
  */
 export async function notifyEndOfAlarm(
-  world: Pick<FailoverWorld, 'peers' | 'clock' | 'engine' | 'notify'>,
+  world: World & Pick<FailoverWorld, 'notify'>,
   homes: readonly string[],
   reported: readonly NamedVm[],
-  allRun: Message,
+  allRun: (running: ReadonlySet<string>) => Message,
 ): Promise<void> {
-  const off = new Set((await notSeenRunning(world, reported, homes)).map(({ name }) => name));
-  world.notify(off.size === 0 ? allRun : leftOffMessage(homes, [...off], allRun));
+  const unseen = await notSeenRunning(world, reported, homes);
+  const message = allRun(new Set(reported.filter((vm) => !unseen.includes(vm)).map(({ uuid }) => uuid)));
+  const off = new Set(unseen.map(({ name }) => name));
+  world.notify(off.size === 0 ? message : leftOffMessage(homes, [...off], message));
 }

@@ -149,7 +149,8 @@ class EndNotifier {
     const unsure = over.flatMap((each) => each ?? []).filter(({ uuid }) => !started.has(uuid));
     const heirs = await heirsWithVmsDown(state, record);
     for (const heir of heirs) await raiseAlarm(world, heir, unsure);
-    if (heirs.length === 0) await notifyEndOfAlarm(world, record.failed, unsure, runAgainMessage(record));
+    if (heirs.length === 0)
+      await notifyEndOfAlarm(world, record.failed, unsure, (running) => runAgainMessage(record, running));
   }
 }
 
