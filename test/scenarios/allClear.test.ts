@@ -1,17 +1,35 @@
 import { describe, expect, test } from 'vitest';
-import { diskOf, overwrite, setStartFault } from '../../src/embedded/breakage.ts';
+import {
+  diskOf,
+  healNetwork,
+  overwrite,
+  partition,
+  setStartFault,
+  startVm,
+} from '../../src/embedded/breakage.ts';
+import { uuidOf } from '../../src/embedded/description.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { setNotifications } from '../../src/host/notify/settings.ts';
 import { runRecordFile } from '../../src/host/quorum-disk/runRecord.ts';
 import { raiseAlarm } from '../../src/host/recovery/alarm.ts';
 import { boot, kill, power, restore, uuid, withWeb } from './run/web.ts';
 
 const endsOfAlarms = (site: VmwareSite) =>
   site.mails.filter((subject) => /running again|is back|no more VMs/.test(subject));
+/** Programs go by the kind of a notification, which only a webhook gets. */
+async function withWebhook(site: VmwareSite) {
+  const channels = { email: { to: ['admin@example.org'] }, webhook: { url: 'https://hooks.example.net/' } };
+  await site.outcome(setNotifications(site.host(), channels, { revision: 1, by: 'admin' }));
+  await site.wait(10);
+}
+const kindsOfEnds = (site: VmwareSite) =>
+  site.events.flatMap(({ text }) => /^webhook .*: (vms-run-again|vms-left-off)$/.exec(text)?.[1] ?? []);
 const leftOff = '[embedded] Minime has no more VMs of n3 to restart. It does not see web running.';
 
 describe('after web was reported as down', () => {
   const withWebDown = (work: (site: VmwareSite) => Promise<void>) =>
     withWeb({}, async (site) => {
+      await withWebhook(site);
       for (const host of ['n1', 'n2']) setStartFault(site.cluster, 'web', host, { kind: 'fails' });
       await kill(site, 'n3');
       await work(site);
@@ -21,43 +39,104 @@ describe('after web was reported as down', () => {
     withWebDown(async (site) => {
       await boot(site, 'n3');
       expect(endsOfAlarms(site)).toEqual([expect.stringContaining('are running')]);
+      expect(kindsOfEnds(site)).toEqual(['vms-run-again']);
     }));
 
   test('an admin who leaves it off gets no word that it runs', () =>
     withWebDown(async (site) => {
       await site.order('n1', 'vm.decide', { uuids: [uuid], what: 'leave-off' });
       await site.wait(90);
-      expect(endsOfAlarms(site)).toEqual([leftOff]);
+      expect([endsOfAlarms(site), kindsOfEnds(site)]).toEqual([[leftOff], ['vms-left-off']]);
     }));
 
   test('neither does one who restores it without a start', () =>
     withWebDown(async (site) => {
       await restore(site, 'n1', 'no');
       await boot(site, 'n3');
-      expect(endsOfAlarms(site)).toEqual([leftOff]);
+      expect([endsOfAlarms(site), kindsOfEnds(site)]).toEqual([[leftOff], ['vms-left-off']]);
     }));
 });
 
-test('a VM that is tied to its dead host gets no all-clear when another one starts late', () =>
-  VmwareSite.run(
-    {
-      hosts: [],
-      datastores: [],
-      linux: {
-        vms: [
-          { name: 'web', host: 'n3', local: true },
-          { name: 'db', host: 'n3' },
-        ],
+describe('web is tied to its dead host, and db fails to start', () => {
+  const withBothDown = (work: (site: VmwareSite) => Promise<void>) =>
+    VmwareSite.run(
+      {
+        hosts: [],
+        datastores: [],
+        linux: {
+          vms: [
+            { name: 'web', host: 'n3', local: true },
+            { name: 'db', host: 'n3' },
+          ],
+        },
       },
-    },
-    async (site) => {
-      for (const host of ['n1', 'n2']) setStartFault(site.cluster, 'db', host, { kind: 'fails' });
-      await kill(site, 'n3');
-      for (const host of ['n1', 'n2']) setStartFault(site.cluster, 'db', host, undefined);
-      await site.wait(150);
+      async (site) => {
+        for (const host of ['n1', 'n2']) setStartFault(site.cluster, 'db', host, { kind: 'fails' });
+        await kill(site, 'n3');
+        await work(site);
+      },
+    );
+  async function letDbStart(site: VmwareSite) {
+    for (const host of ['n1', 'n2']) setStartFault(site.cluster, 'db', host, undefined);
+    await site.wait(150);
+  }
+
+  test('there is no all-clear when db starts late', () =>
+    withBothDown(async (site) => {
+      await letDbStart(site);
       expect([site.runsOn('db').length, endsOfAlarms(site)]).toEqual([1, [leftOff]]);
-    },
-  ));
+    }));
+
+  /** An admin has started these VMs by hand on n3, which answers again, but is no member. */
+  async function runWithoutEngine(site: VmwareSite, vms: string[]) {
+    const { cluster } = site;
+    partition(cluster, ['n3']);
+    cluster.powerOn('n3');
+    await site.wait(30);
+    const { boot } = cluster.host('n3');
+    cluster.stopEngine(boot);
+    for (const vm of vms) await site.outcome(startVm(cluster, vm, boot));
+    await site.wait(10);
+    healNetwork(cluster);
+  }
+  const lastEnd = (site: VmwareSite) =>
+    site.letters.findLast(({ subject }) => subject === endsOfAlarms(site).at(-1));
+
+  test('neither is called down if both run on their host without its engine', () =>
+    withBothDown(async (site) => {
+      await runWithoutEngine(site, ['web', 'db']);
+      await letDbStart(site);
+      expect(lastEnd(site).subject).toContain('are running again');
+      expect(lastEnd(site).text).not.toContain('is down');
+    }));
+
+  test('only db is called down if web runs there, and db is left off', () =>
+    withBothDown(async (site) => {
+      await runWithoutEngine(site, ['web']);
+      await site.order('n1', 'vm.decide', { uuids: [uuidOf('db')], what: 'leave-off' });
+      await site.wait(90);
+      expect(lastEnd(site).subject).toContain('It does not see db running.');
+      expect(lastEnd(site).text).not.toContain('web is down');
+    }));
+});
+
+test.each([
+  ['is removed', (site) => site.membership.remove('n3')],
+  ['stays behind when the cluster shrinks', (site) => site.membership.shrink('n1')],
+])('an earlier failover raises no error again if its host %s', (_what, leave) =>
+  withWeb({ local: true }, async (site) => {
+    const errors = async () =>
+      (await site.health()).problems.flatMap(({ severity, title }) => (severity === 'error' ? title : []));
+    await kill(site, 'n3');
+    expect((await errors()).join()).toMatch(/n3 failed.* is down/);
+    await boot(site, 'n3');
+    await power(site, 'n3', 'shut-down');
+    await site.wait(30);
+    await site.outcome(leave(site));
+    await site.wait(120);
+    expect(await errors()).toEqual([]);
+  }),
+);
 
 test('a host that is back says that its VMs run only if it can read its run record', () =>
   withWeb({}, async (site) => {
@@ -85,7 +164,8 @@ test('an admin who leaves a VM of a dead ESXi host off gets no word that it runs
     },
     async (site) => {
       await site.order('n1', 'vmware.protect', { hosts: ['e1', 'e2'], boards: {} });
-      await site.wait(15);
+      await withWebhook(site);
+      await site.wait(5);
       site.esxi.cutPower('e1');
       await site.wait(60);
       await site.order('n1', 'vmware.decide', { uuids: [uuid], what: 'leave-off' });
@@ -93,6 +173,7 @@ test('an admin who leaves a VM of a dead ESXi host off gets no word that it runs
       expect(endsOfAlarms(site)).toEqual([
         '[embedded] Minime has no more VMs of e1 to restart. It has not restarted web.',
       ]);
+      expect(kindsOfEnds(site)).toEqual(['vms-left-off']);
     },
   ));
 

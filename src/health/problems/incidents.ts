@@ -228,6 +228,8 @@ function vmNow(told: FailedOverVm, row: VmRow | undefined, isBack: boolean | nul
       return { ...vm, state: 'off' };
     case 'stays-down':
     case 'refused':
+      // The VM has left the cluster with its host, so the record says nothing about it any more.
+      if (isBack === null && row === undefined) return { ...vm, state: 'off' };
       return { ...vm, state: told.byRule === true ? 'ruled' : 'down' };
   }
 }
