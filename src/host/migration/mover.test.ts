@@ -11,6 +11,7 @@ import { noEngine } from '../linux/pacemaker/compose.ts';
 import { setPolicy } from '../policy/policy.ts';
 import { movedOrNone } from '../quorum-disk/movedVms.ts';
 import { ownDisk } from '../quorum-disk/ownDisk.ts';
+import { backupStatusFile } from '../run-files/backupStatus.ts';
 import { setFlag } from '../run-files/flags.ts';
 import { addRequest, dropRequest, readRequests } from '../run-files/moveRequests.ts';
 import { readMoves } from '../run-files/moves.ts';
@@ -203,6 +204,27 @@ it('tries a busy VM again, even if the clock is set back', async () => {
     throw new MinimeError({ kind: 'busy', message: 'A backup is being made.' });
   };
   expect(await evacuate()).toEqual({ web: 'moved n2', db: 'moved n2' });
+});
+
+it('moves no VM while its restore is being planned, which holds no lock yet', async () => {
+  const vm = { uuid: uuids.web, name: 'web' };
+  const show = (state) =>
+    backupStatusFile(host).show({
+      ...{ repositories: [], vms: [], problems: [] },
+      tasks: [{ id: '1', kind: 'restore', vm, repository: 'Main', state, askedAt: 0 }],
+    });
+  await show('running');
+  const moved = [];
+  onTheWay = async (name) => void moved.push(name);
+  const evacuated = evacuate();
+  await vi.waitFor(async () =>
+    expect((await readMoves(host)).vms.find(({ name }) => name === 'web').reason).toContain(
+      'is being restored',
+    ),
+  );
+  expect(moved).not.toContain('web');
+  await show('done');
+  expect(await evacuated).toEqual({ web: 'moved n2', db: 'moved n2' });
 });
 
 it.each(['while it moves it itself', 'while it waits for its turn'])(

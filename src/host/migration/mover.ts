@@ -1,9 +1,10 @@
-import { toErrorInfo } from '../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { noteEvent } from '../history/note.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type MigrationOptions } from '../ports/hypervisor.ts';
 import { usesReplica } from '../protection/portability/findings.ts';
 import { PortabilityReader } from '../protection/portability/reader.ts';
+import { readBackupStatus } from '../run-files/backupStatus.ts';
 import { dropRequest, readRequests } from '../run-files/moveRequests.ts';
 import { type Moves, movesDisplay, readMoves } from '../run-files/moves.ts';
 import type { StatusFile } from '../run-files/statusFile.ts';
@@ -39,6 +40,16 @@ const cancelled = 'The move was cancelled.';
  */
 export async function runMoves(host: Host, signal: AbortSignal): Promise<number> {
   return await host.exclusively('moves', () => new Mover(host, signal).run());
+}
+
+/** A restore takes its locks only after its worker has started and planned it. A move meanwhile would make it fail. */
+async function mustNotAwaitRestore(host: Host, { uuid, name }: Move): Promise<void> {
+  const { tasks = [] } = (await readBackupStatus(host)) ?? {};
+  const isBeginning = tasks.some(
+    ({ kind, vm, state, share }) =>
+      kind === 'restore' && vm.uuid === uuid && state === 'running' && share === undefined,
+  );
+  if (isBeginning) throw new MinimeError({ kind: 'busy', message: `${name} is being restored.` });
 }
 
 class Mover {
@@ -153,6 +164,7 @@ class Mover {
     try {
       // `vm.leaving` relies on this file.
       await this.#show();
+      await mustNotAwaitRestore(this.#host, move);
       const onProgress = (percent: number): void => {
         move.percent = percent;
         this.#display.progress(() => this.#list.moves(this.#signal.aborted));
