@@ -6,6 +6,7 @@ const names = ['kvm1', 'Lohn (München)', '/srv/acme vms', '', 'kvm', 'minime', 
 it.each([
   ['addr:2001:db8:77::5 mac:52:54:00:ab:cd:ef', 'addr:ADDRESS mac:ADDRESS'],
   ['Volume group "vg_acme" not found', 'Volume group "NAME" not found'],
+  ['the machine qemu-5-payrolldb has ended', 'the machine qemu-5-NAME has ended'],
   ['domain-3-payroll-of-the-head-o is busy', 'domain-3-NAME is busy'],
   ['kvm1 does not hear kvm10.', 'NAME does not hear kvm10.'],
   ['VMs of a failed host (Lohn (München)).', 'VMs of a failed host (NAME).'],

@@ -74,9 +74,9 @@ const rules: readonly Rule[] = [
     keeps: (name) => commonWord.test(name) || /^minime-(test-boot|self-test)$/.test(name),
   },
   {
-    // libvirt cuts the name of a VM short in the name of its folder.
+    // libvirt cuts the name of a VM short in the names of its folder and its machine.
     label: 'NAME',
-    pattern: /(?<=\bdomain-\d{1,9}-)(?!minime-)[^\s/'"]+/g,
+    pattern: /(?<=\b(?:domain|qemu)-\d{1,9}-)(?!minime-)[^\s/'"]+/g,
   },
 ];
 
