@@ -229,7 +229,51 @@ export const allIsWell: Mutation[] = [
     to: '',
     caughtBy: {
       file: 'test/scenarios/allClear.test.ts',
-      name: 'a VM that is tied to its dead host gets no all-clear when another one starts late',
+      name: 'web is tied to its dead host, and db fails to start > there is no all-clear when db starts late',
+    },
+  },
+  {
+    name: 'left-off-has-its-kind',
+    promise: 'A program can tell VMs that were left off from VMs that run again.',
+    file: 'src/host/notify/message.ts',
+    from: "...allRun, kind: 'vms-left-off',",
+    to: '...allRun,',
+    caughtBy: {
+      file: 'test/scenarios/allClear.test.ts',
+      name: 'after web was reported as down > an admin who leaves it off gets no word that it runs',
+    },
+  },
+  {
+    name: 'left-off-has-its-kind-on-esxi',
+    promise: 'A program can tell VMs of ESXi that were left off from VMs that run again.',
+    file: 'src/host/vmware/recovery/reports.ts',
+    from: "kind === 'vms-run-again' ? 'vms-left-off' : kind",
+    to: 'kind',
+    caughtBy: {
+      file: 'test/scenarios/allClear.test.ts',
+      name: 'an admin who leaves a VM of a dead ESXi host off gets no word that it runs',
+    },
+  },
+  {
+    name: 'running-outside-is-not-down',
+    promise: 'Nobody is told to start or restore a VM that runs on a host without its engine.',
+    file: 'src/host/kvm/recovery/round/allClear.ts',
+    from: '!members.includes(home)',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/allClear.test.ts',
+      name: 'web is tied to its dead host, and db fails to start > only db is called down if web runs there, and db is left off',
+    },
+  },
+  {
+    name: 'own-rename-is-no-disk-fault',
+    promise: 'A host does not report the disks that it has set aside as lost.',
+    file: 'src/host/backup/replication/ownDisks.ts',
+    from: 'faults.delete(path)',
+    to: 'faults.has(path)',
+    caughtBy: {
+      sequence: 'local replica shares-nothing; 1s split n3; 154s mend split n3; 40s sync n1',
+      rule: 'false-alarm',
     },
   },
 ];

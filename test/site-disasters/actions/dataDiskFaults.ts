@@ -12,7 +12,8 @@ const withWellDisk = (scene: Scene): string[] =>
     : [];
 
 const failing = (fault: DataDiskFault): Actions =>
-  lasting(`${fault}-data-disk`, 3, withWellDisk, ({ cluster }, host, isBroken) => {
+  lasting(`${fault}-data-disk`, 3, withWellDisk, ({ cluster }, host, isBroken, scene) => {
+    scene.troubledDataDisks.add(host);
     dataDiskOf(cluster, host).fault = isBroken ? fault : undefined;
   });
 
@@ -27,6 +28,7 @@ export const dataDiskFaults: Actions = {
     run: (judge, [host = '']) => {
       const { scene } = judge;
       const disk = dataDiskOf(scene.site.cluster, host);
+      scene.troubledDataDisks.add(host);
       cutPower(judge, host);
       disk.isInFstab = true;
       disk.setMounted(false);
@@ -45,6 +47,7 @@ export const dataDiskFaults: Actions = {
       ),
     run: ({ scene, vms }, [host = '']) => {
       scene.disturb('a data disk');
+      scene.troubledDataDisks.add(host);
       for (const { replica } of vms) replica?.upset();
       rollBackDataDisk(scene.site.cluster, host);
     },

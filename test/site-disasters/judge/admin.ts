@@ -135,6 +135,14 @@ export class Admin {
     return undefined;
   }
 
+  /** A mail which says that storage has failed on a host to whose data disk nothing was done. */
+  falseDiskAlarm(): string | undefined {
+    return this.#scene.site.mails.find((subject) => {
+      const host = /The storage of .* on (\w+) has failed/.exec(subject)?.[1];
+      return host !== undefined && !this.#scene.troubledDataDisks.has(host);
+    });
+  }
+
   /** True if no host has quorum, and a mail has said so. */
   get knowsOfNoQuorum(): boolean {
     return (

@@ -191,6 +191,8 @@ export class Judge {
           how: 'data disk',
           text: `${name} has ${dataDisk.writtenBelow.join(', ')} on its system disk.`,
         };
+    const falseAlarm = this.admin.falseDiskAlarm();
+    if (falseAlarm !== undefined) return { rule: 'false-alarm', how: 'data disk', text: falseAlarm };
     const needed: Excuse[] = [];
     const objection = this.vms
       .map((vm) => this.#objectionToStray(vm, isRepaired) ?? this.#objectionAbout(vm, isRepaired, needed))

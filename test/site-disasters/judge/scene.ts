@@ -20,6 +20,8 @@ export class Scene {
   readonly declaredOff = new Set<string>();
   /** Linux hosts that went off unfenced, and without their quorum disk, on which they would have noted a shutdown. */
   readonly leftNoWord = new Set<string>();
+  /** Hosts to whose data disk anything was done. */
+  readonly troubledDataDisks = new Set<string>();
   /** Hosts that the admin wrongly believes to be off, or to stay off. */
   readonly mistakenForOff = new Set<string>();
   /** When Minime accepted a maintenance or a planned stop that still lasts, by the name of that trouble. */

@@ -9,6 +9,7 @@ export type Rule =
   | 'down-although-it-could-run'
   | 'down-in-silence'
   | 'false-all-clear'
+  | 'false-alarm'
   | 'forbidden-start'
   | 'no-replica'
   | 'written-below-mount-point'

@@ -3,6 +3,7 @@ import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { withTimeout } from '../../../util/time.ts';
 import { kvmCopyId } from '../../copies/entry.ts';
+import { knownCopies } from '../../copies/store.ts';
 import { utcTime } from '../../copies/words.ts';
 import { nodeNameOf } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
@@ -18,6 +19,11 @@ const lookEveryMs = 15_000;
 const answerMs = 25_000;
 /** A faithful copy of a file may keep its time only to the second. */
 const roundingMs = 2000;
+
+export interface OwnVm {
+  uuid: string;
+  disks: readonly LocalDiskFile[];
+}
 
 /** QEMU passes most errors on to the guest, so libvirt calls a VM on a dead disk running. Only a write of our own tells. */
 export class OwnDisks {
@@ -36,17 +42,29 @@ export class OwnDisks {
     return disks.flatMap(({ path }) => this.#faults.get(path) ?? [])[0];
   }
 
-  /** `disks` are those of all replicated VMs. */
-  async look(disks: readonly LocalDiskFile[]): Promise<void> {
+  /** `vms` are all replicated VMs, as their last round has found them. */
+  async look(vms: readonly OwnVm[]): Promise<void> {
     const { clock } = this.#platform.host;
     if (clock.elapsed() - this.#lookedAt < lookEveryMs && this.#faults.size === 0) return;
     this.#lookedAt = clock.elapsed();
-    const paths = disks.map(({ path }) => path);
+    const paths = vms.flatMap(({ disks }) => disks.map(({ path }) => path));
     const folders = [...new Set(paths.map((path) => posix.dirname(path)))];
     const inFolder = (folder: string): string[] => paths.filter((path) => posix.dirname(path) === folder);
-    this.#faults = new Map(
+    const faults = new Map(
       (await Promise.all(folders.map((each) => this.#faultsIn(each, inFolder(each))))).flat(),
     );
+    for (const { disks } of faults.size === 0 ? [] : await this.#goneElsewhere(vms))
+      for (const { path } of disks) if (faults.get(path)?.kind === 'not-found') faults.delete(path);
+    this.#faults = faults;
+  }
+
+  /** After a failover or a move, Minime itself renames the disks, and may do so before the next round has noticed. */
+  async #goneElsewhere(vms: readonly OwnVm[]): Promise<OwnVm[]> {
+    const { host } = this.#platform;
+    const self = await nodeNameOf(host);
+    // Without the record, each fault is reported.
+    const copies = await knownCopies(host).catch(() => undefined);
+    return vms.filter(({ uuid }) => (copies?.get(uuid)?.current?.copy.host ?? self) !== self);
   }
 
   /** A file that is gone is `not-found`, and storage that fails is `storage`. */

@@ -4,14 +4,13 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import { shortestIntervalS, wishFor } from '../../../contract/vm/replicas.ts';
 import { pause, withTimeout } from '../../../util/time.ts';
 import { MiB } from '../../../util/units.ts';
-import type { LocalDiskFile } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
 import { readSending, type SendingStatus, sendingFile } from '../../replicas/status.ts';
 import { Limiter } from '../run/limiter.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { EsxiVms } from './esxiVms.ts';
 import { KvmVms } from './kvmVms.ts';
-import { OwnDisks } from './ownDisks.ts';
+import { OwnDisks, type OwnVm } from './ownDisks.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { recordedPeer } from './placing.ts';
 import { type Replicating } from './ports.ts';
@@ -67,7 +66,7 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
       await Promise.all([
         repeat(tend),
         // Storage that hangs may hold up the rounds, so this has its own.
-        repeat(() => ownDisks.look(senders.flatMap(({ disks }) => disks)).then(shared.onChange)),
+        repeat(() => ownDisks.look(senders.flatMap(({ ownVms }) => ownVms)).then(shared.onChange)),
         ...senders.map((sender) =>
           repeat(() => sender.round().catch((error: unknown) => sender.failed(error))),
         ),
@@ -99,8 +98,8 @@ class Sender {
     };
   }
 
-  get disks(): LocalDiskFile[] {
-    return [...this.#vms.values()].flatMap(({ seen }) => seen?.disks ?? []);
+  get ownVms(): OwnVm[] {
+    return [...this.#vms].map(([uuid, { seen }]) => ({ uuid, disks: seen?.disks ?? [] }));
   }
 
   statuses(ownDisks: OwnDisks): SendingStatus[] {
