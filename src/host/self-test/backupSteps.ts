@@ -141,7 +141,11 @@ export class BackupSteps {
     const plan = await planNewVm(host, await this.#source(), { ...vm, into: this.#folder }, options);
     await plan.carryOut();
     await this.#boot();
-    await finishRestore(this.#platform, { repository: this.#repository, vm: vm.uuid }, this.#options);
+    await finishRestore(
+      this.#platform,
+      { repository: this.#repository, vm: vm.uuid },
+      { ...this.#options, isThrowaway: true },
+    );
     await host.hypervisor.destroy(vm.uuid);
     await this.#compare(plan.result.disks);
   }

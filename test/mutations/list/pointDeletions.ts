@@ -211,4 +211,16 @@ export const pointDeletions: Mutation[] = [
       name: 'on a host without a console > an admin sees how full a repository is, and deletes a restore point',
     },
   },
+  {
+    name: 'point-kept-until-saved',
+    promise: 'A restore point stays while the definition that a failover would use still names it.',
+    file: 'src/host/backup/restore/kvm/finishRestore.ts',
+    from: 'cause !== undefined',
+    to: 'false',
+    caughtBy: {
+      sequence:
+        'plain; 20s shut-down web n3; 12s kill n3; 70s restore web n2 shared at-once newest; done split n2; 1s restore web n1 shared when-complete newest; done restore web n1 local when-complete newest; 4e boot n3; 2e delete-point web newest',
+      rule: 'down-although-it-could-run',
+    },
+  },
 ];

@@ -13,16 +13,20 @@ import { pointsOf } from '../../targets/repository/points/points.ts';
 import type { Repository } from '../../targets/repository/repository.ts';
 import { verify } from '../../targets/repository/verify.ts';
 import { isForeignDisk } from './served/diskName.ts';
+import { whyUnsecured } from './unsecured.ts';
 
 /** The guest reads from the same storage. */
 const { limit } = backupDefaults;
 /** QEMU connects to its host again in the background, so the first attempt may come too early. */
 const resumeTries = 5;
 const resumeMs = 2000;
+const savedMs = 30_000;
 
 interface Options {
   signal: AbortSignal;
   onProgress: (progress: WorkProgress) => void;
+  /** True for a VM that no quorum disk ever gets, such as that of the self-test. */
+  isThrowaway?: boolean;
 }
 
 /**
@@ -34,7 +38,7 @@ interface Options {
 export async function finishRestore(
   storage: Storage,
   { repository: place, vm: wanted }: { repository: string; vm: string },
-  { signal, onProgress }: Options,
+  { signal, onProgress, isThrowaway = false }: Options,
 ): Promise<BackupWorkResult<'finish-restore'>> {
   const { host } = storage;
   const record = (await host.hypervisor.vms()).find(({ uuid, name }) => uuid === wanted || name === wanted);
@@ -52,6 +56,7 @@ export async function finishRestore(
     await resumeAfterError(host, vm, signal).catch(() => undefined);
     throw error;
   }
+  if (used.length > 0 && !isThrowaway) await mustBeSaved(host, record);
   const problems: string[] = [];
   for (const [index, { place: from, at, isForeign }] of used.entries()) {
     const repository = await openRepository(storage, from);
@@ -71,6 +76,18 @@ export async function finishRestore(
     if (!(await readsFrom(host, vm, at))) await repository.endUse(at, vm);
   }
   return { points: used.length, problems };
+}
+
+/** The definition on the quorum disk names the restore point until it is saved again, and a failover starts from that. */
+async function mustBeSaved(host: Host, { uuid, name }: VmRecord): Promise<void> {
+  const cause = await whyUnsecured(host, uuid, savedMs);
+  if (cause !== undefined)
+    throw new MinimeError({
+      kind: 'busy',
+      message: `The disks of ${name} are copied, but a failover would still need its restore point.`,
+      cause,
+      remedy: 'The restore point is kept until the new definition is saved. That is tried again by itself.',
+    });
 }
 
 async function readsFrom({ hypervisor }: Host, vm: string, at: PointPlace): Promise<boolean> {

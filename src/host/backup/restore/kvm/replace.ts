@@ -30,6 +30,7 @@ import {
   type RestoreOptions,
   wantedDisks,
 } from './restorePlan.ts';
+import { whyUnsecured } from './unsecured.ts';
 import { unshared } from './unshared.ts';
 import { type Define, useRestored } from './useRestored.ts';
 import { contentHere, isOfVmware } from './vmwareContent.ts';
@@ -277,18 +278,6 @@ async function causeOf(
 
 const whileDownMs = 10_000;
 const securedMs = 30_000;
-
-/** Saves the VM on this host's quorum disk. Undefined once a failover would find it there, or if there are no other hosts. */
-async function whyUnsecured(host: Host, uuid: string, timeoutMs: number): Promise<string | undefined> {
-  if (((await clusterHosts(host))?.hosts.length ?? 0) < 2) return undefined;
-  try {
-    return (
-      await host.peers.call(await nodeNameOf(host), 'vm.secured', { uuid, wanted: false }, { timeoutMs })
-    ).reason;
-  } catch (error) {
-    return toErrorInfo(error).message;
-  }
-}
 
 /** Files of the disks that the VM has now and will no longer have. A lost one is not left behind. */
 async function replacedFiles(

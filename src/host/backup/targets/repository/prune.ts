@@ -125,7 +125,8 @@ const inUse = (name: string, { user, mark }: PointUse): MinimeError =>
   new MinimeError({
     kind: 'conflict',
     message: `The restore point ${name} cannot be deleted: ${user.name} still reads from it.`,
-    cause: 'The VM was started from it at once, and its disks are not copied yet.',
+    cause:
+      'The VM was started from it at once, and its disks are not copied yet, or its new definition is not saved.',
     remedy: `Wait until they are copied, which happens while the VM runs. If the VM was deleted, the cluster notices that after a day; you can also delete ${mark}.`,
   });
 
