@@ -21,6 +21,7 @@ const harmless: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'list 2>/dev/null |': 'a pill that is not read counts as not delivered',
   },
   'src/host/adapters/vmware/esxi/vms/power.ts': { '| grep -F': 'the log only explains a failure' },
+  'src/host/backup/sources/libvirt/imageDamage.ts': { '| grep -m 1': 'silence refuses the image' },
   'src/provision/serialPorts.ts': { '-lname': 'find fails whenever a process ends meanwhile' },
 };
 

@@ -48,11 +48,14 @@ it.each([4 * 2 ** 20, 17 * 2 ** 20])(
   },
 );
 
-it('refuses an image whose check cannot complete', async () => {
-  const path = written();
-  // This is the exit code of "qemu-img check" after an internal error, such as a table that cannot be read.
+it.each([
+  ['that was closed', 'compat=1.1', []],
+  ['with lazy refcounts after a crash', 'lazy_refcounts=on', ['sigraise 9']],
+])('refuses an image %s whose check cannot complete', async (_what, options, afterwards) => {
+  const path = written(options, ...afterwards);
+  // An unknown option makes the real check end with the code 1, as it does after an internal error.
   const failing = {
-    run: (argv, options) => runner.run(argv.includes('check') ? ['false'] : argv, options),
+    run: (argv, limits) => runner.run(argv.includes('check') ? [...argv, '--unknown'] : argv, limits),
   };
   await expect(mustBeIntact(failing, path)).rejects.toMatchObject({
     info: { cause: expect.stringContaining('cannot complete') },
