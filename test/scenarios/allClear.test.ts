@@ -94,7 +94,7 @@ describe('web is tied to its dead host, and db fails to start', () => {
     cluster.powerOn('n3');
     await site.wait(30);
     const { boot } = cluster.host('n3');
-    cluster.stopEngine(boot);
+    await site.outcome(cluster.stopEngine(boot));
     for (const vm of vms) await site.outcome(startVm(cluster, vm, boot));
     await site.wait(10);
     healNetwork(cluster);
