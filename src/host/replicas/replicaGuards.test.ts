@@ -80,7 +80,11 @@ it('a replica from before a return to a snapshot does not start', async () => {
   defineCopy(n3, 'first', 'running');
   n3.hypervisor.snapshots.list = async () => [{ name: 'before' }] as never;
   await changeSnapshot(n3.host, { uuid: web.uuid, change: { what: 'revert', name: 'before' } });
-  expect(await judgeReplica(n1.host, held)).toMatchObject({ obstacle: expect.stringContaining('snapshot') });
+  expect(await judgeReplica(n1.host, held)).toMatchObject({
+    obstacle: expect.stringContaining('snapshot'),
+    // An admin can still choose it.
+    earlierLossS: expect.any(Number),
+  });
 });
 
 it('a VM that has moved to its replica runs as soon as the move ends', async () => {
