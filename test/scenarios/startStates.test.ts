@@ -173,6 +173,8 @@ it.each([
 it('a reboot after a roll-back that fails to start keeps the replica too', () =>
   withReplica(async (site) => {
     await failToRollBack(site);
+    // QEMU may write to an image before its start fails. The time of the file then no longer shows that it is as restored.
+    site.cluster.guests.named('web').rolledBackTo = site.cluster.options.clock.now();
     // The shutdown begins with this, and other guests may then need a minute to stop.
     await site.outcome(freezeRunRecord(site.host('n3')));
     await site.wait(60);

@@ -26,6 +26,21 @@ async function withCopiedDisk(): Promise<FakeCluster> {
   return cluster;
 }
 
+/** A mount first reads the host's own copy. Of the calls that follow, the one to `first` is answered before the others. */
+function answerFirst({ host: { peers } }: FakeHost, first: string): void {
+  const call = peers.call.bind(peers);
+  let calls = 0;
+  let onAnswered: () => void;
+  const answered = new Promise<void>((resolve) => {
+    onAnswered = resolve;
+  });
+  peers.call = async (to, ...rest) => {
+    if (calls++ === 0) return await call(to, ...rest);
+    if (to !== first) await answered;
+    return await call(to, ...rest).finally(onAnswered);
+  };
+}
+
 it('an earlier holder can no longer change a quorum disk', async () => {
   const { n1, n3 } = await withCopiedDisk();
   await n1.host.quorumDisks.mount('n3');
@@ -34,12 +49,18 @@ it('an earlier holder can no longer change a quorum disk', async () => {
 });
 
 it('a new holder gets the last change, whichever host has missed it', async () => {
-  for (const missing of ['n1', 'n2']) {
+  for (const [missing, first] of [
+    ['n1', 'n1'],
+    ['n1', 'n2'],
+    ['n2', 'n1'],
+    ['n2', 'n2'],
+  ] as const) {
     const { n1, n3, silent } = await withCopiedDisk();
     silent.add(missing);
     await change(n3, 'second');
     silent.delete(missing);
     silent.add('n3');
+    answerFirst(n1, first);
     await n1.host.quorumDisks.mount('n3');
     expect(await readFile(fileOn(n1), 'utf8')).toBe('second');
   }
