@@ -137,6 +137,10 @@ const cameFromEsxi = ({ copies }: VmWatch): boolean => copies.some(({ platform }
 const mayRunFromPoint = ({ scene }: Judge): boolean =>
   scene.site.events.some(({ at, text }) => /^copy-\d+ runs/.test(text) && scene.now - at < 60_000);
 
+/** Going back to ESXi can stop a VM before its disks are copied. They stay in their folder, and still need their point. */
+const hasHalfCopiedDisks = ({ scene }: Judge): boolean =>
+  scene.site.cluster.guests.all().some(({ pulled = 1 }) => pulled < 1);
+
 function getsNewPoint(vm: VmWatch): () => boolean {
   const before = vm.points.at(-1)?.name;
   return () => vm.points.at(-1)?.name !== before;
@@ -252,6 +256,7 @@ export const backupOrders: Actions = {
     isSafe: (judge, given) =>
       isUndisturbed(judge, given) &&
       !mayRunFromPoint(judge) &&
+      !hasHalfCopiedDisks(judge) &&
       judge.scene.scrapped.size === 0 &&
       inSight(judge, judge.scene.machines).length === judge.scene.machines.length,
     effect: (judge, [name, age]) => {
