@@ -6,6 +6,7 @@ import { listRecords } from '../../../src/host/history/store.ts';
 import { decodeDefinition } from '../../../src/host/quorum-disk/format.ts';
 import { movedVmSchema, ownOnly } from '../../../src/host/quorum-disk/movedVms.ts';
 import { unseal } from '../../../src/host/quorum-disk/signed.ts';
+import { readActivity } from '../../../src/host/run-files/activity.ts';
 
 /**
  * The final state of a cluster, as seen from outside: from its shared storage, its guests, and the local
@@ -103,23 +104,21 @@ async function recordsOf(cluster: EmbeddedCluster): Promise<Outcome['records']> 
 /** Findings about VMs that Minime starts no more until an admin decides. */
 const needAdmin = ['vm-brings-hosts-down', 'vm-ends-again'];
 
-/** Names of the VMs that stay down until an admin decides, by the newest record of each. */
+/**
+ * Names of the VMs that stay down until an admin decides, by the problems that the hosts show now. The records
+ * cannot tell: a failover that began earlier may have had the last word on a VM.
+ */
 export async function leftToAdmins(cluster: EmbeddedCluster): Promise<string[]> {
-  const left = new Map<string, boolean>();
-  for (const { record } of await recordsOf(cluster)) {
-    const down = record.findings
-      .filter(({ id }) => needAdmin.includes(id))
-      .flatMap((finding) => finding.down ?? []);
-    for (const { uuid, name, outcome } of record.vms) {
-      // Unwanted copies on the disks of other hosts say nothing about the VM.
-      if (outcome !== 'not-wanted')
-        left.set(
-          name,
-          down.some((vm) => vm.uuid === uuid),
-        );
-    }
+  const left = new Set<string>();
+  for (const { boot } of cluster.hosts.values()) {
+    if (boot === undefined || boot.life.over) continue;
+    const { host, life } = cluster.program(boot);
+    for (const kind of ['failover', 'rejoin'] as const)
+      for (const { id, down = [] } of (await readActivity(host, kind)).problems)
+        if (needAdmin.includes(id)) for (const { name } of down) left.add(name);
+    life.end();
   }
-  return [...left].flatMap(([name, isLeft]) => (isLeft ? [name] : []));
+  return [...left];
 }
 
 /** The end of a scenario's log. `since`: when the scenario began, in Unix milliseconds. */
