@@ -25,7 +25,7 @@ export async function startReplica(
   const { name = uuid } = (await heldReplicas.read(host, uuid)) ?? (await knownCopies(host)).get(uuid) ?? {};
   const vm = { uuid, name };
   const { lossS, warning } = await (id === undefined
-    ? previewReplica(host, vm, true)
+    ? previewReplica(host, vm)
     : previewOldDisks(host, vm, id));
   await mustAcceptVms(host, vm.name);
   if (acceptedS === undefined) return { lossS, warning };

@@ -27,11 +27,13 @@ export function takeReplica(
   return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
     if (isOrdered || (await heldReplicas.read(host, uuid))?.taken !== undefined)
       await host.backupWork.do('settle-replica', { vm: uuid });
-    const { current } = (await readEntry(host, { uuid, name })) ?? {};
+    // Each read asks the cluster engine, which is slow just after a fencing, so the checks below share this one.
+    const found = await readEntry(host, { uuid, name });
+    const current = found?.current;
     const hasChoice = isOrdered && (await heldReplicas.read(host, uuid)) !== undefined;
     // The answer to an earlier start was lost. Or it was restored here, which is no loss of a replica.
     if (current?.copy.host === (await nodeNameOf(host)) && !hasChoice) return current.lostS;
-    const { entry, held, lossS, obstacle } = await previewReplica(host, { uuid, name }, isOrdered);
+    const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, isOrdered);
     if (obstacle !== undefined && lossS > (acceptedS ?? -1)) throw notAccepted('Its replica', lossS, entry);
     await switchToState(
       host,
@@ -49,26 +51,30 @@ export function takeReplica(
   });
 }
 
-/**
- * Rejects unless the replica could start, on an admin's word if it has an `obstacle`. If an admin `isOrdering` it, the
- * host of the VM may live, and the replica may be of an earlier generation.
- */
-export async function previewReplica(
-  host: Host,
-  vm: NamedVm,
-  isOrdering = false,
-): Promise<{
+interface StartableReplica {
   entry: CopyEntry;
   held: Held;
   lossS: number;
+  /** Why the replica starts only on an admin's word. */
   obstacle: string | undefined;
   warning: string | undefined;
-}> {
-  const [held, old, entry] = await Promise.all([
-    heldReplicas.read(host, vm.uuid),
-    oldDisks.read(host, vm.uuid),
-    readEntry(host, vm),
-  ]);
+}
+
+/** Tells what an admin's order to start the replica would do, and rejects if it would be refused. */
+export const previewReplica = async (host: Host, vm: NamedVm): Promise<StartableReplica> =>
+  mustBeStartable(host, vm, await readEntry(host, vm), true);
+
+/**
+ * Rejects unless the replica could start. If an admin `isOrdering` it, the host of the VM may live, and the replica
+ * may be of an earlier generation.
+ */
+async function mustBeStartable(
+  host: Host,
+  vm: NamedVm,
+  entry: CopyEntry | undefined,
+  isOrdering: boolean,
+): Promise<StartableReplica> {
+  const [held, old] = await Promise.all([heldReplicas.read(host, vm.uuid), oldDisks.read(host, vm.uuid)]);
   const refused = (why: string): MinimeError =>
     new MinimeError({
       kind: 'conflict',
