@@ -127,7 +127,7 @@ const inUse = (name: string, { user, mark }: PointUse): MinimeError =>
     message: `The restore point ${name} cannot be deleted: ${user.name} still reads from it.`,
     cause:
       'The VM was started from it at once, and its disks are not copied yet, or its new definition is not saved.',
-    remedy: `Wait until they are copied, which happens while the VM runs. If the VM was deleted, the cluster notices that after a day; you can also delete ${mark}.`,
+    remedy: `Wait until they are copied, which happens while the VM runs. If the VM has gone back to ESXi or was deleted, and you no longer need these disks, delete ${mark}. For a deleted VM, the cluster does that after a day.`,
   });
 
 /** See `end-uses` in `contract/backups/backupWork.ts`. */
