@@ -2,6 +2,7 @@ import type { Host } from '../../host/host.ts';
 import type { Clock } from '../../host/ports/clock.ts';
 import type { Sleeper } from '../../util/timeLimit.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
+import { isSpinning, reportSpin } from './spinGuard.ts';
 
 /**
  * The lifetime of a boot, or of one program on a host. Promises of a dead program never settle, so it can do
@@ -77,8 +78,13 @@ type Method = (...given: unknown[]) => unknown;
 const methodIn = (life: Life, port: object, name: string | symbol, method: Method): unknown =>
   immediate.has(String(name))
     ? method.bind(port)
-    : (...given: unknown[]) =>
-        life.over ? never() : life.receive(method.apply(port, given) as Promise<unknown>);
+    : (...given: unknown[]) => {
+        if (isSpinning()) {
+          reportSpin(String(name));
+          life.end();
+        }
+        return life.over ? never() : life.receive(method.apply(port, given) as Promise<unknown>);
+      };
 
 /** Returns the clock of a program. Its timers do not fire once the program is dead. */
 export const clockIn = (life: Life, clock: WorldClock): Clock & Required<Sleeper> => ({
