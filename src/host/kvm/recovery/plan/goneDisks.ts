@@ -8,8 +8,17 @@ import { announce } from './announce.ts';
  * If a disk moved to another host, that host continues. Drops the VMs of that disk that we have not started.
  */
 export async function dropGoneDisks(state: RoundState): Promise<void> {
-  const { notes, vms, world } = state;
+  await forgetGoneDisks(state);
+  await releaseVmsWithoutDisk(state);
+}
+
+export async function forgetGoneDisks({ notes, world }: RoundState): Promise<void> {
   for (const disk of notes.disks.values()) if (!(await world.isMounted(disk))) notes.disks.delete(disk.home);
+}
+
+/** The VMs are released before this first waits, so the round cannot start one of them in between. */
+export async function releaseVmsWithoutDisk(state: RoundState): Promise<void> {
+  const { notes, vms } = state;
   let isAnyReleased = false;
   for (const vm of vms) {
     // The record must still show what becomes of a start in progress.

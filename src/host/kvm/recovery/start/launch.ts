@@ -4,7 +4,7 @@ import { setPhase } from '../model/phase.ts';
 import { changed, explain, type RoundState, report } from '../model/roundState.ts';
 import { homeOf, type RoundVm } from '../model/roundVm.ts';
 import { mayRunOn } from '../model/why.ts';
-import { dropGoneDisks } from '../plan/goneDisks.ts';
+import { forgetGoneDisks, releaseVmsWithoutDisk } from '../plan/goneDisks.ts';
 import { exclusionText } from '../read/wanted.ts';
 import { awaitLock, isLockError } from './locks.ts';
 import { type StartResult, startOn } from './starter.ts';
@@ -32,10 +32,12 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   setPhase(world.log, vm, 'starting', `on ${host}`);
   const isOurs = await notes.write(homes, { what: 'starting', uuid: vm.uuid, name: vm.name, host });
   if (!isOurs || !mayStart()) {
+    // This wait comes while the VM is still `starting`. As `planned`, the round would launch it again without end.
+    if (!isOurs) await forgetGoneDisks(state);
     // Journaled but never requested: the next owner will find that it runs nowhere.
     setPhase(world.log, vm, 'planned', 'this host may no longer start it');
     // If the disk has moved, the next owner does not know of this start, and may be making its own.
-    if (!isOurs) await dropGoneDisks(state);
+    if (!isOurs) await releaseVmsWithoutDisk(state);
     return;
   }
   if (open === undefined) vm.attempts.push(attempt);
