@@ -21,6 +21,7 @@ import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
 import { type Runner } from '../../../ports/runner.ts';
 import { overlayOf } from '../../../replicas/localDisks.ts';
 import { type LocalDiskFile } from '../../../replicas/records.ts';
+import { isMissing } from '../../../util/filesIfThere.ts';
 import { backingOptions, createImage } from '../../images/makeImage.ts';
 import { Checkpoints } from '../../sources/libvirt/checkpoints.ts';
 import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
@@ -103,7 +104,7 @@ export async function uncoverVm(tools: Tools, uuid: string, disks: readonly Loca
       if (vm !== undefined && !isOff(vm.state)) await pivot(tools, uuid, disk);
       else if (
         (vm === undefined || (await covered(virsh, uuid, disk)) !== undefined) &&
-        (await stat(overlay).catch(() => undefined)) !== undefined
+        (await exists(overlay))
       )
         await runner.must(['qemu-img', 'commit', '-q', '-d', '-f', 'qcow2', overlay], {
           timeoutMs: wholeImageMs,
@@ -157,3 +158,10 @@ async function nameInDefinition(virsh: Virsh, uuid: string, { path }: LocalDiskF
     [writeXml(change(parseXml(xml, 'domain'), { devices: (devices) => change(devices, { disk }) }))],
   );
 }
+
+/** Any other error rejects: an overlay that passed for missing would be deleted with the guest's writes. */
+const exists = (path: string): Promise<boolean> =>
+  stat(path).then(
+    () => true,
+    (error: unknown) => (isMissing(error) ? false : Promise.reject(error)),
+  );
