@@ -11,8 +11,8 @@ import { nodeNameOf } from '../../host.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
-import { heldReplicas, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
-import { hasFile, hasFileOnItsDisk, moveFile } from '../targets/replica/replicaFiles.ts';
+import { type Held, heldReplicas, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
+import { hasFile, hasFileOnItsDisk, imagePathOf, moveFile } from '../targets/replica/replicaFiles.ts';
 import { kvmSource, replicaXml, trackingId } from './kvmSource.ts';
 import { adoptImages } from './oldCopies.ts';
 import { diskIsGone } from './ownDisks.ts';
@@ -99,7 +99,11 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     return void (await replicaSources.write(host, { ...source, move: undefined }));
   await host.hypervisor.undefine(uuid);
   await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
-    if (!(await areStripped(platform, source))) return await replicaSources.remove(host, uuid);
+    const before = await heldReplicas.read(host, uuid);
+    // An earlier try has made the replica, and was cut off just before its end.
+    const isAdopted = before?.generation === move.mark;
+    if (isAdopted || !(await areStripped(platform, source, before)))
+      return await replicaSources.remove(host, uuid);
     const held = await adoptImages(platform, source, disks, (disk, to) => moveFile(images, disk.path, to));
     const { to: from, mark: generation = '', moment, base, definition } = move;
     await heldReplicas.write(host, {
@@ -121,10 +125,15 @@ const stripAgainMs = 5000;
 async function areStripped(
   { host, images, replication }: Replicating,
   { name, disks }: ReplicaSource,
+  held: Held | undefined,
 ): Promise<boolean> {
-  for (const { path } of disks) {
-    if (!(await hasFile(images, path))) continue;
+  for (const disk of disks) {
+    const { path } = disk;
+    // An earlier try has moved this disk into the replica that it had begun.
+    if (held?.generation === '' && (await hasFile(images, imagePathOf(held, disk)))) continue;
+    const isThere = await hasFile(images, path);
     try {
+      if (!isThere) throw new MinimeError({ kind: 'storage', message: `${path} is gone.` });
       // The QEMU that has just left may still hold the lock of the image.
       await replication.strip(path).catch(async () => {
         await host.clock.sleep(stripAgainMs);
@@ -137,7 +146,7 @@ async function areStripped(
         severity: 'warning',
         host: await nodeNameOf(host),
         text: `The disks that ${name} had before its move cannot become its replica. Delete them once it has another replica, or a backup.`,
-        details: [`${message} ${cause}`.trim(), ...disks.map((disk) => disk.path)],
+        details: [`${message} ${cause}`.trim(), ...disks.map((each) => each.path)],
       });
       return false;
     }
