@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -99,6 +99,29 @@ describe('starting a VM of another host', () => {
     const reason = expect.stringContaining(`${path} is another file on this host.`);
     expect(await start(file({ xml: `<source file='${path}'/>` }))).toEqual({ outcome: 'failed', reason });
     expect(fake.vms.size).toBe(0);
+  });
+
+  it('reports a VM that runs as running, although the end of its start cannot be noted', async () => {
+    fake.onStart = async () => {
+      const notes = join(fake.host.paths.run, 'starting');
+      await rm(notes, { recursive: true });
+      await writeFile(notes, 'no folder');
+    };
+    expect(await start()).toEqual({ outcome: 'running' });
+  });
+
+  it.each([
+    { from: 'its replica', replicated: true as const, staysDefined: true },
+    { from: 'the saved definition', replicated: undefined, staysDefined: false },
+  ])('a start from $from that a dead agent left, and that fails', async ({ replicated, staysDefined }) => {
+    fake.define(uuid, 'vm');
+    await fake.host.hypervisor.destroy(uuid);
+    await noteStarting(fake.host, { uuid, name: 'vm', memory: 1, vcpus: 1, since: 1, until: fake.now + 1 });
+    let looks = 0;
+    fake.host.hypervisor.processes = async () => (looks++ === 0 ? [uuid] : []);
+    const request = { home: 'n2', definition: file(), timeoutS: 60, until: fake.now, replicated };
+    expect(await startVm(fake.host, request)).toMatchObject({ outcome: 'failed' });
+    expect(fake.vms.has(uuid)).toBe(staysDefined);
   });
 
   it('removes a VM that failed to start', async () => {

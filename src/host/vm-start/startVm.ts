@@ -92,7 +92,8 @@ async function startAlone(
     }
     if (isThere) {
       outcome = abandoned ? await comesUp(host, uuid, timeoutS) : { outcome: 'running' };
-      if (outcome.outcome !== 'running') await tidyUp(host, home, definition, outcome);
+      if (outcome.outcome !== 'running' && !(await hasOnlyDefinition(host, definition, replicated)))
+        await tidyUp(host, home, definition, outcome);
       return outcome;
     }
     if (isLate) {
@@ -136,15 +137,43 @@ async function startAlone(
     }
     outcome = await startDefined(host, definition, timeoutS);
     if (outcome.outcome === 'running' && lostS !== undefined) outcome = { ...outcome, lostS };
-    else if (isFromReplica && outcome.outcome !== 'running') await host.agent.startOwnVms();
+    else if (isFromReplica && outcome.outcome !== 'running')
+      await host.agent
+        .startOwnVms()
+        .catch((error: unknown) =>
+          host.log.warn({ error, vm: name }, 'cannot ask the agent to retry a start'),
+        );
     if (outcome.outcome === 'running' && definition.autostart) await keepAutostart(host, definition);
     if (outcome.outcome !== 'running' && !isOnlyCopy) await tidyUp(host, home, definition, outcome);
     return outcome;
   } finally {
-    const endedAt = host.clock.now();
-    if (outcome === undefined) await forgetStarting(host, uuid);
+    await noteEnd(host, note, outcome);
+  }
+}
+
+/** Never rejects: the caller would take that for a failed start, although the VM may run. */
+async function noteEnd(host: Host, note: StartingVm, outcome: StartOutcome | undefined): Promise<void> {
+  const endedAt = host.clock.now();
+  try {
+    if (outcome === undefined) await forgetStarting(host, note.uuid);
     else if (outcome.outcome === 'running') await noteStarting(host, { ...note, endedAt });
     else await noteStarting(host, { ...note, endedAt, gaveUp: outcome });
+  } catch (error) {
+    host.log.warn({ error, vm: note.name }, 'cannot note the end of a start');
+  }
+}
+
+/**
+ * True if a start that a dead program has begun may use a definition that only this host has: that of a
+ * replica, or one with a newer snapshot. If that cannot be told, the definition stays too.
+ */
+async function hasOnlyDefinition(host: Host, saved: Definition, replicated = false): Promise<boolean> {
+  try {
+    if (replicated || (await needsReplica(host, saved))) return true;
+    return (await layerAbove(host, saved.content)) !== undefined;
+  } catch (error) {
+    host.log.warn({ error, vm: saved.name }, 'cannot tell which definition a start has used');
+    return true;
   }
 }
 
