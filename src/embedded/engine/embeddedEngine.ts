@@ -143,6 +143,8 @@ export class EmbeddedEngine {
     if (!this.#hosts.includes(boot.host))
       for (const shared of [this.documents, this.published]) shared.isolate(boot);
     this.sbd.begin(boot);
+    // What engines know is only in their memory, so it dies with the last one, before that loss is noticed.
+    if (this.#members.up.every(({ life }) => life.over)) this.#standings.forgetAll();
     this.#members.join(boot);
     boot.life.onEnd(() => this.#after(this.#options.timing.detectionMs));
     this.#after(this.#options.timing.joinMs);
