@@ -226,7 +226,11 @@ export class Judge {
       return undefined;
     }
     const reason = whyDown(this.scene, vm);
-    const message = this.admin.messageAbout(name, last.at);
+    // The other hosts cannot know of a start on a host that was cut off, so that host warns of this in advance.
+    const warning = vm.history.ranWithoutQuorum
+      ? this.admin.messageAbout(name, vm.history.startedAt, /No other host knows that/)
+      : undefined;
+    const message = this.admin.messageAbout(name, last.at) ?? warning;
     if (reason === undefined) {
       const text = `${name} last ran on ${last.host}, and nothing keeps it from running. The admin sees ${message?.split('\n')[0] ?? 'nothing.'}`;
       return { rule: 'down-although-it-could-run', how, text };

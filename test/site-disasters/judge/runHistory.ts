@@ -21,6 +21,7 @@ export class RunHistory {
   /** Counts crashes on a whole site, while nothing else happens. */
   crashesInARow = 0;
   ranForSeconds = false;
+  startedAt = Number.NEGATIVE_INFINITY;
   /** The host that has begun a start which has not completed. */
   triedOn: string | undefined;
   /** The host on which an admin's order is starting it. */
@@ -29,7 +30,6 @@ export class RunHistory {
   sentTo: string | undefined;
   readonly #scene: Scene;
   #crashedAt: number[] = [];
-  #startedAt = Number.NEGATIVE_INFINITY;
   #hostsLostAfterStart = 0;
 
   constructor(scene: Scene) {
@@ -53,7 +53,7 @@ export class RunHistory {
     this.triedOn = undefined;
     this.sentTo = undefined;
     this.ranWithoutQuorum = !isEsxi(host);
-    this.#startedAt = this.#scene.now;
+    this.startedAt = this.#scene.now;
     this.runsOn(host);
   }
 
@@ -63,8 +63,8 @@ export class RunHistory {
     this.ranWithoutQuorum &&= !isEsxi(host) && !scene.hasQuorum(host);
     // While a change of the cluster is cut off, no keeper looks at the ESXi hosts.
     const isUnseen = this.ranForSeconds && isEsxi(host) && scene.has('deployment');
-    this.ranForSeconds = isUnseen || scene.now - this.#startedAt < 15_000;
-    if (scene.now - this.#startedAt > 10 * minuteMs) this.#hostsLostAfterStart = 0;
+    this.ranForSeconds = isUnseen || scene.now - this.startedAt < 15_000;
+    if (scene.now - this.startedAt > 10 * minuteMs) this.#hostsLostAfterStart = 0;
   }
 
   crashes(): void {
@@ -75,6 +75,6 @@ export class RunHistory {
 
   /** The host has fallen silent `agoMs` before. */
   losesHost(agoMs = 0): void {
-    if (this.#scene.now - agoMs - this.#startedAt <= 60_000) this.#hostsLostAfterStart++;
+    if (this.#scene.now - agoMs - this.startedAt <= 60_000) this.#hostsLostAfterStart++;
   }
 }
