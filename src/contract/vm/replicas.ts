@@ -3,7 +3,7 @@ import { errorInfoSchema } from '../errors.ts';
 import { folderSchema } from '../folder.ts';
 import { vmUuidSchema } from './vm.ts';
 
-/* Replicas: copies of a VM's local disks on another host, from which a failover starts it. */
+/* A replica is a VM's local disks, kept off-line by another host, from which a failover starts the VM. */
 
 const host = z.string().max(200);
 const day = 86_400;
@@ -30,7 +30,7 @@ export const replicaWishSchema = z.object({
 });
 export type ReplicaWish = z.infer<typeof replicaWishSchema>;
 
-/** Each pass is a snapshot. */
+/** The shortest interval on ESXi is longer, because each pass takes a snapshot there. */
 export const shortestVmwareIntervalS = 300;
 
 export const vmwareWishSchema = replicaWishSchema.extend({
@@ -66,8 +66,12 @@ export const isWithinLimit = (
 ): replica is VmwareReplica & { host: string; lossS: number } =>
   replica?.lossS !== undefined && replica.lossS <= replica.mostLossS;
 
+/** Returns the default loss limit for an interval, in seconds. */
 export const usualLossS = (intervalS: number): number => Math.max(300, 3 * intervalS);
-/** The loss counts until the fencing is confirmed, which may take a minute. */
+/**
+ * Returns the lowest loss limit that is allowed for an interval, in seconds. The loss counts until the
+ * fencing is confirmed, which may take a minute.
+ */
 export const leastLossS = (intervalS: number): number => intervalS + 60;
 
 export const mostClones = 50;
@@ -93,7 +97,10 @@ export const replicaSettingsSchema = z.object({
 });
 export type ReplicaSettings = z.infer<typeof replicaSettingsSchema>;
 
-/** About two thirds of a gigabit, so that heartbeats on the same network get through. */
+/**
+ * The settings of a cluster that has made none. The limit is about two thirds of a gigabit, so that
+ * heartbeats on the same network get through.
+ */
 export const noReplicas: ReplicaSettings = { vms: {}, limit: 80 };
 
 export const replicaChangeSchema = z.object({
@@ -142,6 +149,7 @@ export const sentReplicaSchema = named.extend({
 });
 export type SentReplica = z.infer<typeof sentReplicaSchema>;
 
+/** Returns the settings of one VM's replica. `from` is set only for a VM on ESXi. */
 export const wishFor = (
   { vms, vmware = {} }: ReplicaSettings,
   { uuid, from }: Pick<SentReplica, 'uuid' | 'from'>,
@@ -230,7 +238,10 @@ export function lossInWords(seconds: number): string {
 /** What a sender asks the sshd of its peer to run. */
 export const receiverCommand = 'vmcl replica receive';
 
-/** `acceptedS`: the loss that the admin has seen. Without it, nothing is started. */
+/**
+ * An admin's request to start a VM from its replica. `acceptedS` is the loss that the admin has seen and
+ * accepted, in seconds. Without it, the host only reports the loss, and starts nothing.
+ */
 export const replicaStartSchema = z.object({
   uuid: vmUuidSchema,
   acceptedS: z.number().optional(),
@@ -248,5 +259,8 @@ export const replicaLeaveSchema = z.object({
 });
 export type ReplicaLeave = z.infer<typeof replicaLeaveSchema>;
 
-/** Ends the reason of a start that was refused for its loss. Hosts pass reasons on as text, so a failover knows it by this. */
+/**
+ * These words end the reason of a start that was refused for its loss. Hosts pass reasons on as text, so a
+ * failover recognises such a refusal by them.
+ */
 export const notAcceptedWords = 'which no admin has accepted';

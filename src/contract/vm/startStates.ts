@@ -5,9 +5,9 @@ import { vmUuidSchema } from './vm.ts';
 export const startStateSchema = z.object({
   /** What holds the state. `old-disks` are those that the VM had before a failover. */
   kind: z.enum(['replica', 'old-disks', 'restore-point', 'vault']),
-  /** The name of the host or of the repository that has it. */
+  /** The name of the host or of the repository that has the state. */
   place: z.string(),
-  /** The Linux host that takes the order to start a replica or old disks. */
+  /** The Linux host that takes the request to start a replica or old disks. */
   node: z.string().optional(),
   /** The ID of the old disks, or the name of the restore point. */
   id: z.string().optional(),
@@ -17,7 +17,7 @@ export const startStateSchema = z.object({
   at: z.number(),
   /** Seconds of writes that a start from it would lose, at most. */
   lossS: z.number(),
-  /** What else it lacks, in a sentence. */
+  /** What else the state lacks, in a sentence. */
   note: z.string().optional(),
 });
 export type StartState = z.infer<typeof startStateSchema>;

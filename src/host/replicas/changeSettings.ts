@@ -23,6 +23,7 @@ import { isClone } from './origins.ts';
 import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settings.ts';
 import { mustHaveOwnDisks } from './status.ts';
 
+/** Checks an admin's request to add, change or end replications, stores it, and notes it in the history. */
 export async function changeReplicaSettings(
   host: Host,
   { vms, vmware = {}, limit }: ReplicaChange,
@@ -65,7 +66,9 @@ export async function changeReplicaSettings(
     });
 }
 
-/** For a VM on KVM. */
+/**
+ * Rejects if the replica of a VM on KVM may be all that is left: its host is offline, or its disks faulty.
+ */
 async function mustBeDeletable(host: Host, { uuid, name }: NamedVm, hosts: readonly string[]): Promise<void> {
   const source = (await knownCopies(host)).get(uuid)?.current?.copy.host ?? '';
   if (!hosts.includes(source)) return;
@@ -86,6 +89,10 @@ const withoutNulls = <T>(all: Record<string, T | null>): Record<string, T> =>
 const refused = (message: string, remedy: string): MinimeError =>
   new MinimeError({ kind: 'invalid-input', message, remedy });
 
+/**
+ * Rejects unless a VM on ESXi can get the wished replica. A `wish` of null deletes the replica, and is
+ * refused while that may be all that is left of the VM.
+ */
 async function mustSuitVmware(
   host: Host,
   uuid: string,
@@ -140,7 +147,10 @@ function mustAllowLoss({ intervalS, mostLossS }: ReplicaWish): void {
     );
 }
 
-/** An older one would start the VM from whatever file has the path of its disk. */
+/**
+ * Rejects if a host answers with a program that knows no replicas. Such a host would start the VM from
+ * whatever file has the path of its disk.
+ */
 async function mustAllKnowReplicas(host: Host, hosts: readonly string[]): Promise<void> {
   const { answers, silent } = await pollReplicas(host);
   const older = hosts.filter((name) => !answers.has(name) && !silent.has(name));

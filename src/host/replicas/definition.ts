@@ -10,7 +10,10 @@ import { type Definition, decodeDefinition, encodeDefinition } from '../quorum-d
 import { seal, unseal } from '../quorum-disk/signed.ts';
 import { diskTargetSchema, type Held, heldSchema, type LocalDiskFile } from './records.ts';
 
-/** A VM as its replica is started: its snapshots stay behind. The same VM gives the same text, which is then not sent again. */
+/**
+ * Returns the signed definition with which the replica of a VM is started. It leaves out the VM's snapshots.
+ * An unchanged VM gives the same text (so `savedAt` is 0), which a pass then need not send again.
+ */
 export async function signedDefinition(
   host: Host,
   { uuid, name, spec, autostart }: VmRecord,
@@ -36,6 +39,7 @@ export async function signedDefinition(
 
 export const definitionDigest = (signed = ''): string => createHash('sha256').update(signed).digest('hex');
 
+/** Decodes a signed definition. Rejects unless its signature is valid and it belongs to this VM. */
 export async function openDefinition(host: Host, uuid: string, signed = ''): Promise<Definition> {
   const verdict = decodeDefinition(Buffer.from(signed), await host.clusterKey());
   if (verdict.state === 'good' && verdict.definition.uuid === uuid) return verdict.definition;
@@ -55,9 +59,9 @@ const vmwareSchema = z.object({
   uuid: z.string(),
   name: z.string(),
   vmware: heldSchema.shape.vmware.unwrap(),
-  /** The paths count only on a Linux host. */
+  /** The paths matter only if a Linux host stores the replica. */
   disks: z.array(z.object({ target: diskTargetSchema, path: z.string() })),
-  /** As in a restore point; gzip, base64. */
+  /** The VM's files, named as in a restore point. Each is compressed with gzip and encoded in base64. */
   files: z.record(z.string(), z.string()),
 });
 export type VmwareDefinition = Omit<z.infer<typeof vmwareSchema>, 'format' | 'files'> & {
@@ -87,7 +91,7 @@ export async function openVmwareDefinition(host: Host, uuid: string, signed = ''
   };
 }
 
-/** What a receiver needs of either kind. */
+/** Returns what a receiver needs from a signed definition, whether the VM is on KVM or on ESXi. */
 export async function definedDisks(
   host: Host,
   uuid: string,

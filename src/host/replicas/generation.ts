@@ -18,7 +18,10 @@ export async function renewGeneration(host: Host, vm: VmRecord, cause: string): 
   );
 }
 
-/** The generation that a pass names. A receiver accepts only the host that it names, so the first pass records one. */
+/**
+ * Returns the generation that a pass names. A receiver accepts passes only from the host that the generation
+ * names, so this first records a new generation if none names this host.
+ */
 export async function generationToSend(host: Host, vm: VmRecord): Promise<string> {
   const [self, copyId] = [await nodeNameOf(host), kvmCopyId(vm.spec.copyMark)];
   const current = async (): Promise<Generation | undefined> =>
@@ -28,11 +31,14 @@ export async function generationToSend(host: Host, vm: VmRecord): Promise<string
   return (await current())?.id ?? '';
 }
 
-/** VMs on ESXi get no entry for their replica: it would make them outdated when their files are moved. */
+/**
+ * Returns the ID of the current generation, or the nil UUID if there is none. A VM on ESXi gets no entry in
+ * the record of copies just for its replica: the entry would make the VM outdated when its files are moved.
+ */
 export const generationIn = (entry: CopyEntry | undefined): string =>
   entry?.current?.id ?? '00000000-0000-0000-0000-000000000000';
 
-/** For a VM that was on ESXi. */
+/** True if the record of copies names a copy on KVM. Ask this only about a VM that was on ESXi. */
 export async function hasLeftVmware(host: Host, uuid: string): Promise<boolean> {
   const current = (await knownCopies(host)).get(uuid)?.current;
   return current !== undefined && vmxOfCopy(current.copy.id) === undefined;

@@ -6,13 +6,16 @@ import { disksByPlace } from '../util/sharedPaths.ts';
 import { type LocalDiskFile } from './records.ts';
 
 export interface LocalDisks {
-  /** Those that a replica holds. None if the VM is on shared storage. */
+  /** The disks that a replica of the VM holds. Empty if the VM is on shared storage. */
   disks: LocalDiskFile[];
-  /** Why it can have no replica. */
+  /** Why the VM can have no replica. */
   obstacle?: ErrorInfo | undefined;
 }
 
-/** `isShared`: of a path. Pure. */
+/**
+ * Finds the disks of a VM that are files on this host's own storage. Any other disk is an obstacle.
+ * `isShared` says whether a path is on shared storage. Pure.
+ */
 export function localDisksOf(spec: VmSpec, isShared: (path: string) => boolean): LocalDisks {
   const all = disksByPlace(spec, isShared);
   const disks = all.flatMap(({ target, path }) => (path === undefined ? [] : { target, path }));
@@ -33,7 +36,7 @@ export function localDisksOf(spec: VmSpec, isShared: (path: string) => boolean):
   };
 }
 
-/** Throws unless the changes of these disks can be tracked, and a plain copy can stand in for each. */
+/** Throws unless the changes of these disks can be tracked, and a plain image can stand in for each. */
 export function mustBeReplicable(xml: string, disks: readonly LocalDiskFile[], format: string): void {
   for (const disk of disksIn(xml)) {
     const path = disks.find(({ target }) => target === disk.target)?.path;
@@ -59,5 +62,5 @@ export function mustBeReplicable(xml: string, disks: readonly LocalDiskFile[], f
   }
 }
 
-/** Takes the writes to a disk during a move. */
+/** Returns the path of the overlay that takes the writes to a disk during a move. */
 export const overlayOf = (path: string): string => `${path}.minime-move`;

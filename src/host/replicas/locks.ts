@@ -2,18 +2,28 @@ import { MinimeError } from '../../contract/errors.ts';
 import { type Host } from '../host.ts';
 import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
 
+/*
+ * Passes yield their locks to other work. That work announces itself by taking a second lock, `LOCK-next`
+ * (`goingFirst`), which the pass watches (`givingWay`).
+ */
+
 type Lock = `backup-${string}`;
 
 /** libvirt runs one job for each VM, so backups, passes, snapshots and moves take turns. */
 export const disksLock = (uuid: string): Lock => `backup-${uuid}`;
 export const replicaLock = (uuid: string): Lock => `backup-replica-${uuid}`;
 
-/** Most passes have ended by the first look. */
+/** How often a pass checks whether other work wants its lock. Most passes end before the first check. */
 const lookMs = 1500;
-/** A log that is being applied is not given up. */
+/**
+ * How long other work waits for the lock. It is long because a pass does not stop while it applies its log.
+ */
 const patienceS = 120;
 
-/** For a pass. Its signal is aborted with `occupied` as soon as other work wants the lock. */
+/**
+ * Runs a pass, or upkeep of replicas, under the lock. The signal that `work` gets is aborted with `occupied`
+ * as soon as other work wants the lock.
+ */
 export function givingWay<T>(
   host: Host,
   lock: Lock,
@@ -30,6 +40,8 @@ export function givingWay<T>(
       stop.abort(occupied);
     };
     signal.addEventListener('abort', cancel);
+    // The watch rejects when `stop` ends its sleep. If it fails otherwise, the work just keeps the lock until
+    // it is done.
     watch().catch(() => undefined);
     try {
       return await work(stop.signal);
@@ -40,7 +52,10 @@ export function givingWay<T>(
   });
 }
 
-/** Ends a pass that has the lock. Rejects with `occupied` if other work has it. */
+/**
+ * Runs `work` under the lock, and makes a pass that holds the lock end. Rejects with `occupied` if other work
+ * keeps the lock.
+ */
 export const goingFirst = <T>(
   host: Host,
   lock: Lock,

@@ -31,19 +31,29 @@ export async function momentNow({ clock, machine }: Host): Promise<Moment> {
   return { at, bootId, bootedAt };
 }
 
-/** The time of a boot is known to about a second. */
+/**
+ * The allowance for errors of clocks, which is added to a loss. The time of a boot is known to about a
+ * second, so only a larger change of it shows that the clock was set.
+ */
 const stepMs = 2000;
-/** For an age that cannot be told. More than any limit. */
+/** Stands for an age that cannot be calculated. It is more than any loss limit. */
 const unknownMs = 365 * dayMs;
 
-/** Milliseconds from `then` until `end`, which the clock showed at some time up to `now`. Pure. */
+/**
+ * Returns the milliseconds from `then` until `end`, a time that the clock showed at some point up to `now`.
+ * If the clock was set in between, `end` may be from before or after that, so the time counts until `now`,
+ * corrected by the step. If `then` lies in the future, the age is unknown. Pure.
+ */
 export function timeBetween(then: Moment, now: Moment, end = now.at): number {
   const step = then.bootId === now.bootId ? now.bootedAt - then.bootedAt : 0;
   if (Math.abs(step) > stepMs) return now.at - then.at - step + stepMs;
   return then.at > now.at + stepMs ? unknownMs : Math.max(0, Math.min(end, now.at) - then.at);
 }
 
-/** By UUID: the VM had written nothing since that pass. Only in memory, since it changes every few seconds. */
+/**
+ * Renewals, by the UUID of the VM. Each says that the VM wrote nothing from `pass` until `moment`, so its
+ * replica is as new as that moment. They change every few seconds, so they are kept only in memory (`/run`).
+ */
 const renewalsSchema = z.record(z.string(), z.object({ pass: z.string(), moment: momentSchema }));
 export type Renewals = z.infer<typeof renewalsSchema>;
 
@@ -58,19 +68,31 @@ export const writeRenewals = (host: Host, from: string, renewals: Renewals): Pro
 const latestOf = ({ uuid, pass, moment }: Held, renewals: Renewals = {}): Moment =>
   renewals[uuid]?.pass === pass ? renewals[uuid].moment : moment;
 
+/**
+ * Returns the moment up to which the replica has all writes: that of its last pass, or of a later renewal.
+ */
 export const momentOf = async (host: Host, held: Held): Promise<Moment> =>
   latestOf(held, await readRenewals(host, held.from));
 
-/** An isolated host writes on until it is fenced, and longer if no SBD has reset it. Times are in whole seconds, by the clock of any member. */
+/**
+ * Returns the latest time at which the VM's host can have written, or undefined if nothing proves that it has
+ * stopped. `since` is the time of the replica's state.
+ *
+ * An isolated host keeps writing until it is fenced, and longer if no SBD has reset it. The times in a fate
+ * are in whole seconds and come from the clock of any member, so `stepMs` is added.
+ */
 function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): number | undefined {
   const { stoppedAt } = record?.shutdown ?? {};
   const beats = heard.flatMap(({ last }) => last ?? []);
-  // A last pass follows a clean shutdown. A stop long before the pass is an earlier one.
+  // A last pass follows a clean shutdown, so the stop may be a little older than the replica. A stop long
+  // before the pass belongs to an earlier shutdown, and proves nothing.
   if (stoppedAt !== undefined)
     return stoppedAt < since - 2 * minuteMs
       ? undefined
       : Math.max(stoppedAt, since, ...beats.map(({ at, vms }) => (vms > 0 ? at : 0))) + stepMs;
   const { state, fencedAt = 0, how, doubtful } = loss;
+  // A fencing counts if an admin has confirmed it, or if neither the engine nor the verdict of the heartbeats
+  // leaves a doubt.
   const isProved =
     how === confirmedByHand || (doubtful !== true && ['stopped', 'none'].includes(witnessOf(heard).kind));
   return state === 'fenced' && isProved && fencedAt >= since
@@ -78,7 +100,10 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
     : undefined;
 }
 
-/** What all replicas of a host are judged by. Consoles ask every few seconds, so it is read once. */
+/**
+ * Reads what is needed to judge these replicas. Consoles ask every few seconds, so it is read once for all of
+ * them.
+ */
 async function groundsOf(host: Host, all: readonly Held[]): Promise<Grounds> {
   const renewals = new Map<string, Renewals>();
   for (const from of new Set(all.map((held) => held.from)))
@@ -100,7 +125,10 @@ interface Grounds {
   now: Moment;
 }
 
-/** `fate`: of its source. Without it, the loss is that of a power cut now. */
+/**
+ * Returns what a start from this replica would lose, and why a failover must not start it, if so. `fate` is
+ * what is known of the VM's host. Without it, the loss is that of a power cut now.
+ */
 export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> =>
   judged(await groundsOf(host, [held]), held, fate);
 
@@ -125,9 +153,11 @@ function judged(
     };
   const lastWrite = fate && lastWriteOf(fate, at);
   const lossS = Math.ceil(timeBetween(moment, now, lastWrite) / 1000);
-  // A clean shutdown loses nothing: the host says which replicas have got its last writes, and only those start.
+  // A clean shutdown must lose nothing. The VM's host records which replicas have its last writes, and a
+  // failover starts only those.
   const { stoppedAt, replicas } = fate?.record?.shutdown ?? {};
   if (stoppedAt !== undefined) {
+    // This is false if the stop was an earlier one, or if a later heartbeat has shown running VMs.
     const hasStayedOff = lastWrite === Math.max(stoppedAt, at) + stepMs;
     if (replicas?.[uuid] === self && hasStayedOff) return { ...of, at, lossS: 0 };
     if (replicas !== undefined || !looksLikeLastPass(held, lossS))
@@ -146,15 +176,24 @@ function judged(
   return { ...of, at, lossS, obstacle };
 }
 
-/** Release 0.4.1 does not say so, but its sender renews the replicas until its host is off. */
+/**
+ * True if the replica seems to have the last writes before a clean shutdown. A host of release 0.4.1 does not
+ * record which replicas have them, but its sender renews the replicas until the host is off.
+ */
 const looksLikeLastPass = ({ base }: Held, lossS: number): boolean =>
   base?.isAll === true && !base.isBehind && lossS <= 3 * shortestIntervalS;
 
-/** Of a VM on ESXi, in seconds. Without `fencedAt`, or if that is older than the replica, it counts until now. Pure. */
+/**
+ * Returns the seconds of writes that a VM on ESXi loses if it starts from its state at `then`. The loss
+ * counts until `fencedAt`. If that is absent or older than the replica, it counts until now. Pure.
+ */
 export const lossUntil = (then: Moment, now: Moment, fencedAt = 0): number =>
   Math.ceil((timeBetween(then, now, fencedAt >= then.at ? fencedAt : undefined) + stepMs) / 1000);
 
-/** Asks no other host. Never rejects: a survey must not fail for a broken system disk. */
+/**
+ * Judges all replicas that this host stores, without asking another host. Never rejects: a survey must not
+ * fail because the system disk is broken.
+ */
 export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
   const fateOf = async (from: string): Promise<HostFate | undefined> =>
     (await onlineMembers(host.engine)).includes(from) ? undefined : await fateSeenHere(host, from);
@@ -162,6 +201,8 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
     const all = await heldReplicas.all(host);
     if (all.length === 0) return [];
     const sources = [...new Set(all.flatMap(({ from, vmware }) => (vmware === undefined ? from : [])))];
+    // If a fate cannot be read in time, the loss counts until now. A start judges the replica again, with the
+    // fate (`vm-start/takeReplica.ts`).
     const fates = await Promise.all(
       sources.map((from) => withTimeout(fateOf(from), 2000, { clock: host.clock }).catch(() => undefined)),
     );

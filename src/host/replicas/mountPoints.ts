@@ -3,7 +3,10 @@ import { MinimeError } from '../../contract/errors.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { heldReplicas, oldDisks, replicaSources } from './records.ts';
 
-/* A folder whose disk is not mounted looks like an empty one, and whatever is written there fills the system disk. */
+/*
+ * A folder whose disk is not mounted looks like an empty one, and whatever is written there fills the system
+ * disk.
+ */
 
 /** Returns the folders at which the disks that hold these paths are mounted. The system disk has none. */
 export async function mountPointsOf(
@@ -17,8 +20,9 @@ export async function mountPointsOf(
 }
 
 /**
- * Rejects if the path lies below a mount point whose disk is missing. Mount points are those of `/etc/fstab`, and those
- * in any record of this host, since ZFS and scripts mount without it. Ask before a file is created, or taken for gone.
+ * Rejects if the path lies below a mount point whose disk is missing. Mount points are those of `/etc/fstab`,
+ * and those in any record of this host, since ZFS and scripts mount without `/etc/fstab`. Call this before
+ * creating a file, and before concluding that a file is gone.
  */
 export async function mustBeMounted(host: Host, path: string): Promise<void> {
   const { machine } = host;
@@ -29,7 +33,8 @@ export async function mustBeMounted(host: Host, path: string): Promise<void> {
     ...records.flat().flatMap(({ mountPoints = [] }) => mountPoints),
   ])) {
     if (!path.startsWith(`${point}/`)) continue;
-    // The mount point may be a link, so its mount need not have its name.
+    // The mount point may be a link, so its mount may have another name. A disk is mounted there if the
+    // folder above belongs to a different mount.
     const [own, above] = [await machine.mountAt(point), await machine.mountAt(posix.dirname(point))];
     if (own?.folder !== above?.folder) continue;
     const forGood = planned.includes(point) ? 'remove it from /etc/fstab, and ' : '';

@@ -6,7 +6,11 @@ import { type Host } from '../host.ts';
 import { isClone } from './origins.ts';
 import { replicaSettings } from './settings.ts';
 
-/** Before a replica starts without a fencing: its ESXi host `from` was removed, or answers and no longer has the VM. Resolves with the hosts of its clones. */
+/**
+ * Guards the start of a replica without a fencing. Rejects unless the VM's ESXi host `from` was removed, or
+ * answers and no longer has the VM. Also rejects if another host has the VM, or if a clone of it runs.
+ * Resolves with the hosts that have clones.
+ */
 export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Promise<string[]> {
   const [settings, entry, { copies, silentVmware }] = await Promise.all([
     replicaSettings(host),

@@ -18,19 +18,26 @@ import { isGivenUp } from './settings.ts';
 import { readSending } from './status.ts';
 import { isReplaced, logTrouble } from './unneeded.ts';
 
-/* A replica on an ESXi host: a folder with flat disks and a signed record. It gets its `.vmx` only when it is taken. */
+/*
+ * A replica on an ESXi host is a folder with flat disks and a signed record. It gets its `.vmx` only when it
+ * is taken, that is, when an order makes it the VM.
+ */
 
-/** With the plus sign, no release takes it for a leftover. */
+/** `idOf` in `ownThings.ts` accepts no plus sign, so no release mistakes this folder for a leftover. */
 export const replicaFolderName = (prefix: string, uuid: string): string => `${prefix}replica+${uuid}`;
 export const uuidOfFolder = (folder: string): string | undefined =>
   /replica\+([\da-f-]{36})$/.exec(folder)?.[1];
 
 const recordName = 'minime-replica.json';
 const mostRecordBytes = 16 * MiB;
-/** `keeper`: the Linux host that has written it, and has its log. */
+/** `keeper` names the Linux host that wrote the record. The log of the replica lies on that host. */
 const recordSchema = heldSchema.extend({ keeper: z.string() });
 
-/** A damaged one counts as none. A replica whose log another keeper was applying is no state of the VM. */
+/**
+ * Reads the record in a folder. A damaged record counts as none. A log that lies on another keeper is out of
+ * reach, so it is dropped with the base. If that keeper was applying it, the images are no state of the VM,
+ * and the replica is not ready.
+ */
 export async function readOnDatastore({ host, vmware }: Reached, folder: string): Promise<Held | undefined> {
   const bytes = await vmware
     .readFile(`${folder}/${recordName}`, mostRecordBytes)
@@ -64,7 +71,10 @@ export async function datastoresForReplicas({ host, known }: Reached): Promise<D
   return hosts.flatMap((each) => (each.name === known.name ? ownDatastores(each, hosts) : []));
 }
 
-/** The newest, if a datastore that was away has one too. */
+/**
+ * Finds the replica of a VM on this ESXi host. A datastore that was away may have a second one; the newest is
+ * returned.
+ */
 export async function findOnDatastores(
   reached: Reached,
   uuid: string,
@@ -78,7 +88,11 @@ export async function findOnDatastores(
   return found.sort((one, other) => other.held.moment.at - one.held.moment.at)[0];
 }
 
-/** After a replica was taken, however far the order has come: it gets the VM's folder, or is a replica again. The caller holds `replicaLock`. */
+/**
+ * Completes or undoes the taking of a replica, however far the order has come. If the record of copies has
+ * made it the VM, its folder gets the VM's name and it is registered. If the order still has it as `next`,
+ * nothing changes. Otherwise it is a replica again. The caller holds `replicaLock`.
+ */
 export async function settleOnDatastore(reached: Reached, folder: string, held: Held): Promise<void> {
   const entry = await readEntry(reached.host, held);
   const made = entry && headsOf(entry).find(({ id }) => id === held.taken?.mark);
@@ -90,7 +104,10 @@ export async function settleOnDatastore(reached: Reached, folder: string, held: 
     await writeOnDatastore(reached, folder, { ...held, taken: undefined });
 }
 
-/** Settles or deletes the replicas among these folders that get no passes. Never rejects. */
+/**
+ * Looks after the replicas among these folders that get no passes. It settles those that were taken, and
+ * deletes those that were given up or replaced. Never rejects.
+ */
 export async function tendReplicaFolders(reached: Reached, folders: readonly string[]): Promise<void> {
   const {
     host,
@@ -118,6 +135,7 @@ export async function tendReplicaFolders(reached: Reached, folders: readonly str
     if (uuid === undefined) continue;
     try {
       const sent = (await readSending(host)).find((each) => each.uuid === uuid);
+      // Skip a replica that gets its passes, unless the VM has a second folder on this host.
       if (sent?.peer === name && sent.error === undefined && uuids.indexOf(uuid) === uuids.lastIndexOf(uuid))
         continue;
       await host.exclusively(replicaLock(uuid), () => tend(uuid, folders[index] ?? ''), 0);

@@ -9,15 +9,25 @@ import type { Host } from '../host.ts';
 import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
 import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settings.ts';
 
-/* A copied VM keeps its UUID, and a moved one changes its path. Only a clone is registered beside the original, or while that is lost. */
+/*
+ * Decides which of several ESXi VMs with one UUID is the replicated one, its origin. A clone keeps the UUID,
+ * and a storage move changes the path, so neither identifies the VM. But only a clone is registered beside
+ * the original, or while the original's datastore is lost.
+ */
 
-/** A clone neither gets the replica of the VM with its UUID, nor overwrites it. */
+/**
+ * True if this `.vmx` is recorded as a clone. A clone neither gets the replica of the VM with its UUID, nor
+ * overwrites that replica.
+ */
 export const isClone = (
   { origins }: Pick<ReplicaSettings, 'origins'>,
   { uuid, vmx = '' }: { uuid: string; vmx: string | undefined },
 ): boolean => origins?.[uuid]?.clones.includes(vmx) === true;
 
-/** `paths`: of all registered VMs with its UUID. Pure. */
+/**
+ * Returns the present origin of one VM. `paths` has the `.vmx` of each registered VM with its UUID. While an
+ * order is in progress, or the answer is ambiguous, the origin stays as it was. Pure.
+ */
 function originOf(
   before: ReplicaOrigin | undefined,
   paths: readonly string[],
@@ -26,18 +36,19 @@ function originOf(
 ): ReplicaOrigin | undefined {
   if (entry?.order !== undefined) return before;
   const { clones = [] } = before ?? {};
-  // The record has decided, and all other copies are outdated.
+  // The record of copies has decided which copy is the VM, and all other copies are outdated.
   if (entry?.current !== undefined) {
     const vmx = vmxOfCopy(entry.current.copy.id);
     return vmx === undefined ? before : { vmx, clones: clones.filter((path) => path !== vmx) };
   }
   if (before !== undefined && (paths.includes(before.vmx) || isLost(before.vmx)))
     return { vmx: before.vmx, clones: paths.filter((path) => path !== before.vmx).slice(0, mostClones) };
+  // The VM is new or has moved. Its path is the one that is no known clone, if there is exactly one.
   const [vmx, other] = paths.filter((path) => !clones.includes(path));
   return vmx === undefined || other !== undefined ? before : { vmx, clones };
 }
 
-/** The origins as they are by now. Pure. */
+/** Returns the present origins of all replicated VMs on ESXi, by UUID. Pure. */
 export function originsIn(
   { vmware = {}, origins }: Pick<ReplicaSettings, 'vmware' | 'origins'>,
   hosts: NonNullable<VmwareSection['keeper']>['hosts'],
@@ -56,7 +67,10 @@ export function originsIn(
   );
 }
 
-/** Does nothing unless this host is the keeper, and knows the VMs of all VMware hosts. */
+/**
+ * Updates the origins in the cluster's document. Does nothing unless this host is the keeper, and knows the
+ * VMs of all VMware hosts.
+ */
 export async function noteOrigins(host: Host): Promise<void> {
   const known = await replicaSettings(host);
   if (Object.keys(known.vmware ?? {}).length === 0) return;

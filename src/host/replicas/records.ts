@@ -6,7 +6,10 @@ import { mkdir, rm, stat } from '../util/files.ts';
 import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
 
-/* What a host remembers of replicas on its system disk. Times are Unix milliseconds of its own clock. */
+/*
+ * The records of replicas that a host keeps on its system disk. Times are Unix milliseconds of that host's
+ * own clock.
+ */
 
 export const diskTargetSchema = z.string().regex(/^[a-z0-9]{1,32}$/);
 const count = z.number().int().nonnegative();
@@ -17,31 +20,33 @@ const vm = z.object({
   format: z.literal(1),
   uuid: vmUuidSchema,
   name: z.string(),
-  /** Its files lie on disks that were mounted at these folders. */
+  /** The folders at which the disks with this record's files were mounted. See `mountPoints.ts`. */
   mountPoints: z.array(z.string()).optional(),
 });
 
 /** What the next pass builds on. The receiver keeps it, so that it changes together with the data. */
 export const passBaseSchema = z.object({
+  /** The checkpoint from which the sender's changes are tracked. */
   checkpoint: z
     .string()
     .regex(/^[a-z0-9-]{1,64}$/)
     .nullable(),
+  /** The disks that the checkpoint covers, each with its image. */
   tracked: z.record(diskTargetSchema, z.string().max(4200)),
-  /** See `WriteMark`. */
+  /** Changes when the VM is started; see `WriteMark`. */
   run: z.string().max(100),
-  /** The block, counted through all disks, up to which a comparison has come. */
+  /** The block that a comparison in progress has reached, counted through all disks. */
   cursor: count.optional(),
-  /** True if the blocks beyond it may differ, so that the pass is no state of the VM. */
+  /** True if the blocks beyond `cursor` may differ from the VM's, so that the pass is no state of the VM. */
   isBehind: z.boolean(),
-  /** This is 0 while the replica has never been compared as a whole. */
+  /** When the replica was last compared as a whole, or 0 if it never was. */
   comparedAt: z.number(),
-  /** The VM was off, and had no snapshots: the replica lacked nothing. */
+  /** True if the VM was off and had no snapshots, so that the replica lacked nothing. */
   isAll: z.boolean().optional(),
 });
 export type PassBase = z.infer<typeof passBaseSchema>;
 
-/** With the time of the boot, a later step of the clock shows. */
+/** A time, with the boot in which it was read. Setting the clock shifts `bootedAt`, so that shows later. */
 export const momentSchema = z.object({ at: z.number(), bootId: z.string(), bootedAt: z.number() });
 export type Moment = z.infer<typeof momentSchema>;
 
@@ -50,39 +55,71 @@ const fileId = z.string().regex(/^[0-9a-f]{8}$/);
 const heldDisk = disk.extend({ size: count, id: fileId.optional() });
 export type HeldDisk = z.infer<typeof heldDisk>;
 
-/** The length of an image's file in bytes, and its time of modification. ESXi tells no inode. */
+/**
+ * The stamp of an image (see `proof.ts`): the length of its file in bytes, and its time of modification. ESXi
+ * reports no inode.
+ */
 const stampSchema = z.object({ size: count, at: z.number(), inode: z.number().optional() });
 export type ImageStamp = z.infer<typeof stampSchema>;
 
+/**
+ * The record of a replica, which its receiver keeps. Several of these states can hold at once.
+ *
+ * | state | meaning | what follows |
+ * |---|---|---|
+ * | not `isReady` | The images are no state of the VM. | The pass that completes the comparison makes it ready. |
+ * | `isReady` | The images are a state of the VM, and can start. | Passes write through the log. If they find untracked changes, it is not ready again. |
+ * | `log.bytes` without `log.mustApply` | The log holds the first slices of a comparison. The images still have the last state. | The pass that completes the comparison sets `log.mustApply`. |
+ * | `log.mustApply` | A pass is committed, but the images may have only a part of it. | The log is applied before the next pass writes, and before a start. |
+ * | `next` | A state with other disks, or of another generation, is being collected. | It replaces the last state when it is whole. A start deletes it. |
+ * | `doubt` | The images do not match the record, or their storage fails. It cannot start. | The doubt ends if the right images return. A pass that finds them changed makes it not ready. |
+ * | `taken` | An order is making it the VM. | It becomes the VM's disks, or a replica again. |
+ */
 export const heldSchema = vm.extend({
-  /** In the names of its files, so that no other file passes for one. */
+  /** A random part of the names of the replica's files, so that no other file is mistaken for one of them. */
   id: fileId,
+  /** The host that sends the passes. */
   from: z.string(),
+  /** The generation of the VM that the images belong to. Empty for a seed, which no pass has reached yet. */
   generation: z.string(),
   /** False while its images are no state of the VM. Writes then bypass the log. */
   isReady: z.boolean(),
   disks: z.array(heldDisk),
-  /** Passes work toward this while the VM has other disks, or another generation, than the state that can start. */
+  /**
+   * The state that passes collect while the VM has other disks, or another generation, than the state that
+   * can start.
+   */
   next: z.object({ generation: z.string(), disks: z.array(heldDisk) }).optional(),
   /** These files belong to no state, and are yet to be deleted. */
   leftovers: z.array(z.string()).optional(),
-  /** What the last pass has left of each image, by its file. Release 0.4.1 recorded none. */
+  /** The stamp that the last pass left on each image, by its file. Records of release 0.4.1 have none. */
   stamps: z.record(z.string(), stampSchema).optional(),
   /** True while the images that bypass the log may be newer than their stamps. */
   isWritten: z.boolean().optional(),
   /** Why its images cannot be trusted now, in a sentence. */
   doubt: z.string().optional(),
+  /** A random ID of the pass that made this state. A renewal counts only if it names this ID. */
   pass: z.string(),
-  /** It has all that was written before. While it is not ready: when it was last worked on. */
+  /**
+   * The replica has all that the VM wrote before this moment. While the replica is not ready, this is when it
+   * was last worked on.
+   */
   moment: momentSchema,
-  /** Signed, as on a quorum disk. */
+  /** The VM's definition, signed as on a quorum disk. */
   definition: z.string().optional(),
-  /** Where the VM is, if on ESXi. `from` is the keeper then. */
+  /** Set if the VM is on ESXi: its host and its `.vmx`. `from` then names the keeper. */
   vmware: z.object({ host: z.string(), vmx: z.string() }).optional(),
   base: passBaseSchema.optional(),
-  /** `mustApply`: these bytes of the log end in a state of the VM, and the images may have a part of them. */
+  /**
+   * `bytes` is the committed length of the log. `mustApply` is true if these bytes end in a state of the VM,
+   * and the images may already have a part of them. With 0 bytes, it says that Minime is changing the images
+   * directly, so that they need new stamps.
+   */
   log: z.object({ bytes: count, mustApply: z.boolean() }),
-  /** Set while it becomes the copy with this mark. `isPlaced`: its images have the paths of the disks. */
+  /**
+   * Set while an order makes the replica the copy with this `mark`. In a move, `isPlaced` becomes true once
+   * the images have the paths of the disks, and `resumes` says whether the VM is resumed after it arrives.
+   */
   taken: z
     .object({ mark: z.string(), isMove: z.boolean(), resumes: z.boolean().optional(), isPlaced: z.boolean() })
     .optional(),
@@ -92,6 +129,7 @@ export type Held = z.infer<typeof heldSchema>;
 export const canStart = (held: Held | undefined): boolean =>
   held?.isReady === true && held.doubt === undefined;
 
+/** Returns the disks that passes write to: those of the next state, if one is being collected. */
 export const disksInWork = ({ disks, next }: Held): HeldDisk[] => next?.disks ?? disks;
 export const generationInWork = ({ generation, next }: Held): string => next?.generation ?? generation;
 
@@ -108,11 +146,17 @@ const sourceSchema = vm.extend({
   copyId: z.string(),
   disks: z.array(disk),
   peer: z.string().optional(),
-  /** The time of modification that each disk had at a recent pass, by its path. It can only have grown since. */
+  /**
+   * The time of modification that each disk had at a recent pass, by its path. A disk whose time is earlier
+   * than this has been set back.
+   */
   writtenAt: z.record(z.string(), z.number()).optional(),
   /** Set from just before an outdated copy is undefined until its disks are set aside. */
   retiring: oldStateSchema.optional(),
-  /** Set from before its disks get overlays. `mark`: of the new copy. `definition`: as of its departure. */
+  /**
+   * Set during a move, from before the disks get overlays. `mark` is that of the new copy on the host `to`,
+   * and `definition` is the VM's at its departure.
+   */
   move: z
     .object({
       to: z.string(),
@@ -127,7 +171,10 @@ const sourceSchema = vm.extend({
 export type ReplicaSource = z.infer<typeof sourceSchema>;
 
 const oldSchema = vm.extend({
-  /** One for each failover. `isSeed`: no replica was made of it yet. */
+  /**
+   * Each failover leaves one set of disks. `isSeed` is true while a replica is yet to be made from the set,
+   * so that only differences need to be sent.
+   */
   sets: z.array(
     z.object({
       disks: z.array(disk.extend({ file: z.string() })),
@@ -135,7 +182,7 @@ const oldSchema = vm.extend({
       isSeed: z.boolean(),
       state: oldStateSchema.optional(),
       keptBecause: z.string().optional(),
-      /** Set while they become the copy with this mark. */
+      /** Set while an order makes these disks the copy with this mark. */
       takenAs: z.string().optional(),
     }),
   ),
@@ -146,7 +193,7 @@ export type OldSet = OldDisks['sets'][number];
 
 export const replicasFolder = (host: Host): string => join(host.paths.state, 'replicas');
 
-/** One file for each VM. */
+/** The records of one kind. Each VM has its own file, `UUID.KIND.json`. */
 class Records<T extends { uuid: string }> {
   readonly #kind: string;
   readonly #schema: z.ZodType<T>;
@@ -157,14 +204,19 @@ class Records<T extends { uuid: string }> {
     this.#schema = schema;
   }
 
-  /** A damaged one counts as none: nothing starts without its record. */
+  /** A damaged record counts as none. That is safe, because nothing starts without its record. */
   read(host: Host, uuid: string): Promise<T | undefined> {
     return readJsonIfExists(this.#path(host, uuid), this.#schema);
   }
 
-  /** Each write renames a file, so the time of the folder tells whether to read again. It may be as coarse as a second. */
+  /**
+   * Returns all records, from a cache if possible. Each write renames a file, so the folder's time of
+   * modification shows whether to read again. That time may be as coarse as a second, so nothing is cached
+   * until it is 2 s old.
+   */
   async all(host: Host): Promise<readonly T[]> {
     const now = host.clock.now();
+    // If `stat` fails, NaN matches no cached time, so the records are read anew.
     const { mtimeMs = Number.NaN } = (await stat(replicasFolder(host)).catch(() => undefined)) ?? {};
     const known = this.#known.get(host.paths);
     if (known?.mtimeMs === mtimeMs) return known.all;
@@ -201,5 +253,5 @@ class Records<T extends { uuid: string }> {
 export const heldReplicas = new Records('held', heldSchema);
 /** This host's own replicated VMs. Changed under `disksLock`. */
 export const replicaSources = new Records('source', sourceSchema);
-/** What failovers have left here. Changed under `replicaLock`. */
+/** The disks that this host's VMs had before a failover. Changed under `replicaLock`. */
 export const oldDisks = new Records('old', oldSchema);

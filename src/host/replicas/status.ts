@@ -23,7 +23,10 @@ import { judgeReplicas, replicasRunPath } from './loss.ts';
 import { oldDisks, replicasFolder } from './records.ts';
 import { replicaSettings } from './settings.ts';
 
-/** `at`: the replica has all that was written before. `failures` counts the passes that have failed in a row. */
+/**
+ * The sender's status of each VM. The replica has all that the VM wrote before `at`. `failures` counts the
+ * passes that have failed in a row.
+ */
 const statusSchema = z.array(
   sentReplicaSchema
     .omit({ lossS: true })
@@ -39,7 +42,10 @@ export const earlierReplicaIsKept: ErrorInfo = {
 export const sendingFile = (host: Host): StatusFile<SendingStatus[]> =>
   new StatusFile(host, 'replicas/sending.json');
 
-/** They age also if the sender hangs. */
+/**
+ * Reads the sender's status of each VM that is still replicated. The loss is calculated here, from `at`, so
+ * that it keeps growing if the sender hangs.
+ */
 export async function readSending(host: Host): Promise<(SentReplica & SendingStatus)[]> {
   const all = (await readJsonIfExists(replicasRunPath(host, 'sending.json'), statusSchema)) ?? [];
   const settings = await replicaSettings(host);
@@ -62,7 +68,8 @@ export const readUntidy = async (host: Host): Promise<Untidy[]> =>
 
 export async function readReplicasSection(host: Host): Promise<ReplicasSection> {
   const self = await nodeNameOf(host);
-  // Consoles ask every few seconds, also where nothing was ever replicated.
+  // Consoles ask every few seconds, also where nothing was ever replicated, so an empty folder is a shortcut.
+  // If the folder cannot be listed, only the shortcut is lost.
   if ((await namesIn(replicasFolder(host)).catch(() => undefined))?.length === 0)
     return { host: self, settings: noReplicas, sent: [], held: [], onEsxi: {}, old: [] };
   return {
@@ -89,7 +96,10 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
   };
 }
 
-/** Why a failover would not start the VM by itself. The texts have no figure that changes. Pure. */
+/**
+ * Returns why a failover would not start the VM by itself, or why its replica cannot be renewed. The texts
+ * contain no figure that changes. Pure.
+ */
 export function replicaTrouble(
   { mostLossS }: ReplicaWish,
   { peer, lossS, copying, error, isRenewed, uncheckedS, diskFault }: Partial<SentReplica> = {},
@@ -149,7 +159,10 @@ export function replicaTrouble(
   };
 }
 
-/** Before a replica is given up. `sent`: by the VM's host `source`. */
+/**
+ * Throws if the VM's own disks are faulty, since its replica may then be all that is left. Call this before a
+ * replica is given up. `sent` is what the VM's host, `source`, reports.
+ */
 export function mustHaveOwnDisks(
   { uuid, name }: NamedVm,
   source: string,
@@ -170,13 +183,16 @@ export function mustHaveOwnDisks(
 /** The usual time until a fencing is confirmed, which counts as lost too. */
 const fencingS = 30;
 
-/** Has the sender bring a VM's replica to this host, for the next minute, or with `undefined` no longer. */
+/**
+ * Asks the sender to bring a VM's replica to the host `peer`. The wish lasts a minute, and `undefined`
+ * withdraws it.
+ */
 export const wishReplicaOn = (host: Host, uuid: string, peer: string | undefined): Promise<void> =>
   peer === undefined
     ? rm(replicasRunPath(host, `${uuid}.toward`), { force: true })
     : writeUntilReboot(replicasRunPath(host, `${uuid}.toward`), `${host.clock.now()} ${peer}`);
 
-/** By UUID. */
+/** Returns the peers that `wishReplicaOn` has asked for within the last minute, by the UUID of the VM. */
 export async function wishedPeers(host: Host): Promise<Map<string, string | undefined>> {
   const peers = new Map<string, string | undefined>();
   for (const name of (await namesIn(replicasRunPath(host, ''))).filter((each) => each.endsWith('.toward'))) {
@@ -186,10 +202,13 @@ export async function wishedPeers(host: Host): Promise<Map<string, string | unde
   return peers;
 }
 
-/** Changes when the protection of a replicated VM does. It is in the folder that consoles follow. */
+/** This file changes when the protection of a replicated VM does. It is in the folder that consoles watch. */
 export const replicaTroublesName = 'replica-troubles.json';
 
-/** By UUID, for all replicated VMs. It holds for those of this host. */
+/**
+ * Returns the peer and the trouble of each replicated VM on KVM, by UUID. Only the entries for this host's
+ * own VMs are meaningful, because they come from this host's sender.
+ */
 export async function replicaTroubles(
   host: Host,
 ): Promise<Map<string, { peer: string | undefined; trouble: Finding | undefined }>> {
@@ -203,7 +222,10 @@ export async function replicaTroubles(
   );
 }
 
-/** Empty unless this host is the keeper. Also those that their host calls invalid, as after the loss of a datastore. */
+/**
+ * Lists the replicated VMs on ESXi. Empty unless this host is the keeper. The list includes VMs that their
+ * host calls invalid, as after the loss of a datastore.
+ */
 export async function replicatedOnEsxi(
   host: Host,
 ): Promise<

@@ -6,11 +6,17 @@ import { type Host } from '../host.ts';
 import { momentOf } from './loss.ts';
 import { type Held } from './records.ts';
 
-/** A replica that gets passes is never that old. */
+/**
+ * A replica that is younger than this counts as in use, so no other host is asked whether it was replaced.
+ */
 export const unusedMs = 10 * minuteMs;
 const keptMs = 7 * dayMs;
 
-/** True if the VM has a newer replica than this one on `holder`. A seed waits a week for the VM to come home, and so does the replica of one that has left ESXi. */
+/**
+ * True if the VM has a newer replica on another host than `holder`, which stores this one. A seed (its
+ * generation is empty) is kept for a week, in case the VM comes home. The replica of a VM that has left ESXi
+ * is kept for a week too, and then counts as replaced even without a newer one.
+ */
 export async function isReplaced(host: Host, held: Held, holder: string): Promise<boolean> {
   const ageMs = host.clock.now() - (await momentOf(host, held)).at;
   if (ageMs < (held.generation === '' ? keptMs : unusedMs)) return false;
@@ -36,6 +42,7 @@ export async function isReplaced(host: Host, held: Held, holder: string): Promis
     );
 }
 
+/** Returns a handler that logs a failure of tidying up, unless the work was only busy or cancelled. */
 export const logTrouble =
   (host: Host) =>
   (error: unknown): void => {
