@@ -2,7 +2,7 @@ import type { Range } from '../../images/blocks.ts';
 import { rangesWhere } from '../../images/blocks.ts';
 import { windowBlocks } from './replicaCalls.ts';
 
-/** Blocks of one disk, at a byte each for the windows that have any. */
+/** A set of blocks of one disk. It takes one byte per block, but only in windows that contain a member. */
 export class BlockSet {
   readonly #windows = new Map<number, Uint8Array>();
 
@@ -19,7 +19,7 @@ export class BlockSet {
     return this.#windows.get(Math.floor(block / windowBlocks))?.[block % windowBlocks] === 1;
   }
 
-  /** Counted from `first`. */
+  /** Returns the members among the `count` blocks at `first`, as ranges that are counted from `first`. */
   within(first: number, count: number): Range[] {
     return rangesWhere(count, (index) => this.has(first + index));
   }

@@ -35,13 +35,16 @@ export async function removeOldLogs({ host, images }: ReplicaStorage): Promise<v
   }
 }
 
-/** Replicas on an ESXi host. Their logs are on the keeper. */
+/** The store for replicas on an ESXi host. Their logs lie on the keeper's own host. */
 export class DatastoreStore implements ReplicaStore {
   readonly host: Host;
   readonly #reached: Reached;
   readonly #images: Images;
-  /** By UUID. */
+  /**
+   * The folder that `read` has found or chosen for each VM, by UUID. `isNew` is true until it has a record.
+   */
   readonly #folders = new Map<string, { path: string; isNew: boolean }>();
+  /** The last measurement of the datastores, and the bytes that this store has written since. */
   #measured: { at: number; state: Promise<VmwareState>; written: number } | undefined;
 
   constructor(reached: Reached, images: Images) {
@@ -69,7 +72,7 @@ export class DatastoreStore implements ReplicaStore {
   async write(held: Held): Promise<Held> {
     const path = this.folderOf(held);
     if (this.#folders.get(held.uuid)?.isNew === true) {
-      // It may hold disks whose record is damaged.
+      // The folder may exist already, with disks whose record is damaged.
       await this.delete(held);
       await this.#reached.vmware.makeFolder(path);
       this.#folders.set(held.uuid, { path, isNew: false });
@@ -103,7 +106,9 @@ export class DatastoreStore implements ReplicaStore {
     return isThere ? await vmware.diskStamp(file) : undefined;
   }
 
-  /** The time that ESXi has given the file serves, since closing it has synced that. */
+  /**
+   * The time that ESXi has given the file serves as the stamp, since closing the file has synced that time.
+   */
   stamp(_file: string, found: ImageStamp): Promise<ImageStamp> {
     return Promise.resolve(found);
   }
@@ -131,7 +136,9 @@ export class DatastoreStore implements ReplicaStore {
     });
   }
 
-  /** Leaves twice the reserve: below that, the VMs there get no snapshots for their own backups. */
+  /**
+   * Leaves twice the reserve free: with less, the VMs on the datastore get no snapshots for their backups.
+   */
   async room(uuid: string): Promise<number> {
     const { host, known } = this.#reached;
     if ((await roomBeside(host, [{ path: logsFolder }])) < 0)
@@ -141,7 +148,7 @@ export class DatastoreStore implements ReplicaStore {
         remedy: `Make room in ${hostPaths.state} there.`,
       });
     const at = host.clock.elapsed();
-    // A new login has the datastores measured.
+    // A new login makes ESXi measure its datastores again.
     if (this.#measured === undefined || at - this.#measured.at > minuteMs)
       this.#measured = { at, written: 0, state: withHost(host, known, ({ vmware }) => vmware.state()) };
     const { state, written } = this.#measured;
@@ -149,7 +156,7 @@ export class DatastoreStore implements ReplicaStore {
     return datastore === undefined ? -1 : datastore.free - written - 2 * reserveOf(datastore);
   }
 
-  /** It gets a new folder. */
+  /** No path can be taken: on ESXi, a replica gets a new folder when it starts. */
   mustBeFree(): Promise<void> {
     return Promise.resolve();
   }

@@ -7,8 +7,9 @@ import { emptyLog } from './replicaFiles.ts';
 import { type ReplicaStore } from './store.ts';
 
 /**
- * Gives a replica an image of the right size for each of these disks. One that can start keeps that state, with all its
- * images, until a pass commits the next one. It keeps its `base` only if nothing has changed.
+ * Gives a replica an image of the right size for each of these disks. A replica that can start keeps that
+ * state, with all its images, until a pass commits the next state. The replica keeps its `base` only if
+ * neither the disks nor the generation have changed.
  */
 export async function fitReplica(
   store: ReplicaStore,
@@ -20,6 +21,7 @@ export async function fitReplica(
   const images = [...disksInWork(before), ...(before.next === undefined ? [] : before.disks)];
   const fitting: { disk: HeldDisk; image: HeldDisk | undefined }[] = [];
   for (const disk of wanted.disks) {
+    // An image is reused if it has the right file name and is not too large. One that is too small is grown.
     const image = images.find(
       (each) => each.size > 0 && each.size <= disk.size && fileOf(each) === fileOf({ ...disk, id: each.id }),
     );
@@ -41,7 +43,8 @@ export async function fitReplica(
   const disks = fitting.map(({ disk }) => disk);
   const added = fitting.flatMap(({ disk, image }) => (image === undefined ? disk : []));
   const kept = fitting.flatMap(({ image }) => image ?? []);
-  // Until they are whole, the new images count as leftovers, so that none is ever left without a record.
+  // Until they are made, the new images count as leftovers, so that no file is ever left without a record.
+  // `mustApply` with an empty log has the images stamped anew if this is cut off.
   const cleared = await store.write({
     ...withOnlyImages(store, before, kept, added),
     log: { bytes: 0, mustApply: true },
@@ -80,7 +83,10 @@ function withOnlyImages(store: ReplicaStore, held: Held, kept: HeldDisk[], added
   };
 }
 
-/** Before a start: brings the images to the state that can start, and deletes what was collected for the next one. */
+/**
+ * Prepares a start: brings the images to the state that can start, and deletes what was collected for the
+ * next state.
+ */
 export async function withOnlyItsState(store: ReplicaStore, found: Held): Promise<Held> {
   const held = await withLogApplied(store, found);
   if (held.next === undefined) return held;

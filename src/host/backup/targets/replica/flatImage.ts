@@ -10,15 +10,16 @@ const zoneBytes = 256 * MiB;
 const mapOf = (file: string): string => `${file}.used`;
 
 /**
- * A flat disk on ESXi, which does not tell its holes: a first copy would read them all. So a file beside it has a character
- * for each zone, which is 0 until just before the first write to it.
+ * A flat disk on ESXi. ESXi does not report its holes, so the first comparison would have to read them all.
+ * To avoid that, a map in a file beside the disk has one character for each zone, which is 0 until just
+ * before the first write to that zone.
  */
 export class FlatImage implements Image {
   readonly size: number;
   readonly #vmware: VmwareHost;
   readonly #file: string;
   readonly #beforeWrite: (bytes: number) => Promise<void>;
-  /** As it was opened, and as it is now. */
+  /** The map of zones as it was when the image was opened, and as it is now. */
   readonly #map: { first: string; now: string };
   readonly #written = new BlockSet();
   readonly #inTurn = oneAtATime();
@@ -48,6 +49,7 @@ export class FlatImage implements Image {
     file: string,
     beforeWrite: (bytes: number) => Promise<void>,
   ): Promise<FlatImage> {
+    // A missing map only costs time: every zone then counts as written, and is read.
     const map = await vmware
       .readFile(mapOf(file), MiB)
       .catch((error: unknown) =>
@@ -85,7 +87,7 @@ export class FlatImage implements Image {
     await (await this.#open()).write(offset, data);
   }
 
-  /** Only closing syncs it. */
+  /** Only closing the disk syncs it. The next read or write opens it again. */
   flush(): Promise<void> {
     return this.close();
   }
@@ -109,6 +111,7 @@ export class FlatImage implements Image {
   }
 }
 
+/** Returns the numbers of the parts, of `bytes` each, that a range of bytes touches. */
 function partsOf(offset: number, length: number, bytes: number): number[] {
   const first = Math.floor(offset / bytes);
   return Array.from({ length: Math.ceil((offset + length) / bytes) - first }, (_, index) => first + index);

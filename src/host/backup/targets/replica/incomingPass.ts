@@ -11,10 +11,13 @@ import { type ReplicaParams } from './replicaCalls.ts';
 import { newReplica } from './replicaFiles.ts';
 import { type ReplicaStore } from './store.ts';
 
-/** A sender ends a pass that stalls for two minutes. */
+/**
+ * The receiver ends a pass whose sender has been silent for this long. The sender itself ends a pass that
+ * stalls for two minutes.
+ */
 const silenceMs = 150_000;
 
-/** One pass at its receiver, while that holds the lock of the replica. */
+/** The receiver's side of one pass. The receiver holds the lock of the replica throughout. */
 export class IncomingPass {
   readonly #store: ReplicaStore;
   readonly #of: Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>;
@@ -30,13 +33,14 @@ export class IncomingPass {
     this.#heardAt = store.host.clock.elapsed();
   }
 
-  /** Resolves once it has ended, and its files are closed. */
+  /** Resolves once the pass has ended, and its files are closed. */
   async last(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#store.host;
     void aborted(signal).then(() => this.end(signal.reason));
     while (!this.#over.signal.aborted && clock.elapsed() - this.#heardAt < silenceMs)
       await pause(clock, silenceMs, { signal: this.#over.signal });
     this.end();
+    // A step that fails rejects to its own caller. Here we only wait until no step uses the files.
     await Promise.allSettled(this.#steps);
     await this.#open?.replica
       .giveUp()
@@ -52,6 +56,10 @@ export class IncomingPass {
     this.#over.abort(reason);
   }
 
+  /**
+   * Fits the replica to the VM's disks, and opens it. Paths come only from the signed definition; the sender
+   * adds the sizes.
+   */
   open({ definition: sent, disks: sizes }: ReplicaParams<'open'>): Promise<{ keepsBase: boolean }> {
     return this.#step(true, async () => {
       const { host } = this.#store;
@@ -83,6 +91,8 @@ export class IncomingPass {
           generation,
         },
       );
+      // If an image is damaged, discard the next state, or else the whole replica, so that the next pass
+      // makes new images.
       const replica = await OpenReplica.open(this.#store, held).catch(async (error: unknown) => {
         if (
           /^(The image .* is damaged|QEMU cannot open)/.test(toErrorInfo(error).message) &&
@@ -91,7 +101,7 @@ export class IncomingPass {
           await (held.next === undefined ? this.#store.delete(held) : withOnlyItsState(this.#store, held));
         throw error;
       });
-      // The log lies beside the first disk.
+      // The log lies beside the first disk, so the disks must keep the sequence that they have in the record.
       const inOrder = disksInWork(held).flatMap(({ target, id }) =>
         disks.filter((disk) => disk.target === target).map((disk) => ({ ...disk, id })),
       );
@@ -111,7 +121,8 @@ export class IncomingPass {
     return this.#step(true, async () => {
       if (this.#open === undefined) throw noPass();
       const { replica, next } = this.#open;
-      // It is still what it was, and the log waits for the rest of the comparison.
+      // The comparison is not finished. The replica keeps its last state, which can start, and the log waits
+      // for the rest.
       if (base.isBehind && replica.held.isReady && !isMixed)
         await replica.commit({ ...replica.held, base }, false);
       else {
@@ -132,7 +143,10 @@ export class IncomingPass {
     });
   }
 
-  /** After a step that has failed, there is no commit. `isAlone`: no other may overlap it. */
+  /**
+   * Runs one call of the sender. A step that fails ends the pass, so no commit can follow it. If `isAlone` is
+   * true, no other step may overlap this one.
+   */
   async #step<T>(isAlone: boolean, work: () => Promise<T>): Promise<T> {
     if (this.#steps.size > (isAlone || this.#isAlone ? 0 : mostSteps)) this.end(garbled());
     this.#over.signal.throwIfAborted();
@@ -151,7 +165,7 @@ export class IncomingPass {
   }
 }
 
-/** Each may take the memory of a job. */
+/** Limits the steps that run at a time, because each may take the memory of a job. */
 const mostSteps = 16;
 
 export const noPass = (): MinimeError =>

@@ -10,7 +10,10 @@ import type { ReplicaStorage } from './replicaFiles.ts';
 
 /* How a Linux host ties the record of a replica to its images. See `proof.ts`. */
 
-/** It has no time of the last change of the inode, which a new owner, label or name sets without touching the data. */
+/**
+ * A stamp leaves out the inode's time of change (ctime), because a new owner, label or name sets that without
+ * touching the data.
+ */
 const stampIn = ({ size, mtimeMs, ino }: FileStat): ImageStamp => ({
   size,
   at: Math.round(mtimeMs),
@@ -35,7 +38,10 @@ export async function readStamp(
   return found?.isFile() === true ? stampIn(found) : undefined;
 }
 
-/** The kernel's own time of a file moves only every few milliseconds, so the stamp lies just before any later write. */
+/**
+ * The kernel's clock for file times moves only every few milliseconds. A stamp is dated back by this much, so
+ * that any later write gives the file a later time.
+ */
 const tickMs = 20;
 
 export async function writeStamp({ host, images }: ReplicaStorage, file: string): Promise<ImageStamp> {

@@ -23,11 +23,11 @@ interface OpenDisk {
   image: Image;
   /** True if its writes go through the log. */
   isGuarded: boolean;
-  /** The image does not show what these hold after the log. */
+  /** The blocks that the log changes. The image does not show their new content yet. */
   logged: BlockSet;
 }
 
-/** Guests do not know it, and so cannot make two pieces look alike. */
+/** The seed of the fingerprints. Guests do not know it, and so cannot make two pieces look alike. */
 const seed = randomBytes(seedBytes);
 
 /** The images and the log of a replica. The caller holds its lock. */
@@ -40,6 +40,7 @@ export class OpenReplica {
   readonly #opened = new Map<string, ImageStamp | undefined>();
   /** Bytes that may be written before the free room is looked at again. */
   #allowed = 0;
+  /** The length of the log that a commit may have recorded. Closing drops whatever follows. */
   #keptBytes: number;
 
   private constructor(store: ReplicaStore, held: Held, log: ReplicaLog) {
@@ -49,7 +50,10 @@ export class OpenReplica {
     this.#keptBytes = log.bytes;
   }
 
-  /** If the applying of its log was cut off, this finishes that, and the replica then takes no more jobs. */
+  /**
+   * Opens the images and the log. If a committed log was not fully applied, this finishes applying it. The
+   * images are then closed again, so the returned replica takes no jobs.
+   */
   static async open(store: ReplicaStore, held: Held): Promise<OpenReplica> {
     const replica = new OpenReplica(store, held, await ReplicaLog.open(store.logOf(held), held.log.bytes));
     try {
@@ -83,6 +87,7 @@ export class OpenReplica {
     }
   }
 
+  /** Returns the blocks of the window at `first` that may hold data, in the image or in the log. */
   async data(target: string, first: number): Promise<Range[]> {
     const {
       image: { size, allocation: extents },
@@ -96,7 +101,10 @@ export class OpenReplica {
     ]);
   }
 
-  /** From the data itself: no list of hashes can fall out of step with it. */
+  /**
+   * Returns the hashes of these blocks. They are calculated from the data each time, because a stored list of
+   * hashes could fall out of step with the image.
+   */
   async known({ target, blocks, withPrints, areZeros }: ReplicaParams<'known'>): Promise<Known> {
     const { image, logged } = this.#disk(target, blocks);
     // An image that cannot clear would fill its own holes with written zeros, so that one is compared.
@@ -109,30 +117,34 @@ export class OpenReplica {
         hashes: Buffer.alloc(blocks.length * hashBytes),
         cache,
       });
-      // No data has this hash, so the block comes whole.
+      // The image is out of date for a block in the log. No data has this hash, so the block is sent whole.
       for (const [index, block] of blocks.entries())
         if (logged.has(block)) hashes.fill(0xff, index * hashBytes, (index + 1) * hashBytes);
       return { hashes, cache: cache && { seed, entries } };
     });
   }
 
+  /** Stores one job: in the log if its image belongs to the state that can start, otherwise in the image. */
   async take(job: LoggedJob): Promise<void> {
     const { image, logged, isGuarded: isLogged } = this.#disk(job.target, job.blocks);
     this.#allowed -= job.marks.filter((mark) => mark !== marks.cleared).length * blockBytes;
     if (this.#allowed < 0) {
-      // The log needs its size once more to be applied.
+      // Applying the log may take as much room again as the log has.
       if ((await this.#store.room(this.held.uuid, disksInWork(this.held))) < this.#log.bytes)
         throw (this.held.isReady ? noRoomForBoth : noRoomForReplica)(await this.#store.name());
       this.#allowed = 128 * MiB;
     }
     if (!isLogged) return await this.#write(job);
-    // What cannot be applied must not be committed.
+    // Decode the job as a test: a job that cannot be applied must not be committed.
     await threads.withBuffer(lengthOf(job.blocks, image.size), async (data) => decodeJob(job, data));
     logged.add(job.blocks);
     await this.#log.append(job);
   }
 
-  /** The new record is the commit: before it, the log ends where it did. */
+  /**
+   * Commits a pass by writing the record `next`. Until that is written, the log counts only up to its old
+   * length. `isWhole` is false if the log waits for further slices of a comparison; it is then not applied.
+   */
   async commit(next: Held, isWhole: boolean): Promise<void> {
     const { bytes } = this.#log;
     const unguarded = [...this.#disks.values()].filter((disk) => !disk.isGuarded);
@@ -141,13 +153,13 @@ export class OpenReplica {
     const mustApply = isWhole && bytes > 0;
     const record = { ...next, log: { bytes, mustApply } };
     const toWrite = mustApply ? record : await this.#closeAndStamp(record);
-    // A write that fails may have taken effect.
+    // A write of the record that fails may still have taken effect, so the log must be kept from here on.
     this.#keptBytes = bytes;
     this.held = await this.#store.write(toWrite);
     if (mustApply) await this.#apply();
   }
 
-  /** Ends a pass without a commit. Its images get stamps again, so that any later write by others shows. */
+  /** Ends a pass without a commit. The images get stamps again, so that any later write by others shows. */
   async giveUp(): Promise<void> {
     if (this.#disks.size === 0 || !isSameJson(this.held, await this.#store.read(this.held.uuid))) return;
     if (this.held.log.mustApply) return;
@@ -166,12 +178,13 @@ export class OpenReplica {
     await allSucceed(open.map(({ image }) => image.close()));
   }
 
-  /** QEMU may write to an image as it closes it. */
+  /** Closes the images before it stamps them, because QEMU may write to an image as it closes it. */
   async #closeAndStamp(held: Held): Promise<Held> {
     await this.#closeImages();
     return await stamped(this.#store, held, this.#opened);
   }
 
+  /** Rejects if an image was replaced since it was opened, or if a guarded image was written to. */
   async #mustBeAsOpened(): Promise<void> {
     for (const [file, opened] of this.#opened) {
       const found = await this.#store.stampOf(file);
@@ -189,6 +202,10 @@ export class OpenReplica {
     this.#keptBytes = 0;
   }
 
+  /**
+   * Calls `work` for each job in the log. A damaged log is dropped, with the base. If it was being applied
+   * (`all`), the images may have a part of it, so the replica is no longer ready.
+   */
   async #eachLogged(what: 'heads' | 'all', work: (job: LoggedJob) => Promise<void>): Promise<void> {
     try {
       for await (const job of this.#log.read(what)) await work(job);
@@ -223,6 +240,7 @@ export class OpenReplica {
     await allSucceed([...this.#disks.values()].map(({ image }) => image.flush()));
   }
 
+  /** Returns an open disk. Throws unless it exists, and the blocks ascend and lie within it. */
   #disk(target: string, blocks: readonly number[]): OpenDisk {
     const disk = this.#disks.get(target);
     if (
@@ -241,9 +259,10 @@ const changedMeanwhile = (what: string): MinimeError =>
     remedy: 'Check the storage of the host that keeps the replica. It is compared anew.',
   });
 
-/** Brings the images to the last committed state, and deletes those that it no longer has. */
+/** Brings the images to the last committed state, and deletes the files that this state no longer has. */
 export async function withLogApplied(store: ReplicaStore, found: Held): Promise<Held> {
   let held = found;
+  // Minime has changed the images directly, as `fitReplica` does. They only need new stamps.
   if (held.log.mustApply && held.log.bytes === 0)
     held = await store.write(await stamped(store, { ...held, log: emptyLog }));
   if (held.log.mustApply) {

@@ -6,15 +6,17 @@ import { emptyLog } from './replicaFiles.ts';
 import type { ReplicaStore } from './store.ts';
 
 /*
- * The record of a replica may lie on another disk than its images, so it proves nothing by itself. Each pass leaves a
- * stamp on the images that it has written: their time of modification. That travels with the data through snapshots,
- * mounts and faithful copies, and any other write destroys it.
+ * The record of a replica may lie on another disk than its images, so it proves nothing by itself. Each pass
+ * leaves a stamp on the images that it has written: their time of modification. The stamp travels with the
+ * data through snapshots, mounts and faithful copies of the file, and any other write destroys it.
  */
 
 export const isSameStamp = (one: ImageStamp | undefined, other: ImageStamp | undefined): boolean =>
   one !== undefined && one.at === other?.at && one.size === other.size;
 
-/** A write that was cut off has left a later time, but on the same file. */
+/**
+ * True if `found` can result from a write that was cut off: the same file, with a time that is no earlier.
+ */
 const isContinued = (recorded: ImageStamp | undefined, found: ImageStamp): boolean =>
   recorded !== undefined && found.at >= recorded.at && found.inode === recorded.inode;
 
@@ -22,7 +24,10 @@ const isContinued = (recorded: ImageStamp | undefined, found: ImageStamp): boole
 export const isGuarded = (store: ReplicaStore, held: Held, file: string): boolean =>
   held.isReady && held.disks.some((disk) => store.fileOf(held, disk) === file);
 
-/** Says in a sentence which image is not what the record describes. Rejects if its storage is missing or broken. */
+/**
+ * Says in a sentence which image is not what the record describes. Rejects if the storage of an image is
+ * missing or broken.
+ */
 async function firstDifference(
   store: ReplicaStore,
   held: Held,
@@ -33,6 +38,7 @@ async function firstDifference(
     const [recorded, found] = [held.stamps?.[file], await store.stampOf(file)];
     if (found === undefined) return `${file} is gone.`;
     if (held.stamps === undefined || isSameStamp(recorded, found)) continue;
+    // A later time is acceptable only if the record says that Minime itself was writing to this image.
     const wasCutOff = held.log.mustApply || (held.isWritten === true && !isGuarded(store, held, file));
     if (!(wasCutOff && isContinued(recorded, found)))
       return `${file} was replaced, set back or written to since the last update.`;
@@ -48,13 +54,18 @@ export const doubtAbout = (store: ReplicaStore, held: Held): Promise<string | un
     return message;
   });
 
-/** Brings the doubt in the record up to date. It ends if the right images return. The caller holds the replica's lock. */
+/**
+ * Brings the doubt in the record up to date. A doubt ends if the right images return. The caller holds the
+ * replica's lock.
+ */
 export async function withDoubtRecorded(store: ReplicaStore, held: Held): Promise<Held> {
   const doubt = await doubtAbout(store, held);
   return doubt === held.doubt ? held : await store.write({ ...held, doubt });
 }
 
-/** Each start asks this, with the replica's lock. */
+/**
+ * Rejects unless the images are what the record describes. Each start calls this, under the replica's lock.
+ */
 export async function mustBeProved(store: ReplicaStore, found: Held): Promise<Held> {
   const held = await withDoubtRecorded(store, found);
   if (held.doubt === undefined) return held;
@@ -68,8 +79,9 @@ export async function mustBeProved(store: ReplicaStore, found: Held): Promise<He
 }
 
 /**
- * Each pass begins with this. Images that differ from the record are compared anew. `fault` is set if their storage
- * is missing or broken: the replica is then left as it is, since it may return.
+ * Checks the images against the record, at the beginning of each pass. Images that differ are compared anew.
+ * `fault` is set if their storage is missing or broken: the replica is then left as it is, since the storage
+ * may return.
  */
 export async function provedForPass(
   store: ReplicaStore,
@@ -90,7 +102,7 @@ export async function provedForPass(
   const next: Held = { ...held, doubt: undefined };
   if (isChanged)
     Object.assign(next, { isReady: held.isReady && inState === undefined, base: undefined, log: emptyLog });
-  // Release 0.4.1 left no stamps. Its replica stays in use while all of it is compared once.
+  // A record of release 0.4.1 has no stamps. Its replica stays in use while all of it is compared once.
   else if (held.stamps === undefined) next.base &&= { ...next.base, cursor: 0, comparedAt: 0 };
   const written = await store.write(await stamped(store, { ...next, stamps: held.stamps ?? {} }));
   if (held.isReady && inState !== undefined) await reportDifference(store, held, inState);
@@ -115,8 +127,9 @@ async function reportDifference(store: ReplicaStore, { name }: Held, difference:
 }
 
 /**
- * Stamps the images that were written, once they are closed, and returns the record to store. `opened` has what was
- * found when they were opened: a file that has taken the place of one of them since gets no stamp.
+ * Stamps the images that were written, and returns the record to store. The images must be closed. `opened`
+ * has the stamps that were found when they were opened: a file that has since taken the place of an image
+ * gets no stamp.
  */
 export async function stamped(
   store: ReplicaStore,

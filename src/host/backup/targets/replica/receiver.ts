@@ -27,15 +27,22 @@ import { type ReplicaParams, type ReplicaPeer, replicaCalls } from './replicaCal
 import { type ReplicaStorage } from './replicaFiles.ts';
 import { localStore, type ReplicaStore } from './store.ts';
 
-/** Keeps the replicas of one other host. `from`: its name, which its SSH key has proved. */
+/**
+ * Answers the calls of one sender, and stores its replicas. `from` is the name of the sender's host, which
+ * its SSH key has proved.
+ */
 export class ReplicaReceiver {
   readonly #store: ReplicaStore;
   readonly #from: string;
   readonly #passes = new Map<string, { pass: IncomingPass; ended: Promise<void> }>();
   readonly #gone = new AbortController();
 
+  /** This host's time at the last `look`. */
   #looked: Moment | undefined;
-  /** The passes whose replicas could get the paths of their disks. That is looked at once a minute. */
+  /**
+   * The IDs of the passes whose replicas were found able to get the paths of their disks. The set is emptied
+   * once a minute, so that the paths are checked again.
+   */
   #found = { since: 0, passes: new Set<string>() };
 
   readonly handlers: Handlers<typeof replicaCalls> = {
@@ -111,6 +118,9 @@ export class ReplicaReceiver {
       });
     const moment = await momentNow(host);
     const pass = new IncomingPass(this.#store, { uuid, generation, moment, from: this.#from });
+    // The lock outlasts this call: the promise resolves once the pass has begun, and `ended` once the lock is
+    // free again. An error in closing the files comes too late to reject, and is dropped. The next pass
+    // checks the stamps of the images, and cuts the log to its committed length.
     const { held, fault } = await new Promise<{ held?: Held; fault?: ErrorInfo }>((resolve, reject) => {
       const ended = givingWay(
         host,
@@ -137,6 +147,10 @@ export class ReplicaReceiver {
     };
   }
 
+  /**
+   * Rejects unless the record of copies names this generation and the sender's copy, without a rival. If this
+   * host's own entry disagrees, it may be out of date, so a majority is asked.
+   */
   async #mustBeSource(uuid: string, generation: string): Promise<void> {
     const { host } = this.#store;
     // Any Linux host may be the keeper of a VM on ESXi.
@@ -161,6 +175,9 @@ export class ReplicaReceiver {
     });
   }
 
+  /**
+   * Records that these replicas were still up to date at the last `look`, and returns those that were not.
+   */
   async #renew(vms: ReplicaParams<'unchanged'>['vms']): Promise<{ lacking: string[] }> {
     const { host } = this.#store;
     if (host.clock.elapsed() - this.#found.since > minuteMs)
@@ -179,6 +196,7 @@ export class ReplicaReceiver {
     return { lacking };
   }
 
+  /** True if the replica is of this pass and this sender, and could start now. */
   async #hasPass(uuid: string, pass: string, all: readonly Held[] | undefined): Promise<boolean> {
     const store = this.#store;
     const held = all?.find((each) => each.uuid === uuid) ?? (await store.read(uuid));
@@ -204,7 +222,7 @@ export class ReplicaReceiver {
   }
 }
 
-/** Until the input ends. */
+/** Answers the calls of the sender on the host `from`, until the input ends. */
 export function serveReplicas(
   storage: ReplicaStorage,
   from: string,
@@ -214,14 +232,14 @@ export function serveReplicas(
   return serveCalls(replicaCalls, receiver.handlers, streams, () => receiver.close());
 }
 
-/** A receiver in the sender's own process. */
+/** Runs a receiver in the sender's own process, as the keeper does for the replicas of VMs on ESXi. */
 export function receiverHere(store: ReplicaStore, from: string, onClosed: () => Promise<void>): ReplicaPeer {
   const receiver = new ReplicaReceiver(store, from);
   return {
     close: () => void receiver.close().then(onClosed, onClosed),
     ask: async (name, params) => {
       const given = replicaCalls[name].params.parse(params);
-      // Each side gives its own memory back.
+      // The bytes are copied, because sender and receiver each give their own buffer back (`giveBack`).
       return (await (receiver.handlers[name] as unknown as (given: never) => Promise<unknown>)(
         ('bytes' in given ? { ...given, bytes: Buffer.from(given.bytes) } : given) as never,
       )) as never;

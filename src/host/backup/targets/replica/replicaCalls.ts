@@ -7,7 +7,7 @@ import { mostJobBytes } from '../remote/jobBytes.ts';
 import { RepositoryConnection } from '../remote/repositoryConnection.ts';
 
 export const mostReplicaDisks = 64;
-/** Of one question about allocation: 1 GiB. */
+/** The blocks in a window, which is what one `data` call covers: 1 GiB. */
 export const windowBlocks = 16_384;
 
 const count = z.number().int().nonnegative();
@@ -17,14 +17,21 @@ const disk = vm.extend({ target: diskTargetSchema });
 const blocks = disk.extend({ blocks: z.array(count).min(1).max(jobBlocks) });
 const bytes = z.custom<Buffer>((value) => Buffer.isBuffer(value) && value.length <= mostJobBytes);
 
-/** Between the sender of one host and the receiver that it starts on another. Calls may be added, but not changed. */
+/**
+ * The calls that the sender of one host makes to the receiver that it starts on another. A pass is `begin`,
+ * `open`, any number of `data`, `known` and `job`, and then `commit` or `end`. Calls may be added, but not
+ * changed.
+ */
 export const replicaCalls = {
-  /** The least free room beside these paths. Rejects if a replica could not get them. `has`: there is one, or its seed. */
+  /**
+   * Returns the least free room beside these paths, in bytes. Rejects if a replica could not get the paths.
+   * `has` is true if the receiver already has a replica of the VM, or a seed.
+   */
   room: {
     params: vm.extend({ paths: z.array(z.string().max(4096)).min(1).max(mostReplicaDisks) }),
     result: z.object({ free: z.number(), has: z.boolean() }),
   },
-  /** Notes the time for `unchanged`. */
+  /** Makes the receiver note its own time, to which a following `unchanged` refers. */
   look: {
     params: nothing,
     result: z.object({
@@ -32,12 +39,19 @@ export const replicaCalls = {
       doubted: z.array(z.string()).max(10_000).optional(),
     }),
   },
-  /** These VMs have written nothing from their `pass` until after the last `look`. `lacking`: their replica is not of that pass. */
+  /**
+   * Reports that these VMs have written nothing from their `pass` until after the last `look`. `lacking`
+   * lists the UUIDs of those whose replica is not of that pass, or could not start.
+   */
   unchanged: {
     params: z.object({ vms: z.array(vm.extend({ pass: z.uuid() })).max(10_000) }),
     result: z.object({ lacking: z.array(z.string()) }),
   },
-  /** Notes the time, and holds the replica until `commit` or `end`. `ageMs`: absent unless it could start. */
+  /**
+   * Begins a pass: the receiver notes its own time, and holds the replica's lock until `commit` or `end`.
+   * `digest` is that of the definition that the receiver has. `ageMs` is absent unless the replica could
+   * start.
+   */
   begin: {
     params: vm.extend({ generation: z.uuid() }),
     result: z.object({
@@ -48,7 +62,11 @@ export const replicaCalls = {
       fault: errorInfoSchema.optional(),
     }),
   },
-  /** `definition`: unless it has that digest. `keepsBase`: false if the disks are others now. */
+  /**
+   * Opens the images for these disks. The sender omits `definition` if it has the digest that `begin`
+   * returned. `keepsBase` is false if the base from `begin` no longer holds, as when the VM has other disks
+   * now.
+   */
   open: {
     params: vm.extend({
       definition: z.string().optional(),
@@ -59,25 +77,32 @@ export const replicaCalls = {
     }),
     result: z.object({ keepsBase: z.boolean() }),
   },
-  /** The blocks of a window that may hold anything but zeros, counted from `first`. */
+  /** Returns the blocks of a window that may hold anything but zeros, counted from `first`. */
   data: {
     params: disk.extend({ first: count }),
     result: z.object({
       ranges: z.array(z.object({ start: count, end: count.max(windowBlocks) })).max(windowBlocks),
     }),
   },
-  /** `areZeros` says that the source has holes there, so the receiver need not read what it has. */
+  /**
+   * Returns the hashes of these blocks in the replica, and with `withPrints` the fingerprints of their
+   * pieces. `areZeros` says that the source has holes there, so the receiver need not read what it has.
+   */
   known: {
     params: blocks.extend({ withPrints: z.boolean(), areZeros: z.boolean().optional() }),
     result: z.object({ bytes }),
   },
+  /** Sends the pieces of these blocks that differ. */
   job: { params: blocks.extend({ marks: z.array(count).max(jobBlocks), bytes }), result: nothing },
-  /** Resolves once the pass is on stable storage. `isMixed`: earlier passes have missed changes. */
+  /**
+   * Resolves once the pass is on stable storage. `isMixed` is true if the sender has found changes that
+   * earlier passes missed, so that the replica is no state of the VM.
+   */
   commit: {
     params: vm.extend({ base: passBaseSchema, isMixed: z.boolean() }),
     result: z.object({ pass: z.uuid(), isReady: z.boolean() }),
   },
-  /** The sender still waits for its source. */
+  /** Keeps the pass open while the sender still waits for its source. */
   goOn: { params: vm, result: nothing },
   end: { params: vm, result: nothing },
 } as const;

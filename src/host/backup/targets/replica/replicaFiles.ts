@@ -26,7 +26,10 @@ export interface ReplicaStorage {
   images: Images;
 }
 
-/** Beside the disk, so that a rename moves it there. libvirt's pools do not list what is in a folder. */
+/**
+ * Returns the path of a replica's file, in a hidden folder beside the path of the disk. So a rename is enough
+ * to make an image the disk, and libvirt's pools, which do not look into folders, do not list it.
+ */
 export const besideDisk = (path: string, name: string): string =>
   posix.join(posix.dirname(path), '.minime-replicas', name);
 
@@ -66,7 +69,7 @@ export const hasFile = (images: Images, path: string): Promise<boolean> =>
     (error: unknown) => (isMissing(error) ? false : Promise.reject(error)),
   );
 
-/** Rejects, instead of calling the file gone, if its disk is not mounted. */
+/** True if the file exists. If its disk is not mounted, this rejects instead of calling the file gone. */
 export async function hasFileOnItsDisk({ host, images }: ReplicaStorage, path: string): Promise<boolean> {
   if (await hasFile(images, path)) return true;
   await mustBeMounted(host, path);
@@ -82,7 +85,7 @@ export async function makeFolderFor(images: Images, path: string): Promise<void>
   await diskSteps.flushFolder(dirname(dirname(images.at(path))));
 }
 
-/** Survives a power cut, and can be repeated. Replaces nothing. */
+/** Renames a file so that the change survives a power cut. Can be repeated, and never replaces a file. */
 export async function moveFile(images: Images, from: string, to: string): Promise<void> {
   if (await hasFile(images, to)) {
     if (await hasFile(images, from)) throw pathTaken(to, 'This host');
@@ -121,7 +124,7 @@ const pathTaken = (path: string, host: string): MinimeError =>
     remedy: 'Move it away, or rename the disk: a replica gets the same path as its disk.',
   });
 
-/** The host's own VMs must be able to go on writing. */
+/** Replicas leave this much free, because the host's own VMs must be able to keep writing. */
 const reserveBytes = 1024 * MiB;
 
 /** Bytes that replicas may still take beside these disks. */
@@ -150,6 +153,7 @@ export const noRoomForBoth = (peer: string): MinimeError =>
       'Make room there, or choose another host. To give the last state up, delete the replica and add it again.',
   });
 
+/** Deletes a replica. Its record first says "not ready", so that a half-deleted replica never starts. */
 export async function deleteReplica({ host, images }: ReplicaStorage, held: Held): Promise<void> {
   await heldReplicas.write(host, { ...held, isReady: false, base: undefined, log: emptyLog });
   const files = [...held.disks, ...disksInWork(held)].map((disk) => imagePathOf(held, disk));
@@ -157,7 +161,7 @@ export async function deleteReplica({ host, images }: ReplicaStorage, held: Held
   await heldReplicas.remove(host, held.uuid);
 }
 
-/** Files that are missing count as empty. */
+/** Returns the bytes that these files take on their disks. Files that are missing count as empty. */
 export async function bytesOnDisk(images: Images, paths: readonly string[]): Promise<number> {
   const all = await Promise.all(
     paths.map((path) =>
@@ -170,6 +174,7 @@ export async function bytesOnDisk(images: Images, paths: readonly string[]): Pro
   return all.reduce((sum, bytes) => sum + bytes, 0);
 }
 
+/** True if there is room to copy this set of old disks, as the seed of a replica. */
 export const hasRoomForSeed = async (
   { host, images }: ReplicaStorage,
   { disks }: OldDisks['sets'][number],

@@ -12,7 +12,10 @@ import { readAll, writeAll } from '../../images/rawImage.ts';
 import { mostJobBytes } from '../remote/jobBytes.ts';
 import { type ReplicaParams, replicaCalls } from './replicaCalls.ts';
 
-/* A record: the lengths of its head and its data in four bytes each, the SHA-256 of both, the head in JSON, the data. */
+/*
+ * The log is a sequence of records, one for each job. A record has the lengths of its head and its data in
+ * four bytes each, the SHA-256 of head and data, the head in JSON, and the data.
+ */
 
 const prefixBytes = 8 + hashBytes;
 const mostHeadBytes = 4096;
@@ -27,7 +30,10 @@ export const damagedLog = new MinimeError({
   remedy: 'Check the storage of the host that keeps it.',
 });
 
-/** Holds the passes of a replica until they are whole, so that its images only ever go from one state of the VM to another. */
+/**
+ * Holds the passes of a replica until they are whole, so that its images only ever go from one state of the
+ * VM to another.
+ */
 export class ReplicaLog {
   bytes: number;
   readonly #file: FileHandle;
@@ -37,7 +43,7 @@ export class ReplicaLog {
     this.bytes = bytes;
   }
 
-  /** Drops what follows the committed `bytes`. */
+  /** Opens or creates the log, and drops whatever follows the committed `bytes`. */
   static async open(path: string, bytes: number): Promise<ReplicaLog> {
     const file = await localFiles.open(path, withoutLinks(constants.O_RDWR | constants.O_CREAT), 0o600);
     try {
@@ -64,7 +70,10 @@ export class ReplicaLog {
     await writeAll(this.#file, at + start.length, bytes);
   }
 
-  /** Throws `damagedLog`. With `heads`, the data is neither read nor checked. */
+  /**
+   * Yields the logged jobs, and throws `damagedLog` at a damaged record. With `heads`, their data is neither
+   * read nor checked.
+   */
   async *read(what: 'heads' | 'all'): AsyncGenerator<LoggedJob, void> {
     for (let at = 0; at < this.bytes; ) {
       const start = await readAll(this.#file, at, Buffer.alloc(prefixBytes + mostHeadBytes));
@@ -90,7 +99,7 @@ export class ReplicaLog {
     return this.#file.datasync();
   }
 
-  /** Keeps so many bytes. */
+  /** Cuts the log to this length, and closes it. */
   async close(bytes: number): Promise<void> {
     try {
       await this.#file.truncate(bytes);

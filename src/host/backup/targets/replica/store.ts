@@ -32,20 +32,26 @@ import {
 /** Where a receiver keeps replicas: on its own disks, or on the datastores of an ESXi host. */
 export interface ReplicaStore {
   host: Host;
-  /** Of the host that would start them. */
+  /** Returns the name of the host that would start these replicas. */
   name(): Promise<string>;
-  /** Comes before all else that is done for a VM. */
+  /** Reads the record of a VM. Call it before any other method for that VM: on ESXi, it finds the folder. */
   read(uuid: string): Promise<Held | undefined>;
   /** A store has this if it can return all records without reading each one again. */
   readAll?(): Promise<readonly Held[]>;
   write(held: Held): Promise<Held>;
   delete(held: Held): Promise<void>;
   fileOf(held: Held, disk: HeldDisk): string;
-  /** A real path on this host. */
+  /** Returns the path of the log, which is always a real path on this host. */
   logOf(held: Held): string;
-  /** Undefined if the image is gone. Rejects with `storage` if its disk is missing, broken or read-only. */
+  /**
+   * Returns the present stamp of an image, or undefined if the image is gone. Rejects with `storage` if its
+   * disk is missing, broken or read-only.
+   */
   stampOf(file: string): Promise<ImageStamp | undefined>;
-  /** Gives an image that was written and closed a stamp that outlasts a power cut. `found` is the one that it has now. */
+  /**
+   * Gives an image that was written and closed a stamp that outlasts a power cut. `found` is the stamp that
+   * the image has now.
+   */
   stamp(file: string, found: ImageStamp): Promise<ImageStamp>;
   mountPointsOf?(disks: readonly HeldDisk[]): Promise<string[]>;
   create(file: string, size: number): Promise<void>;
@@ -56,12 +62,13 @@ export interface ReplicaStore {
   room(uuid: string, disks: readonly { path: string }[]): Promise<number>;
   /** Rejects unless a replica could get this path when it starts. */
   mustBeFree(path: string): Promise<void>;
-  /** Rejects unless a VM from ESXi could get its name. No trial start finds that. */
+  /** Rejects if another VM has the name that a VM from ESXi would get here. No trial start finds that. */
   mustTakeName?(vm: NamedVm): Promise<void>;
   /** Rejects while an old copy is about to become the replica, so that only differences travel. */
   mustHaveNoOldCopy(uuid: string): Promise<void>;
 }
 
+/** Returns the store for replicas on this host's own disks. */
 export function localStore(storage: ReplicaStorage): ReplicaStore {
   const { host, images } = storage;
   return {
