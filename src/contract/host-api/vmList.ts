@@ -4,28 +4,40 @@ import { wantedVmSchema } from './survey.ts';
 const listedVmSchema = z.object({
   uuid: z.string().max(36),
   name: z.string().max(1000),
-  /** As in the record of copies. */
+  /** The ID that the record of copies uses for this host's copy of the VM. */
   copyId: z.string().max(200),
-  /** True if it should run on this host. */
+  /** True if the VM should run on this host. */
   wanted: z.boolean(),
-  /** When that last became true, in Unix milliseconds. 0 if it has never run here. */
+  /**
+   * When `wanted` last became true, in Unix milliseconds, or 0 if the VM has never run here. If several hosts
+   * list a VM, the latest time decides which of them had it last.
+   */
   since: z.number(),
-  /** Set if it has gone to that host, whose own list has not shown it yet. */
+  /** The host that the VM has moved to. It is set until that host's own list shows the VM. */
   movedTo: z.string().max(200).optional(),
+  /** True if the VM starts when its host boots, whether Minime or libvirt starts it. */
   autostart: z.boolean(),
-  /** Set if its autostart was left to libvirt. */
+  /** Set if an admin has left the VM's autostart to libvirt. */
   startsByItself: z.literal(true).optional(),
-  /** Its entry for the run record, while that cannot be written. */
+  /** The entry that the VM should have in the run record. It is set while that record cannot be written. */
   unsaved: wantedVmSchema.optional(),
-  /** Of one that is off: for that entry, if libvirt fails right after starting it. */
+  /**
+   * The size of a VM that is off. If libvirt fails right after starting the VM, `unsaved` is made from this.
+   * An invalid size is dropped, and the rest of the list stays valid.
+   */
   needs: wantedVmSchema.pick({ memory: true, vcpus: true }).optional().catch(undefined),
 });
 export type ListedVm = z.infer<typeof listedVmSchema>;
 
-/** The VMs of one Linux host. Every host keeps the lists of all, for when neither a host nor its quorum disk answers. */
+/**
+ * The VMs of one Linux host. Every host keeps the lists of all hosts, and uses a list when neither its host
+ * nor that host's quorum disk answers.
+ */
 export const vmListSchema = z.object({
   vms: z.array(listedVmSchema).max(10_000),
-  /** Set by its own host. Grows with each change. */
+  /**
+   * The version of the list. Only the host that the list describes sets it, and raises it with each change.
+   */
   stamp: z.number().default(0),
 });
 export type VmList = z.infer<typeof vmListSchema>;

@@ -1,3 +1,8 @@
+/*
+ * In a cluster, libvirt's autostart could start a VM that has failed over and runs elsewhere. So Minime
+ * switches it off, remembers the VMs that had it, and starts them itself in the rejoin.
+ */
+
 import { join } from 'node:path';
 import pMap from 'p-map';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
@@ -35,8 +40,9 @@ export async function replaceAutostart(host: Host, vms: readonly VmRecord[]): Pr
 }
 
 /**
- * Switches the hypervisor's autostart on again when the host leaves the cluster, but only for a copy that is the VM. Forgets
- * VMs that are no longer here. `withheld`: why others do not get it, in sentences.
+ * Switches the hypervisor's autostart on again when the host leaves the cluster, but only for a copy that is
+ * the VM. Forgets VMs that are no longer here. `given` has the names of the VMs that got their autostart
+ * back, and `withheld` says in sentences why the others did not.
  */
 export async function giveBackAutostart(host: Host): Promise<{ given: string[]; withheld: string[] }> {
   return await host.exclusively('sync', async () => {
@@ -63,20 +69,27 @@ export async function giveBackAutostart(host: Host): Promise<{ given: string[]; 
   });
 }
 
-/** Only a host that has rejoined, and has its quorum disk, knows by itself which of its VMs have failed over. */
+/**
+ * Rejects with `conflict` if the VM may be on another host now. Only a host that has rejoined, and has its
+ * quorum disk, knows by itself which of its VMs have failed over. Any other host must assume that the VM has
+ * left if another host has a copy of it, or does not answer.
+ */
 async function mustNotHaveLeft(host: Host, { uuid, name, spec }: VmRecord): Promise<void> {
   const self = await nodeNameOf(host);
   const disk = await diskOf(host, self);
+  // A disk that cannot be read counts as missing, which only makes the check stricter.
   const moved = disk && (await movedOrNone(disk).catch(() => undefined));
   const knows = moved !== undefined && (await hasFlag(host, 'rejoined'));
-  // It may have come from VMware, whose keeper may have stopped with this host's program.
+  // A copy with a mark may have come from VMware. We then ask the VMware hosts directly, because their keeper
+  // may have stopped with this host's program.
   const everyVmwareHost = spec.copyMark !== undefined;
   const { copies, silent } = await locateCopies(host, uuid, { hurried: knows, everyVmwareHost });
   const there =
     moved?.find((vm) => vm.uuid === uuid && vm.state !== 'cleared')?.to ??
     copies.find((copy) => copy.host !== self && copy.silent !== true && (copy.power === 'on' || !knows))
       ?.host ??
-    // Its VMware host may start that copy at any moment, and nothing would hold this one back.
+    // A VMware host that is silent, or has autostart for its copy, may start that copy at any moment. Nothing
+    // would then keep libvirt from starting the copy here too.
     copies.find((copy) => vmxOfCopy(copy.id) !== undefined && (copy.silent || copy.autostart))?.host ??
     (knows ? undefined : silent[0]?.host);
   if (there === undefined) return;
@@ -91,7 +104,11 @@ const keptFolder = (host: Host): string => join(host.paths.state, 'autostart-kep
 /** UUIDs of the VMs whose autostart stays with the hypervisor for as long as they cannot fail over. */
 export const keptAutostart = (host: Host): Promise<string[]> => namesIn(keptFolder(host));
 
-/** For a VM that the cluster itself needs in order to start, such as its router or its storage server. */
+/**
+ * Leaves the autostart of a VM to the hypervisor, or undoes that if `isLeft` is false. This is meant for a VM
+ * that the cluster itself needs in order to start, such as its router or its storage server. In a cluster, it
+ * rejects with `conflict` if the VM can fail over.
+ */
 export async function leaveAutostartToHypervisor(
   host: Host,
   nameOrUuid: string,
@@ -122,8 +139,8 @@ export async function leaveAutostartToHypervisor(
 }
 
 /**
- * Stops VMCL from starting this VM automatically, like `virsh autostart --disable`. False if VMCL did not do
- * so anyway.
+ * Stops Minime from starting this VM automatically, like `virsh autostart --disable`. `vm` is its name or
+ * UUID. False if Minime did not start it anyway.
  */
 export async function forgetAutostart(host: Host, vm: string): Promise<boolean> {
   let found = false;
@@ -135,7 +152,10 @@ export async function forgetAutostart(host: Host, vm: string): Promise<boolean> 
   return found;
 }
 
-/** An admin's `forgetAutostart`, which also ends one that was left to the hypervisor. */
+/**
+ * Ends the autostart of a VM at an admin's request. Unlike `forgetAutostart`, it also ends an autostart that
+ * was left to the hypervisor. False if the VM had neither.
+ */
 export async function endAutostart(host: Host, nameOrUuid: string): Promise<boolean> {
   const kept = await keptAutostart(host);
   const vm = (kept.length === 0 ? [] : await host.hypervisor.vms()).find(

@@ -9,8 +9,8 @@ import { notifyInBackground } from '../notify/send.ts';
 /** Events that are older when this host first looks for them are ignored. */
 const oldestMs = 24 * 60 * 60_000;
 /**
- * If the clock was set back, what happens from then on must not wait until it is that late again. This host looks
- * every two minutes.
+ * How far back to look after the clock was set back. Otherwise new events would have to wait until the clock
+ * reaches its old time again. This is enough, because this host looks every two minutes.
  */
 const sinceSetBackMs = 5 * 60_000;
 
@@ -35,7 +35,8 @@ export async function collectEvents(host: Host): Promise<void> {
       const after = digest(events, happenings, since, { self, now, newId: newEventId });
       const known = new Set(events.map(({ id }) => id));
       failed = after.filter(({ id, kind }) => kind === 'fencing-failed' && !known.has(id));
-      // Must be known before the event is noted: only new events are reported.
+      // We ask before the event is saved. Only new events are reported, so if the question failed afterwards,
+      // the notification would be lost.
       notifies = failed.length > 0 && (await isFirstMember(host, self));
       return { events: after, lookedUntil: wasSetBack ? until : Math.max(until, lookedUntil) };
     });

@@ -1,12 +1,14 @@
 /** If most definitions disappear at once, we accept the loss only after this time. */
 export const massRemovalAfterMs = 10 * 60_000;
 
+/** All that `decideSync` knows: what the hypervisor has, and what the quorum disk has. */
 export interface SyncView {
   /**
    * VMs that the hypervisor has. A transient VM has no definition to keep. A VM without a hash cannot be
    * read.
    */
   present: readonly { uuid: string; hash: string | undefined; persistent: boolean }[];
+  /** The definitions on the quorum disk. */
   stored: readonly { uuid: string; state: 'good' | 'tampered' | 'unreadable'; hash?: string }[];
   /**
    * VMs that the hypervisor does not list although their definitions are on this host: its list is
@@ -15,22 +17,27 @@ export interface SyncView {
   hidden: ReadonlySet<string>;
   /** VMs that another host runs. */
   elsewhere: ReadonlySet<string>;
-  /** Since when VMs have been missing, from the record of the last sync. Unix milliseconds by UUID. */
+  /** When each VM was first found missing, in Unix milliseconds by UUID. The last sync has recorded this. */
   missingSince: Readonly<Record<string, number>>;
   now: number;
 }
 
+/** What to do with each definition on the quorum disk. The arrays hold UUIDs. */
 export interface SyncDecision {
   write: string[];
   unchanged: string[];
   remove: string[];
-  /** Kept although the hypervisor does not list the VM. */
+  /** These definitions are kept because their VMs are `hidden`: the hypervisor only fails to list them. */
   keepHidden: string[];
+  /** These definitions are kept for `massRemovalAfterMs`, because most VMs have disappeared at once. */
   keepMany: string[];
+  /** When each VM in `keepMany` was first found missing. The next sync gets this in its view. */
   missingSince: Record<string, number>;
 }
 
 /**
+ * Decides which definitions a sync writes to the quorum disk, and which it removes.
+ *
  * | definition on the disk | the hypervisor | decision |
  * |---|---|---|
  * | the same | has the VM | nothing |
@@ -41,7 +48,7 @@ export interface SyncDecision {
  * | valid | lacks the VM | remove |
  * | not valid | lacks the VM | leave for the admin to see |
  *
- * Called only if the hypervisor answered. Without an answer, nothing is ever removed.
+ * A sync calls this only if the hypervisor has answered. Without an answer, nothing is ever removed.
  */
 export function decideSync(view: SyncView): SyncDecision {
   const persistent = view.present.filter((vm) => vm.persistent);

@@ -45,7 +45,9 @@ export const notHere = (host: string): Finding => ({
   remedy: 'If this lasts, check the resource of the quorum disk.',
 });
 
-/** Throws the error again if it is a defect of ours. */
+/**
+ * Explains why libvirt's autostart could not be taken over. Throws `thrown` again if it is a defect of ours.
+ */
 export function autostartNotTakenOver(host: string, thrown: unknown): Finding {
   const of = { id: 'autostart-not-taken-over', severity: 'warning', host } as const;
   if (thrown instanceof MinimeError) return findingOf(thrown, of);
@@ -79,7 +81,7 @@ export const keptMany = (host: string, subject: string): Finding => ({
   remedy: 'If the VMs were removed on purpose, there is nothing to do.',
 });
 
-/** Only a warning: the VM itself reports that it is not protected. */
+/** This is only a warning, because the VM itself is reported as not protected. */
 export const notRead = (host: string, subject: string, reason: string): Finding => ({
   id: 'definition-not-read',
   severity: 'warning',

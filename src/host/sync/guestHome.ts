@@ -6,15 +6,17 @@ import { mkdir, rm } from '../util/files.ts';
 import { namesIn, readIfExists } from '../util/filesIfThere.ts';
 
 /**
- * One file for each VM that is here as a guest, with the name of its home host. The quorum disk of this host has the same for
- * the host that restarts the VM. But VMs can come and leave while that disk is not mounted here.
+ * This folder has one file for each guest, a VM that is here but belongs to another host. The file holds the
+ * name of that home host. This host's quorum disk has the same information, for the host that restarts the VM
+ * after a failure. That alone would not do, because VMs can come and leave while the disk is not mounted
+ * here.
  */
 const folderOf = (host: Host): string => join(host.paths.state, 'guests');
 
 export const rememberedHome = (host: Host, uuid: string): Promise<string | undefined> =>
   readIfExists(join(folderOf(host), uuid));
 
-/** By uuid. May contain VMs that have left while this host was down. */
+/** Returns the home host of each guest, by UUID. It may include VMs that left while this host was down. */
 export async function rememberedHomes(host: Host): Promise<Map<string, string>> {
   const homes = new Map<string, string>();
   for (const uuid of (await namesIn(folderOf(host))).filter((name) => vmUuidSchema.safeParse(name).success)) {

@@ -9,6 +9,11 @@ import { rm } from '../util/files.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { newerFile, writeStored } from '../util/storedFile.ts';
 
+/*
+ * A late move is an entry for the list of moved VMs that could not be written to this host's quorum disk. It
+ * waits in a file on the system disk until the quorum disk works again.
+ */
+
 type Change = (moved: readonly MovedVm[]) => readonly MovedVm[];
 
 const lateSchema = z.array(movedVmSchema);
@@ -25,8 +30,9 @@ async function writeLate(host: Host, moved: readonly MovedVm[]): Promise<void> {
 }
 
 /**
- * Changes the list of VMs that were moved from this host. VMs can leave while its quorum disk has failed: then the
- * change is kept on this host until the disk is back. Rejects if the disk is here but cannot be written.
+ * Changes the list of VMs that were moved from this host. VMs can leave while its quorum disk has failed:
+ * then the change is kept on this host until the disk is back. If the disk is here but cannot be written, the
+ * change is kept too, and the call rejects.
  */
 export async function changeOwnMoved(host: Host, change: Change): Promise<void> {
   await host.exclusively('sync', async () => {
@@ -48,7 +54,7 @@ export async function changeOwnMoved(host: Host, change: Change): Promise<void> 
   });
 }
 
-/** Enters the moves that were kept on this host. The caller must hold the sync lock. */
+/** Enters the late moves in the list on the quorum disk. The caller must hold the sync lock. */
 export async function noteLateMoves(host: Host, disk: DiskKey): Promise<void> {
   const late = await readLate(host);
   if (late.length === 0) return;
@@ -56,9 +62,13 @@ export async function noteLateMoves(host: Host, disk: DiskKey): Promise<void> {
   await writeLate(host, []);
 }
 
-/** Whoever had the disk meanwhile may have noted where the VM went next. */
+/**
+ * Adds `vm` unless the list has a newer entry for it. A host that held the disk meanwhile may have noted
+ * where the VM went next.
+ */
 const withNewer = (moved: readonly MovedVm[], vm: MovedVm): readonly MovedVm[] =>
   moved.some(({ uuid, at }) => uuid === vm.uuid && at > vm.at) ? moved : withMoved(moved, vm);
 
+/** Returns an error if a newer release wrote the file of late moves, which must then not be replaced. */
 export const newerLateMoves = (host: Host): Promise<NewerError | undefined> =>
   newerFile(pathOf(host), lateSchema);

@@ -5,6 +5,10 @@ import { awayOnly, type MovedVm } from '../quorum-disk/movedVms.ts';
 import type { RunRecord } from '../quorum-disk/runRecord.ts';
 
 /**
+ * Compares the VMs of the hypervisor with the list of moved VMs. `home` has the UUIDs of the moved VMs that
+ * have come home, and `stale` those of which only a leftover definition is here. The returned `vms` are all
+ * but the stale ones.
+ *
  * | recorded as moved | the hypervisor here | result |
  * |---|---|---|
  * | no, or it is just leaving | has it | an ordinary VM |
@@ -31,8 +35,9 @@ export function splitMoved(
 }
 
 /**
- * VMs of other hosts that were here, and of which nothing is left. While the run record still has such a VM from the
- * last boot, only the list says that it needs no start here.
+ * Returns the guests that the list of moved VMs can forget: VMs of other hosts that were here, and of which
+ * nothing is left. A guest stays on the list while the run record still has it from the last boot, because
+ * only the list says that it needs no start here.
  */
 export const goneGuests = (moved: readonly MovedVm[], record: RunRecord | undefined): string[] =>
   moved
@@ -40,7 +45,10 @@ export const goneGuests = (moved: readonly MovedVm[], record: RunRecord | undefi
     .map(({ uuid }) => uuid)
     .filter((uuid) => record?.vms.every((vm) => vm.uuid !== uuid) === true);
 
-/** VMs on the list that were restored here after they had left, or whose copy here an admin has chosen. */
+/**
+ * Returns the moved VMs that were restored here after they had left, or whose copy here an admin has chosen
+ * since. Their entries in the list of moved VMs no longer apply.
+ */
 export const madeHereSinceMove = (
   record: CopyRecord,
   self: string,

@@ -21,9 +21,10 @@ const leastMs = 10 * 60_000;
 /**
  * Stores a note in the cluster about what is on this host's quorum disk, if that has changed, at most every
  * ten minutes. If the disk is older than the last note, it was reverted and this sync has just brought it up
- * to date: then stores a note at once and resolves with true. `present`: VMs that the hypervisor has. `listed`:
- * the definitions on the disk, if they are known. The caller must hold the sync lock, and have written the
- * definitions.
+ * to date. Then the note is stored at once, and the result is true.
+ *
+ * `present` has the UUIDs of the hypervisor's VMs. `listed` has the definitions on the disk, if the caller
+ * knows them. The caller must hold the sync lock, and have written the definitions.
  */
 export async function noteDisk(
   host: Host,
@@ -38,8 +39,10 @@ export async function noteDisk(
   const old = isOldRecord(record, note);
   const isValid = note !== undefined && !old;
   const since = host.clock.now() - (note?.stamp ?? 0);
-  // Negative if the clock was set back.
+  // `since` is negative if the clock was set back.
   if (isValid && since >= 0 && since < leastMs) return false;
+  // The note covers the definitions of present VMs, which the sync has just brought up to date. It covers any
+  // other definition only if that is not an old one that was put back.
   const right = (listed ?? (await new DefinitionStore(disk).list())).filter(
     (one) => present.has(one.uuid) || (one.state === 'good' && !isOldDefinition(one.definition, note)),
   );
@@ -64,7 +67,7 @@ export async function acceptDisk(host: Host, disk: DiskKey): Promise<boolean> {
   });
 }
 
-/** Updates the note after a failover, which has handed over VMs. Does nothing if the disk of `home` is not here. */
+/** Updates the note after a failover has handed over VMs. Does nothing if the disk of `home` is not here. */
 export async function updateNoteAfterFailover(host: Host, home: string): Promise<void> {
   await host.exclusively('sync', async () => {
     const disk = await diskOf(host, home);
@@ -79,13 +82,17 @@ export async function updateNoteAfterFailover(host: Host, home: string): Promise
   });
 }
 
-/** The caller must hold the sync lock: an admin may be deciding which VMs in the record should run. */
+/**
+ * Writes a new stamp to the run record, and then a note with that stamp to the cluster. The caller must hold
+ * the sync lock: an admin may be deciding which VMs in the record should run.
+ */
 async function renewNote(
   host: Host,
   disk: DiskKey,
   { record, note, definitions }: { record: RunRecord; note: DiskNote | undefined; definitions: string[] },
 ): Promise<void> {
-  // The home may have come back meanwhile. Its disk would look older than a note about what is written elsewhere.
+  // The home host may have come back and taken its disk meanwhile. The new stamp would then be written
+  // elsewhere, and the disk would look older than the note.
   if ((await diskOf(host, disk.home)) === undefined) throw gone(disk.home);
   const stamp = Math.max(Math.floor(host.clock.now()), (record.stamp ?? 0) + 1, (note?.stamp ?? 0) + 1);
   // Write to the disk first: the note must not run ahead of it.

@@ -5,8 +5,9 @@ import type { DiskKey } from '../quorum-disk/signedFile.ts';
 import { rememberedHomes } from './guestHome.ts';
 
 /**
- * Completes the list of guests on this host's quorum disk. A VM can come while that disk is away or read-only. Call this
- * before its definition is saved: whoever finds that on the disk without a home would take the VM for one of this host.
+ * Completes the list of guests on this host's quorum disk, since a VM can arrive while that disk is away or
+ * read-only. A guest is a VM that belongs to another host. Call this before the definitions are saved: a host
+ * that finds a definition on the disk without a home would take the VM for one of this host.
  */
 export async function noteGuests(host: Host, disk: DiskKey, vms: readonly VmRecord[]): Promise<void> {
   const homes = await rememberedHomes(host);

@@ -6,8 +6,8 @@ import { diskTroubles, systemDiskFinding, systemDiskTrouble } from './systemDisk
 
 /**
  * Records an event when the system disk of this host fills up or becomes read-only, and when that is over.
- * Notifies the admins once of each. The first time is before the disk is full, because the mail system of the host
- * needs room on it too.
+ * Notifies the admins once of each trouble. The first notification comes before the disk is full, because the
+ * mail system of the host needs room on it too.
  */
 export async function noteSystemDisk(host: Host): Promise<void> {
   const self = await nodeNameOf(host);

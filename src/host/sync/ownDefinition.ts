@@ -30,8 +30,9 @@ export async function ownDefinition(
 }
 
 /**
- * Keeps what is known of the storage of a VM that is off. After a boot it may not be mounted, and what is at
- * the same path then is not the VM's disk. Once the VM runs, its present storage is the right one.
+ * Returns `own`, completed with what the `former` definition knew of the storage of a VM that is off. After a
+ * boot that storage may not be mounted, and a file at the same path is then not the VM's disk. Once the VM
+ * runs, its present storage is the right one.
  */
 export function withKnownStorage(own: Definition, former: Definition, state: VmState): Definition {
   if (isActive(state) || former.content.xml !== own.content.xml) return own;

@@ -21,24 +21,29 @@ import { readMoves } from '../run-files/moves.ts';
 import { keptAutostart } from './autostart.ts';
 import { splitMoved } from './moved.ts';
 import { wantedOf } from './run-record/running.ts';
-/** This host's own list of VMs: see `copies/vmLists.ts`. */
+/** This file makes this host's own list of VMs. `copies/vmLists.ts` stores the lists of all hosts. */
 
-/** What a sync has found, as far as it came. */
+/** What a sync has found. A field is missing if the sync did not come that far. */
 export interface Synced {
+  /** All VMs of the hypervisor. */
   all?: readonly VmRecord[];
-  /** The VMs in the run record, if that could be written. */
+  /** The VMs in the run record. Undefined if the record could not be written. */
   recorded?: readonly WantedVm[] | undefined;
+  /** The list of moved VMs from this host's quorum disk. */
   moved?: readonly MovedVm[];
   /** True at the beginning of a shutdown, after which the list stays as it is. */
   isLast?: boolean;
 }
 
-/** The caller holds the sync lock. Never rejects. */
+/**
+ * Brings this host's list of VMs up to date. A VM that should run but is missing from the run record gets its
+ * entry in the list instead, as `unsaved`. The caller must hold the sync lock. Never rejects.
+ */
 export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast }: Synced): Promise<void> {
   try {
     if (isLast !== true && (await hasFlag(host, 'shutting-down'))) return;
     const self = await nodeNameOf(host);
-    // A single host needs none, and may have one left from its cluster.
+    // A single host needs no list, but may have one left from its former cluster.
     if (isAlone(await host.config())) return await saveOwnVmList(host, []);
     const before = new Map((await readVmList(host, self)).map((vm) => [vm.uuid, vm]));
     const vms = splitMoved(all ?? (await host.hypervisor.vms()), moved).vms.filter(
@@ -55,6 +60,9 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
     const listed = vms.map(({ uuid, name, spec, state, off, autostart: isOwn }): ListedVm => {
       const old = before.get(uuid);
       const wasWanted = old?.wanted === true;
+      // Once the host has rejoined and could write its run record, that record says which stopped VMs should
+      // run. Otherwise a VM that was wanted stays so until someone shuts it down. The hypervisor shows a VM
+      // that is migrating away as shut down too, which does not count.
       const wanted = isComplete
         ? saved.has(uuid) || isActive(state)
         : isActive(state) || ((wasWanted || saved.has(uuid)) && (off !== 'by-will' || isLeaving(uuid)));
@@ -73,6 +81,7 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
           : { memory: memoryNeeded(ordinaryMemory(spec), undefined), vcpus: spec.vcpus },
       };
     });
+    // A wanted VM that has moved away stays in this list until the list of its new host shows it.
     for (const old of before.values()) {
       if (!old.wanted || listed.some(({ uuid }) => uuid === old.uuid)) continue;
       const movedTo =
@@ -87,7 +96,8 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
         listed.push({ ...old, movedTo, unsaved: undefined });
     }
     const after = new Map(listed.map((vm) => [vm.uuid, vm]));
-    // The last list only adds: a migration that the shutdown cuts off looks like a VM that was shut down.
+    // The last list before a shutdown keeps every VM that was wanted, because a migration that the shutdown
+    // cuts off looks like a VM that was shut down.
     if (isLast === true) for (const old of before.values()) if (old.wanted) after.set(old.uuid, old);
     await saveOwnVmList(host, await withReturned(host, self, [...after.values()], vms));
   } catch (error) {
@@ -95,7 +105,10 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
   }
 }
 
-/** While libvirt does not answer, processes tell which VMs were started since the last list. The caller holds the sync lock. Never rejects. */
+/**
+ * Updates the list while libvirt does not answer: a listed VM that has a process now was started since the
+ * last list, and becomes wanted. The caller must hold the sync lock. Never rejects.
+ */
 export async function noteOwnProcesses(host: Host): Promise<void> {
   try {
     const self = await nodeNameOf(host);
@@ -117,7 +130,11 @@ export async function noteOwnProcesses(host: Host): Promise<void> {
   }
 }
 
-/** A VM that runs here is this host's, also if it was away in between, or another host's clock is ahead. */
+/**
+ * Raises `since` of each VM that runs here above that in any other host's list, because the latest `since`
+ * decides whose VM it is. Another list can be later if the VM was away in between, or if the clock of that
+ * host is ahead.
+ */
 async function withReturned(
   host: Host,
   self: string,
@@ -133,6 +150,7 @@ async function withReturned(
   });
 }
 
+/** Returns the entries that the run record would have for the active VMs among `vms`. */
 const activeOf = async (host: Host, vms: readonly VmRecord[]): Promise<WantedVm[]> =>
   wantedOf({
     vms,
@@ -142,7 +160,11 @@ const activeOf = async (host: Host, vms: readonly VmRecord[]): Promise<WantedVm[
     unfinished: new Set(),
   });
 
-/** UUIDs of VMs that the rejoin starts although the run record lacks them. One that another host has may have failed over. */
+/**
+ * Returns the UUIDs of the VMs that the rejoin starts although the run record lacks them, because they were
+ * started after `recordedAt`, the time of that record. A VM that another member has defined is left out,
+ * since it may have failed over. If such a VM runs on no other member, the admins are notified.
+ */
 export async function unsavedOwnVms(host: Host, recordedAt: number): Promise<string[]> {
   const self = await nodeNameOf(host);
   const vms = await unsavedVms(host, self, recordedAt);
@@ -152,6 +174,7 @@ export async function unsavedOwnVms(host: Host, recordedAt: number): Promise<str
   const runningElsewhere = new Set<string>();
   const others = await poll(host, 'members', async (name) => {
     if (name === self) return [];
+    // A member whose hypervisor does not answer reports no `defined`, and counts as having all these VMs.
     const {
       defined = unsaved,
       copyMarks,

@@ -6,8 +6,9 @@ import { pausedMessage } from '../notify/message.ts';
 import { notifyInBackground } from '../notify/send.ts';
 
 /**
- * Full or failing storage pauses many VMs one after the other, so they share one event. A guest that crashes
- * meanwhile is news.
+ * The reasons for a pause, grouped by the event that reports them. Full or failing storage pauses many VMs
+ * one after the other, so they share one event. A guest that crashes meanwhile is news, and gets another
+ * event.
  */
 const causes: Readonly<Record<string, readonly Pause['reason'][]>> = {
   storage: ['no-space', 'io-error'],

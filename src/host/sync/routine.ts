@@ -12,11 +12,11 @@ import { restoreSnapshots } from './snapshots.ts';
 import { sync } from './sync.ts';
 
 /**
- * The regular sync. It also records when sync fails and works again, and what the cluster engine has noticed
- * since the last one. Rejects whenever `sync` does.
+ * Runs the regular sync, and the chores that go with it. It records in the history when syncs fail and work
+ * again, and what the cluster engine has noticed since the last sync. Rejects whenever `sync` does.
  */
 export async function syncRoutine(host: Host): Promise<SyncReport> {
-  // Must come first, because the saved definitions include the snapshots.
+  // The snapshots must be restored before the sync, because the saved definitions include them.
   await restoreSnapshots(host);
   try {
     const report = await sync(host);

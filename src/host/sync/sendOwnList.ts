@@ -4,20 +4,28 @@ import { listedHosts, storedVmList } from '../copies/vmLists.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { onlineMembers } from '../survey/members.ts';
 import { hearsEachChange } from '../util/hearsEachChange.ts';
-/** What a member has of this host's list, as JSON. `at`: by `clock.elapsed`. */
+/** The version of this host's list of VMs that a member has received. */
 export interface SentList {
+  /** All VMs of the list, as JSON. */
   whole: string;
-  /** Without the starts and stops that the run record has. */
+  /** The same JSON without the starts and stops that the run record has. A change of this is sent at once. */
   urgent: string;
-  /** UUIDs. */
+  /** The UUIDs of the VMs that should run. */
   wanted: ReadonlySet<string>;
+  /** When the list was sent, by `clock.elapsed`. */
   at: number;
 }
 
-/** A series of stops reaches most members of a large cluster only with the first sync after this time. */
+/**
+ * In a large cluster, most members do not hear of each VM that stops. They get a series of stops together,
+ * with the first sync after their list has become this old.
+ */
 const seriesMs = 60_000;
 
-/** The agent sends after each change of the engine's state, and the list is mostly the same object. */
+/**
+ * Caches the summary of a list. The agent calls `sendOwnList` after each change of the engine's state, and
+ * the list is then mostly the same object as before.
+ */
 const summaries = new WeakMap<VmList, Omit<SentList, 'at'>>();
 
 function summaryOf(list: VmList): Omit<SentList, 'at'> {
@@ -32,21 +40,26 @@ function summaryOf(list: VmList): Omit<SentList, 'at'> {
   return summary;
 }
 
-/** Sends the list to the members, and resolves with what each has. Without `sent`, all get it. */
+/**
+ * Sends this host's list of VMs to the members that need it, and resolves with the version that each member
+ * has now. `sent` is the result of the last call. If it is left out, every member gets the list.
+ */
 export async function sendOwnList(
   host: Host,
   sent?: ReadonlyMap<string, SentList>,
 ): Promise<Map<string, SentList>> {
   const self = await nodeNameOf(host);
   const list = await storedVmList(host, self);
-  // An empty list would replace what the others know from before this host was deployed again.
+  // We send nothing rather than an empty list, which would replace what the others know from before this host
+  // was deployed again.
   if (list === undefined) return new Map();
   const now: SentList = { ...summaryOf(list), at: host.clock.elapsed() };
   const { answers } = await poll(host, 'members', async (other, members) => {
     if (other === self) return now;
     const has = sent?.get(other);
     if (has?.whole === now.whole) return has;
-    // Any member may be the last one that can name the VMs that are down.
+    // A VM that has become wanted is reported to every member at once, because any of them may be the last
+    // one that can name the VMs that are down.
     const canWait =
       !hearsEachChange(other, members) && [...now.wanted].every((uuid) => has?.wanted.has(uuid));
     if (canWait && has?.urgent === now.urgent && now.at - has.at < seriesMs) return has;
@@ -57,8 +70,12 @@ export async function sendOwnList(
   return answers;
 }
 
-/** For a member that may be new: hosts that are down or have left send it none. */
+/**
+ * Returns the lists that this host keeps of hosts that are down or have left. They are passed on to a member
+ * that may be new, because those hosts cannot send it their own.
+ */
 async function listsOfAbsent(host: Host): Promise<(VmList & { host: string })[]> {
+  // If the engine does not answer, all lists are passed on. A member takes only those newer than its own.
   const members = await onlineMembers(host.engine).catch((): string[] => []);
   const absent = (await listedHosts(host)).filter((name) => !members.includes(name));
   return await Promise.all(

@@ -34,7 +34,7 @@ export async function restoreSnapshots(host: Host): Promise<void> {
 async function restoreOf(host: Host, { uuid, name }: VmRecord): Promise<void> {
   const { snapshots } = host.hypervisor;
   try {
-    // Not while the VM is being migrated away: its snapshots would prevent that.
+    // The lock keeps us from restoring snapshots while the VM migrates away, which they would prevent.
     const refused = await host.exclusively(`snapshots-${uuid}`, () => snapshots.restore(uuid), 0);
     if (refused.length > 0) await noteRefused(host, name, refused);
   } catch (error) {

@@ -72,6 +72,7 @@ export async function sync(host: Host): Promise<SyncReport> {
   return await host.exclusively('sync', () => withSyncShown(host, work));
 }
 
+/** One sync. It holds what the steps have found so far, from which `run` makes the report. */
 class SyncRun {
   readonly #host: Host;
   readonly #config: HostConfig;
@@ -79,11 +80,16 @@ class SyncRun {
   #written = 0;
   #removed = 0;
   #unchanged = 0;
+  /** True once the sync has come as far as taking over libvirt's autostart. */
   #hasSeenAutostart = false;
-  /** Stamp of the run record. */
+  /** The stamp of the run record, which is also that of the cluster's last note about the disk. */
   #stamp = 0;
-  /** Undefined if the hypervisor did not say what runs. */
+  /**
+   * What the sync has found for this host's list of VMs. Undefined if the hypervisor was asked for its VMs
+   * and did not answer.
+   */
   #seen: Synced | undefined = {};
+  /** The times for `SyncView.missingSince`: first those of the last sync, then those for the next. */
   missingSince: Record<string, number>;
 
   constructor(host: Host, config: HostConfig, missingSince: Record<string, number>) {
@@ -102,7 +108,8 @@ class SyncRun {
         await this.#syncDisk();
       });
     } catch (error) {
-      // An error without a code is a defect of ours. If the disk cannot even be listed, the error has a code.
+      // An error that is no `MinimeError` and has no code is a defect of ours. A disk that cannot even be
+      // listed gives an error with a code.
       if (!(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
       this.#problem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
     }
@@ -128,7 +135,8 @@ class SyncRun {
     const store = new DefinitionStore({ folder: disk.folder, home: nodeName, clusterId, key });
     const signed: DiskKey = { folder: disk.folder, home: nodeName, clusterId, key };
     await this.#guard('the folders', () => store.prepare());
-    // Must be read before the VMs are listed: a VM that leaves in between would look as if it had come home.
+    // The list of moved VMs must be read before the hypervisor's VMs. Otherwise a VM that leaves in between
+    // would look as if it had come home.
     await this.#guard('the list of moved VMs', () => noteLateMoves(this.#host, signed));
     const listedAsMoved = await movedOrNone(signed);
     this.#seen = undefined;
@@ -187,14 +195,20 @@ class SyncRun {
   }
 
   /**
-   * The disk may never work, and the members already count on this host to start nothing by itself. After a deployment that
-   * has formed no cluster, only libvirt would start its VMs.
+   * Takes over libvirt's autostart although the sync has not come that far. The quorum disk may never work,
+   * and the other members already count on this host to start nothing by itself. This needs quorum: after a
+   * deployment that has formed no cluster, only libvirt would start the VMs of this host.
    */
   async #takeAutostartWithoutDisk(): Promise<void> {
+    // An engine that does not answer counts as having no quorum. The next sync asks again.
     const state = await this.#host.engine.state().catch(() => undefined);
     if (state?.quorate === true && state.alone !== true) await this.#takeAutostartOver();
   }
 
+  /**
+   * Takes over libvirt's autostart. A VM is spared if an admin has left its autostart to libvirt, and it
+   * still cannot fail over.
+   */
   async #takeAutostartOver(listed?: readonly VmRecord[]): Promise<void> {
     try {
       const vms = listed ?? (await this.#host.hypervisor.vms());
@@ -216,7 +230,8 @@ class SyncRun {
       if (!listed.has(uuid) && (await this.#host.hypervisor.hasHiddenDefinition(uuid))) hidden.add(uuid);
     }
     const remembered = await rememberedAutostart(this.#host).catch(() => undefined);
-    // Autostart travels with the definition, but is not in its hash.
+    // Autostart is saved with the definition, but is not in its hash, so we compare both. If the remembered
+    // autostart cannot be read, both sides get the same suffix, and only the hashes count.
     const version = (hash: string, autostart: boolean): string => `${hash} ${remembered && autostart}`;
     const view = {
       present: vms.map(({ uuid, definitionHash, persistent, unreadable, autostart }) => ({
@@ -283,8 +298,8 @@ class SyncRun {
   }
 
   /**
-   * Undefined if the hypervisor does not return this definition. Rejects if it does not answer at all or in
-   * time, since that affects the whole sync.
+   * Returns the VM's current definition. If that cannot be read, reports a problem and returns undefined.
+   * Rejects if the hypervisor does not answer at all or in time, since that affects the whole sync.
    */
   async #own(vm: VmRecord): Promise<Definition | undefined> {
     try {
@@ -297,7 +312,10 @@ class SyncRun {
     }
   }
 
-  /** True if `work` succeeded. If the disk refused it, the report gets a problem. */
+  /**
+   * True if `work` succeeded. If the disk refused it, or a newer release wrote the file, the report gets a
+   * problem about `subject`. Other errors are passed on.
+   */
   async #guard(subject: string, work: () => Promise<void>): Promise<boolean> {
     try {
       await work();

@@ -3,15 +3,15 @@ import type { Finding } from '../../contract/finding.ts';
 import type { Host } from '../host.ts';
 import { mountOf } from '../util/proc.ts';
 
-/** Bytes. On small disks, a share of the disk. */
+/** A disk is nearly full if less than `bytes` is free. On a small disk, the limit is `share` of its size. */
 const nearlyFull = { bytes: 2 ** 30, share: 0.05 };
-/** Below this, not even a small file can be relied on. */
+/** With less free space than this, even writing a small file may fail. */
 const full = { bytes: 2 ** 22, share: 0.001 };
 
 export type DiskTrouble = 'nearly-full' | 'full' | 'read-only';
 export const diskTroubles: readonly DiskTrouble[] = ['nearly-full', 'full', 'read-only'];
 
-/** Sizes in bytes. Pure. */
+/** Judges a disk by its size and free space, both in bytes. Undefined if it has enough room. Pure. */
 export function troubleOf(disk: { size: number; free: number }): DiskTrouble | undefined {
   const isBelow = ({ bytes, share }: typeof full): boolean => disk.free < Math.min(bytes, disk.size * share);
   if (isBelow(full)) return 'full';
@@ -19,14 +19,14 @@ export function troubleOf(disk: { size: number; free: number }): DiskTrouble | u
 }
 
 /**
- * What is wrong with the file system that holds the files of Minime and libvirt. Undefined if it is fine, or if
- * the host does not say.
+ * Says what is wrong with the file system that holds the files of Minime and libvirt. Undefined if it is
+ * fine, or if the host does not say.
  */
 export async function systemDiskTrouble(host: Host): Promise<DiskTrouble | undefined> {
   const { machine, paths, log } = host;
   try {
     const readOnly = mountOf(paths.state, await machine.mounts())?.readOnly === true;
-    // The tool that measures may be on the disk that has failed.
+    // We do not measure a read-only disk: it may have failed, and the tool that measures may be on it.
     if (readOnly) return 'read-only';
     return troubleOf(await machine.space(paths.state));
   } catch (error) {
@@ -54,7 +54,7 @@ const texts: Readonly<Record<DiskTrouble, { is: string; cause: string; remedy: s
   },
 };
 
-/** `host`: name of the host. */
+/** Describes the trouble with the system disk of the host that is named `host`. */
 export function systemDiskFinding(trouble: DiskTrouble, host: string): Finding {
   const { is, ...advice } = texts[trouble];
   return {

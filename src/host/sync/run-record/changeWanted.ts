@@ -23,19 +23,21 @@ export async function addWanted(host: Host, vms: readonly WantedVm[]): Promise<b
 }
 
 /**
- * Records an admin's decision that a VM that is down stays off until it is started again. False if no run record
- * on a quorum disk mounted here has the VM.
+ * Records an admin's decision that a VM that is down stays off until it is started again. False if no run
+ * record on a quorum disk mounted here has the VM.
  */
 export async function leaveOff(host: Host, uuid: string): Promise<boolean> {
   return await host.exclusively('sync', async () => {
     let known = false;
     for (const { home } of await host.quorumDisks.mounted()) {
+      // If the list cannot be read, the record keeps its time, so the starts that it has missed still count.
       const listed = await readVmList(host, home).catch(() => []);
       await listAsOff(host, home, uuid);
       const disk = await diskOf(host, home);
       const record = disk === undefined ? undefined : await trustedRunRecord(disk);
       if (disk === undefined || record === undefined) continue;
-      // The record takes in what it had missed, so that the list of its host no longer counts.
+      // The host's list of VMs may have starts that the record has missed. The record takes them in, and its
+      // time moves up to the last of them, so that the list no longer counts and cannot bring the VM back.
       const missed = listed.filter((vm) => vm.unsaved !== undefined && vm.since > record.at);
       const wanted = new Map(
         [...missed.flatMap(({ unsaved }) => unsaved ?? []), ...record.vms].map((vm) => [vm.uuid, vm]),

@@ -1,3 +1,13 @@
+/*
+ * A clean shutdown of the host takes the `shutdown` field of its run record through these states:
+ *
+ * | `shutdown` | meaning | what follows |
+ * |---|---|---|
+ * | absent | no shutdown is recorded | `freezeRunRecord` sets `begunAt` |
+ * | has `begunAt` | the record is frozen, and VMs may still run | `noteAllStopped` sets `stoppedAt`, if all VMs stop |
+ * | has `stoppedAt` too | no VM runs here, so other hosts may start them | `forgetShutdown` removes the field after the next boot |
+ */
+
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import { ownDisk } from '../../quorum-disk/ownDisk.ts';
@@ -32,13 +42,19 @@ export async function freezeRunRecord(host: Host): Promise<void> {
   });
 }
 
-/** A loss of quorum takes the disk away at any moment. That is the same as if it had not been here. */
+/**
+ * Throws `error` again unless the quorum disk is no longer mounted. A loss of quorum can take the disk away
+ * at any moment, which is the same as if it had not been here.
+ */
 async function unlessUnmounted(host: Host, error: unknown): Promise<void> {
   if ((await ownDisk(host)) !== undefined) throw error;
   host.log.warn({}, 'cannot record the shutdown: the quorum disk was unmounted meanwhile');
 }
 
-/** If libvirt does not answer, the record of the last sync counts. It is a few minutes old at most. */
+/**
+ * Returns the run record to freeze. If libvirt does not answer, that is the record of the last sync, which is
+ * a few minutes old at most.
+ */
 async function lastRecord(host: Host, disk: DiskKey, before: RunRecord | undefined): Promise<RunRecord> {
   try {
     return await presentRecord(host, disk, await host.hypervisor.vms(), before);
@@ -50,8 +66,9 @@ async function lastRecord(host: Host, disk: DiskKey, before: RunRecord | undefin
 }
 
 /**
- * Call this only when it is confirmed that no VM runs here any more. From then on, other hosts may start
- * them, as the policy says.
+ * Records that the shutdown has stopped all VMs. From then on, other hosts may start them, as the policy
+ * says, so call this only when it is confirmed that no VM runs here any more. `replicas` names, by the UUID
+ * of each VM, the host whose replica has all its writes.
  */
 export async function noteAllStopped(host: Host, replicas?: Record<string, string>): Promise<void> {
   await host.exclusively('sync', async () => {

@@ -17,9 +17,9 @@ import { hasChanged, wantedOf } from './running.ts';
 
 /**
  * Records on this host's quorum disk which VMs should run. Between a boot and the rejoin, the record keeps
- * the VMs that must still be started. If it is damaged then, it stays so: the rejoin reports that nobody knows
- * these VMs. Does nothing while the host shuts down: VMs that stop then should still run later. The caller must
- * hold the sync lock.
+ * the VMs that must still be started. If the record is damaged then, it stays so: the rejoin reports that
+ * nobody knows these VMs. Does nothing while the host shuts down: VMs that stop then should still run later.
+ * The caller must hold the sync lock.
  */
 export async function noteRunning(host: Host, disk: DiskKey, vms: readonly VmRecord[]): Promise<void> {
   if (await hasFlag(host, 'shutting-down')) return;
@@ -42,7 +42,10 @@ function withLastBoot(before: RunRecord | undefined, present: RunRecord): RunRec
   return { ...before, vms: [...before.vms, ...present.vms.filter(({ uuid }) => !known.has(uuid))] };
 }
 
-/** Rejects with `unreachable` while the hypervisor does not answer. */
+/**
+ * Returns the run record as it should be now, without writing it. Rejects with `unreachable` while the
+ * hypervisor does not answer.
+ */
 export async function presentRecord(
   host: Host,
   disk: DiskKey,
@@ -64,7 +67,9 @@ export async function presentRecord(
   for (const { uuid, state } of moved) if (state === 'leaving') unfinished.add(uuid);
   for (const uuid of await startWishes(host)) unfinished.add(uuid);
   const copies = await knownCopies(host);
-  // One of these may have crashed since. Those of the last boot may have failed over, which the rejoin finds out.
+  // VMs that were started while the record could not be written count as recorded, because one may have
+  // crashed since and should still run. We take only the starts of this boot: VMs of the last boot may have
+  // failed over, which the rejoin finds out.
   const unsaved = await unsavedVms(host, disk.home, Math.max(before?.at ?? 0, bootedAt));
   return {
     format: 1,

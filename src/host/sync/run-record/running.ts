@@ -17,8 +17,9 @@ export interface RunningView {
   /** The VMs of the previous record. */
   before: readonly WantedVm[];
   /**
-   * UUIDs of VMs whose last start here is in progress or was given up, and of VMs that are leaving but not
-   * yet secured elsewhere.
+   * UUIDs of VMs that stay wanted even if the hypervisor shows them as shut down on purpose: their last start
+   * here is in progress or was given up, they are leaving but not yet secured elsewhere, or an order has shut
+   * them down and wishes them to start again.
    */
   unfinished: ReadonlySet<string>;
 }
@@ -45,6 +46,7 @@ export function wantedOf({ vms, usage, portability, before, unfinished }: Runnin
     .filter((vm) => vm.persistent && isWanted(vm))
     .map((vm) => {
       const measured = usage.vms[vm.uuid];
+      // A VM that is not active, or cannot be read, keeps its entry from the previous record.
       const last = vm.unreadable === undefined && isActive(vm.state) ? undefined : known.get(vm.uuid);
       if (last !== undefined) return last;
       return {
@@ -59,6 +61,7 @@ export function wantedOf({ vms, usage, portability, before, unfinished }: Runnin
     });
 }
 
+/** Says why no other host can start the VM (`unprotected`), or else which hosts cannot, and why (`unfit`). */
 function fitness(vm: VmRecord, view: PortabilityView): Pick<WantedVm, 'unprotected' | 'unfit'> {
   // The definition that was saved earlier may well start elsewhere, so the failover checks it itself.
   if (vm.unreadable !== undefined) return {};
@@ -92,6 +95,7 @@ export function hasChanged(before: RunRecord | undefined, after: RunRecord): boo
   });
 }
 
+/** The entry as text for a comparison: without its CPU use, and with its memory rounded to 16 MiB. */
 const coarse = (vm: WantedVm): string =>
   JSON.stringify({ ...vm, cpuPercent: undefined, memory: Math.round(vm.memory / 2 ** 24) });
 

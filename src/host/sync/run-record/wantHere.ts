@@ -5,7 +5,11 @@ import { ordinaryMemory } from '../../ports/hypervisor.ts';
 import type { Definition } from '../../quorum-disk/format.ts';
 import { addWanted } from './changeWanted.ts';
 
-/** The run record of its old host no longer counts for it. Never rejects: the next sync does the same for a VM that runs. */
+/**
+ * Enters a replicated VM in this host's run record, and remembers its autostart. Call this once a copy here
+ * has become the VM, because the run record of its old host then no longer counts for it. Never rejects: if
+ * the VM runs, the next sync enters it in the record anyway.
+ */
 export async function wantHere(host: Host, definition: Definition): Promise<void> {
   const { uuid, name, vcpus, autostart } = definition;
   const want = async (): Promise<void> => {
