@@ -2,23 +2,28 @@ import type { HostSurvey } from '../../contract/host-api/survey.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { surveyThroughEngine } from '../survey/throughEngine.ts';
 
-/** A host whose libvirt hangs takes 6 s to answer. */
+/** How long we wait for the survey of another host. A host whose libvirt hangs takes 6 s to answer. */
 const askMs = 8000;
-/** For a host that does not answer calls. An agent that was just restarted still answers in time. */
+/**
+ * How long we wait for a host that does not answer calls, and is asked through the engine instead. An agent
+ * that was just restarted still answers in this time.
+ */
 const answerMs = 10_000;
 
 /**
- * Why a VM that is arriving here by live migration must not be dropped. Undefined if no other host can be sending it. The
- * host that wants it started here may not reach the sender, and so not know that the VM runs there.
+ * Says why a VM that is arriving here by live migration must not be dropped. Undefined if no other host can
+ * be sending it. We check this ourselves, because the host that wants the VM started here may not reach the
+ * sender, and so not know that the VM runs there.
  *
- * | another host | |
+ * | another host | conclusion |
  * | --- | --- |
- * | reports that it runs the VM | is sending it |
- * | reports that it does not | is not |
- * | does not answer, and was fenced | is not |
- * | does not answer otherwise | may be sending it |
+ * | reports that it runs the VM | it is sending the VM |
+ * | reports that it does not | it is not sending |
+ * | does not answer, and was fenced | it is not sending |
+ * | does not answer otherwise | it may be sending |
  *
- * If such a host is dead or is sending nothing, libvirt ends the migration within half a minute, and the VM can start then.
+ * If a silent host is dead or is sending nothing, libvirt ends the migration within half a minute, and the VM
+ * can start then.
  */
 export async function reasonToKeepArriving(host: Host, uuid: string): Promise<string | undefined> {
   const self = await nodeNameOf(host);

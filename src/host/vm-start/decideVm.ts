@@ -31,6 +31,8 @@ export async function decideVm(
   { uuid, what }: DispatchCallParams<'vm.decide'>,
 ): Promise<DispatchCallResult<'vm.decide'>> {
   const known = what === 'leave-off' ? await leaveOff(host, uuid) : await isWanted(host, uuid);
+  // `leaveOff` changes only the lists of hosts whose quorum disks are mounted here. The host that had the VM
+  // last may be another one.
   const last = what === 'leave-off' ? (await lastSeenVms(host)).get(uuid) : undefined;
   if (last !== undefined) await listAsOff(host, last.host, uuid);
   // If the VM is left off, the process that tries to start it sees that at once.

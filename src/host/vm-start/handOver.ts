@@ -10,15 +10,25 @@ import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { readSending } from '../replicas/status.ts';
 import { type Fate, fateSeenHere, fatesOf, runsNothing } from '../survey/fates.ts';
 
-/* No image lock reaches another host's disks. So another state becomes the VM only if its host is off, or gives it up. */
+/*
+ * No image lock reaches another host's local disks. So a replica or old disks may become the VM only if the
+ * host that has the VM is off, or gives the VM up. This file checks that, and answers for the host that gives
+ * it up.
+ */
 
-/** `fate` is set if the host is confirmed to run nothing. Otherwise the admin must see the `warning`. */
+/**
+ * Why the VM may be taken from its host. `fate` is set if that host is confirmed to run nothing. Otherwise
+ * the admin must see the `warning`.
+ */
 export interface Released {
   fate?: Fate;
   warning?: string;
 }
 
-/** Rejects unless the host `from` is confirmed to run nothing, or has left the cluster. A failover asks this. */
+/**
+ * Rejects unless the host `from` is confirmed to run nothing, or has left the cluster. A failover checks this
+ * before it takes a replica.
+ */
 export async function mustBeLost(host: Host, { name }: NamedVm, from: string): Promise<Released> {
   if ((await clusterHosts(host))?.hosts.includes(from) === false)
     return {
@@ -34,12 +44,17 @@ export async function mustBeLost(host: Host, { name }: NamedVm, from: string): P
 }
 
 /**
- * An admin's start asks this instead: the host of the VM may also live, and hand it over. Without `mark`, nothing changes.
- * With it, the record of copies must already name that copy as the next one, so that the old one cannot start again.
+ * Rejects unless the VM's host is lost, as in `mustBeLost`, or is alive and hands the VM over. An admin's
+ * start checks this instead of `mustBeLost`.
+ *
+ * A call without `mark` is a preview, and changes nothing. With `mark`, the host really gives the VM up. The
+ * record of copies must then already name the copy with that mark as the next one, so that the old copy
+ * cannot start again.
  */
 export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string): Promise<Released> {
   const { uuid, name } = entry;
   const { id = '', host: from = '' } = entry.current?.copy ?? {};
+  // We refuse if the current copy is on VMware, or on another host than the record of copies names.
   const elsewhere =
     vmxOfCopy(id) === undefined
       ? (await locateCopies(host, uuid)).copies.find((copy) => copy.id === id && copy.host !== from)?.host
@@ -61,7 +76,10 @@ export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string
   });
 }
 
-/** Answers another host. A start that has passed the gate ends first. */
+/**
+ * Answers another host that asks this one to give up a VM. A real hand-over takes the lock of the VM's
+ * starts, so that a start which has already passed `copies/gate.ts` ends first.
+ */
 export const handOver = (
   host: Host,
   asked: DispatchCallParams<'replica.handOver'>,
@@ -70,6 +88,11 @@ export const handOver = (
     ? giveUp(host, asked)
     : host.exclusively(`start-${asked.uuid}`, () => giveUp(host, asked));
 
+/**
+ * Gives up this host's copy of a VM for the copy with `mark`, or only says what that would do if there is no
+ * `mark`. A running VM is forced off only if this host has itself found its disks to be faulty. Otherwise the
+ * call rejects while the VM runs.
+ */
 async function giveUp(
   host: Host,
   { uuid, mark }: DispatchCallParams<'replica.handOver'>,

@@ -28,16 +28,20 @@ import { noteHomeEarly } from './noteHome.ts';
 import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';
 import { needsReplica, takeReplica } from './takeReplica.ts';
 
-/** Limit for each step before the start itself. */
+/** The time limit for each step before the start itself. */
 const prepareMs = 30_000;
-/** Time to check, to prepare and, if necessary, to stop the VM again. */
+/** The time that a start may take beyond its timeout: to check, to prepare and to stop the VM again. */
 const graceMs = 5 * prepareMs;
-/** If a sync takes longer, it is waiting for a disk. We must not, since our caller waits for an answer. */
+/**
+ * How many seconds `tidyUp` waits for the sync lock. A sync that takes longer is waiting for a disk, and we
+ * must not wait with it, since our caller waits for an answer.
+ */
 const tidyUpS = 5;
 
 /**
- * Defines and starts a VM of `home` here. If the start fails, resolves with what is certain about it. If
- * another start of this VM is in progress, waits for it, and does not try again if that one is given up.
+ * Defines and starts a VM of `home` here. If the start fails, the outcome says whether the VM is confirmed
+ * not to run. If another start of this VM is in progress, waits for it, and does not try again if that start
+ * is given up.
  */
 export async function startVm(
   host: Host,
@@ -48,7 +52,7 @@ export async function startVm(
   // The shutdown would stop the VM at once, and no record would show that it should run.
   if (await hasFlag(host, 'shutting-down'))
     return { outcome: 'failed', reason: 'This host is shutting down.' };
-  // The start does not wait for the disk.
+  // The start does not wait until the VM's home is written to the quorum disk.
   if (belongsTo !== undefined) void noteHomeEarly(host, { uuid: verdict.uuid, home: belongsTo });
   const askedAt = host.clock.now();
   const start = async (): Promise<StartOutcome> =>
@@ -64,6 +68,14 @@ export async function startVm(
   }
 }
 
+/**
+ * Carries out a start. The caller holds the lock `start-UUID`. Unless the VM runs here already, it starts
+ * from one of these:
+ *
+ * - this host's own definition, if this is the home host and has one;
+ * - this host's replica, if the VM is replicated and has local disks;
+ * - otherwise the saved `definition`, or this host's own if a snapshot taken here has outdated the saved one.
+ */
 async function startAlone(
   host: Host,
   home: string,
@@ -77,10 +89,13 @@ async function startAlone(
   // We hold the lock of this VM, so a start that has not ended was left behind by a program that died.
   const abandoned = (await startingVms(host)).some((one) => one.uuid === uuid && one.endedAt === undefined);
   await noteStarting(host, note);
-  // Check this only after writing the note: a host that surveys us after `until` must see it.
+  // We look at the clock only after writing the note. So a host that surveys us after `until` either sees the
+  // note, or can be sure that this request starts nothing.
   const isLate = host.clock.now() > until;
   let outcome: StartOutcome | undefined;
-  /** True if the VM starts from the definition that this host has, which must then stay whatever happens. */
+  /**
+   * True if the VM starts from a definition that only this host has, which must stay even if the start fails.
+   */
   let isOnlyCopy = false;
   let isFromReplica = false;
   let lostS: number | undefined;
@@ -110,7 +125,8 @@ async function startAlone(
         isFromReplica = true;
         isOnlyCopy = true;
       } else {
-        // Its definition must not replace that of the copy which is the VM.
+        // We check before defining: the definition of an outdated copy must not replace that of the copy
+        // which is the VM.
         const entry = await mustBeTheVm(
           host,
           definition,
@@ -185,7 +201,10 @@ async function layerAbove({ clock, hypervisor }: Host, content: VmContent): Prom
 const contentHere = ({ clock, hypervisor }: Host, uuid: string): Promise<VmContent | undefined> =>
   withTimeout(hypervisor.content(uuid), prepareMs, { clock }).catch(() => undefined);
 
-/** Even the home host's definition is outdated if the VM got a snapshot on a host that died before the handover. */
+/**
+ * Rejects with `conflict` if a snapshot has outdated this host's own definition. That happens even to the
+ * home host, if the VM got the snapshot on a host that died before the handover.
+ */
 async function mustBeCurrent(host: Host, uuid: string): Promise<void> {
   const own = await contentHere(host, uuid);
   const layer = own === undefined ? undefined : await layerAbove(host, own);
@@ -193,8 +212,9 @@ async function mustBeCurrent(host: Host, uuid: string): Promise<void> {
 }
 
 /**
- * `saved`, unless a snapshot has outdated it. If that was taken here, this host still has the right definition.
- * Rejects with `conflict` if it has not.
+ * Returns the definition to start from, which is `saved` unless a snapshot has outdated it. If the snapshot
+ * was taken here, this host still has the right definition, which is returned instead. Otherwise rejects with
+ * `conflict`.
  */
 async function currentContent(host: Host, uuid: string, saved: VmContent): Promise<VmContent> {
   const layer = await layerAbove(host, saved);
@@ -216,7 +236,11 @@ async function definedHere(host: Host, uuid: string): Promise<VmRecord | undefin
   return vms.find((vm) => vm.uuid === uuid);
 }
 
-/** After a boot, shared storage may not be mounted, and an old copy of a disk lie below its mount point. */
+/**
+ * Rejects with `conflict` if a disk of the VM is not the one that its saved definition has identified. After
+ * a boot, shared storage may not be mounted, and an old file with the disk's path may lie below the mount
+ * point.
+ */
 async function mustHaveDisks(host: Host, { spec }: VmRecord, { devices = [] }: VmContent): Promise<void> {
   // The disks may have been moved since the definition was saved.
   const used = new Set(
@@ -242,13 +266,16 @@ async function keepAutostart(host: Host, { uuid, name }: Definition): Promise<vo
 }
 
 /**
- * Asks the hypervisor, and looks for a process of the VM. A sentence if another host is moving the VM here, or may be.
- * Rejects if the hypervisor does not answer and there is no process.
+ * True if the VM runs here, according to the hypervisor or because it has a process. If another host is
+ * migrating the VM here, or may be, the result is a sentence that says so. An incoming VM that no host can be
+ * sending is destroyed, so that it can start afresh. Rejects if the hypervisor does not answer and there is
+ * no process.
  */
 async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
   const { hypervisor, clock } = host;
   const silent = 'libvirt does not answer on this host.';
   const listed = withTimeout(hypervisor.vms(), prepareMs, { clock, message: silent });
+  // This only prevents an unhandled rejection while we look for the process. The error is handled below.
   listed.catch(() => undefined);
   const hasProcess = (await hypervisor.processes()).includes(uuid);
   let vm: VmRecord | undefined;
@@ -261,7 +288,7 @@ async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
   if (vm?.incoming === true) {
     const reason = await reasonToKeepArriving(host, uuid);
     if (reason !== undefined) return reason;
-    // It may have arrived while the other hosts were asked.
+    // The VM may have arrived while the other hosts were asked.
     const now = (await hypervisor.vms()).find((each) => each.uuid === uuid);
     if (now?.incoming !== true) return now !== undefined && isActive(now.state);
     host.log.warn({ vm: vm.name }, 'dropping an incoming VM, so that it can start here');
@@ -272,8 +299,8 @@ async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
 }
 
 /**
- * Removes a VM that did not start here. Otherwise sync would treat it as a VM of this host, and may already
- * have saved it as one. On its home host it stays.
+ * Removes a VM that is confirmed not to have started here. Otherwise sync would treat it as a VM of this
+ * host, and may already have saved it as one. On its home host, the VM stays defined.
  */
 async function tidyUp(
   host: Host,

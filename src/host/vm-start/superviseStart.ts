@@ -8,12 +8,13 @@ import type { Host } from '../host.ts';
 import { replicaSources } from '../replicas/records.ts';
 
 const lookEveryMs = 1000;
-/** After this time without libvirt, another host may take the VM. */
+/** How long a start waits for libvirt to come back. After that it fails, and another host may take the VM. */
 const restartMs = 20_000;
 
 /**
- * If libvirt ends during the start, nobody learns the result. Once it answers again, the VM is started again only if it
- * neither runs nor is about to.
+ * Starts a VM that is defined here, and resolves with the outcome. If libvirt ends during the start, nobody
+ * learns the result. So once libvirt answers again, the VM is started again only if it neither runs nor is
+ * about to.
  */
 export const startDefined = (host: Host, { uuid, name }: NamedVm, timeoutS: number): Promise<StartOutcome> =>
   supervised(host, uuid, timeoutS, (signal) =>
@@ -28,7 +29,11 @@ export const startDefined = (host: Host, { uuid, name }: NamedVm, timeoutS: numb
     ),
   );
 
-/** The first write of the guest would hide that its disk was set back, and the replica would follow that disk. */
+/**
+ * Rejects if a disk of a replicated VM is older than its replica. This must be found before the start: the
+ * first write of the guest would hide that the disk was set back, and the replica would then follow that
+ * disk.
+ */
 async function mustHaveNewestDisks(host: Host, uuid: string): Promise<void> {
   const check = async (): Promise<ErrorInfo | undefined> =>
     (await replicaSources.read(host, uuid))?.writtenAt &&
@@ -41,8 +46,9 @@ async function mustHaveNewestDisks(host: Host, uuid: string): Promise<void> {
 }
 
 /**
- * Repeats work that failed only because libvirt was not there: it restarts within seconds. That says nothing about the
- * VM, so it must not count as a failed start of it.
+ * Repeats work that failed only because libvirt was not there, since libvirt restarts within seconds. Such a
+ * failure says nothing about the VM, so it must not count as a failed start. `isAgain` is true for each
+ * repetition.
  */
 export async function patiently<T>(
   { clock, log }: Host,
@@ -55,7 +61,7 @@ export async function patiently<T>(
       return await work(until !== undefined);
     } catch (error) {
       if (toErrorInfo(error).kind !== 'unreachable') throw error;
-      // Counted from the first failure: libvirt may end long after a slow start has begun.
+      // The wait counts from the first failure, because libvirt may end long after a slow start has begun.
       until ??= clock.elapsed() + restartMs;
       if (clock.elapsed() >= until) throw error;
       log.warn({ error }, 'waiting for libvirt to start a VM');
@@ -73,7 +79,7 @@ async function untilRunning(host: Host, uuid: string, signal: AbortSignal): Prom
   throw new MinimeError({ kind: 'tool-failed', message: 'It ended before it ran.' });
 }
 
-/** Waits for a VM that is being started. False as soon as it is off. */
+/** Waits for a VM that is being started. True as soon as it runs, and false as soon as it is off. */
 async function comesUpByItself(host: Host, uuid: string, signal: AbortSignal): Promise<boolean> {
   for (;;) {
     const vm = (await host.hypervisor.vms()).find((one) => one.uuid === uuid);
@@ -84,6 +90,10 @@ async function comesUpByItself(host: Host, uuid: string, signal: AbortSignal): P
   }
 }
 
+/**
+ * Runs `begin` with a time limit. If it fails or hangs, powers the VM off. The outcome is `failed` only if
+ * `begin` failed in time and the VM is confirmed to be off; a timeout, or a VM that may still run, is `hung`.
+ */
 async function supervised(
   host: Host,
   uuid: string,

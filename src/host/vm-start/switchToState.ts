@@ -9,19 +9,30 @@ import { withCopyMark } from '../linux/libvirt/definitions/copyMark.ts';
 import { openDefinition } from '../replicas/definition.ts';
 import { wantHere } from '../sync/run-record/wantHere.ts';
 
-/** A replica, or old disks. `mark` is that of the copy which they become. */
+/**
+ * A state of a VM on this host's own disks: a replica, or the old disks from before a failover. Both methods
+ * get the `mark` of the copy that this state becomes.
+ */
 interface LocalState {
+  /** The cause of the order in the record of copies, such as "failover". */
   cause: string;
   /** The signed definition that belongs to the disks. */
   definition: string | undefined;
+  /** How many seconds of writes a start from this state loses at most. */
   lossS: number;
-  /** Rejects unless the present copy is off. It can no longer start when this is asked, so the answer stays true. */
+  /**
+   * Rejects unless the present copy is off afterwards. By the time of this call, the record of copies no
+   * longer lets that copy start, so it stays off.
+   */
   release(mark: string): Promise<unknown>;
   /** Gives the images the paths of the VM's disks. */
   place(mark: string): Promise<unknown>;
 }
 
-/** Makes a state on this host's disks the VM, defined and wanted here. The caller holds `replicaLock`. */
+/**
+ * Makes a state on this host's disks the VM, defines it and enters it in the run record. It does not start
+ * the VM. The caller must hold `replicaLock`.
+ */
 export async function switchToState(host: Host, entry: CopyEntry, state: LocalState): Promise<void> {
   const { uuid, name, current } = entry;
   const self = await nodeNameOf(host);
@@ -30,12 +41,13 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
   await withOrder(host, { uuid, name, generation: current?.id }, state.cause, async ({ mark, switchTo }) => {
     const make = async (): Promise<void> => {
       if (current?.copy.host === self) {
-        // The present copy has the same paths. As old disks, it remains a state to start from.
+        // The present copy is here and has the same paths, so its disks must be set aside first. As old
+        // disks, they remain a state to start from.
         await state.release(mark);
         await host.backupWork.do('set-aside', { vm: uuid });
         await state.place(mark);
       } else {
-        // No VM is stopped for images that turn out to be unusable.
+        // The images are placed first, so that no VM is stopped for images that turn out to be unusable.
         await state.place(mark);
         await state.release(mark);
       }
@@ -47,6 +59,7 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
   });
 }
 
+/** The error for a start that would lose more than was accepted. `what` is the subject: "Its replica". */
 export const notAccepted = (what: string, lossS: number, { current }: CopyEntry): MinimeError =>
   new MinimeError({
     kind: 'conflict',

@@ -10,7 +10,11 @@ import { oldDisks } from '../replicas/records.ts';
 import { mustBeReleased } from './handOver.ts';
 import { notAccepted, switchToState } from './switchToState.ts';
 
-/** Rejects unless an admin could start the VM from these disks, which it had on this host before a failover. */
+/**
+ * Says what a start from old disks would lose, and changes nothing. Old disks are those that the VM had on
+ * this host before a failover, and `id` selects one set of them. Rejects unless an admin could start the VM
+ * from that set.
+ */
 export async function previewOldDisks(
   host: Host,
   vm: NamedVm,
@@ -40,6 +44,7 @@ export async function previewOldDisks(
   return { entry, definition: state.definition, lossS, warning };
 }
 
+/** Returns a warning for each member whose replica of the VM is newer than the time `than`. */
 async function newerReplicas(host: Host, { uuid }: NamedVm, than: number): Promise<string[]> {
   return [...(await pollReplicas(host)).answers]
     .filter(([, { held }]) => held.some((each) => each.uuid === uuid && (each.at ?? 0) > than))
@@ -49,7 +54,10 @@ async function newerReplicas(host: Host, { uuid }: NamedVm, than: number): Promi
     );
 }
 
-/** Makes those disks the VM, defined and wanted here. */
+/**
+ * Makes the old disks with this `id` the VM, defines it here and enters it in the run record. Rejects if that
+ * would lose more than `acceptedS` seconds of writes.
+ */
 export function takeOldDisks(host: Host, vm: NamedVm, id: string, acceptedS: number): Promise<void> {
   return goingFirst(host, replicaLock(vm.uuid), replicaInUse(), async () => {
     await host.backupWork.do('settle-replica', { vm: vm.uuid });

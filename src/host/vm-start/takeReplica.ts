@@ -15,8 +15,9 @@ import { mustBeLost, mustBeReleased } from './handOver.ts';
 import { notAccepted, switchToState } from './switchToState.ts';
 
 /**
- * Makes this host's replica the VM, defined and wanted here. Resolves with the seconds that this loses at most.
- * Only an admin's order has `acceptedS`, the loss beyond the limit that the admin has agreed to.
+ * Makes this host's replica the VM, defines it here and enters it in the run record. Resolves with the
+ * seconds of writes that this loses at most. Only an admin's request has `acceptedS`: the loss that the admin
+ * has agreed to, which may be beyond the limit.
  */
 export function takeReplica(
   host: Host,
@@ -27,11 +28,14 @@ export function takeReplica(
   return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
     if (isOrdered || (await heldReplicas.read(host, uuid))?.taken !== undefined)
       await host.backupWork.do('settle-replica', { vm: uuid });
-    // Each read asks the cluster engine, which is slow just after a fencing, so the checks below share this one.
+    // Each read of the entry asks the cluster engine, which is slow just after a fencing. So the checks below
+    // share this read.
     const found = await readEntry(host, { uuid, name });
     const current = found?.current;
     const hasChoice = isOrdered && (await heldReplicas.read(host, uuid)) !== undefined;
-    // The answer to an earlier start was lost. Or it was restored here, which is no loss of a replica.
+    // The VM may be this host's already, and then there is nothing to take unless an admin chooses a replica
+    // that is still here. Either the answer to an earlier start was lost, or the VM was restored here. A
+    // restore is no loss of a replica, so it has no `lostS`.
     if (current?.copy.host === (await nodeNameOf(host)) && !hasChoice) return current.lostS;
     const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, isOrdered);
     if (obstacle !== undefined && lossS > (acceptedS ?? -1)) throw notAccepted('Its replica', lossS, entry);
@@ -55,18 +59,18 @@ interface StartableReplica {
   entry: CopyEntry;
   held: Held;
   lossS: number;
-  /** Why the replica starts only on an admin's word. */
+  /** Why the replica starts only at an admin's request. Undefined if a failover may start it. */
   obstacle: string | undefined;
   warning: string | undefined;
 }
 
-/** Tells what an admin's order to start the replica would do, and rejects if it would be refused. */
+/** Says what an admin's request to start the replica would do, and rejects if it would be refused. */
 export const previewReplica = async (host: Host, vm: NamedVm): Promise<StartableReplica> =>
   mustBeStartable(host, vm, await readEntry(host, vm), true);
 
 /**
- * Rejects unless the replica could start. If an admin `isOrdering` it, the host of the VM may live, and the replica
- * may be of an earlier generation.
+ * Rejects unless the replica could start. `isOrdering` is true for an admin's request: then the host of the
+ * VM may be alive, and the replica may be of an earlier generation.
  */
 async function mustBeStartable(
   host: Host,
@@ -99,7 +103,10 @@ async function mustBeStartable(
   return { entry, held, lossS, obstacle, warning: [warning, undone].filter(Boolean).join(' ') || undefined };
 }
 
-/** For a start without a run record. Whatever file has the path of its disk here is not the VM's. */
+/**
+ * True if the VM is replicated and has local disks. A file at the path of its disk here is then not the VM's,
+ * so it must start from a replica. The run record usually says this; the check is for a start without one.
+ */
 export const needsReplica = async (host: Host, { uuid, content }: Definition): Promise<boolean> =>
   (await isReplicated(host, uuid)) &&
   usesReplica({ uuid, spec: parseDomain(content.xml) }, await new PortabilityReader(host).view());
