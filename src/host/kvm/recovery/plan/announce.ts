@@ -2,7 +2,7 @@ import type { VmInDoubt } from '../../../../contract/host-api/survey.ts';
 import type { RoundState } from '../model/roundState.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 
-/** An order that got no answer may still be carried out for some seconds. */
+/** True while a `vm.start` call that got no answer may still be carried out, which is for some seconds. */
 const mayYetStart = ({ phase, check }: RoundVm, now: number): boolean =>
   phase === 'to-check' && check !== undefined && now - check.since < check.patientMs;
 
@@ -10,13 +10,13 @@ const mayStart = (vm: RoundVm, now: number): boolean =>
   vm.phase === 'to-plan' || vm.phase === 'planned' || vm.phase === 'starting' || mayYetStart(vm, now);
 
 /**
- * Announces the VMs that this round is about to start, and returns them. Several hosts may want to start the same VM,
- * because it is on more than one quorum disk. Each announces it before it asks the others, so of two hosts that ask
- * at the same time, at least one learns of the other and waits.
+ * Announces the VMs that this round is about to start, and returns their UUIDs. Several owners may want to
+ * start the same VM, because it is on more than one quorum disk. Each owner announces the VM before it asks
+ * the hosts. So if two owners ask at the same time, at least one learns of the other and waits.
  *
- * A VM that may be running on a host that does not answer is not announced: two owners that wait for each other's
- * unresolved starts would wait for ever. It is reported as in doubt instead. Other owners then ask that host
- * themselves, and wait only for it.
+ * A VM that may be running on a host that does not answer is not announced: two owners that wait for each
+ * other's unresolved starts would wait for ever. It is reported as in doubt instead. Other owners then ask
+ * that host themselves, and wait only for it.
  */
 export async function announce(state: RoundState): Promise<ReadonlySet<string>> {
   const { vms, runs, yields, world, notes, isOver } = state;
@@ -29,12 +29,13 @@ export async function announce(state: RoundState): Promise<ReadonlySet<string>> 
 }
 
 /**
- * Call this when another round, another process or another host continues. What this round still plans is not announced
- * any more, because it would never be withdrawn. Its doubts remain until the next owner has read the journals.
+ * Ends this round's announcements for good. Call this when another round, another process or another host
+ * continues. VMs that this round still plans are not announced any more, because nothing would withdraw them.
+ * Its VMs in doubt stay reported until the next owner has read the journals.
  */
 export async function withdraw(state: RoundState): Promise<void> {
   const { world, notes, vms } = state;
-  // The round that continues has the same id.
+  // The round that continues has the same id, so a second withdrawal would erase what that round announces.
   if (state.isOver === true) return;
   state.isOver = true;
   try {
@@ -44,6 +45,7 @@ export async function withdraw(state: RoundState): Promise<void> {
   }
 }
 
+/** Returns the VMs that may be running or starting on a host without our knowing, each with that host. */
 const inDoubt = (vms: readonly RoundVm[]): VmInDoubt[] =>
   vms.flatMap(({ uuid, phase, released, host, mayComeUpOn }) => {
     const isAsked = phase === 'to-check' || phase === 'starting';

@@ -10,7 +10,10 @@ import { check, type Verdict } from './check.ts';
 /** How often to check a VM when it is not known whether it runs. */
 const recheckMs = 5000;
 
-/** Brings a VM of the round in line with what a survey shows about it. */
+/**
+ * Brings a VM of the round in line with what a survey shows about it (see `check`): changes its phase, and
+ * journals what was found. `empty` has the hosts that are confirmed to run nothing.
+ */
 export async function apply(
   state: RoundState,
   vm: RoundVm,
@@ -49,7 +52,8 @@ export async function apply(
       setPhase(world.log, vm, ours ? 'running' : 'elsewhere', `found running on ${host}`);
       vm.host = host;
       vm.runningAt ??= now;
-      // The next tier has waited for it already, if an earlier owner started it. The clock may have been set back.
+      // If an earlier owner started the VM, the next tier has been waiting since then, so that time counts.
+      // It is kept from being negative, because the clock may have been set back.
       vm.upSince = elapsed - Math.max(0, now - since);
       delete vm.check;
       delete vm.mayComeUpOn;
@@ -67,14 +71,16 @@ export async function apply(
       await notes.write(homes, { what: 'elsewhere', uuid, host: verdict.host });
       return;
     case 'coming-up':
-      // Requesting the start there again waits for the one in progress and returns its result.
+      // The VM is launched on the same host again. That host then waits for the start in progress, and
+      // returns its result.
       setPhase(world.log, vm, 'planned', `its start on ${verdict.host} is still in progress`);
       vm.host = verdict.host;
       vm.position ??= 0;
       return;
     case 'free': {
       if (vm.phase !== 'to-check') {
-        // The host on which its start may still succeed need not show it.
+        // A start that may still succeed need not show in its host's survey. So the VM stays down here,
+        // unless that host is confirmed to run nothing.
         const { mayComeUpOn } = vm;
         if (mayComeUpOn === undefined) return;
         if (!empty.has(mayComeUpOn)) {
@@ -102,14 +108,16 @@ export async function apply(
         delete vm.hasRun;
         vm.check = { since: elapsed, patientMs: 0 };
       }
-      // If another host was asked to start it before, it may still come up there.
+      // If a host was asked to start the VM before, we keep watching that host: the VM may still come up
+      // there.
       const host = vm.host ?? verdict.host;
       await wait(state, vm, { host, reason: verdict.reason }, { next: verdict.next, patientMs: startMs });
       return;
     }
     case 'uncertain': {
       if (vm.phase === 'down') return;
-      // An earlier try has waited for it already. Others need the cluster lock meanwhile.
+      // A retry does not wait again. An earlier try has waited for this VM already, and other owners need the
+      // cluster lock, which we would hold meanwhile.
       const isRetry = vm.retry !== undefined && (vm.check?.patientMs ?? 0) === 0;
       const patientMs = vm.phase !== 'to-check' || isRetry ? 0 : (verdict.patientMs ?? startMs);
       await wait(state, vm, verdict, { next: recheckMs, patientMs });
@@ -117,7 +125,10 @@ export async function apply(
   }
 }
 
-/** An outdated copy that runs is not the VM, so its host must not be handed the VM. But no second one starts beside it. */
+/**
+ * Returns `uncertain` if the VM runs, but only as outdated copies. An outdated copy is not the VM, so the VM
+ * must not be handed over to its host. But no second copy may start beside it either.
+ */
 async function onlyOutdatedRuns(
   { world }: RoundState,
   { uuid }: RoundVm,
@@ -136,7 +147,10 @@ async function onlyOutdatedRuns(
     : { kind: 'uncertain', host, reason: `An outdated copy of it runs on ${host}.`, patientMs: 0 };
 }
 
-/** Checks the VM again later, but gives up for now once it has been checked for `patientMs`. */
+/**
+ * Schedules the next check of the VM in `next` milliseconds. Once it has been checked for `patientMs`, the
+ * round gives up for now: the VM stays down, because it may come up on `host`, and is tried again later.
+ */
 async function wait(
   { world, notes, members, mute }: RoundState,
   vm: RoundVm,
@@ -157,7 +171,10 @@ async function wait(
   await notes.write(vm.homes, { what: 'down', uuid: vm.uuid, reason });
 }
 
-/** Closes all starts in progress, except on `but`. How they ended will never be known. */
+/**
+ * Gives the outcome `unknown` to all starts of the VM that have none yet, except those on the host `but`. How
+ * they ended will never be known.
+ */
 export function closeOpen(vm: RoundVm, now: number, but: string | undefined, reason?: string): void {
   for (const attempt of vm.attempts) {
     if (attempt.outcome !== undefined || attempt.host === but) continue;
@@ -170,8 +187,8 @@ export function closeOpen(vm: RoundVm, now: number, but: string | undefined, rea
 }
 
 /**
- * Withdraws the plan for a VM that was not started by it. If an earlier owner had requested its start on that
- * host, it must be found out first what became of that.
+ * Withdraws the plan for a VM that is `planned` and has not been launched. If an earlier owner had asked the
+ * planned host to start it, a survey must first find out what became of that start.
  */
 export function unplan(log: Log, vm: RoundVm, check: NonNullable<RoundVm['check']>): void {
   const isRequested = vm.attempts.some(({ host, outcome }) => host === vm.host && outcome === undefined);

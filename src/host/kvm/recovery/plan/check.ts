@@ -4,29 +4,36 @@ import type { RoundVm } from '../model/roundVm.ts';
 
 /** What a survey shows about a VM of the round. */
 export type Verdict =
-  /** It runs on `host`. `ours`: true if an owner of this failover started it there. */
+  /** The VM runs on `host`. `ours` is true if an owner of this failover started it there. */
   | { kind: 'runs'; host: string; ours: boolean }
-  /** It is starting on `host`. Requesting the start again returns its result. */
+  /** The VM is starting on `host`. Asking that host to start it again returns the result of that start. */
   | { kind: 'coming-up'; host: string }
-  /** It ran on `host`, and its owner has shut it down there. */
+  /** The VM ran on `host`, and its user or an admin has shut it down there. */
   | { kind: 'shut-down'; host: string }
-  /** Another rejoin or failover is about to start it. `next`: when to check again, in milliseconds. */
+  /**
+   * Another rejoin or failover, whose owner is `host`, is about to start the VM. Check again in `next`
+   * milliseconds.
+   */
   | { kind: 'announced'; host: string; reason: string; next: number }
-  /** It runs nowhere. `reason`: why the host on which it may have run is ruled out. */
+  /** The VM runs nowhere. `reason` says why the host on which it may have run is ruled out. */
   | { kind: 'free'; reason: string }
   /**
-   * It is not known whether it runs. `patientMs`: how long to keep checking. Undefined: as long as a start
-   * may take.
+   * It is not known whether the VM runs on `host`. `patientMs` is how long to keep checking before the VM is
+   * left down for now. If it is undefined, the checks last as long as a start may take.
    */
   | { kind: 'uncertain'; host: string; reason: string; patientMs?: number };
 
 /**
- * After this time, the VM is not one that the host starts itself. The limit ends a deadlock of two hosts that
- * wait for each other.
+ * How long a VM waits for a rejoining host to announce which of its own VMs it starts. After this time, the
+ * VM counts as not one of them. The limit ends a deadlock of two hosts that wait for each other.
  */
 const rejoinMs = 3 * 60_000;
 
-/** If two owners have announced the same VM, both withdraw, and one of them checks again sooner. */
+/**
+ * How long to wait before a VM that another owner has announced is checked again. If two owners have
+ * announced the same VM, both withdraw. The one that `isBefore` the other checks again sooner, and so gets
+ * the VM.
+ */
 const afterOthersMs = { first: 1000, second: 5000 };
 
 /** A rejoin or a failover, as it appears in the surveys. */
@@ -36,22 +43,26 @@ export interface Owner {
 }
 
 /**
- * | survey | host on which it may run | verdict |
+ * Decides from a survey whether the VM runs somewhere, may run somewhere, or is free to be started. It
+ * changes nothing; `apply` acts on the result. `empty` has the hosts that are confirmed to run nothing, `now`
+ * is monotonic time, and `self` is the owner that asks.
+ *
+ * | the survey | the host on which the VM may run | result |
  * |---|---|---|
- * | finds it | | runs |
- * | finds it paused | its start there was given up, and it could not be stopped | uncertain |
- * | finds only its process | it was migrating there, and libvirt does not answer | uncertain |
- * | finds it starting | | the start is requested there again |
- * | does not find it | another owner has announced it | announced |
- * | does not find it | another owner asked a host to start it, and that host does not answer | uncertain |
- * | does not find it | none | free |
- * | does not find it | confirmed to run nothing (`runsNothing`) | free |
- * | does not find it | answered, and has not announced yet which of its own VMs it starts | uncertain: it may be one of these |
- * | does not find it | answered: it ran there, and its owner shut it down | shut down |
- * | does not find it | answered, but libvirt hangs there | uncertain: it may still carry out a start |
- * | does not find it | answered, and enough time has passed | free |
- * | does not find it | answered soon after the start was requested | uncertain: the start may be about to begin |
- * | does not find it | did not answer | uncertain |
+ * | finds the VM | | `runs` |
+ * | finds it paused | its start there was given up, and it could not be stopped | `uncertain` |
+ * | finds only its process | it was migrating there, and libvirt does not answer | `uncertain` |
+ * | finds it starting | this failover asked for that start | `coming-up`: the host is asked again |
+ * | does not find it | another owner has announced it | `announced` |
+ * | does not find it | another owner asked a host to start it, and that host does not answer | `uncertain` |
+ * | does not find it | there is none | `free` |
+ * | does not find it | is confirmed to run nothing (`runsNothing`) | `free` |
+ * | does not find it | answered, and has not announced yet which of its own VMs it starts | `uncertain`: the VM may be one of these |
+ * | does not find it | answered that the VM was shut down, after it had run there | `shut-down` |
+ * | does not find it | answered, but libvirt hangs there | `uncertain`: libvirt may still carry out a start |
+ * | does not find it | answered, and enough time has passed | `free` |
+ * | does not find it | answered soon after it was asked to start the VM | `uncertain`: the start may be about to begin |
+ * | does not find it | did not answer | `uncertain` |
  */
 export function check(
   vm: RoundVm,
@@ -60,6 +71,8 @@ export function check(
   now: number,
   self: Owner,
 ): Verdict {
+  // Several hosts may show the VM, so the clearest sighting comes first. The least clear is `mayBeHalf`: a
+  // process on the target of a migration, where libvirt cannot say whether the migration has finished.
   const found = surveys
     .flatMap(({ host, running, defined }) =>
       running
@@ -87,7 +100,8 @@ export function check(
     // The owner that started it there may have died before it journaled the result.
     const comesUp = best.one.starting && last?.outcome !== 'running';
     const ours = vm.attempts.some(({ host, outcome }) => host === best.host && outcome !== 'failed');
-    // A round has no definition of a VM that its living home reports as active, so it cannot ask again.
+    // If a living home reports the VM as active, the round has no definition of it, and so cannot ask for its
+    // start again.
     return comesUp && vm.phase === 'to-check' && ours && vm.definition !== undefined
       ? { kind: 'coming-up', host: best.host }
       : { kind: 'runs', host: best.host, ours };
@@ -131,6 +145,7 @@ export function check(
   };
 }
 
+/** Returns a rejoin or failover other than `self` that has announced the VM. */
 function otherOwner(uuid: string, surveys: Surveyed['surveys'], self: Owner): Owner | undefined {
   const owners = surveys.flatMap(({ host, announced = {} }): Owner[] =>
     (['rejoin', 'failover'] as const)
@@ -140,7 +155,7 @@ function otherOwner(uuid: string, surveys: Surveyed['surveys'], self: Owner): Ow
   return owners.find(({ host, job }) => host !== self.host || job !== self.job);
 }
 
-/** Any order will do, as long as both owners agree on it. */
+/** Breaks the tie between two owners. Any rule will do, as long as both owners get the same result. */
 const isBefore = (one: Owner, other: Owner): boolean =>
   one.host === other.host ? one.job === 'rejoin' : one.host < other.host;
 

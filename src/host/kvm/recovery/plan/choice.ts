@@ -4,8 +4,8 @@ import type { RoundVm } from '../model/roundVm.ts';
 import { type Placed, type PlaceView, placeByPlan } from './placeByPlan.ts';
 
 /**
- * Why the VM cannot start on this host at all, worded to follow the host's name and a colon. Undefined if it
- * can. Pure.
+ * Returns why the VM cannot start on this host even if an admin chooses it, worded to follow the host's name
+ * and a colon. Undefined if it can start there. Pure.
  */
 export function obstacleOn(
   vm: RoundVm,
@@ -19,7 +19,7 @@ export function obstacleOn(
       surveyed.silent.find((one) => one.host === host)?.unavailable ?? 'it is not a member of the cluster'
     );
   const others = inRound.filter(({ uuid, phase }) => uuid !== vm.uuid && phase !== 'to-plan');
-  // With `again` set, the planner ignores failed trials.
+  // When `retry` is set, `placeByPlan` ignores failed trials.
   const candidate: RoundVm = { ...vm, phase: 'to-plan', retry: vm.retry ?? { since: 0, at: 0 } };
   const { placed, plan } = placeByPlan(
     [...others, candidate],
@@ -35,8 +35,8 @@ export function obstacleOn(
 }
 
 /**
- * Places VMs on the hosts that admins chose for them. If the chosen host cannot take a VM, it is left for the
- * planner, and `reasons` has the reason by uuid. Pure.
+ * Places VMs on the hosts that admins chose for them. If the chosen host cannot take a VM, the VM is left for
+ * the planner, and `reasons` says why, by the VM's UUID. Pure.
  */
 export function placeChosen(
   vms: readonly RoundVm[],
@@ -55,7 +55,7 @@ export function placeChosen(
       continue;
     }
     placed.push({ uuid, outcome: 'start', host, position: 1, reasons: [`An admin chose ${host}.`] });
-    // The resources that it takes there are no longer free.
+    // The resources that this VM takes there are no longer free for the next VMs.
     inRound[index] = { ...vm, phase: 'planned', host };
   }
   return { placed, reasons };

@@ -7,14 +7,16 @@ import { throughEngine } from './askSilent.ts';
 import { surveyBooted } from './planning.ts';
 
 /**
- * VMs may start on the basis of survey answers up to this age. In older ones, a VM that an admin has started
- * manually since may be missing.
+ * A VM may start only if the last survey is at most this old. An older survey may lack a VM that an admin has
+ * started manually since.
  */
 const freshMs = 10_000;
 /** How long a host that answered before and is silent now holds back starts. */
 const silentMs = 60_000;
+/** The pause before such a silent host is asked again. */
 const againMs = 2000;
 
+/** True if the last survey is recent enough to start VMs. */
 export const isFresh = ({ surveyed, world }: RoundState): boolean =>
   surveyed !== undefined && world.clock.elapsed() - surveyed.at <= freshMs;
 
@@ -22,7 +24,10 @@ export const isFresh = ({ surveyed, world }: RoundState): boolean =>
 export const isAgeing = ({ surveyed, world }: RoundState): boolean =>
   surveyed !== undefined && world.clock.elapsed() - surveyed.at > freshMs / 2;
 
-/** Asks all hosts again before planned VMs start. A VM that is found running is left alone. */
+/**
+ * Asks all hosts again before planned VMs start. A VM of `due` that is found running is left alone. If a host
+ * that answered the last survey is silent now, the survey is not renewed for up to `silentMs`.
+ */
 export async function refresh(state: RoundState, due: readonly RoundVm[]): Promise<void> {
   const { world, surveyed: before } = state;
   const asked = [...state.members, ...state.back];

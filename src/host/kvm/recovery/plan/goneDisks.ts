@@ -5,23 +5,28 @@ import { isSettled, type RoundVm } from '../model/roundVm.ts';
 import { announce } from './announce.ts';
 
 /**
- * If a disk moved to another host, that host continues. Drops the VMs of that disk that we have not started.
+ * If a quorum disk has moved to another host, that host continues its failover. So this round forgets the
+ * disk, and drops those of its VMs that it has not started.
  */
 export async function dropGoneDisks(state: RoundState): Promise<void> {
   await forgetGoneDisks(state);
   await releaseVmsWithoutDisk(state);
 }
 
+/** Removes the quorum disks that are no longer mounted here from the round. */
 export async function forgetGoneDisks({ notes, world }: RoundState): Promise<void> {
   for (const disk of notes.disks.values()) if (!(await world.isMounted(disk))) notes.disks.delete(disk.home);
 }
 
-/** The VMs are released before this first waits, so the round cannot start one of them in between. */
+/**
+ * Gives up the VMs that are on none of the quorum disks that the round still has. All of them are released
+ * before the first `await`, so the round cannot start one of them in between.
+ */
 export async function releaseVmsWithoutDisk(state: RoundState): Promise<void> {
   const { notes, vms } = state;
   let isAnyReleased = false;
   for (const vm of vms) {
-    // The record must still show what becomes of a start in progress.
+    // A VM that is starting is not released yet: the record must still show how its start ends.
     if (vm.released === true || vm.phase === 'starting') continue;
     const left = vm.homes.filter((home) => notes.disks.has(home));
     if (left.length > 0) vm.homes = left;
@@ -30,7 +35,7 @@ export async function releaseVmsWithoutDisk(state: RoundState): Promise<void> {
       isAnyReleased = true;
     }
   }
-  // The other host does not start a VM that we have announced.
+  // The host that has the disk now does not start a VM for as long as we announce it.
   if (isAnyReleased) await announce(state);
 }
 

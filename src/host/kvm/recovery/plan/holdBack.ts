@@ -28,7 +28,10 @@ export async function holdBack(state: RoundState, mine: readonly RoundVm[]): Pro
   }
 }
 
-/** Losses of the failed hosts, and of hosts on which these VMs were started and that are not members now. */
+/**
+ * Returns the losses by host: those of the failed hosts, and those of hosts on which these VMs were started
+ * and that are not members now.
+ */
 async function lossesOf(state: RoundState, due: readonly RoundVm[]): Promise<Map<string, HostLoss>> {
   const { world, members, past } = state;
   const losses = new Map(state.losses);
@@ -39,6 +42,10 @@ async function lossesOf(state: RoundState, due: readonly RoundVm[]): Promise<Map
   return losses;
 }
 
+/**
+ * Updates the list of hosts that died just after they began to start the VM, and journals the new entries.
+ * Returns a finding if there are so many that the VM must stay down.
+ */
 async function killsHosts(
   { world, notes, past }: RoundState,
   vm: RoundVm,
@@ -55,6 +62,11 @@ async function killsHosts(
   );
 }
 
+/**
+ * Updates the VM's recent crashes, and returns a finding if they are more than the policy allows per hour. If
+ * the VM only has to pause before its next start, this function sets it `down` until then, and returns
+ * undefined.
+ */
 function crashesRepeatedly({ world, past, policy }: RoundState, vm: RoundVm): Finding | undefined {
   const now = world.clock.now();
   const before = past.get(vm.uuid);

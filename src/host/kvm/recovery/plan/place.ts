@@ -4,14 +4,14 @@ import { placeChosen } from './choice.ts';
 import { type Placed, type Placement, type PlaceView, placeByPlan } from './placeByPlan.ts';
 
 /**
- * What keeps VMs from starting right after a boot most likely affects all hosts. Leaving home earlier would
- * scatter the VMs for nothing.
+ * How long a VM whose home is up is tried only there. Whatever keeps VMs from starting right after a boot
+ * most likely affects all hosts, so leaving home earlier would scatter the VMs for nothing.
  */
 const homeFirstMs = 5 * 60_000;
 
 /**
- * True if the VM has been failing to start at home for so long that other hosts are tried as well. If its definition is
- * outdated, only another host can have the right one.
+ * True if the VM has been failing to start at home for so long that other hosts are tried as well. A VM whose
+ * definition is outdated does not wait that long, because only another host can have the right definition.
  */
 export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): boolean {
   if (phase !== 'to-plan' || retry === undefined) return false;
@@ -21,8 +21,9 @@ export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): 
 }
 
 /**
- * A VM for which an admin chose a host gets that host. A VM whose home is up starts there, as it did before;
- * thresholds and rules about other hosts do not apply. The planner places all others.
+ * Places the VMs in phase `to-plan`, without changing them. A VM for which an admin chose a host gets that
+ * host, if the host can take it. A VM whose home is up starts there, as it did before; thresholds and rules
+ * about other hosts do not apply. The planner places all others.
  */
 export function place(vms: readonly RoundVm[], view: PlaceView): Placement {
   const { placed: chosen, reasons } = placeChosen(vms, view);
@@ -63,7 +64,7 @@ function placeOthers(vms: readonly RoundVm[], { surveyed, policy, failed, up, no
   return {
     placed: [
       ...atHome.values(),
-      // Its home is tried again, even if all other hosts are ruled out for good.
+      // A VM whose home is up is tried there again, even if all other hosts are ruled out for good.
       ...placed.map((one) => (one.outcome === 'down' && isUp.has(one.uuid) ? { ...one, final: false } : one)),
     ],
     plan: made,

@@ -15,17 +15,21 @@ import type { Surveyed } from '../../../survey/survey.ts';
 import { type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 import { acceptLossOn } from '../model/why.ts';
 
-/** Longer than hosts take to report what they run. */
+/**
+ * A survey takes less time than this. So a VM that was up this long before a survey ended must show in it,
+ * unless it has stopped.
+ */
 const surveyMs = 30_000;
 
+/** Where one VM starts, or why it stays down. `position` is its place in the sequence of starts. */
 export type Placed =
   | { uuid: string; outcome: 'start'; host: string; position: number; reasons: string[] }
-  /** `final`: true if no host may ever take it, whatever changes on the hosts. */
+  /** `final` is true if no host may ever take the VM, whatever changes on the hosts. */
   | { uuid: string; outcome: 'down'; reasons: string[]; why?: Why; final?: boolean };
 
 export interface Placement {
   placed: Placed[];
-  /** Undefined if no plan was needed. */
+  /** The planner's full result. Undefined if the planner was not needed. */
   plan?: Plan | undefined;
 }
 
@@ -53,8 +57,9 @@ export function placeByPlan(
     const there = seen.get(vm.uuid);
     if (there !== undefined) return [there];
     if (vm.host === undefined || !alive.has(vm.host)) return [];
-    // It ran before the hosts were asked, and no longer does: it was shut down, and takes up nothing.
+    // The VM ran before the hosts were asked, and no longer does. So it was shut down, and needs no room.
     if (runsSomewhere(vm) && surveyed.at - (vm.upSince ?? 0) > surveyMs) return [];
+    // The survey does not show the VM, but it may be about to run on its host, so its room there is taken.
     const holds = ['planned', 'starting', 'running', 'elsewhere', 'to-check'].includes(vm.phase);
     const { devices } = tried(vm.uuid);
     const taken = devices === undefined ? {} : { devices };
@@ -70,6 +75,7 @@ export function placeByPlan(
   };
 }
 
+/** Describes a VM of the round as the planner needs it. */
 function candidate(vm: RoundVm, failed: readonly string[], trials?: TrialsOfVm): PlanVm {
   const [home = ''] = vm.homes;
   const { memory, vcpus, cpuPercent, unprotected, unfit } = vm.figures;
@@ -84,12 +90,12 @@ function candidate(vm: RoundVm, failed: readonly string[], trials?: TrialsOfVm):
     excludedHosts: [
       ...vm.excluded,
       ...(unfit ?? []),
-      // The host may have been fixed since the trial. A VM that stays down because of a failed trial really
-      // starts at the next try.
+      // A failed trial excludes a host only until the VM is tried again, because the host may have been fixed
+      // since the trial. So a VM that stays down because of a failed trial gets a real start at the next try.
       ...(vm.retry === undefined ? (trials?.excludedHosts ?? []) : []),
     ],
     ...(trials === undefined || trials.provedHosts.length === 0 ? {} : { provedHosts: trials.provedHosts }),
-    // A device may have become free since as well.
+    // The next try ignores the VM's devices too, because a device may have become free since.
     ...(trials?.devices === undefined || vm.retry !== undefined ? {} : { devices: trials.devices }),
   };
 }
@@ -116,6 +122,10 @@ function placedOf(vm: Plan['vms'][number]): Placed {
   return { uuid: vm.uuid, outcome: 'start', host: vm.host, position: vm.position, reasons };
 }
 
+/**
+ * Replaces the remedy of a replicated VM that stays down because it has no replica, or because its best
+ * replica has an obstacle.
+ */
 function withReplica(placed: Placed, { surveys }: Surveyed): Placed {
   const best = bestReplica(placed.uuid, surveys);
   if (
@@ -132,6 +142,7 @@ function withReplica(placed: Placed, { surveys }: Surveyed): Placed {
   return { ...placed, why: { ...placed.why, remedy } };
 }
 
+/** Everything that decides where VMs are placed, apart from the VMs themselves. */
 export interface PlaceView {
   surveyed: Surveyed;
   policy: Policy;

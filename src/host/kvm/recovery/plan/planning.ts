@@ -17,7 +17,7 @@ import { place } from './place.ts';
 import type { Placed, PlaceView } from './placeByPlan.ts';
 import { reportSilentHosts } from './silentHosts.ts';
 
-/** A host that was fenced is not up again before that. */
+/** A fenced host needs at least this long to boot, so `surveyBooted` does not ask it earlier. */
 const bootMs = 30_000;
 /** How long VMs wait for hosts that are starting their own VMs. */
 const rejoinPatienceMs = 120_000;
@@ -39,8 +39,8 @@ const isAway = ({ losses, notes, atHome }: RoundState, host: string): boolean =>
 };
 
 /**
- * Updates the members, without the hosts whose VMs this round handles. At home, this host is one of the
- * members.
+ * Reads the members and the heartbeats again, and sorts the hosts into `members`, `back` and `absent`. The
+ * failed hosts whose VMs this round handles do not count as `members`. In a rejoin, this host does.
  */
 export async function refreshMembers(state: RoundState): Promise<void> {
   const [{ members }, heard] = await Promise.all([
@@ -56,9 +56,13 @@ export async function refreshMembers(state: RoundState): Promise<void> {
 }
 
 /**
- * Asks all members, finds out what runs where, and gives every VM that runs nowhere a host, or the reason why
- * it has none. `addArrivedHomes` adds homes that have arrived meanwhile. Returns `again` if planning must be
- * repeated, and `later` if members are still starting their own VMs.
+ * Asks all members what they run. Then each VM that is due and runs nowhere gets a host, or the reason why it
+ * has none. The VMs are announced before the hosts are asked, so that two owners cannot both find a VM free
+ * and start it (see `announce`).
+ *
+ * `silentBefore` has the hosts that did not answer an earlier survey, and is updated here. `addArrivedHomes`
+ * adds the homes that have arrived meanwhile to the round. Returns `again` if planning must be repeated, and
+ * `later` if members are still starting their own VMs.
  */
 export async function planNow(
   state: RoundState,
@@ -92,7 +96,7 @@ export async function planNow(
   // more important VMs of another need.
   if (state.plannedAt === undefined) {
     await addArrivedHomes();
-    // The periodic look may also have added VMs while the hosts were being asked.
+    // The round's periodic poll may also have added VMs while the hosts were being asked.
     if (state.vms.length > inRound) return 'again';
   }
   if (state.plannedAt === undefined) {
@@ -112,7 +116,8 @@ export async function planNow(
     ],
   };
   for (const vm of mine) await apply(state, vm, seen, absent.empty);
-  // Another owner may have asked the hosts before us, and not know that we want these VMs too.
+  // This survey may have freed a VM that we had not announced. Another owner may have asked the hosts before
+  // us, and not know that we want that VM too. So we announce it, and ask again.
   if (mine.some(({ uuid, phase }) => phase === 'to-plan' && !announced.has(uuid))) return 'again';
   await holdBack(state, mine);
   await placeAll(state, mine, surveyed);
@@ -122,13 +127,17 @@ export async function planNow(
   return 'done';
 }
 
-/** At home, this very round starts the host's own VMs, so it must not wait for the host to finish that. */
+/**
+ * Returns the surveys, with this host not marked as `rejoining` if this round is its rejoin. This very round
+ * starts the host's own VMs, so it must not wait for the host to finish that.
+ */
 const withoutOwnRejoin = ({ atHome, world }: RoundState, { surveys }: Surveyed): HostSurvey[] =>
   surveys.map((one) => (atHome && one.host === world.self ? { ...one, rejoining: false } : one));
 
 /**
- * True while members are still starting their own VMs, as when a whole site powers on. If VMs of a host that
- * stayed down were planned earlier, they would get memory that only looks free.
+ * True while the first plan of a failover must wait for members that are still starting their own VMs, as
+ * when a whole site powers on. If the VMs of a host that stayed down were planned earlier, they would get
+ * memory that only looks free.
  */
 function waitsForRejoin(state: RoundState, { surveys }: Surveyed): boolean {
   const { clock } = state.world;
@@ -145,6 +154,7 @@ function waitsForRejoin(state: RoundState, { surveys }: Surveyed): boolean {
   return wait;
 }
 
+/** Reports the silent hosts and adds them to `hurried`. Undoes both for hosts that answer again. */
 function noteSilence(state: RoundState, { surveys, silent }: Surveyed, hurried: Set<string>): void {
   for (const { host, unavailable } of silent) {
     hurried.add(host);
@@ -156,8 +166,8 @@ function noteSilence(state: RoundState, { surveys, silent }: Surveyed, hurried: 
 }
 
 /**
- * What failed hosts report that have booted since, and whose cluster engine has not started. An admin may have started
- * their VMs there, which no member knows.
+ * Asks the failed hosts that are not members what they run. Such a host may have booted without starting its
+ * cluster engine, and an admin may have started its VMs there, which no member would know.
  */
 export async function surveyBooted(state: RoundState): Promise<HostSurvey[]> {
   const { world, losses, back, joinedAt } = state;
@@ -166,7 +176,7 @@ export async function surveyBooted(state: RoundState): Promise<HostSurvey[]> {
   return (await survey(world.peers, world.clock, homes, { hurried: new Set(homes) })).surveys;
 }
 
-/** Hosts that are not members. */
+/** What is known about the hosts that are not members. */
 interface Absent {
   /** Hosts that are confirmed to run nothing. */
   empty: ReadonlySet<string>;
@@ -174,11 +184,16 @@ interface Absent {
   surveys: HostSurvey[];
 }
 
+/**
+ * Finds out which hosts outside the cluster are confirmed to run nothing, and collects the answers of those
+ * that still respond. A fencing that is in doubt is accepted only for hosts on which none of `vms` runs, may
+ * start or is planned.
+ */
 export async function lookForAbsent(state: RoundState, vms: readonly RoundVm[]): Promise<Absent> {
   const { losses, members, back, absent, world } = state;
   const inDoubt = hostsInDoubt(vms, new Set(members));
   const hosts = new Set([...absent, ...inDoubt]);
-  // These run nothing, or their VMs would not be in the round.
+  // The failed homes are already confirmed to run nothing; otherwise their VMs would not be in the round.
   const homes = [...losses.keys()].filter((home) => isAway(state, home) && !back.includes(home));
   for (const home of homes) hosts.delete(home);
   const fates = await Promise.all(
@@ -205,6 +220,7 @@ export function placeView({ losses, members, policy, world }: RoundState, survey
   };
 }
 
+/** Places those VMs of `mine` that need a host, and writes the plan to the journal of each home. */
 async function placeAll(state: RoundState, mine: readonly RoundVm[], surveyed: Surveyed): Promise<void> {
   const { world, notes } = state;
   const due = mine.filter(({ phase }) => phase === 'to-plan');
@@ -236,6 +252,7 @@ async function placeAll(state: RoundState, mine: readonly RoundVm[], surveyed: S
   }
 }
 
+/** Applies a placement to the VM: it becomes `planned` on its host, or `down` with the reasons. */
 function enter(log: Log, vm: RoundVm, placed: Placed, now: number): void {
   if (placed.outcome === 'down') {
     setPhase(log, vm, 'down', 'no host can take it');

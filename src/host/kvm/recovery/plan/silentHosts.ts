@@ -3,8 +3,9 @@ import { silentHostMayRunVms } from '../model/problems.ts';
 import { clear, type RoundState, report } from '../model/roundState.ts';
 
 /**
- * Reports members that do not answer, and may be running VMs that therefore start nowhere else. Only an admin can end that:
- * the cluster does not fence a host whose engine works. Call this after each survey.
+ * Reports each member that does not answer and may be running VMs, which therefore start nowhere else. Only
+ * an admin can end that wait, because the cluster does not fence a host whose engine works. Call this after
+ * each survey.
  */
 export function reportSilentHosts(state: RoundState, { surveys }: Pick<Surveyed, 'surveys'>): void {
   const { members, back, absent, mute, vms } = state;

@@ -29,6 +29,7 @@ export function startTargets(vm: RoundVm, hosts: readonly string[], view: PlaceV
   });
 }
 
+/** Returns what the planner has against a host that could take the VM, such as a rule or a threshold. */
 function concernAbout(host: string, planned: Plan['vms'][number] | undefined): string | undefined {
   if (planned?.outcome === 'start' && planned.host === host) {
     const texts = [overCpuText(planned), ...yieldedTexts(planned)].filter((text) => text !== null);
