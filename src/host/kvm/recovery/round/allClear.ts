@@ -7,8 +7,9 @@ import type { FailoverWorld } from '../model/deps.ts';
 type World = Pick<FailoverWorld, 'peers' | 'clock' | 'engine'>;
 
 /**
- * Asks all members, and then the `homes` of these VMs that are none, since a host runs VMs without its engine too. An
- * engine that does not answer counts as having no members: the end of an alarm must be reported even then.
+ * Returns those of these VMs that no host reports as running. It asks all members, and then the `homes` that
+ * are not members, since a host runs VMs without its engine too. An engine that does not answer counts as
+ * having no members: the end of an alarm must be reported even then.
  */
 export async function notSeenRunning(
   world: World,
@@ -20,7 +21,10 @@ export async function notSeenRunning(
   return await notRunningOn(world, outside, await notRunningOn(world, members, vms), new Set(outside));
 }
 
-/** The `hurried` hosts are asked only once, because they are probably dead. */
+/**
+ * Returns the VMs that none of these hosts reports as running. The `hurried` hosts are asked only once,
+ * because they are probably dead.
+ */
 async function notRunningOn(
   { peers, clock }: World,
   hosts: readonly string[],
@@ -34,9 +38,10 @@ async function notRunningOn(
 }
 
 /**
- * Tells the admins that the alarm of `homes` has ended. It also ends when a VM is left off, restored or removed, so the
- * message of `allRun` is sent only if each VM that was `reported` as down is seen running. That function gets the UUIDs
- * of those that are.
+ * Notifies the admins that the alarm of `homes` has ended. An alarm also ends when a VM is left off, restored
+ * or removed. So the message that `allRun` makes is sent only if each VM that was `reported` as down is seen
+ * running; otherwise the message names the VMs that are off. `allRun` gets the UUIDs of the VMs that are seen
+ * running.
  */
 export async function notifyEndOfAlarm(
   world: World & Pick<FailoverWorld, 'notify'>,

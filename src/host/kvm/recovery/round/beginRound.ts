@@ -26,7 +26,7 @@ export interface RoundOptions {
   /** True if another process of this host handled this failure while we waited for its lock. */
   wasHandledHere?: (ended: JournalState) => boolean;
   show: () => Promise<void>;
-  /** Called before the record is written; otherwise the UI shows it as interrupted. */
+  /** Called before the record is written; otherwise the UI would show the failover as interrupted. */
   onBegin: (state: RoundState) => Promise<void>;
   /** Called once, as soon as nothing is left to start. */
   onSettled?: () => Promise<void>;
@@ -42,7 +42,8 @@ interface Begun {
 }
 
 /**
- * Reads the disks. `begun` is undefined if none can be read, or if none has a VM that needs anything done.
+ * Reads the quorum disks, and makes the state of a new or continued failover. `begun` is undefined if no disk
+ * can be read, or if none has a VM that needs anything done.
  */
 export async function beginRound(
   options: RoundOptions,
@@ -70,7 +71,7 @@ export async function beginRound(
   return { begun, unreadable };
 }
 
-/** If another owner has begun this failover, continues it under the same id. */
+/** Makes the round's state. If an earlier owner has begun this failover, it continues under the same id. */
 async function newOrContinued(
   { world, kind, policy }: RoundOptions,
   due: readonly ReadReady[],
@@ -88,7 +89,8 @@ async function newOrContinued(
     ...(stored === undefined ? {} : { earlier: stored }),
     owners: isContinued ? owners : [...owners, { host: world.self, from: now }],
     begunAt: journal?.begunAt ?? now,
-    // When the first owner mounted the disk. If that is not known, when the failover began, which was later.
+    // This is when the first owner mounted the disk. If that is not known, the beginning of the failover
+    // stands in for it, although that was later.
     mountedAt: stored?.times.mounted ?? journal?.begunAt ?? now,
   });
   const failed = due.map(({ home }) => home.disk.home);
@@ -99,7 +101,8 @@ async function newOrContinued(
 }
 
 /**
- * The journal lacks owners that could not write to it. The record lacks owners that died before they sent it.
+ * Returns the longer list of owners, since either may be incomplete. The journal lacks owners that could not
+ * write to it. The record (`told`) lacks owners that died before they sent it.
  */
 const previousOwners = (
   journaled: FailoverRecord['owners'] = [],

@@ -46,7 +46,8 @@ export function closedRecord(
 }
 
 /**
- * The record may have been sent before the last journal lines were written, and the journal may not have been
+ * Merges the starts of a VM from the record (`told`) and from the journal, since either may be behind. The
+ * record may have been sent before the last journal lines were written, and the journal may not have been
  * writable at the end. An outcome that neither has is `unknown`.
  */
 function settledAttempts(
@@ -56,7 +57,8 @@ function settledAttempts(
 ): StartAttempt[] {
   const longer = journaled.length >= told.length ? journaled : told;
   return longer.map((attempt, index) => {
-    // After the end, the journal has only the last try.
+    // Each try after the end of a failover begins the journal anew, so the journal may have only the last
+    // try.
     const last = journaled.findLast(({ startedAt }) => startedAt >= attempt.startedAt);
     const known = [attempt, told[index], last].find(
       (one) => one?.host === attempt.host && one.outcome !== undefined,
@@ -87,12 +89,18 @@ export async function sendFinalRecord(
   );
 }
 
-/** VMs that stayed down are tried again after the end. Their owner may die before it can send the result. */
+/**
+ * True if the failover has ended and every start has an outcome. The end alone is not enough: VMs that stayed
+ * down are tried again after it, and the owner may die before it can send the result.
+ */
 export const isComplete = ({ times, vms }: FailoverRecord): boolean =>
   times.ended !== undefined &&
   vms.every(({ attempts }) => attempts.every(({ outcome }) => outcome !== undefined));
 
-/** Completes the record of a failover that has ended, if the owner died or was cut off before it sent the final one. */
+/**
+ * Completes the record of a failover that has ended, if the owner died or was cut off before it sent the
+ * final record.
+ */
 export async function closeEnded(world: FailoverWorld, journal: JournalState | undefined): Promise<void> {
   if (journal?.ended !== true) return;
   const record = await world.storedRecord(journal.id);
@@ -105,13 +113,14 @@ export async function closeEnded(world: FailoverWorld, journal: JournalState | u
 }
 
 /**
- * The record of a failover that this host continues. Asks the other members if this host does not have it: it
- * may have been down when the record was sent.
+ * Returns the record of a failover that this host continues. If this host does not have it, the other members
+ * are asked: this host may have been down when the record was sent.
  */
 export async function knownRecord(world: FailoverWorld, id: string): Promise<FailoverRecord | undefined> {
   const stored = await world.storedRecord(id);
   if (stored !== undefined) return stored;
-  // Does not wait for a cluster engine that does not answer.
+  // If the cluster engine does not answer, the failover continues without the old record. The journal has
+  // what it needs to start the VMs.
   const others = await otherMembers(world).catch(() => []);
   const [known] = await recordsElsewhere(world, id, others);
   return known;
@@ -120,7 +129,10 @@ export async function knownRecord(world: FailoverWorld, id: string): Promise<Fai
 const otherMembers = async ({ engine, self }: FailoverWorld): Promise<string[]> =>
   (await onlineMembers(engine)).filter((name) => name !== self);
 
-/** The record as each of these hosts has it, the newest version first. */
+/**
+ * Returns the record as each of these hosts has it, the newest version first. Hosts that lack it or do not
+ * answer are left out: if no host has it, the callers fall back on the journal.
+ */
 async function recordsElsewhere(
   { peers, clock }: FailoverWorld,
   id: string,
@@ -138,7 +150,8 @@ async function recordsElsewhere(
 
 /**
  * Completes the records of failovers of `home` whose journal could not be written: without a journal, no host
- * knew that it had to continue them. The same goes for a try after the end, if another failover has replaced the journal.
+ * knew that it had to continue them. It also completes a record whose try after the end was cut off, if
+ * another failover has replaced the journal since. The record with `continuedId` is left open.
  */
 export async function closeOrphans(
   world: FailoverWorld,
@@ -155,12 +168,13 @@ export async function closeOrphans(
       title: `It was interrupted, and the journal of ${home} does not show how far it got.`,
       cause: 'Most likely, the quorum disk could not be written.',
     };
-    // If it has ended, only a later try was cut off.
+    // A failover that has ended gets no warning, because only a later try was cut off.
     const why = record.times.ended === undefined ? finding : undefined;
     await sendFinalRecord(world, closedRecord(record, { vms: new Map() }, world.clock.now(), why), members);
   }
 }
 
+/** A home whose VMs may be started, with the contents of its quorum disk. */
 export interface ReadReady {
   home: ReadyHome;
   contents: HomeContents;

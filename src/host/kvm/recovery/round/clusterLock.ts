@@ -4,6 +4,10 @@ import type { Clock } from '../../../ports/clock.ts';
 import type { ClusterEngine } from '../../../ports/clusterEngine.ts';
 
 const documentName = 'failover-lock';
+/**
+ * The lock is a document in the CIB. It names the host that has it (`owner`), that host's failover (`id`),
+ * and the homes whose quorum disks it was taken for. `at` is in Unix milliseconds.
+ */
 export const lockSchema = z.object({
   owner: z.string(),
   id: z.string(),
@@ -28,8 +32,9 @@ export interface ClusterLockOptions {
  * allocate the same memory. Resolves with a function that releases the lock, or with undefined if `signal` is
  * aborted first.
  *
- * A lock is void if this host holds it (the caller must have its turn on this host), if its owner is no longer a
- * member, if all quorum disks it was taken for are mounted elsewhere, or if it cannot be parsed.
+ * An existing lock is void, and is removed, if its owner is no longer a member, if all quorum disks that it
+ * was taken for are mounted elsewhere, or if it cannot be parsed. A lock of this very host is void too, so
+ * the caller must first have its turn on this host (`takeTurn`).
  */
 export async function takeClusterLock(
   mine: Omit<LockText, 'at'>,
@@ -70,6 +75,7 @@ function parse(text: string): LockText | undefined {
   try {
     return lockSchema.safeParse(JSON.parse(text)).data;
   } catch {
+    // The caller treats a lock that cannot be parsed as void, and removes it.
     return undefined;
   }
 }

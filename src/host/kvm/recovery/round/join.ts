@@ -17,9 +17,15 @@ import { type ReadOptions, readHome } from '../read/readHome.ts';
 import { readHomes } from '../read/wanted.ts';
 import { closedRecord, isComplete, type ReadReady, sendFinalRecord } from './closeRecord.ts';
 
-/** A host syncs every two minutes, and a sync may take a while. */
+/**
+ * If the last sync of a failed host was longer than this before its loss, its definitions are reported as
+ * outdated. A host syncs every two minutes, and a sync may take a while.
+ */
 const outdatedMs = 5 * 60_000;
-/** If the process of this host restarted, the start that it requested last may not have begun yet. */
+/**
+ * If this host's process restarted, the last start that it asked for may not have begun yet. So a survey that
+ * does not show the VM proves nothing until this time has passed.
+ */
 const restartPatientMs = 5000;
 
 /** Reads the disks. Reports those that cannot be read to `onUnreadable` and leaves them out. */
@@ -42,8 +48,9 @@ export async function readReady(
 }
 
 /**
- * The failover to continue: one that has not ended, and whose first home has its disk here. Others with the
- * same id may continue on another host, and a record has only one owner. If a host died during its rejoin,
+ * Returns the journal of the failover to continue: one that has not ended, and whose first home has its
+ * quorum disk here. The other disks of a failover have journals with the same id, and may be on another host,
+ * but a record has only one owner. A failover does not continue a rejoin: if a host died during its rejoin,
  * that is a new failure.
  */
 export function toContinue(
@@ -98,7 +105,10 @@ export async function join(state: RoundState, read: readonly ReadReady[]): Promi
   changed(state);
 }
 
-/** What the next owner must know about an earlier, unfinished failover if this owner dies right away. */
+/**
+ * Returns the events that a new journal takes over from an earlier, unfinished failover. The next owner needs
+ * them if this owner dies right away.
+ */
 function carriedOver(journal: JournalState | undefined): JournalEvent[] {
   if (journal?.ended !== false) return [];
   return [...journal.vms.values()].flatMap(
@@ -116,7 +126,7 @@ function carriedOver(journal: JournalState | undefined): JournalEvent[] {
 const isContinuedHere = ({ homes: [first] }: JournalState, homes: readonly string[]): boolean =>
   first !== undefined && homes.includes(first);
 
-/** Closes the old record: its VMs continue under another id. */
+/** Closes the record of the failover in `journal`, whose VMs continue under the id of this round. */
 async function closeRecord(state: RoundState, journal: JournalState): Promise<void> {
   const { world, notes } = state;
   const finding: Finding = {
@@ -130,8 +140,9 @@ async function closeRecord(state: RoundState, journal: JournalState): Promise<vo
 }
 
 /**
- * Adds the VMs of homes that arrive later. VMs that were still to be started are planned again together with
- * them.
+ * Merges the VMs of homes that have `arrived` with those that the round had `before`. If there are new VMs,
+ * those that still wait for their start are planned again together with them. `up` has the homes that are
+ * members.
  */
 function merge(
   log: Log,
@@ -139,7 +150,7 @@ function merge(
   arrived: readonly RoundVm[],
   { check, up }: { check: NonNullable<RoundVm['check']>; up: readonly string[] },
 ): RoundVm[] {
-  // A disk that left and came back knows more about its VMs than we do.
+  // A quorum disk that left and came back knows more than we do about the VMs that we released with it.
   const kept = before.filter((vm) => vm.released !== true || !arrived.some(({ uuid }) => uuid === vm.uuid));
   const known = new Map(kept.map((vm) => [vm.uuid, vm]));
   const fresh: RoundVm[] = [];
@@ -173,7 +184,9 @@ function merge(
 }
 
 /**
- * For a VM that ran on a host whose disk it is on, and no longer runs there. `isUp`: true if that host is up.
+ * Resets a VM that ran on a host whose quorum disk has now arrived with the VM on it, and that no longer runs
+ * there. `old` takes over what that disk says (`vm`), and keeps its history. `isUp` is true if that host is
+ * up.
  */
 function hasStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
   const { host, attempts, reasons, homes, tier, excluded, handed } = old;
@@ -195,8 +208,8 @@ function hasStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
 }
 
 /**
- * Removes VMs that a previous owner journaled as handed over: it may have died before it removed them from
- * the disk.
+ * Removes VMs from the quorum disks that a previous owner journaled as handed over. That owner may have died
+ * before it removed them.
  */
 async function finishHandovers(state: RoundState, read: readonly ReadReady[]): Promise<void> {
   for (const { home, contents } of read) {
@@ -225,8 +238,8 @@ const isLeftDown = ({ rules }: Policy, { uuid }: RoundVm): boolean =>
   rules.vms[uuid]?.restart === 'leave-down';
 
 /**
- * True if the failover of this home has ended, and admins have asked for every VM that could start now. So they
- * need not be told of it.
+ * True if the failover of this home has ended, and admins have asked for every VM that could start now. The
+ * admins then need no message that a failover begins.
  */
 export function isByRequest(
   { contents: { journal, view } }: ReadReady,

@@ -6,8 +6,8 @@ import { hostsInDoubt } from '../plan/check.ts';
 import { lookForAbsent } from '../plan/planning.ts';
 
 /**
- * True if the quorum disk of the first home moved to another host before the failover ended. Whoever has that disk
- * continues the record, so this host needs another one for the rest.
+ * True if the quorum disk of the first home moved to another host before the failover ended. The host that
+ * has that disk continues the failover's record, so this host needs a new record for the remaining homes.
  */
 export const isRecordElsewhere = ({ losses, notes }: RoundState): boolean => {
   const [first = ''] = losses.keys();
@@ -15,8 +15,9 @@ export const isRecordElsewhere = ({ losses, notes }: RoundState): boolean => {
 };
 
 /**
- * Plans VMs again that ran, or were going to start, on hosts that have died since, and that had not been
- * handed over to those hosts' disks yet. True if there were any.
+ * Plans VMs again whose new host is gone. That applies to VMs that were going to start on a host that is no
+ * longer a member. It also applies to VMs that ran on a host that has died before they were handed over to
+ * its quorum disk. True if there were any of the second kind.
  */
 export async function replanLost(state: RoundState, handover: Handover): Promise<boolean> {
   const { vms, notes, members, world } = state;
@@ -39,7 +40,7 @@ export async function replanLost(state: RoundState, handover: Handover): Promise
   return found;
 }
 
-/** A fenced host no longer answers: does not wait for its starts to time out. */
+/** Stops waiting for starts on hosts that have been fenced. They would not answer before the timeout. */
 async function abandonStarts({ vms, starts, members, world }: RoundState): Promise<void> {
   for (const { uuid, host, phase } of vms) {
     if (phase !== 'starting' || host === undefined || members.includes(host)) continue;

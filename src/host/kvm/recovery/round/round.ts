@@ -29,31 +29,45 @@ import { Tasks } from './tasks.ts';
 import { tryAgain } from './tryAgain.ts';
 import { hasAdminRequest, takeAdminRequests } from './wishes.ts';
 
+/** The longest pause between two passes of a round. A change wakes the round earlier. */
 const tickMs = 1000;
 const pollEveryMs = 2000;
+/** How long a round goes without the cluster lock while members start their own VMs. */
 const restMs = 2000;
 
-/** One failover, from its beginning until it ends or is stopped. */
+/**
+ * One failover or rejoin, from its beginning until it ends or is stopped. `run` repeats one pass: it looks
+ * for homes that arrived or left and for lost hosts, takes the cluster lock if it needs it, and begins the
+ * tasks that are due: planning, starts and handovers. After the end, the caller runs the round again whenever
+ * `isDue` finds that a VM can be retried.
+ */
 export class Round {
   readonly #options: RoundOptions;
   readonly #state: RoundState;
   readonly #tasks: Tasks;
   readonly #agents = new Agents();
   readonly #locks = new LockWatch();
-  /** Hosts that were silent once. They get no second, longer timeout again. */
+  /**
+   * Hosts that were silent and have not answered since. Surveys do not ask them again with a longer timeout.
+   */
   readonly #timedOutHosts = new Set<string>();
+  /** True while `planNow` or `refresh` is in progress. Only one of them runs at a time. */
   #planning = false;
+  /** The run of `#joinArrived` that is in progress, if any. */
   #takingIn: Promise<void> | undefined;
   #polledAt = Number.NEGATIVE_INFINITY;
   /** True if another host failed while VMs were being retried: its VMs come first. */
   yieldsToNewFailure = false;
-  /** Disks that it gave way to. If one cannot be read, this round must not give way to it for ever. */
+  /**
+   * The quorum disks for which this round has given way to a new failure. It does so only once per disk: if a
+   * disk cannot be read, the round must not give way to it for ever.
+   */
   readonly #gaveWayTo = new Set<HomeDisk>();
   /** True if `run` was stopped or gave way before everything was done. */
   #cutShort = false;
-  /** True while it waits for members to start their own VMs. */
+  /** True while the round waits, without the cluster lock, for members to start their own VMs. */
   #resting = false;
-  /** True if other owners may be placing VMs on the same hosts. */
+  /** True if other owners may be placing VMs on the same hosts, so that this round needs the cluster lock. */
   #contested = false;
   readonly #clusterLock: RoundLock;
   readonly #end: RoundEnd;
@@ -77,7 +91,10 @@ export class Round {
     });
   }
 
-  /** `round` is undefined if none of the disks can be read, or if none has a VM that needs anything done. */
+  /**
+   * Reads the quorum disks of these homes, and begins or continues their failover. No VM starts before `run`.
+   * `round` is undefined if none of the disks can be read, or if none has a VM that needs anything done.
+   */
   static async begin(
     options: RoundOptions,
     homes: readonly ReadyHome[],
@@ -92,13 +109,13 @@ export class Round {
     for (const { home } of due) await closeOrphans(world, home.disk.home, state.notes.id, state.members);
     await round.#join(due);
     const record = recordNow(state);
-    // Not sent again if only the process of this host restarted.
+    // The admins are not notified again if the failover only continues after this host's process restarted.
     if (record.kind === 'failover' && !isContinued && state.byAdmin !== true)
       world.notify(begunMessage(record));
     return { round, unreadable };
   }
 
-  /** Call this when another round continues with its VMs. */
+  /** Call this when another round continues with the VMs of this one. */
   async replaced(): Promise<void> {
     await withdraw(this.#state);
   }
@@ -151,13 +168,15 @@ export class Round {
   }
 
   /**
-   * True if it has ended, at least for now. False if it was stopped, or if another host continues its record. What is
-   * left here must then begin anew.
+   * Works on the VMs until nothing more can be done now. True if the round has ended, at least for now, or
+   * gives way to a new failure. False if it was stopped, or if another host continues its record. The work
+   * that is left on this host must then begin anew.
    */
   async run(): Promise<boolean> {
     const { signal, world } = this.#options;
     this.#end.reopen();
-    // Since the last run ended, nothing was announced, and others may have planned.
+    // Old plans are withdrawn: since the last run ended, nothing was announced, and other owners may have
+    // planned.
     const check = { since: world.clock.elapsed(), patientMs: 0 };
     for (const vm of this.#state.vms) if (vm.phase === 'planned') unplan(this.#state.world.log, vm, check);
     this.yieldsToNewFailure = false;
@@ -167,7 +186,8 @@ export class Round {
       while (!signal.aborted) {
         await this.#poll();
         if (this.yieldsToNewFailure) return true;
-        // All disks moved to other hosts, which continue, or the one with the record did.
+        // Other hosts continue if all quorum disks have moved away, or if the disk of the first home has,
+        // whose holder owns the record.
         if (this.#state.notes.disks.size === 0 || isRecordElsewhere(this.#state)) break;
         if (!this.#resting && !(await this.#lock())) break;
         this.#startTasks();
@@ -193,6 +213,10 @@ export class Round {
     for (const { home } of read) this.#options.watch?.done(home);
   }
 
+  /**
+   * Takes the cluster lock if the round needs it. A failover does until nothing is left to start. A rejoin
+   * needs it only once a VM may go to another host. False if the round was stopped while it waited.
+   */
   async #lock(): Promise<boolean> {
     const { atHome, vms, world } = this.#state;
     if (this.#end.isSettled) return true;
@@ -252,6 +276,10 @@ export class Round {
     await this.#join(read);
   }
 
+  /**
+   * Begins the work that is due, without waiting for it: planning, starts, handovers, and polls of guest
+   * agents and disk locks. VMs start only while the last survey is fresh.
+   */
   #startTasks(): void {
     const { vms, policy, world } = this.#state;
     const { signal } = this.#options;
@@ -275,8 +303,8 @@ export class Round {
     else {
       for (const vm of withoutHeard(this.#state, due))
         this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
-      // Asks early, while the current starts are in progress, so that the next ones need not wait for the
-      // answers.
+      // The hosts are asked early, while the current starts are in progress, so that the next starts need not
+      // wait for the answers.
       const next = vms.filter(({ phase }) => phase === 'planned');
       if (next.length > 0 && isAgeing(this.#state)) this.#askAgain(next);
     }
@@ -293,6 +321,7 @@ export class Round {
     this.#resting = false;
   }
 
+  /** Renews the survey for these planned VMs, unless the hosts are being asked already. */
   #askAgain(due: readonly RoundVm[]): void {
     if (this.#planning) return;
     this.#planning = true;

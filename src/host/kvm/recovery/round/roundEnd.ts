@@ -11,10 +11,14 @@ import { homesToHandOver, isSettled, type RoundVm } from '../model/roundVm.ts';
 import { notifyEndOfAlarm } from './allClear.ts';
 import type { RoundOptions } from './beginRound.ts';
 
-/** After this time the failover counts as ended, although handing over continues. */
+/**
+ * Once nothing has been left to start for this long, the failover counts as ended, even if handovers
+ * continue.
+ */
 const handoverMs = 30_000;
 /**
- * While a host is silent, VMs for which there was no host are planned again for `silentMs`, every `retryMs`.
+ * While a member is silent, the VMs that found no host are planned again every `retryMs`, until this owner
+ * has worked for `silentMs`.
  */
 const silentMs = 60_000;
 const retryMs = 10_000;
@@ -49,7 +53,10 @@ export class RoundEnd {
     this.#settledAt = undefined;
   }
 
-  /** `isWorking`: true while starts or other tasks are in progress. */
+  /**
+   * True if the round is over for now. In that case this method has also saved the record, journaled the end
+   * and notified the admins. `isWorking` is true while starts or other tasks are in progress.
+   */
   async isOver(isWorking: boolean): Promise<boolean> {
     const { state, releaseLock, onSettled } = this.#options;
     const { vms, world, notes, losses } = state;
@@ -70,9 +77,11 @@ export class RoundEnd {
     if (vms.some((vm) => homesToHandOver(vm).length > 0) && now - this.#settledAt < handoverMs) return false;
     if (first) state.lookedAt = now;
     state.endedAt ??= Math.floor(world.clock.now());
-    // Saved here before the journal says so, so that an ended failover is not examined again.
+    // The record is saved on this host before the journals say `ended`, so that an ended failover is not
+    // examined again (see `closeEnded`).
     await world.saveRecord(recordNow(state));
-    // The next owner disregards a journal that has ended. It must know of starts that may still succeed.
+    // A journal stays open while one of its VMs may still come up on some host. The next owner must know of
+    // such starts, and it disregards a journal that has ended.
     const inDoubt = vms.filter(({ phase, mayComeUpOn }) => phase === 'down' && mayComeUpOn !== undefined);
     const over = [...losses.keys()].filter((home) => !inDoubt.some(({ homes }) => homes.includes(home)));
     if (over.length > 0) await notes.write(over, { what: 'ended' });
@@ -104,7 +113,10 @@ export class RoundEnd {
   }
 }
 
-/** A VM that starts at the second or third try after a boot is not worth waking an admin. */
+/**
+ * How long a rejoin retries a VM before it notifies the admins. A VM that starts at the second or third try
+ * after a boot is not worth waking an admin.
+ */
 const quietMs = 60_000;
 
 /**
@@ -112,14 +124,18 @@ const quietMs = 60_000;
  * not at every try.
  */
 class EndNotifier {
-  /** Uuids of the VMs that the admins were notified are down. */
+  /** UUIDs of the VMs that have been reported to the admins as down. */
   #told: ReadonlySet<string> = new Set();
 
-  /** `first`: true if the failover ends for the first time. */
+  /**
+   * Sends the message that is due, if any, and raises or ends the alarms of the failed hosts. `first` is true
+   * if the failover ends for the first time.
+   */
   async tell(state: RoundState, record: FailoverRecord, first: boolean): Promise<void> {
     const { vms, world } = state;
     const now = world.clock.elapsed();
-    // Only a rejoin is sure to end again. A failover makes no further try while no host has room.
+    // Only a rejoin may put off its message for `quietMs`, because it is sure to try again and to get here
+    // again. A failover makes no further try while no host has room.
     const isNews = (vm: RoundVm): boolean =>
       !this.#told.has(vm.uuid) &&
       (!state.atHome || !isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
@@ -132,7 +148,8 @@ class EndNotifier {
     if (down.length > 0) {
       if (message === undefined) return;
       this.#told = new Set(down.map(({ uuid }) => uuid));
-      // The mail also calls VMs down that no failover waits for, such as those with a local disk.
+      // The alarm names all VMs that the message calls down. That includes VMs that no failover waits for,
+      // such as those with a local disk.
       const reported = vms.filter((vm) => isDown(state, vm) || ['down', 'refused'].includes(vm.phase));
       for (const home of record.failed)
         await raiseAlarm(
@@ -154,7 +171,11 @@ class EndNotifier {
   }
 }
 
-/** A VM leaves the run record once another host has taken its replica, even if it fails to start. That host reports it then. */
+/**
+ * Returns the hosts that have taken over a VM of this round, and do not run it. A VM leaves the run record
+ * once another host has taken its replica, even if it fails to start there. That host reports the VM from
+ * then on.
+ */
 async function heirsWithVmsDown({ vms, world }: RoundState, { failed }: FailoverRecord): Promise<string[]> {
   const withdrawn = new Set(vms.flatMap(({ uuid, phase }) => (phase === 'not-wanted' ? uuid : [])));
   if (withdrawn.size === 0) return [];

@@ -19,7 +19,10 @@ interface RoundLockOptions {
 export class RoundLock {
   readonly #options: RoundLockOptions;
   #unlock: (() => Promise<void>) | undefined;
-  /** Other jobs of this host must wait too. To the cluster, they are the same owner. */
+  /**
+   * Ends this round's turn on this host. The other failovers and rejoins of this host must wait for their
+   * turn, because to the cluster lock they are all the same owner.
+   */
   #endTurn: (() => void) | undefined;
 
   constructor(options: RoundLockOptions) {
@@ -56,6 +59,7 @@ export class RoundLock {
     return false;
   }
 
+  /** Releases the cluster lock and this host's turn, if the round has them. */
   async giveBack(): Promise<void> {
     const unlock = this.#unlock;
     this.#unlock = undefined;

@@ -5,7 +5,10 @@ import { type RoundState, report } from '../model/roundState.ts';
 /** How long to wait for starts in progress when the failover is stopped. */
 const stopMs = 15_000;
 
-/** What a round has in progress. Whatever fails is reported, and retried in the next pass of the round. */
+/**
+ * The tasks that a round has in progress. A task that fails is reported, and its work is retried in the next
+ * pass of the round.
+ */
 export class Tasks {
   readonly #state: RoundState;
   readonly #running = new Set<Promise<void>>();
@@ -24,7 +27,8 @@ export class Tasks {
         this.#running.delete(task);
         this.#state.bell.ring();
       },
-      // Waits for the next tick: a step that fails at once would otherwise keep the agent from all else.
+      // A failure does not ring the bell, so the round waits for its next tick. Otherwise a step that fails
+      // at once would be repeated without a pause, and keep the agent from all other work.
       (error: unknown) => {
         this.#running.delete(task);
         this.failed(error);
@@ -33,6 +37,7 @@ export class Tasks {
     this.#running.add(task);
   }
 
+  /** Waits for the tasks in progress, but for no longer than `stopMs`. */
   async finish(): Promise<void> {
     const all = Promise.all(this.#running).then(() => undefined);
     await pause(this.#state.world.clock, stopMs, { woken: all });

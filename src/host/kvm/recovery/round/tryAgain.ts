@@ -18,20 +18,26 @@ import { reportSilentHosts } from '../plan/silentHosts.ts';
 import { takeAdminRequests } from './wishes.ts';
 
 const noReasons: ReadonlyMap<string, Placed> = new Map();
-/** Per VM, so that its record does not grow for as long as the VM cannot be started. */
+/**
+ * How many earlier starts are kept per VM, so that its record does not grow for as long as the VM cannot be
+ * started.
+ */
 const keptAttempts = 20;
 /**
- * How often to check that VMs that are not handed over yet still run, and that those that are down are still
- * wanted.
+ * How often to check that the VMs that are not handed over yet still run, and that the VMs that are down are
+ * still wanted.
  */
 const pollEveryMs = 60_000;
 
 /**
- * True if something can be done now. That is the case for VMs that stay down if their next try is due,
- * another host has joined, the policy has changed or an admin asks for it. It is also the case for VMs that
- * went down before they were handed over to the host that ran them. These VMs are then ready to be planned
- * again, failed starts no longer exclude a host, and the journal is open again. If no host has room, hosts
- * are only asked, and nothing is written.
+ * Prepares the next try of a round that has ended, and returns true if the round should run again.
+ *
+ * A VM that stays down is tried again if its next try is due, another host has joined, the policy has changed
+ * or an admin asks for it. A VM is also tried again if it went down before it was handed over to the host
+ * that ran it. These VMs are then ready to be planned again, failed starts no longer exclude a host, and the
+ * journals are open again. If no host has room, the hosts are only asked, and no journal is written.
+ *
+ * The result is also true if the last VMs that were down are no longer wanted, so that the round can end.
  */
 export async function tryAgain(state: RoundState): Promise<boolean> {
   const { world, atHome } = state;
@@ -60,7 +66,8 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     if (able.includes(vm)) continue;
     tryLater(vm, now, soon);
     const placed = refused.get(vm.uuid);
-    // Its first obstacle may be gone, and the admin must learn of the next. A failed start stays the better reason.
+    // The VM's first obstacle may be gone, and the admin must learn of the next one. But if a start has
+    // failed, that stays the better reason.
     if (placed?.outcome === 'down' && placed.why !== undefined && vm.attempts.length === 0 && !soon) {
       vm.reasons = placed.reasons;
       vm.why = placed.why;
@@ -93,9 +100,13 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
   return true;
 }
 
-/** VMs that stayed down because a silent host might run them are tried at once when that host has been fenced. */
+/**
+ * Makes VMs due at once that stayed down because a silent host might run them, if that host is now confirmed
+ * to run nothing, e.g. because it has been fenced.
+ */
 async function freeFromDeadHosts({ world, vms, members }: RoundState, now: number): Promise<void> {
-  // Once per host, not per VM: each answer takes several tools, and this runs every two seconds.
+  // The fate is read once per host, not per VM: each answer takes several tools, and this function runs every
+  // two seconds.
   for (const host of new Set(vms.filter(isWaiting).flatMap(({ mayComeUpOn }) => mayComeUpOn ?? []))) {
     if (members.includes(host) || !runsNothing(await world.fates.of(host))) continue;
     for (const vm of vms) {
@@ -110,8 +121,8 @@ async function freeFromDeadHosts({ world, vms, members }: RoundState, now: numbe
 }
 
 /**
- * VMs that stayed down because a silent host might run them are tried at once when that host answers again. As long as they
- * are not, the admins are advised to fence it.
+ * Makes VMs due at once that stayed down because a silent member might run them, if that member answers
+ * again. Until they are tried, the admins are advised to fence that member.
  */
 async function askSilentHosts({ world, vms, members, mute }: RoundState, now: number): Promise<void> {
   const waiting = vms.filter(isWaiting);
@@ -124,8 +135,8 @@ async function askSilentHosts({ world, vms, members, mute }: RoundState, now: nu
 }
 
 /**
- * VMs that no longer run where they ran, and that were not handed over yet. `ask`: true to ask the members
- * too.
+ * Returns the VMs that no longer run where they ran, and that were not handed over yet. If `ask` is false,
+ * the members are not asked, so only VMs of dead hosts are found.
  */
 async function missingVms({ world, vms, members }: RoundState, ask: boolean): Promise<RoundVm[]> {
   const left = vms.filter((vm) => runsSomewhere(vm) && homesToHandOver(vm).length > 0);
@@ -166,8 +177,9 @@ async function withdraw(state: RoundState): Promise<boolean> {
 }
 
 /**
- * Of these VMs, those for which the planner finds a host by a new survey, and for each VM the reasons that
- * the planner gave, by uuid. `soon`: true if some hosts are still starting their own VMs.
+ * Asks the members again, and has the `due` VMs placed as a test. `able` has those that can be tried now:
+ * they get a host, or have turned out to run. `refused` has the placement of each VM with its reasons, by
+ * UUID. `soon` is true if some hosts are still starting their own VMs.
  */
 async function withHost(
   state: RoundState,
@@ -188,7 +200,7 @@ async function withHost(
   });
   const { placed } = place(inRound, placeView(state, excludingRejoining(surveyed)));
   const startable = new Set(placed.filter(({ outcome }) => outcome === 'start').map(({ uuid }) => uuid));
-  // One that has turned out to run needs no room.
+  // A VM that has turned out to run needs no room.
   const hasComeUp = ({ uuid, mayComeUpOn }: RoundVm): boolean =>
     answers.some(({ host, running }) => host === mayComeUpOn && running.some((one) => one.uuid === uuid));
   return {
@@ -235,10 +247,15 @@ async function reopenJournals({ world, notes, losses, kind, vms }: RoundState): 
   }
 }
 
+/**
+ * Returns what a new journal must say about the VM: the host on which it runs or may still come up, or which
+ * hosts died after they began to start it.
+ */
 function whereabouts(vm: RoundVm): JournalEvent[] {
   const { uuid, name, host, mayComeUpOn, deaths = [] } = vm;
   const died = diedOf(uuid, deaths);
-  // No start was requested there. The next owner finds the migration on the quorum disk.
+  // The target of a migration was not asked to start the VM. The next owner finds the migration on the quorum
+  // disk.
   if (mayComeUpOn !== undefined && mayComeUpOn === vm.migratingTo) return died;
   if (mayComeUpOn !== undefined) return [...died, { what: 'starting', uuid, name, host: mayComeUpOn }];
   return homesToHandOver(vm).length > 0 && host !== undefined ? [{ what: 'elsewhere', uuid, host }] : died;

@@ -3,7 +3,7 @@ import { setPhase } from '../model/phase.ts';
 import type { RoundState } from '../model/roundState.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 
-/** True if it is down and could be started. Whatever keeps it down, an admin may want it to run. */
+/** True if the VM does not run and could be started. Whatever keeps it down, an admin may want it to run. */
 const mayBeWanted = ({ phase, definition, released }: RoundVm): boolean =>
   definition !== undefined &&
   released !== true &&
