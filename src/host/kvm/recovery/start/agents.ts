@@ -10,7 +10,10 @@ export class Agents implements TierReadiness {
   readonly answered = new Set<string>();
   #asking = false;
 
-  /** Undefined if there is no agent to ask, or if some are being asked already. */
+  /**
+   * Asks each of these guest agents once. Returns undefined if there is no agent to ask, or if some are being
+   * asked already.
+   */
   ask(
     { vms, policy, world }: RoundState,
     open: ReadonlySet<number>,
@@ -24,6 +27,8 @@ export class Agents implements TierReadiness {
       // A VM without an agent counts as ready: there is nothing better to go by.
       if (agent !== false) this.answered.add(uuid);
     };
+    // A call that fails counts as no answer. The agent is asked again, and the next tier waits only until the
+    // policy's timeout.
     return Promise.allSettled(due.map((vm) => askOne(vm.uuid, vm.host ?? ''))).then(async () => {
       if (due.some(({ uuid }) => !this.answered.has(uuid))) await pause(world.clock, everyMs, { signal });
       this.#asking = false;

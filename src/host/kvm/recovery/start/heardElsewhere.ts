@@ -7,8 +7,9 @@ import type { RoundVm } from '../model/roundVm.ts';
 import { mayRunOn } from '../model/why.ts';
 
 /**
- * The last check before a start. A host that gave no answer may still name the VM in its heartbeat, and the heartbeat of a
- * failed host may have come back since the failover began. Leaves such VMs down, and returns the others.
+ * The last check before a start: leaves down each VM that may be running according to a heartbeat, and
+ * returns the others. A host that did not answer the survey may still name the VM in its heartbeat, and the
+ * heartbeat of a failed host may have come back since the failover began.
  */
 export function withoutHeard(state: RoundState, due: readonly RoundVm[]): RoundVm[] {
   const { world, heard, surveyed, members, back } = state;
@@ -16,6 +17,8 @@ export function withoutHeard(state: RoundState, due: readonly RoundVm[]): RoundV
     ({ host, state: is }) => is === 'beating' && surveyed?.hosts.has(host) !== true,
   );
   const isGone = (host: string): boolean => !members.includes(host) && !back.includes(host);
+  // A host may run the VM if its heartbeat has the VM's mark. A home of the VM that is outside the cluster
+  // may also run it if its heartbeat counts any VM at all.
   const mayRun = (vm: RoundVm, { host, last }: Heard): boolean =>
     last?.marks?.includes(vmMark(vm.uuid)) === true ||
     (vm.homes.includes(host) && isGone(host) && (last?.vms ?? 0) > 0);

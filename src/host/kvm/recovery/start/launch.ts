@@ -10,14 +10,16 @@ import { awaitLock, isLockError } from './locks.ts';
 import { type StartResult, startOn } from './starter.ts';
 
 /**
- * If no answer came, the start may still be about to begin on the other host. That host ignores requests that
- * arrive after this time.
+ * How long a `vm.start` call is valid: the other host ignores a call that arrives later. If no answer came,
+ * the start may still be about to begin there, so the VM must stay unseen for this long before it counts as
+ * free.
  */
 const patientMs = 5000;
 
 /**
- * Starts a planned VM on its planned host. Resolves when the result is known, or when it is clear that it
- * cannot be known.
+ * Starts a planned VM on its planned host. The start is journaled first, so that the next owner looks for the
+ * VM there if this one dies. `mayStart` is asked after that, and can still cancel the start. Resolves when
+ * the result is known, or when it is clear that it cannot be known.
  */
 export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boolean): Promise<void> {
   const { world, notes, policy } = state;
@@ -26,15 +28,18 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   if (host === undefined || definition === undefined || home === undefined) {
     throw new Error(`${vm.name} was planned without a host or a definition`);
   }
-  // A start that a previous owner requested: asking again does not make it another start.
+  // A previous owner may have asked this host already. Asking again continues that attempt, and is no new
+  // one.
   const open = vm.attempts.find((one) => one.host === host && one.outcome === undefined);
   const attempt: StartAttempt = open ?? { host, startedAt: Math.floor(world.clock.now()) };
   setPhase(world.log, vm, 'starting', `on ${host}`);
   const isOurs = await notes.write(homes, { what: 'starting', uuid: vm.uuid, name: vm.name, host });
   if (!isOurs || !mayStart()) {
-    // This wait comes while the VM is still `starting`. As `planned`, the round would launch it again without end.
+    // The disks that are gone must be forgotten while the VM is still `starting`. If it were `planned` during
+    // this `await`, the round would launch it again without end.
     if (!isOurs) await forgetGoneDisks(state);
-    // Journaled but never requested: the next owner will find that it runs nowhere.
+    // The start may be in the journal, but no host was asked. The next owner will find that the VM runs
+    // nowhere.
     setPhase(world.log, vm, 'planned', 'this host may no longer start it');
     // If the disk has moved, the next owner does not know of this start, and may be making its own.
     if (!isOurs) await releaseVmsWithoutDisk(state);
@@ -63,6 +68,10 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   changed(state);
 }
 
+/**
+ * Applies the result of a start to the VM and its journals. The VM is planned again only if it is confirmed
+ * not to run on that host.
+ */
 async function settle(
   state: RoundState,
   vm: RoundVm,
@@ -89,6 +98,7 @@ async function settle(
       await notes.write(homes, { what: 'started', uuid, host, lostS: result.lostS });
       return;
     case 'failed':
+      // A start that met a lock does not count as an attempt, and does not exclude the host.
       if (isLockError(result.reason)) {
         vm.attempts = vm.attempts.filter((one) => one !== attempt);
         await notes.write(homes, { what: 'lost', uuid, host, reason: 'Its disk was still locked.' });
@@ -146,8 +156,9 @@ async function settle(
   }
 }
 
+/** Keeps the VM away from a host on which its start failed or hung, until the next try. */
 function exclude(vm: RoundVm, host: string, outcome: string, reason: string): void {
-  // The chosen host failed to start it, so now any host may.
+  // The host that an admin chose failed to start the VM, so now any host may.
   if (vm.chosen === host) delete vm.chosen;
   vm.excluded.push({ host, reason: exclusionText(outcome, reason) });
   explain(vm, `${host}: ${exclusionText(outcome, reason)}`);

@@ -5,26 +5,29 @@ import { changed, explain, type RoundState, unixOffset } from '../model/roundSta
 import { type DiskLock, type RoundVm, waitsForLock } from '../model/roundVm.ts';
 import { lockAwaited, lockStays } from '../model/why.ts';
 
-/** The default lease of NFS 4, for storage that does not tell its own. */
+/** The default lease of NFS 4. It is assumed for storage that does not report its own lease. */
 const usualLeaseS = 90;
-/** A server looks for leases that have run out only now and then. */
+/** How long a VM waits beyond the lease, because a server looks for expired leases only now and then. */
 const graceMs = 60_000;
 const pollEveryMs = 500;
-/** If a lock cannot be looked at, only a start shows whether it has ended. */
+/**
+ * How often the start is repeated if a lock cannot be queried. Only a start then shows whether it has ended.
+ */
 const startEveryMs = 5000;
 const answerMs = 15_000;
 
-/** QEMU's own locks, and those of virtlockd and sanlock. */
+/** Matches the errors of a start that meets a lock: QEMU's own, or one of virtlockd or sanlock. */
 const lockErrors =
   /Failed to get (shared )?"[^"]+" lock|Failed to lock byte|Lockspace resource .* is locked|Failed to acquire lock/;
 
 export const isLockError = (reason: string): boolean => lockErrors.test(reason);
 
+/** Returns when the lease of the lock runs out, in monotonic time. */
 const endOf = ({ since, leaseS = usualLeaseS }: DiskLock): number => since + leaseS * 1000;
 
 /**
- * Call this when a start has met a lock. That is no failed start: the VM keeps its host and its room there, and other VMs
- * do not wait for it.
+ * Call this when a start has met a lock on the VM's disk. That is not a failed start: the VM keeps its host
+ * and its room there, and other VMs do not wait for it.
  */
 export function awaitLock(state: RoundState, vm: RoundVm, reason: string): void {
   const { world, losses } = state;
@@ -32,7 +35,8 @@ export function awaitLock(state: RoundState, vm: RoundVm, reason: string): void 
   const of = [vm.lostFrom, ...vm.homes].find((host) => host !== undefined && !state.members.includes(host));
   const lostAt = of === undefined ? undefined : losses.get(of)?.detectedAt;
   const path = /using the image \[(\/.*)\]\?/i.exec(reason)?.[1];
-  // If this very lock was found to have ended, looking at it does not tell what QEMU meets.
+  // A lock cannot be queried if QEMU names no file. A query is also useless if this very lock was found to
+  // have ended before this start: it evidently does not show what QEMU meets.
   const isHidden = path === undefined || path === vm.lock?.path;
   vm.lock = {
     since: lostAt === undefined ? now : Math.min(now, lostAt - unixOffset(state)),
@@ -46,7 +50,10 @@ export function awaitLock(state: RoundState, vm: RoundVm, reason: string): void 
   keepWaiting(state, vm, vm.lock);
 }
 
-/** Shows until when the VM waits, or leaves it down for now if the lock has outlived that by far. */
+/**
+ * Notes until when the VM waits for the lock. If the lock is still there `graceMs` after its lease, the VM is
+ * left down for now. A lease that is shorter than the usual one does not shorten that wait.
+ */
 function keepWaiting(state: RoundState, vm: RoundVm, lock: DiskLock): void {
   const { clock, log } = state.world;
   const patientUntil = Math.max(endOf(lock), lock.since + usualLeaseS * 1000) + graceMs;
@@ -64,7 +71,7 @@ function keepWaiting(state: RoundState, vm: RoundVm, lock: DiskLock): void {
 export class LockWatch {
   #isLooking = false;
 
-  /** Undefined if no VM waits, or a look is in progress. */
+  /** Queries the locks that are due. Returns undefined if none is, or if a query is in progress. */
   poll(state: RoundState, signal: AbortSignal): Promise<void> | undefined {
     const now = state.world.clock.elapsed();
     const due = state.vms.filter((vm) => waitsForLock(vm) && (vm.lock?.next ?? 0) <= now);
@@ -76,6 +83,11 @@ export class LockWatch {
   }
 }
 
+/**
+ * Asks the planned hosts whether the locks of these VMs are still held. Unless a host says so, the lock
+ * counts as ended. That is also safe if the call fails: the VM's start is repeated, and meets the lock again
+ * if it is still there.
+ */
 async function lookAt(state: RoundState, due: readonly RoundVm[], signal: AbortSignal): Promise<void> {
   const { peers, clock } = state.world;
   const ask = async ({
@@ -85,7 +97,8 @@ async function lookAt(state: RoundState, due: readonly RoundVm[], signal: AbortS
     host === undefined || lock?.path === undefined
       ? {}
       : await peers.call(host, 'disk.locked', { path: lock.path }, { timeoutMs: answerMs }).catch(() => ({}));
-  // The locks of one host end together. So one stands for all, and then all go on at once, in their order.
+  // The locks of one dead host end together. So one query stands for all VMs that are alike, and these then
+  // continue at once, in their sequence.
   const firsts = due.filter((vm) => vm === due.find((other) => isAlike(vm, other)));
   const answers = await Promise.all(firsts.map(ask));
   let isChanged = false;
@@ -105,6 +118,7 @@ async function lookAt(state: RoundState, due: readonly RoundVm[], signal: AbortS
 
 const folderOf = ({ lock }: RoundVm): string | undefined => lock?.path?.replace(/[^/]*$/, '');
 
+/** True if the two VMs wait for locks of the same dead host in the same folder, or are the same VM. */
 const isAlike = (one: RoundVm, other: RoundVm): boolean =>
   one === other ||
   (one.lock?.of !== undefined && one.lock.of === other.lock?.of && folderOf(one) === folderOf(other));

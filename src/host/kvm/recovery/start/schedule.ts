@@ -9,8 +9,8 @@ export interface TierReadiness {
 }
 
 /**
- * True if the next tier must wait for this VM. It waits for a start that hangs only until that times out the
- * first time, and not for a lock.
+ * True if the next tier must wait for this VM. A tier waits for a start that hangs only until that start
+ * first times out. It does not wait for a VM whose disk is locked.
  */
 const holdsBack = (vm: RoundVm): boolean => !isSettled(vm) && !hasHung(vm) && !waitsForLock(vm);
 
@@ -56,8 +56,8 @@ export function agentsToAsk(
 }
 
 /**
- * VMs to start now, in order: only those of open tiers, and no more than `startsPerHost` at a time on each
- * host.
+ * Returns the VMs to start now, sorted by tier and position. They are all in open tiers, and no host gets
+ * more than `startsPerHost` starts at a time.
  */
 export function nextStarts(
   vms: readonly RoundVm[],

@@ -5,29 +5,32 @@ import type { Clock } from '../../../ports/clock.ts';
 import type { Peers } from '../../../ports/peers.ts';
 
 /**
- * The other host gives up by itself when the start times out. It then needs this long to check the VM and
- * answer.
+ * How much longer than the start's timeout we wait for the answer. The other host gives up by itself when the
+ * start times out, and then needs this long to check the VM and answer.
  */
 const graceMs = 20_000;
 
-/** `unknown`: there was no answer, so the VM may be running there. */
+/** The outcome is `unknown` if the host gave no answer, so that the VM may be running there. */
 export type StartResult = StartOutcome | { outcome: 'unknown'; reason: string };
 
 export interface StartOrder {
   host: string;
   home: string;
-  /** See `vm.start`. */
+  /** The host that the VM belongs to, which may be neither `host` nor `home`. See `vm.start`. */
   belongsTo: string;
   definition: Buffer;
   replicated?: true | undefined;
   timeoutS: number;
-  /** By the clock of `host`. See `vm.start`. */
+  /** The latest time to start, in Unix milliseconds by the clock of `host`. See `vm.start`. */
   until: number;
   /** Aborted once the host is known to be dead, so that we stop waiting for it. */
   dead: AbortSignal;
 }
 
-/** Never rejects. */
+/**
+ * Asks a host to start a VM, and returns how that ended. Never rejects: an error that does not prove that the
+ * VM stayed off gives the outcome `unknown`.
+ */
 export async function startOn(peers: Peers, clock: Clock, order: StartOrder): Promise<StartResult> {
   const { host, home, belongsTo, definition, timeoutS, until, dead } = order;
   const timeoutMs = timeoutS * 1000 + graceMs;
@@ -60,6 +63,7 @@ function untilDead(dead: AbortSignal): Promise<never> {
     if (dead.aborted) give();
     else dead.addEventListener('abort', give, { once: true });
   });
+  // This only keeps the rejection from counting as unhandled. The caller still gets it from `died`.
   died.catch(() => undefined);
   return died;
 }
