@@ -13,7 +13,7 @@ import { bytesOnDisk, noRoomForReplica } from '../targets/replica/replicaFiles.t
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 
-/** By UUID, for all replicated VMs of this host: where each has or gets its replica. */
+/** The peer on which each replicated VM of this host has or is getting its replica, by UUID. */
 export type Assigned = ReadonlyMap<string, string | undefined>;
 
 export interface PeerView {
@@ -22,7 +22,10 @@ export interface PeerView {
   policy: Policy;
 }
 
-/** By UUID: where a failover of this host would start its VMs, or null for nowhere. Replicas that are not assigned may be anywhere. Pure. */
+/**
+ * Returns where a failover of this host would start each of its VMs, by UUID; null means nowhere. A VM with
+ * an assigned peer can start only there. A replicated VM without one may start anywhere. Pure.
+ */
 export function plannedHosts(
   { self, surveys, policy }: PeerView,
   assigned: Assigned,
@@ -50,8 +53,9 @@ export async function viewOfPeers(host: Host): Promise<PeerView> {
 }
 
 /**
- * The host for a new replica. In this order: it could start the VM; it has its data, and room to run it; the planner would
- * choose it. Rejects with all reasons.
+ * Chooses the host for a new replica. The criteria, most important first: the host could start the VM; it has
+ * the VM's data already, and room to run the VM; the planner would choose it; it is the present peer; it has
+ * the most free memory. If no host can take the replica, rejects with the reasons of all.
  */
 export async function choosePeer(
   { host, images }: Replicating,
@@ -91,6 +95,7 @@ export async function choosePeer(
         name === planned,
         name === assigned.get(vm.uuid),
       ];
+      // The merits are the bits of the rank, so each one outweighs all later ones together.
       ranked.push({ name, memory, rank: merits.reduce((sum, merit) => 2 * sum + Number(merit), 0) });
     } catch (error) {
       refusals.push(toErrorInfo(error));

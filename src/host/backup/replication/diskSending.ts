@@ -12,8 +12,12 @@ import { type ReplicaPeer, windowBlocks } from '../targets/replica/replicaCalls.
 
 /** One step of a comparison reads at most 32 MiB. */
 const stepBlocks = 512;
+/** A sample takes about this many blocks from a window. */
 const sampledBlocks = 32;
-/** Several VMs are sent at a time, and each job in progress takes its memory twice. */
+/**
+ * Few jobs run at a time, because several VMs are sent at once, and each job in progress takes its memory
+ * twice.
+ */
 const pace: Pace = { lanes: 2, inRequest: 16, hasOwnThreads: true };
 
 export interface SendingOptions {
@@ -33,6 +37,7 @@ export class DiskSending {
   readonly blocks: number;
   readonly #options: SendingOptions;
   readonly #open: (what: 'changes' | 'all') => Promise<DiskView>;
+  /** The blocks that this pass has sent. No block is sent twice. */
   readonly #sent = new BlockSet();
 
   constructor(
@@ -46,13 +51,17 @@ export class DiskSending {
     this.#options = options;
   }
 
+  /** Sends what differs in the blocks that tracking reports as changed. */
   async sendChanges(): Promise<void> {
     const view = await this.#open('changes');
     const sections = sectionsOf(view, 'changes', (first, count) => this.#dataInReplica(first, count));
     await transfer({ ...view, pace }, this.#to(true), sections, this.#options);
   }
 
-  /** Resolves with the block that it has reached. */
+  /**
+   * Makes one step of a comparison, beginning at the block `first`, and sends what differs. Resolves with the
+   * block at which the next step begins.
+   */
   async compareFrom(first: number): Promise<number> {
     const ranges: Range[] = [];
     let left = stepBlocks;
@@ -64,7 +73,10 @@ export class DiskSending {
     return Math.min(this.blocks, first + (left < 0 ? (ranges.at(-1)?.end ?? 0) : windowBlocks));
   }
 
-  /** Finds an image that was exchanged, and rarely a single write that was missed. */
+  /**
+   * Compares some blocks of the first window and of a random one. This finds an image that was exchanged, but
+   * only rarely a single write that tracking has missed.
+   */
   async compareSample(): Promise<void> {
     for (const first of new Set([0, windowBlocks * randomInt(Math.ceil(this.blocks / windowBlocks))])) {
       const all = [...split(await this.#withData(first), 1)];
@@ -75,7 +87,7 @@ export class DiskSending {
     }
   }
 
-  /** Returns the blocks of one window that hold data on either side. */
+  /** Returns the blocks of one window that hold data on either side, counted from `first`. */
   async #withData(first: number): Promise<Range[]> {
     const view = await this.#open('all');
     const length = Math.min(windowBlocks * blockBytes, view.size - first * blockBytes);
@@ -103,6 +115,7 @@ export class DiskSending {
     );
   }
 
+  /** Returns the replica as the target of a transfer. `areChanges` is false for a comparison. */
   #to(areChanges: boolean): JobTarget {
     const { peer, uuid, beforeSending } = this.#options;
     const disk = { uuid, target: this.target };

@@ -14,7 +14,10 @@ import { reach } from '../../vmware/hosts/reach.ts';
 import { snapshotOf } from '../sources/vmware/snapshot.ts';
 import { type FrozenVm, type PassSource } from './pass.ts';
 
-/** A VM on ESXi, for one pass. `folder`: for its disks on a Linux host. */
+/**
+ * Prepares a VM on ESXi as the source of one pass. `isForKvm` is true if the peer is a Linux host, and
+ * `folder` is where the disks lie on that host.
+ */
 export async function esxiSource(
   host: Host,
   vm: KeptVm,
@@ -29,7 +32,8 @@ export async function esxiSource(
     throw new MinimeError({ kind: 'conflict', message: twin.title, remedy: twin.remedy });
   const entry = await mustBeTheVm(host, vm, { id: vmwareCopyId(vmx), host: vm.host }, 'replicated');
   const generation = generationIn(entry);
-  // The disks of an earlier stay on KVM are still there.
+  // The file names contain a part of the generation's ID, because the disks of an earlier stay on KVM are
+  // still there.
   const stem = `${domainName(name)}-${(entry?.current?.id ?? uuid).slice(-6)}`;
   const freeze = async (base: PassBase | undefined): Promise<FrozenVm> => {
     const reached = await reach(host, vm.host);
@@ -59,7 +63,7 @@ export async function esxiSource(
         path: isForKvm ? `${folder}/${stem}-${target}.qcow2` : `${target}.vmdk`,
       }));
       const files = new Map(definition.files.map(({ path, bytes }) => [path, bytes]));
-      // With a new `run`, each pass compares a sample.
+      // `run` is new each time, so that each pass compares a sample.
       return {
         definition: await signedVmwareDefinition(host, {
           uuid,
@@ -73,7 +77,8 @@ export async function esxiSource(
         mayBeReverted: false,
       };
     };
-    // Without tracking, the next pass could not go on where this one stops.
+    // A comparison is cut into slices only if changes are tracked. Otherwise the next pass could not continue
+    // where this one stops.
     const canGoOn =
       hasPassed(reached.known.probe, 'tracking') &&
       hasPassed(reached.known.probe, 'nfc') &&

@@ -27,10 +27,10 @@ import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 import { type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
 
-/** The last keeper has ended its passes by then. */
+/** A new keeper waits this long before its first pass. The previous keeper has ended its passes by then. */
 const graceMs = 10_000;
 
-/** The replicated VMs of the ESXi hosts, while this host looks after them. */
+/** The replicated VMs of the ESXi hosts, while this host is their keeper. */
 export class EsxiVms implements ReplicatedVms {
   readonly #platform: Replicating;
   #keeperSince: number | undefined;
@@ -39,6 +39,7 @@ export class EsxiVms implements ReplicatedVms {
     this.#platform = platform;
   }
 
+  /** If the peer is this host or an ESXi host, its receiver runs in this process. */
   async reach(peer: string): Promise<ReplicaPeer> {
     const { host, replication } = this.#platform;
     const self = await nodeNameOf(host);
@@ -84,6 +85,7 @@ export class EsxiVms implements ReplicatedVms {
       const roomOn = (peer: SiteHost): Room =>
         roomAfterFailure(vm, peer, { kept, senders, groups: policy.rules.groups });
       const roomy = fit.filter((peer) => fits(roomOn(peer)));
+      // A peer without room for the VM is unfit only if another peer has room.
       if (sender?.status.peer !== undefined && wanted === undefined)
         sender.isPeerUnfit = !(roomy.length > 0 ? roomy : fit).some(
           ({ name }) => name === sender.status.peer,
@@ -102,7 +104,7 @@ export class EsxiVms implements ReplicatedVms {
         vm,
         from: vm.host,
         wish,
-        // The replica of other files does not start either.
+        // A replica made from another `.vmx` cannot start, just like one of another generation.
         generation: `${generation} ${vm.vmx}`,
         wanted,
         restMs: 1000 * (shortestVmwareIntervalS - shortestIntervalS / 2),
@@ -111,7 +113,8 @@ export class EsxiVms implements ReplicatedVms {
           all.find(({ name }) => name === vm.host)?.silent?.error ??
           whyNoReplica(vm, wish, { ...settings, all, linux }),
         run: [vm.vmx, vm.name, generation, wanted, wish.folder].join(),
-        // ESXi has no counters, and a VM that is off may have run between two looks.
+        // The mark is always new, so the VM never counts as unchanged: ESXi has no write counters, and a VM
+        // that is off may have run between two looks.
         mark: String(host.clock.elapsed()),
         choosePeer: (links, { except }) =>
           chooseEsxi(
@@ -128,15 +131,18 @@ export class EsxiVms implements ReplicatedVms {
 }
 
 interface Room {
-  /** Bytes of memory; negative if it has too few. */
+  /** The memory that the peer has left, in bytes. It is negative if the peer has too little. */
   spare: number;
-  /** A rule keeps the VM away from another one there. */
+  /** True if a rule keeps the VM apart from another VM that would run on this peer. */
   isKeptApart: boolean;
 }
 
 const fits = ({ spare, isKeptApart }: Room): boolean => spare >= 0 && !isKeptApart;
 
-/** What the peer has left if the VM's host fails, with all its VMs. Pure. */
+/**
+ * Returns what the peer has left if the VM's host fails, and the peer starts this VM and all running VMs of
+ * that host whose replicas it has. A tenth of its memory stays in reserve. Pure.
+ */
 function roomAfterFailure(
   vm: KeptVm,
   peer: SiteHost,
@@ -153,7 +159,8 @@ function roomAfterFailure(
   const apart = groups.flatMap(({ kind, vms }) =>
     kind === 'keep-apart' && vms.includes(vm.uuid) ? vms : [],
   );
-  // Of two replicas on one peer, only one must leave.
+  // If two VMs that must stay apart have their replicas on one peer, only one replica must leave: that of the
+  // VM with the higher UUID.
   const met = [
     ...others.filter(({ host }) => host === peer.name),
     ...coming.filter(({ uuid }) => uuid < vm.uuid),
@@ -165,7 +172,11 @@ function roomAfterFailure(
   };
 }
 
-/** In this order: the VM fits, it has its data, room for its disks at their full size, and the most memory to `spare`. */
+/**
+ * Chooses the ESXi host for a new replica. The criteria, most important first: the VM fits; the host has the
+ * VM's data already; it has room for the disks at their full size; no rule keeps the VM away; it has the most
+ * memory to `spare`.
+ */
 async function chooseEsxi(
   links: PeerLinks,
   vm: KeptVm,

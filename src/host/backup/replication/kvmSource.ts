@@ -18,23 +18,29 @@ import { type Replicating } from './ports.ts';
 interface KvmVm {
   vm: VmRecord;
   disks: readonly LocalDiskFile[];
-  /** From before the pass. Undefined if the VM is off. */
+  /** The `run` of the VM's `WriteMark`, read before the pass. Undefined if the VM is off. */
   run: string | undefined;
-  /** Set while its disks have the overlays of a move: its definition without them. */
+  /** The VM's definition without overlays. It is set only while the disks have the overlays of a move. */
   coveredXml?: string;
 }
 
-/** Names the tracking between two hosts. It is the same in both directions, so it lasts through a move. */
+/**
+ * Returns the ID under which changes are tracked between two hosts. The ID is the same in both directions, so
+ * the tracking lasts through a move.
+ */
 export const trackingId = (one: string, other: string): string =>
   `replica${definitionDigest([one, other].sort().join()).slice(0, 8)}`;
 
-/** Changes when anything writes to the disks of a VM that is off. */
+/** Returns a text that changes when anything writes to the disks of a VM that is off. */
 export async function offStamp(images: Images, disks: readonly LocalDiskFile[]): Promise<string> {
   const all = await Promise.all(disks.map(({ path }) => stat(images.at(path))));
   return stampPrefix + definitionDigest(all.map(({ size, mtimeMs }) => `${size} ${mtimeMs}`).join());
 }
 
-/** With plain files as its disks. The guest gets a new generation ID, since it may have lost writes. */
+/**
+ * Returns the definition that a replica starts with, which has plain files as its disks. The guest gets a new
+ * generation ID (`genid`), since it may have lost writes.
+ */
 export const replicaXml = (
   xml: string,
   { spec }: VmRecord,
@@ -46,7 +52,7 @@ export const replicaXml = (
     nvramPath: spec.nvramPath ?? '',
   });
 
-/** A VM of this host, for one pass to the host `to`. */
+/** Prepares a VM of this host as the source of one pass to the host `to`. */
 export async function kvmSource(
   { host, source, images, replication }: Replicating,
   of: KvmVm,
@@ -87,7 +93,9 @@ export async function kvmSource(
           coveredXml === undefined ? snapshot.tracked : disks.map(({ target, path }) => [target, path]),
         ),
         isAll: of.run === undefined && !hasSnapshots,
-        // No bitmap shows a return to a snapshot, or a file that was copied over the image.
+        // No bitmap shows a return to a snapshot, or a file that was copied over the image. The first is
+        // possible if a VM with snapshots has another `run`; the second if the files of a VM that is off have
+        // changed.
         mayBeReverted:
           base?.run !== run &&
           (hasSnapshots || (run.startsWith(stampPrefix) && base?.run.startsWith(stampPrefix) === true)),
@@ -98,7 +106,10 @@ export async function kvmSource(
   return { vm, freeze, generation: await generationToSend(host, vm) };
 }
 
-/** The definition, the UEFI variables and the TPM state must be those of the disks. */
+/**
+ * Rejects unless the definition, the UEFI variables and the TPM state belong to the same moment as the disks:
+ * they must be the same as before the snapshot. Each disk must also be defined, attached and tracked.
+ */
 async function mustBeOneMoment(
   host: Host,
   { vm, disks }: KvmVm,

@@ -33,9 +33,13 @@ export class KvmVms implements ReplicatedVms {
   readonly #platform: Replicating;
   readonly #ownDisks: OwnDisks;
   readonly #unstarted: UnstartedStates;
-  /** By UUID: what a pass has found, which holds until the files of that VM are written again. */
+  /**
+   * The damage that a pass has found in an image, by the UUID of its VM. An entry holds until the files of
+   * that VM are written again.
+   */
   readonly #damaged = new Map<string, { writes: string; fault: ErrorInfo }>();
   #askedAt: number;
+  /** The assignment of VMs to peers that `#judgePeers` has judged last, as text. */
   #judged = '';
 
   constructor(platform: Replicating, ownDisks: OwnDisks) {
@@ -65,11 +69,12 @@ export class KvmVms implements ReplicatedVms {
         standingOf(copies.get(vm.uuid), kvmCopyId(vm.spec.copyMark)) === 'current',
     );
     if (own.length === 0) return [];
-    // It takes a survey of all hosts, and is of no use without a third one to choose.
+    // Judging the peers takes a survey of all hosts, and is of no use without a third host to choose.
     if (Object.keys(dispatch?.hosts ?? {}).length > 2)
       this.#judgePeers(senders).catch((error: unknown) =>
         host.log.info({ error }, 'cannot judge the hosts that keep replicas'),
       );
+    // A peer that is no longer a host of this cluster is unfit too.
     for (const sender of senders.values())
       sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
     const marks = await replication.writeMarks(own);
@@ -79,6 +84,8 @@ export class KvmVms implements ReplicatedVms {
       const { disks, obstacle } = localDisksOf(vm.spec, (path) =>
         isSharedPath(path, { mounts, sharedFolders }),
       );
+      // A VM that is off has no mark, so its files stand in. If they cannot be read, `writes` is empty, and
+      // `lostDisk` reports why.
       const { run, writes = await offStamp(images, disks).catch(() => '') } = marks.get(vm.name) ?? {};
       const generation = copies.get(vm.uuid)?.current?.id;
       if (this.#damaged.get(vm.uuid)?.writes !== writes) this.#damaged.delete(vm.uuid);
@@ -86,7 +93,9 @@ export class KvmVms implements ReplicatedVms {
         writes === ''
           ? await lostDisk(platform, disks, nodeName)
           : (this.#damaged.get(vm.uuid)?.fault ?? (await olderDisk(platform, vm)));
-      // What failing storage returns may be no state of the guest. A deleted file is still whole while QEMU has it open.
+      // A `storage` fault stops the passes: what failing storage returns may be no state of the guest. A
+      // `not-found` fault from `OwnDisks` does not, since a deleted file is still whole while QEMU has it
+      // open.
       const failed = this.#ownDisks.faultOf(disks);
       return {
         disks,
@@ -126,7 +135,7 @@ export class KvmVms implements ReplicatedVms {
     return { ...source, freeze };
   }
 
-  /** Finds the VMs that their peers could not run. No round waits for that. */
+  /** Sets `isPeerUnfit` for each VM that its peer could not run. No round waits for this. */
   async #judgePeers(senders: ReadonlyMap<string, VmSender>): Promise<void> {
     const { host } = this.#platform;
     const assigned = assignedIn(senders);
@@ -145,7 +154,10 @@ export class KvmVms implements ReplicatedVms {
   }
 }
 
-/** Its kind and host keep the replica from being deleted. */
+/**
+ * Returns a fault for the first disk that is missing or cannot be reached. The fault keeps the replica from
+ * being deleted: `mustHaveOwnDisks` knows it as `diskFault`, or by its kind and host.
+ */
 async function lostDisk(
   { images }: Replicating,
   disks: readonly LocalDiskFile[],
@@ -159,11 +171,15 @@ async function lostDisk(
   return undefined;
 }
 
-/** It holds until the next round. */
+/**
+ * Returns the seconds since the disks were last written. One round is added, so that the figure holds until
+ * the next round.
+ */
 async function unwrittenS(
   { host, replication }: Replicating,
   disks: readonly LocalDiskFile[],
 ): Promise<number> {
+  // A disk whose time cannot be read can only make the figure larger.
   const times = await Promise.all(disks.map(({ path }) => replication.writtenAt(path).catch(() => 0)));
   return Math.ceil(Math.abs(host.clock.now() - Math.max(0, ...times)) / 1000) + shortestIntervalS;
 }
@@ -180,7 +196,10 @@ function whyNotNow(
     : undefined;
 }
 
-/** Before any replica exists, so that this host knows its old copy after a failover. */
+/**
+ * Records the VM's copy, disks and peer in `replicaSources`. This happens before any replica exists, so that
+ * this host knows its old copy after a failover. Rejects during a move.
+ */
 async function record(
   { host, replication }: Replicating,
   { uuid, name, spec, state }: VmRecord,
@@ -195,6 +214,8 @@ async function record(
     const recorded = before?.writtenAt?.[path] ?? 0;
     // The file may have been deleted while QEMU has it open.
     const found = await replication.writtenAt(path).catch(() => recorded);
+    // While the VM runs, the recorded time may lag by up to a minute. So most passes need neither sync the
+    // file nor rewrite the record.
     const isRecent = found >= recorded && found - recorded < minuteMs && !isOff(state);
     writtenAt[path] = isRecent ? recorded : found;
     if (writtenAt[path] !== recorded) await replication.keepTimeOf(path);
@@ -202,7 +223,7 @@ async function record(
   const copyId = kvmCopyId(spec.copyMark);
   const now: ReplicaSource = { format: 1, uuid, name, copyId, disks, peer, writtenAt };
   if (isSameJson({ ...before, mountPoints: undefined }, now)) return;
-  // These files are deleted a week after a failover.
+  // The recorded files are deleted a week after a failover, so they must really be the VM's disks.
   if (!isSameJson(before?.disks, disks)) await replication.mustWriteTo(uuid, disks);
   await replicaSources.write(host, { ...now, mountPoints: await mountPointsOf(host, disks) });
 }

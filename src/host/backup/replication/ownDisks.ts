@@ -12,12 +12,17 @@ import { type LocalDiskFile, replicaSources } from '../../replicas/records.ts';
 import { hasFileOnItsDisk } from '../targets/replica/replicaFiles.ts';
 import type { Replicating } from './ports.ts';
 
-/* Whether the disks of this host's replicated VMs are still there, still work, and are still the same. */
+/*
+ * Checks whether the disks of this host's replicated VMs are still there, still work, and are still the same.
+ */
 
-/** With the next look of the agent, these two add up to less than a minute. */
+/**
+ * A failed disk is reported within a minute: `lookEveryMs`, `answerMs` and the time until the agent's next
+ * look add up to less than that.
+ */
 const lookEveryMs = 15_000;
 const answerMs = 25_000;
-/** A faithful copy of a file may keep its time only to the second. */
+/** A file that was copied with its times may have kept them only to the second. */
 const roundingMs = 2000;
 
 export interface OwnVm {
@@ -25,12 +30,18 @@ export interface OwnVm {
   disks: readonly LocalDiskFile[];
 }
 
-/** QEMU passes most errors on to the guest, so libvirt calls a VM on a dead disk running. Only a write of our own tells. */
+/**
+ * Finds disks that are missing or take no writes. QEMU passes most errors on to the guest, so libvirt reports
+ * a VM on a dead disk as running. Only a write of our own shows the fault.
+ */
 export class OwnDisks {
   readonly #platform: Replicating;
   /** The faults by the paths of the disks. */
   #faults = new Map<string, ErrorInfo>();
-  /** The checks that have not returned, by their folders. Each one on storage that hangs keeps a thread. */
+  /**
+   * The checks that have not returned, by their folders. A check on storage that hangs blocks a thread, so no
+   * second one is started for that folder.
+   */
   readonly #pending = new Map<string, Promise<string[]>>();
   #lookedAt = Number.NEGATIVE_INFINITY;
 
@@ -42,7 +53,10 @@ export class OwnDisks {
     return disks.flatMap(({ path }) => this.#faults.get(path) ?? [])[0];
   }
 
-  /** `vms` are all replicated VMs, as their last round has found them. */
+  /**
+   * Checks the disks if that is due, and at every call while there is a fault. `vms` are all replicated VMs,
+   * as their last round has found them.
+   */
   async look(vms: readonly OwnVm[]): Promise<void> {
     const { clock } = this.#platform.host;
     if (clock.elapsed() - this.#lookedAt < lookEveryMs && this.#faults.size === 0) return;
@@ -58,16 +72,22 @@ export class OwnDisks {
     this.#faults = faults;
   }
 
-  /** After a failover or a move, Minime itself renames the disks, and may do so before the next round has noticed. */
+  /**
+   * Returns the VMs whose current copy is on another host. Their missing disks are no fault: after a failover
+   * or a move, Minime itself renames the disks, and may do so before the next round has noticed.
+   */
   async #goneElsewhere(vms: readonly OwnVm[]): Promise<OwnVm[]> {
     const { host } = this.#platform;
     const self = await nodeNameOf(host);
-    // Without the record, each fault is reported.
+    // If the record of copies cannot be read, no VM counts as gone, so every fault is reported.
     const copies = await knownCopies(host).catch(() => undefined);
     return vms.filter(({ uuid }) => (copies?.get(uuid)?.current?.copy.host ?? self) !== self);
   }
 
-  /** A file that is gone is `not-found`, and storage that fails is `storage`. */
+  /**
+   * Returns the faults in one folder, by path. A file that is gone has the kind `not-found`, and storage that
+   * fails has the kind `storage`.
+   */
   async #faultsIn(folder: string, paths: readonly string[]): Promise<[string, ErrorInfo][]> {
     const { host } = this.#platform;
     const self = await nodeNameOf(host);
@@ -107,7 +127,10 @@ export const diskIsGone = (self: string, path: string): ErrorInfo => ({
   remedy: 'If that is lost, start the VM from its replica. If you no longer need the VM, undefine it.',
 });
 
-/** Finds a disk of a VM that is off which has returned in an older state. Its next pass would overwrite a newer replica. */
+/**
+ * Returns a fault if the VM is off, and one of its disks has returned in an older state than the last passes
+ * saw. The next pass would overwrite a newer replica with that disk.
+ */
 export async function olderDisk(
   { host, replication }: Replicating,
   { uuid, spec, state }: VmRecord,

@@ -12,20 +12,29 @@ import { noPass } from '../targets/replica/incomingPass.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { DiskSending } from './diskSending.ts';
 
-/** Tracking is only a hint. */
+/** All blocks are compared this often, because change tracking is only a hint. */
 const compareEveryMs = 7 * dayMs;
-/** How long a pass compares a replica that is up to date, for each second since the last one. */
+/** The share of the VM's interval that each pass may spend comparing a replica that is up to date. */
 const routineShare = 0.05;
-/** A replica of release 0.4.1 may hold old blocks, so its one comparison is in a hurry. */
+/**
+ * The share for a replica that is up to date, but was never compared as a whole. Such a replica was made by
+ * release 0.4.1 and may hold old blocks, so its first comparison is hurried.
+ */
 const firstShare = 0.5;
 
 /** A VM at one moment, on either platform. */
 export interface FrozenVm {
   snapshot: DiskSnapshot;
   targets: readonly string[];
-  /** How long this pass may compare a replica that is behind. A first copy is many passes, so that it can give way and go on. */
+  /**
+   * How long this pass may compare a replica that is behind. Filling a new replica takes many such passes, so
+   * that it can give way to other work and continue afterwards.
+   */
   sliceMs: number;
-  /** Rejects unless the snapshot is the whole VM. `mayBeReverted`: tracking proves nothing about the time since the last pass. */
+  /**
+   * Returns the signed definition, and the facts that the next pass builds on. Rejects unless the snapshot is
+   * the whole VM. `mayBeReverted` is true if tracking proves nothing about the time since the last pass.
+   */
   describe(): Promise<
     Pick<PassBase, 'run' | 'tracked' | 'isAll'> & { definition: string; mayBeReverted: boolean }
   >;
@@ -34,6 +43,7 @@ export interface FrozenVm {
 export interface PassSource {
   vm: NamedVm;
   generation: string;
+  /** Takes a snapshot of the disks. `base` is what the receiver has kept of the last pass. */
   freeze(base: PassBase | undefined): Promise<FrozenVm>;
 }
 
@@ -41,10 +51,14 @@ export interface PassOrder {
   intervalS: number;
   peer: ReplicaPeer;
   signal: AbortSignal;
+  /** Resolves when so many bytes may be sent. */
   beforeSending: (bytes: number) => Promise<void>;
-  /** Gets the age of the replica so far, if that could start. */
+  /**
+   * Called when the receiver has begun the pass, with the age of its replica. The age is undefined if that
+   * replica could not start.
+   */
   onBegun?: (ageMs: number | undefined) => void;
-  /** While a replica that is behind is compared: 0 to 1. */
+  /** Called while a replica that is behind is compared, with the completed share, from 0 to 1. */
   onShare?: (share: number) => void;
 }
 
@@ -53,7 +67,7 @@ export interface PassResult {
   pass: string;
   isReady: boolean;
   base: PassBase;
-  /** Of the comparison, 0 to 1. */
+  /** The completed share of the comparison, from 0 to 1. It is 1 if no comparison is in progress. */
   share: number;
 }
 
@@ -73,7 +87,8 @@ export async function makePass(host: Host, source: PassSource, order: PassOrder)
         await snapshot.release?.(false);
         throw error;
       });
-    // If its answer is lost, both checkpoints stay, and the next pass learns which one counts.
+    // If the answer to the commit is lost, the old and the new checkpoint both stay, and the next pass learns
+    // from the receiver which one counts.
     const committed = await peer.ask('commit', { uuid, ...made });
     await snapshot.release?.(true);
     if (made.isMixed)
@@ -85,13 +100,16 @@ export async function makePass(host: Host, source: PassSource, order: PassOrder)
       });
     return { ...committed, base: made.base, share, warnings: snapshot.warnings?.() };
   } catch (error) {
+    // If this call fails too, the receiver ends the pass by itself once it hears nothing more.
     peer.ask('end', { uuid }).catch(() => undefined);
     throw error;
   }
 }
 
+/** `isMixed` is true if the pass has found differences that tracking had missed. */
 type Made = Pick<PassResult, 'base' | 'share'> & { isMixed: boolean };
 
+/** Reads one snapshot, and sends the peer what its replica lacks. `makePass` commits the result. */
 class Pass {
   readonly #clock: Clock;
   readonly #order: PassOrder & { uuid: string };
@@ -109,7 +127,7 @@ class Pass {
     this.#progressAt = clock.elapsed();
   }
 
-  /** Ends the snapshot whatever the peer does: no guest waits for its replica. */
+  /** Always ends the snapshot, whatever the peer does, so that no guest waits for its replica. */
   async send(base: PassBase | undefined, digest: string): Promise<Made> {
     const { signal } = this.#order;
     try {
@@ -129,7 +147,10 @@ class Pass {
     }
   }
 
-  /** ESXi may have to clone a disk before it can be read. */
+  /**
+   * Tells the receiver once a minute that the pass is still in progress. ESXi may have to clone a disk before
+   * it can be read, and the receiver would end a pass that is silent for so long.
+   */
   async #keepOpen(): Promise<never> {
     const { peer, uuid } = this.#order;
     for (;;) {
@@ -171,14 +192,20 @@ class Pass {
         }),
     );
 
+    // The pass builds on the last one only if the receiver still has the same disks, and tracking covers all
+    // of them. Otherwise the replica counts as behind, and all blocks are compared.
     const base =
       keepsBase && targets.every((target) => incremental.has(target)) && !mayBeReverted ? before : undefined;
     const { isBehind = true, comparedAt = 0 } = base ?? {};
     if (base !== undefined) for (const disk of all) await disk.sendChanges();
+    // With another `run`, as after a start of the VM or in each pass on ESXi, a sample checks the tracking.
     if (!isBehind && base?.run !== facts.run) for (const disk of all) await disk.compareSample();
 
+    // Continue the comparison that is in progress, or begin one if it is due.
     const from = base?.cursor ?? (Math.abs(clock.now() - comparedAt) > compareEveryMs ? 0 : undefined);
     const reached = from === undefined ? undefined : await this.#compare(all, from, { isBehind, comparedAt });
+    // If a replica that counted as up to date differs, earlier passes have missed changes. It is then no
+    // state of the VM, and the comparison begins again at the first block.
     const isMixed = !isBehind && all.some(({ hasFoundMore }) => hasFoundMore);
     const cursor = isMixed ? 0 : reached;
     return {
@@ -194,7 +221,10 @@ class Pass {
     };
   }
 
-  /** Resolves with where it has stopped. Undefined at the end of the last disk. */
+  /**
+   * Compares blocks until the time of this pass is up, beginning at the block `from`, counted through all
+   * disks. Resolves with the block at which it has stopped, or undefined at the end of the last disk.
+   */
   async #compare(
     disks: readonly DiskSending[],
     from: number,

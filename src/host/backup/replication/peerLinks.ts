@@ -4,10 +4,13 @@ import { hourMs } from '../../../util/units.ts';
 import { type Clock } from '../../ports/clock.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 
-/** A receiver on dead storage never answers. Only a commit, which applies the log, may take longer. */
+/**
+ * Each call has a time limit, because a receiver on dead storage never answers. Only a commit, which applies
+ * the log, may take longer than usual.
+ */
 const answerMs = { usual: 150_000, commit: hourMs };
 
-/** One connection to each peer, opened anew after a failure. */
+/** Keeps one connection to each peer, and opens a new one after a failure. */
 export class PeerLinks {
   readonly #clock: Clock;
   readonly #reach: (name: string) => Promise<ReplicaPeer>;
@@ -18,13 +21,17 @@ export class PeerLinks {
     this.#reach = reach;
   }
 
-  /** A pass stays on its connection. `signal` ends the wait for an answer. */
+  /**
+   * Returns a link that is bound to the present connection, so a pass stays on the connection on which it
+   * began. `signal` ends the wait for an answer.
+   */
   to(name: string, signal?: AbortSignal): ReplicaPeer {
     const clock = this.#clock;
     const opening = this.#open.get(name) ?? this.#reach(name);
     this.#open.set(name, opening);
     const close = (): void => {
       if (this.#open.get(name) === opening) this.#open.delete(name);
+      // A connection that failed to open needs no closing, and `ask` reports its error.
       opening.then(
         (peer) => peer.close(),
         () => undefined,

@@ -4,7 +4,10 @@ import { type BackupSource } from '../sources/source.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { type ReplicaStorage } from '../targets/replica/replicaFiles.ts';
 
-/** `run` changes when the VM is started, and `writes` with each write, disk or size. */
+/**
+ * Shows whether a running VM has changed. `run` changes when the VM is started. `writes` changes with each
+ * write, and when a disk is added, removed, exchanged or resized.
+ */
 export interface WriteMark {
   run: string;
   writes: string;
@@ -12,35 +15,55 @@ export interface WriteMark {
 
 /** What replicas need of a host beyond backups. Paths are those that the hypervisor knows. */
 export interface Replication {
+  /** Connects to the receiver on another Linux host. */
   reach(peer: string): Promise<ReplicaPeer>;
-  /** Of those that run, by name. Cheap. Misses trim. */
+  /**
+   * Returns the mark of each of these VMs that runs, by VM name. The call is cheap. TRIM does not change a
+   * mark.
+   */
   writeMarks(vms: readonly VmRecord[]): Promise<ReadonlyMap<string, WriteMark>>;
-  /** Rejects if the VM's writes go to other files than these. It would then look idle, and its replica younger than it is. */
+  /**
+   * Rejects if the VM's writes go to other files than these. The VM would then look idle, and its replica
+   * would look newer than it is.
+   */
   mustWriteTo(uuid: string, disks: readonly LocalDiskFile[]): Promise<void>;
-  /** What lies behind a volume of a pool. Unchanged if it is none, or if this host lacks it. */
+  /**
+   * Returns what lies behind a volume of a storage pool. Returns `source` unchanged if it is no such volume,
+   * or if this host lacks the volume.
+   */
   findVolume(source: VmSource): Promise<VmSource>;
-  /** Unix milliseconds. */
+  /** Returns when the file was last written, in Unix milliseconds. */
   writtenAt(path: string): Promise<number>;
-  /** Makes the time at which the file was last written outlast a power cut. */
+  /** Syncs the file, so that the time at which it was last written survives a power cut. */
   keepTimeOf(path: string): Promise<void>;
-  /** Rejects unless a write to this folder reaches its storage, or that is only full. It may never return. */
+  /**
+   * Rejects unless a test write to this folder reaches its storage. Storage that is only full passes. On
+   * storage that hangs, the call may never return.
+   */
   mustTakeWrites(folder: string): Promise<void>;
   /** Removes the bitmap of a replica that is given up. */
   endTracking(vm: VmRecord, checkpoint: string): Promise<void>;
-  /** From now on the VM writes to `overlayOf` its disks. Removes all tracking but that whose name has this ID. */
+  /**
+   * Puts an overlay on each disk of a running VM, which from now on writes to `overlayOf(path)`. Removes all
+   * bitmaps except those whose name contains `kept`, an ID from `trackingId`.
+   */
   cover(uuid: string, disks: readonly LocalDiskFile[], kept: string): Promise<void>;
   /** Puts an empty overlay on an image that no VM has yet. */
   coverImage(path: string): Promise<void>;
-  /** Merges and removes the overlays, whether the VM runs, is off or is gone. Can be repeated from any point. */
+  /**
+   * Merges the overlays into their disks and removes them, whether the VM runs, is off or is gone. If this is
+   * interrupted at any point, it can be repeated.
+   */
   uncover(uuid: string, disks: readonly LocalDiskFile[]): Promise<void>;
-  /** Merges one overlay of a VM that runs, and that this host's list of VMs need not show. */
+  /** Merges one overlay of a running VM, even if this host's list of VMs does not show that VM. */
   mergeLive(uuid: string, disk: LocalDiskFile): Promise<void>;
   /** Copies the content of an image into a new one. */
   copyImage(from: string, to: string, signal: AbortSignal): Promise<void>;
-  /** Leaves only the content of an image: no base image, snapshot or bitmap. */
+  /** Reduces an image to its content. Afterwards it has no base image, snapshot or bitmap. */
   strip(path: string): Promise<void>;
 }
 
+/** Everything that the code in this folder needs of its host. */
 export interface Replicating extends ReplicaStorage {
   source: BackupSource;
   replication: Replication;

@@ -18,10 +18,13 @@ import { ReplicaUpkeep } from './upkeep.ts';
 import { assignedIn, type ReplicatedVms, type SenderParts, type Sighted, VmSender } from './vmSender.ts';
 
 const roundMs = shortestIntervalS * 1000;
-/** A peer that is slower delays no other. */
+/** A round waits this long for a peer's answer, so that a slow peer delays no other. */
 const answerMs = 2000;
 
-/** Sends the passes of all replicated VMs that this host has or looks after, and tidies up, until `signal` is aborted. */
+/**
+ * Runs this host's sender until `signal` is aborted. It sends the passes of all replicated VMs that this host
+ * has, or looks after as the keeper, and it tidies up.
+ */
 export async function replicate(platform: Replicating, signal: AbortSignal): Promise<void> {
   const { host } = platform;
   setMaxListeners(0, signal);
@@ -39,7 +42,8 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
       pace: async (bytes, stop) => await limit?.limiter.take(bytes, stop),
       onChange: () => void display.show(senders.flatMap((sender) => sender.statuses(ownDisks))),
     };
-    // Each has its own rounds and lanes, so that neither ages for the other.
+    // KVM and ESXi each have their own rounds and lanes, so that the replicas of one platform do not age
+    // while they wait for the other.
     const senders: Sender[] = [
       new Sender(
         shared,
@@ -60,12 +64,12 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
       const { limit: mib } = await replicaSettings(host);
       if (mib !== limit?.mib) limit = { mib, limiter: new Limiter(mib * MiB, host.clock) };
     };
-    // With it, definitions are read only when they have changed.
+    // While the hypervisor is watched, definitions are read again only when they have changed.
     const watch = host.hypervisor.watch(() => undefined);
     try {
       await Promise.all([
         repeat(tend),
-        // Storage that hangs may hold up the rounds, so this has its own.
+        // Storage that hangs may hold up the senders' rounds, so the check of the disks has its own loop.
         repeat(() => ownDisks.look(senders.flatMap(({ ownVms }) => ownVms)).then(shared.onChange)),
         ...senders.map((sender) =>
           repeat(() => sender.round().catch((error: unknown) => sender.failed(error))),
@@ -80,11 +84,12 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
 
 type Shared = Pick<SenderParts, 'platform' | 'signal' | 'pace' | 'onChange'>;
 
+/** Runs the rounds for the replicated VMs of one platform, with a `VmSender` for each VM. */
 class Sender {
   readonly #parts: SenderParts;
   readonly #kind: ReplicatedVms;
   readonly #vms = new Map<string, VmSender>();
-  /** What the last sender has shown, until the first round. */
+  /** The statuses that the previous sender process has published. They are shown until the first round. */
   #earlier: SendingStatus[];
 
   constructor(shared: Shared, kind: ReplicatedVms, earlier: SendingStatus[]) {
@@ -110,6 +115,10 @@ class Sender {
     return [...this.#earlier, ...present];
   }
 
+  /**
+   * Looks at each VM once. Begins the passes that are due without waiting for them, and tells each peer which
+   * VMs have not changed.
+   */
   async round(): Promise<void> {
     const {
       platform: { host },
@@ -118,7 +127,8 @@ class Sender {
     } = this.#parts;
     const { clock } = host;
     const at = clock.now();
-    // Each peer notes its own time first, so that "unchanged" claims nothing about a later one.
+    // Each peer notes its own time before we look at the VMs. "Unchanged" then renews a replica only up to
+    // that time, and claims nothing about a later one.
     const looked = new Map<string, { link: ReplicaPeer; idle: { uuid: string; pass: string }[] }>();
     const look = async (name: string): Promise<void> => {
       const link = links.to(name);
@@ -126,6 +136,8 @@ class Sender {
       for (const uuid of doubted) this.#vms.get(uuid)?.doubtedBy(name);
       looked.set(name, { link, idle: [] });
     };
+    // A peer that fails to answer is missing from `looked`. Its VMs then get a real pass, which reports any
+    // error that lasts.
     await Promise.allSettled(
       [...new Set([...this.#vms.values()].flatMap(({ peerToAsk }) => peerToAsk ?? []))].map(look),
     );
@@ -137,6 +149,7 @@ class Sender {
     }
     this.#earlier = [];
     for (const { link, idle: vms } of [...looked.values()].filter(({ idle }) => idle.length > 0)) {
+      // Without an answer, no replica counts as renewed, and these VMs get a real pass next.
       const answer = await withTimeout(link.ask('unchanged', { vms }), answerMs, { clock }).catch(
         () => undefined,
       );
@@ -146,6 +159,7 @@ class Sender {
     onChange();
   }
 
+  /** Shows the error of a failed round on all VMs. */
   failed(error: unknown): void {
     this.#parts.platform.host.log.warn({ error }, 'cannot look at the replicated VMs');
     for (const { status } of this.#vms.values()) status.error = toErrorInfo(error);
@@ -157,6 +171,10 @@ class Sender {
     await Promise.all([...this.#vms.values()].flatMap(({ working }) => working ?? []));
   }
 
+  /**
+   * Finds the replicated VMs, each with its sender. Drops the sender of a VM that is gone, unless it is still
+   * working.
+   */
   async #sight(): Promise<[VmSender, Sighted][]> {
     const settings = await replicaSettings(this.#parts.platform.host);
     const all = await this.#kind.sight(settings, this.#vms);
@@ -174,7 +192,7 @@ class Sender {
     );
   }
 
-  /** Goes on from what an earlier sender has shown. */
+  /** Creates the sender of one VM. It continues from the status that the previous process has published. */
   async #add({ vm: { uuid, name }, from }: Sighted): Promise<VmSender> {
     const { host } = this.#parts.platform;
     const shown = this.#earlier.find((each) => each.uuid === uuid && each.from === from);

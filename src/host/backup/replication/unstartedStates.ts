@@ -12,12 +12,18 @@ import { earlierReplicaIsKept } from '../../replicas/status.ts';
 import { hasFlag } from '../../run-files/flags.ts';
 import type { Replicating } from './ports.ts';
 
-/** A restored or chosen state that fails to start must not replace the replica, which may be the next one to try. */
+/**
+ * Holds back the passes of a restored or chosen state until it has started. If that state fails to start, it
+ * must not have replaced the replica, which may be the next state to try.
+ */
 export class UnstartedStates {
   readonly #platform: Replicating;
   /** The IDs of the copies that waited for their first start at the last look. */
   readonly #waiting = new Set<string>();
-  /** By UUID: when the other hosts last said that they may have a replica from before its restore. */
+  /**
+   * When a poll of the other hosts last showed that one may have a replica from before the VM's restore, by
+   * UUID and `clock.elapsed`.
+   */
   readonly #heardOfReplicaAt = new Map<string, number>();
 
   constructor(platform: Replicating) {
@@ -34,29 +40,37 @@ export class UnstartedStates {
     return earlierReplicaIsKept;
   }
 
+  /** True if this copy is off, and still waits for its first start. */
   async #isWaiting(vm: VmRecord, entry: CopyEntry | undefined): Promise<boolean> {
     const { host } = this.#platform;
     const { uuid, state, spec } = vm;
     if (!isOff(state) || spec.copyMark === undefined) return false;
     const [source, copyId] = [await replicaSources.read(host, uuid), kvmCopyId(spec.copyMark)];
+    // Only a pass records `writtenAt`, so passes of this copy have begun already.
     if (source?.copyId === copyId && source.writtenAt !== undefined) return false;
     if (entry?.order !== undefined || (await downButWanted(host)).some((vm) => vm.uuid === uuid)) return true;
     if ((await this.#isAsRestored(vm, entry)) && (await this.#mayHaveEarlierReplica(uuid))) return true;
-    // A host wants no VM while it shuts down, or before it has rejoined.
+    // `downButWanted` is empty while this host shuts down, and before it has rejoined. During a shutdown the
+    // last answer holds, and before the rejoin the copy counts as waiting.
     return (await hasFlag(host, 'shutting-down'))
       ? this.#waiting.has(copyId)
       : !(await hasFlag(host, 'rejoined'));
   }
 
-  /** A restore may leave the VM off, so that nobody wants it, and its first start comes days later. */
+  /**
+   * True if a restore has made this copy, and nothing has written to its disks since. A restore may leave the
+   * VM off, so that it is not wanted, and its first start may come days later.
+   */
   async #isAsRestored({ spec }: VmRecord, entry: CopyEntry | undefined): Promise<boolean> {
     if (entry?.current?.cause !== 'restore') return false;
     const { replication } = this.#platform;
     const { disks } = localDisksOf(spec, () => false);
+    // A disk whose time cannot be read counts as unwritten, which errs toward keeping the replica.
     const times = await Promise.all(disks.map(({ path }) => replication.writtenAt(path).catch(() => 0)));
     return Math.max(0, ...times) <= entry.current.at;
   }
 
+  /** True if a host has a replica of an earlier generation, or does not answer. A yes holds for a minute. */
   async #mayHaveEarlierReplica(uuid: string): Promise<boolean> {
     const { host } = this.#platform;
     const now = host.clock.elapsed();

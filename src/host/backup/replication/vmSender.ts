@@ -14,18 +14,25 @@ import { makePass, type PassResult, type PassSource } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 
-/** A peer that only reboots keeps its replicas. */
+/**
+ * Another peer is chosen after passes have failed for this long. A peer that only reboots is back sooner, and
+ * keeps its replicas.
+ */
 const replacedAfterMs = 10 * minuteMs;
-/** Counters of writes miss trim. */
+/** A running VM gets a real pass at least this often, because its write counters miss TRIM. */
 const passAtLeastMs = hourMs;
 
-/** What the VMs of a host share. */
+/** What the senders of all VMs of one platform share. */
 export interface SenderParts {
   platform: Replicating;
   links: PeerLinks;
-  /** Long comparisons have a lane of their own, so that no other replica ages for them. */
+  /**
+   * These limit how much runs at a time. Long comparisons have a lane of their own, so that no other replica
+   * ages while it waits for them. Peers are chosen for one VM at a time.
+   */
   lanes: Record<'short' | 'long' | 'choosing', LimitFunction>;
   signal: AbortSignal;
+  /** Resolves when the host's rate limit allows so many bytes to be sent. */
   pace: (bytes: number, signal: AbortSignal) => Promise<void>;
   assigned: () => Assigned;
   onChange: () => void;
@@ -34,50 +41,68 @@ export interface SenderParts {
 /** A VM as a round has found it. */
 export interface Sighted {
   vm: NamedVm;
-  /** Its ESXi host. */
+  /** The ESXi host that has the VM. Absent for a VM on KVM. */
   from?: string;
+  /** Why no pass can be made now. */
   obstacle: ErrorInfo | undefined;
-  /** Only a VM on KVM has these two. `diskFault` is what the round itself has found. */
+  /**
+   * Only a VM on KVM has `disks` and `diskFault`. `diskFault` is what the round itself has found; `OwnDisks`
+   * finds further faults.
+   */
   disks?: readonly LocalDiskFile[];
   diskFault?: ErrorInfo | undefined;
   wish: ReplicaWish;
+  /**
+   * When this changes, the next pass does not wait for the interval or for `restMs`. On KVM it is the `run`
+   * of the VM's `WriteMark`, and undefined while the VM is off.
+   */
   run: string | undefined;
+  /** When this changes, the replica no longer counts as one that could start. */
   generation: string | undefined;
-  /** The same as long as there is nothing to send. */
+  /** This text stays the same as long as there is nothing to send. */
   mark: string;
   /** See `SentReplica`. */
   uncheckedS?: number | undefined;
-  /** Where a move or an admin wants the replica. */
+  /** The host on which a move or an admin wants the replica. */
   wanted: string | undefined;
   /** The least time from one snapshot to the next, also after a failure. */
   restMs: number;
   choosePeer(links: PeerLinks, among: { assigned: Assigned; except: string | undefined }): Promise<string>;
+  /** Prepares one pass to the peer `to`. */
   source(to: string): Promise<PassSource>;
   /** Called before and after each pass, with the host that has its replica. */
   record?(peer: string | undefined): Promise<void>;
+  /** Removes the bitmap of a replica that is given up. */
   endTracking?(checkpoint: string): Promise<void>;
 }
 
-/** Those of one platform. */
+/** The replicated VMs of one platform, KVM or ESXi. */
 export interface ReplicatedVms {
   reach(peer: string): Promise<ReplicaPeer>;
-  /** `senders`: by UUID. */
+  /** Returns the VMs as they are now. `senders` has the sender of each VM known so far, by UUID. */
   sight(settings: ReplicaSettings, senders: ReadonlyMap<string, VmSender>): Promise<Sighted[]>;
 }
 
 export const assignedIn = (senders: ReadonlyMap<string, VmSender>): Assigned =>
   new Map([...senders].map(([uuid, { peers }]) => [uuid, peers.at(-1)]));
 
-/** Keeps the replica of one VM up to date. While another peer gets a new one, the old one is renewed too. */
+/**
+ * Keeps the replica of one VM up to date. While another peer gets a new replica, the old replica is renewed
+ * too.
+ */
 export class VmSender {
   readonly status: SendingStatus;
   working: Promise<void> | undefined;
   seen: Sighted | undefined;
-  /** Its peer could not run it, so the next pass looks for a better one. */
+  /** True if the peer could not run the VM. The next pass then looks for a better peer. */
   isPeerUnfit = false;
   readonly #parts: SenderParts;
-  /** By peer. `mark`: set if that pass left nothing to do. `at`: by `clock.elapsed`. */
+  /**
+   * The last pass to each peer, by the peer's name. `mark` is the VM's mark at that pass, and is set only if
+   * the pass left nothing to do. `at` is when the pass began, by `clock.elapsed`.
+   */
   readonly #last = new Map<string, PassResult & { mark: string | undefined; at: number }>();
+  /** The peer that is getting a new replica. It becomes `status.peer` once that replica is complete. */
   #next: string | undefined;
   #failingSince: number | undefined;
   #renewedAt = Number.NEGATIVE_INFINITY;
@@ -92,19 +117,25 @@ export class VmSender {
     return [this.status.peer, this.#next].filter((name) => name !== undefined);
   }
 
-  /** A round does not wait for a peer that may be the cause of an error. */
+  /**
+   * The peer that a round asks about this VM. Undefined after an error that the peer may have caused, so that
+   * the round does not wait for that peer.
+   */
   get peerToAsk(): string | undefined {
     const { peer, error, from } = this.status;
     const isHeldUpHere = from === undefined && (error?.kind === 'busy' || this.seen?.obstacle !== undefined);
     return error === undefined || isHeldUpHere ? peer : undefined;
   }
 
-  /** That host has found its replica changed or missing, so the next pass is due at once. */
+  /** Called when `peer` has found its replica changed or missing. The next pass is then due at once. */
   doubtedBy(peer: string): void {
     if (peer === this.status.peer && this.working === undefined) this.status.at = undefined;
   }
 
-  /** Begins a pass if one is due. If the VM has not changed, returns the last one instead. */
+  /**
+   * Begins a pass if one is due. If the VM has not changed since its last pass, returns the ID of that pass
+   * instead, which the round reports to the peer as unchanged.
+   */
   look(seen: Sighted): string | undefined {
     this.status.uncheckedS = seen.uncheckedS;
     if (this.working !== undefined) return undefined;
@@ -118,6 +149,8 @@ export class VmSender {
     this.seen = seen;
     this.status.name = seen.vm.name;
     if (isSameRun && clock.elapsed() < this.#restUntil && seen.obstacle === undefined) return undefined;
+    // A pass can be skipped or put off only if the last one left nothing to do, the replica could start, and
+    // the replica is to stay on its peer.
     const last = this.#last.get(peer);
     if (
       last?.mark !== undefined &&
@@ -142,7 +175,10 @@ export class VmSender {
     return undefined;
   }
 
-  /** The answer of its peer about that pass. `at`: undefined if there was none, or it lacks the pass. */
+  /**
+   * Takes the peer's answer to "unchanged". `at` is the time up to which the replica is now complete. It is
+   * undefined if the peer did not answer, or lacks that pass; a real pass follows then.
+   */
   renewed(at: number | undefined): void {
     const last = this.#last.get(this.status.peer ?? '');
     if (at === undefined && last !== undefined) last.mark = undefined;
@@ -152,7 +188,10 @@ export class VmSender {
     this.#restUntil = this.#renewedAt + (this.seen?.restMs ?? 0);
   }
 
-  /** Never rejects: a bitmap that stays costs only some memory. */
+  /**
+   * Removes the bitmaps that track changes for these peers. Never rejects: a bitmap that stays costs only
+   * some memory.
+   */
   async endTracking(peers = [...this.#last.keys()]): Promise<void> {
     const { host } = this.#parts.platform;
     for (const peer of peers) {
@@ -167,6 +206,7 @@ export class VmSender {
     }
   }
 
+  /** Makes a pass to each of the VM's peers, and enters the outcome in `status`. */
   async #work(seen: Sighted): Promise<void> {
     const {
       platform: { host },
@@ -177,6 +217,8 @@ export class VmSender {
     const note = (error: unknown): void => void errors.push(toErrorInfo(explained(error)));
     if (seen.obstacle !== undefined) errors.push(seen.obstacle);
     else {
+      // If no better peer is found, passes continue to the present one. So the error counts only for a VM
+      // that has no peer.
       await this.#choose(seen).catch((error: unknown) =>
         this.status.peer === undefined ? note(error) : undefined,
       );
@@ -195,12 +237,17 @@ export class VmSender {
     else if (error.kind !== 'busy') this.#failingSince ??= host.clock.elapsed();
   }
 
+  /**
+   * Decides whether another peer is to get a replica, and sets `#next`. A wanted peer always wins. Otherwise
+   * a peer is chosen if the VM has none, if passes keep failing, or if the present peer is unfit.
+   */
   async #choose(seen: Sighted): Promise<void> {
     const { platform, links, lanes, assigned } = this.#parts;
     const now = platform.host.clock.elapsed();
     const { peer } = this.status;
     const { isPeerUnfit } = this;
     this.isPeerUnfit = false;
+    // A VM without a replica that could start waits less long for its peer to recover.
     const hasFailed =
       now - (this.#failingSince ?? now) > (this.status.at === undefined ? 2 * minuteMs : replacedAfterMs);
     if (seen.wanted !== undefined) this.#next = seen.wanted === peer ? undefined : seen.wanted;
@@ -245,13 +292,14 @@ export class VmSender {
         },
         onBegun: (ageMs) => {
           this.#restUntil = began + seen.restMs;
-          // An earlier keeper has made it.
+          // This peer already has a replica that could start, which an earlier keeper has made.
           if (this.status.peer === undefined && ageMs !== undefined)
             [this.status.peer, this.#next] = [to, undefined];
           if (to === this.status.peer) this.status.at = ageMs === undefined ? undefined : at - ageMs;
         },
       });
       this.#last.set(to, { ...made, at: began, mark: made.base.cursor === undefined ? mark : undefined });
+      // The pass was only one slice of a comparison, so the next slice follows without a rest.
       if (made.base.isBehind) {
         this.#restUntil = 0;
         this.status.copying = { to, share: made.share };
