@@ -20,9 +20,12 @@ import { makePass } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 
-/* The old host's part of a move. The caller holds `disksLock`. */
+/* The old host's part of a move; `placing.ts` has the new host's part. The caller holds `disksLock`. */
 
-/** Afterwards the replica has all that lies below the overlays, so a migration need copy only these. Resolves with the pass. */
+/**
+ * Puts overlays on the disks of a VM, and sends the peer all that lies below them, so that a migration need
+ * copy only the overlays. Resolves with the ID of the last pass.
+ */
 export async function coverDisks(
   platform: Replicating,
   { vm: uuid, peer: to }: BackupWorkParams<'cover-disks'>,
@@ -53,7 +56,8 @@ export async function coverDisks(
     beforeSending: async () => undefined,
   };
   try {
-    // Most failures show here, before backups lose their tracking.
+    // A pass before the overlays shows most failures early, while backups still have their tracking, which
+    // `cover` removes.
     if ((await makePass(host, await kvmSource(platform, of, to), order)).base.isBehind) throw replicaInUse();
     const move = {
       to,
@@ -75,7 +79,10 @@ export async function coverDisks(
   }
 }
 
-/** However far the move has come: either the VM has its plain disks again, or they become its replica. */
+/**
+ * Completes or undoes a move, however far it has come, as the record of copies says. If the VM has stayed, it
+ * has its plain disks again. If it has left, those disks become its replica.
+ */
 export async function settleDeparture(platform: Replicating, uuid: string): Promise<void> {
   const { host, images, replication } = platform;
   const source = await replicaSources.read(host, uuid);
@@ -84,15 +91,19 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
   const entry = await readEntry(host, source);
   const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
   if (entry?.order?.next !== undefined) {
-    // Off, it may have arrived. The first start decides.
+    // The order has not decided between the two copies. If the VM is off or gone here, it may have arrived on
+    // the new host, and the first start decides. If it still runs here, an interrupted order is decided for
+    // this copy.
     if (vm === undefined || isOff(vm.state)) return;
     await mustBeTheVm(host, source, { id: source.copyId, host: await nodeNameOf(host) }, 'moved');
   }
+  // The VM has left only if the new host had placed its replica, and the record of copies says that another
+  // copy has overwritten this one.
   const hasLeft =
     move.mark !== undefined &&
     standingOf(entry, source.copyId) === 'outdated' &&
     entry?.former.find(({ id }) => id === source.copyId)?.overwritten === true;
-  // A disk that is not mounted must not pass for one that is gone.
+  // This rejects for a disk that is not mounted, which must not pass for one that is gone.
   for (const { path } of disks) await hasFileOnItsDisk(platform, path);
   await replication.uncover(uuid, disks);
   if (!hasLeft || (vm !== undefined && !isOff(vm.state)))
@@ -121,7 +132,11 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
 
 const stripAgainMs = 5000;
 
-/** A linked clone may lack the room. Its files then stay, so the new host reports them and looks for another peer, instead of waiting for ever. */
+/**
+ * Strips the disks that are to become the replica. Returns false if that fails, as when a linked clone lacks
+ * the room to take in its base image. The files then stay, so the new host reports them and looks for another
+ * peer, instead of waiting for ever.
+ */
 async function areStripped(
   { host, images, replication }: Replicating,
   { name, disks }: ReplicaSource,

@@ -36,13 +36,20 @@ import {
 import { localStore } from '../targets/replica/store.ts';
 import { type Replicating } from './ports.ts';
 
-/* What a failover leaves on the host that failed. Only those disks have the writes that it lost. */
+/*
+ * Sets aside the copy that a failover leaves on the host that failed. Only its disks have the writes that the
+ * failover has lost.
+ */
 
 const keptMs = 7 * dayMs;
-/** The clocks of two hosts. */
+/** How far the clocks of two hosts may differ. */
 const skewMs = 5000;
 
-/** Undefines the old copy, and frees its paths. Until the new one is safe, and if the old one has run on, an admin may want it. The caller holds `disksLock`. */
+/**
+ * Undefines the outdated copy on this host, and frees the paths of its disks by setting them aside. The copy
+ * stays as it is until the new copy is found on a host, and also if it has run on since the failover: an
+ * admin may then want it. The caller holds `disksLock`.
+ */
 export async function retireCopy(platform: Replicating, uuid: string): Promise<void> {
   const { host, replication } = platform;
   const source = await replicaSources.read(host, uuid);
@@ -58,6 +65,8 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
       ...localDisksOf(spec, () => false).disks.map(({ path }) => path),
       ...spec.disks.flatMap(({ below = [] }) => below),
     ]);
+  // If no replica or old disks have replaced this copy, or another VM uses its files, the files are left
+  // alone, and only their record is dropped.
   if (former?.replicated !== true || source.disks.some(({ path }) => used.includes(path)))
     return await replicaSources.remove(host, uuid);
   let state = source.retiring;
@@ -93,7 +102,10 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
     });
 }
 
-/** Makes old disks of those of the VM itself, before another state on this host takes their paths. The caller holds `replicaLock`. */
+/**
+ * Sets the VM's present disks aside as old disks, before another state on this host takes their paths. The
+ * caller holds `replicaLock`.
+ */
 export async function setOwnDisksAside(platform: Replicating, uuid: string): Promise<void> {
   const { host } = platform;
   const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
@@ -104,6 +116,7 @@ export async function setOwnDisksAside(platform: Replicating, uuid: string): Pro
   await setAside(platform, { ...vm, disks }, { state, outdatedAt: host.clock.now(), isSeed: false });
 }
 
+/** Returns what is needed to start these disks again once they are old disks. */
 async function stateOf(
   { host, replication }: Replicating,
   vm: VmRecord,
@@ -112,6 +125,7 @@ async function stateOf(
   const content = await host.hypervisor.content(vm.uuid);
   const { writtenAt = {} } = (await replicaSources.read(host, vm.uuid)) ?? {};
   const times = await Promise.all(
+    // If a disk's time cannot be read, the time that a recent pass has recorded stands in.
     disks.map(({ path }) => replication.writtenAt(path).catch(() => writtenAt[path] ?? 0)),
   );
   return {
@@ -122,14 +136,17 @@ async function stateOf(
   };
 }
 
-/** Can be repeated from any point. Returns the new names, or none if all of the disks are gone. */
+/**
+ * Records the disks as old disks, and then renames them. If this is interrupted at any point, it can be
+ * repeated. Returns the new names, or none if all of the disks are gone.
+ */
 async function setAside(
   platform: Replicating,
   { uuid, name, disks: own }: NamedVm & { disks: readonly LocalDiskFile[] },
   { outdatedAt, ...set }: { state: OldState | undefined; outdatedAt: number; isSeed: boolean },
 ): Promise<string[]> {
   const { host, images } = platform;
-  // They stay in the same folder, so that a relative name of a base image still holds.
+  // The files stay in the same folder, so that a relative name of a base image still holds.
   const stamp = new Date(outdatedAt).toISOString().slice(0, 19).replace(/[-:]/g, '');
   const disks = own.map((disk) => ({ ...disk, file: `${disk.path}.before-failover-${stamp}` }));
   const toMove = [];
@@ -148,7 +165,10 @@ async function setAside(
   return disks.map(({ file }) => file);
 }
 
-/** Makes a replica that is not ready from images on this host. Can be repeated if `bring` can. The caller holds `replicaLock`. */
+/**
+ * Makes a replica from images on this host. The replica is not ready yet. `bring` copies or moves one image
+ * to its place. An interrupted call can be repeated if `bring` can. The caller holds `replicaLock`.
+ */
 export async function adoptImages<Disk extends LocalDiskFile>(
   platform: Replicating,
   vm: NamedVm,
@@ -157,6 +177,7 @@ export async function adoptImages<Disk extends LocalDiskFile>(
 ): Promise<Held> {
   const { host, images } = platform;
   const before = await heldReplicas.read(host, vm.uuid);
+  // A replica without a generation comes from an earlier call, and is continued. Any other is deleted.
   const isBegun = before?.generation === '';
   if (before !== undefined && !isBegun) await deleteReplica(platform, before);
   const held = await heldReplicas.write(host, {

@@ -28,7 +28,10 @@ import { adoptImages } from './oldCopies.ts';
 import { hasBecomeTheVm, undoDefinition } from './placing.ts';
 import type { Replicating } from './ports.ts';
 
-/* What becomes of disks that were set aside: a seed, the VM again, or nothing. The caller holds `replicaLock`. */
+/*
+ * Disks that were set aside end in one of three ways: they seed a replica, so that passes need to send only
+ * the differences; they become the VM again; or they are deleted. The caller holds `replicaLock`.
+ */
 
 const writeSets = (host: Host, old: OldDisks, sets: OldSet[]): Promise<unknown> =>
   sets.length === 0 ? oldDisks.remove(host, old.uuid) : oldDisks.write(host, { ...old, sets });
@@ -39,6 +42,7 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
   await settleOldDisks(platform, uuid);
   const old = await oldDisks.read(host, uuid);
   if (old === undefined) return;
+  // While the VM is still in `replicaSources`, its disks may be only partly set aside.
   const isLeaving = (await replicaSources.read(host, uuid)) !== undefined;
   const hasReplica = (await heldReplicas.read(host, uuid))?.isReady === true;
   const sets: OldSet[] = [];
@@ -46,9 +50,10 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
     const isDue = host.clock.now() > set.until;
     const keptBecause = isDue ? await whyKept(host, uuid, set) : undefined;
     const isOver = isDue && keptBecause === undefined;
-    // An admin may have deleted one, to make room.
+    // An admin may have deleted one of the files, to make room.
     const areThere = await Promise.all(set.disks.map(({ file }) => hasFileOnItsDisk(platform, file)));
-    // They are on record before they are renamed, and a failed disk may have been replaced in between.
+    // A set without any file is dropped. Disks are recorded before they are renamed, and a failed disk may
+    // have been replaced in between.
     if (!isLeaving && !areThere.includes(true)) continue;
     if (set.isSeed && !hasReplica && (await isReplicated(host, uuid))) {
       if (isLeaving || !(isOver || (await hasRoomForSeed(platform, set)))) return;
@@ -58,6 +63,7 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
         set.disks.filter((_, index) => areThere[index]),
         async ({ file }, to) => {
           await removeFile(images, to);
+          // Disks whose time is over are moved into the replica. Disks that must stay are copied.
           await (isOver
             ? replication.strip(file).then(() => moveFile(images, file, to))
             : replication.copyImage(file, to, signal));
@@ -73,7 +79,10 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
   await writeSets(host, old, sets);
 }
 
-/** Says why disks stay beyond their date, in words that follow "because". The date 0 is an admin's order. */
+/**
+ * Says why disks stay beyond their date, in words that follow "because". The date 0 means that an admin has
+ * requested their deletion.
+ */
 async function whyKept(host: Host, uuid: string, set: OldSet): Promise<string | undefined> {
   if (await areInUse(host, set)) return 'a VM has them attached';
   if (set.until === 0) return undefined;
@@ -81,6 +90,10 @@ async function whyKept(host: Host, uuid: string, set: OldSet): Promise<string | 
   return (await hasNewerState(host, uuid)) ? undefined : 'no newer state of the VM is known to be safe';
 }
 
+/**
+ * True if the VM is safe without the old disks. A replicated VM needs working disks and a replica that could
+ * start. For any other VM, some host must have its current copy.
+ */
 async function hasNewerState(host: Host, uuid: string): Promise<boolean> {
   if (await isReplicated(host, uuid))
     return [...(await pollReplicas(host)).answers.values()]
@@ -90,7 +103,7 @@ async function hasNewerState(host: Host, uuid: string): Promise<boolean> {
   return (await locateCopies(host, uuid)).copies.some((copy) => copy.id === id);
 }
 
-/** An admin may have attached them to get the lost writes. */
+/** True if a VM on this host has one of these files attached, as an admin may do to get the lost writes. */
 async function areInUse({ hypervisor }: Host, { disks }: OldSet): Promise<boolean> {
   const attached = JSON.stringify((await hypervisor.vms()).map(({ spec }) => spec.disks));
   return disks.some(({ file }) => attached.includes(JSON.stringify(posix.basename(file)).slice(1, -1)));
@@ -128,7 +141,10 @@ export async function placeOldDisks(
   for (const { path, file } of set.disks) await moveFile(images, file, path);
 }
 
-/** However far their order has come: either the VM has these disks, or they are set aside again. */
+/**
+ * Completes or undoes `placeOldDisks`, however far it and its order have come. Afterwards either the VM has
+ * these disks, or they are set aside again.
+ */
 export async function settleOldDisks(platform: Replicating, uuid: string): Promise<void> {
   const { host, images } = platform;
   const old = await oldDisks.read(host, uuid);

@@ -25,8 +25,13 @@ import {
 import { localStore } from '../targets/replica/store.ts';
 import { type Replicating } from './ports.ts';
 
-/* A replica becomes the VM's disks. The caller holds `replicaLock`. */
+/* Turns a replica into the VM's disks, for a failover or a move. The caller holds `replicaLock`. */
 
+/**
+ * Gives the images of a replica the paths of the VM's disks, and for a move empty overlays. The record gets
+ * `taken` first, so that `settleReplica` can complete or undo this from any point. `translatedXml` is the
+ * definition of a VM that comes from ESXi.
+ */
 export async function placeReplica(
   platform: Replicating,
   { vm: uuid, mark, isMove, resumes }: BackupWorkParams<'place-replica'>,
@@ -49,7 +54,10 @@ export async function placeReplica(
   if (isMove) await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: true } });
 }
 
-/** Taking the replica gives up the last writes, which is in vain if the VM cannot start. */
+/**
+ * Rejects unless this host has the media and other files that the definition needs. Taking the replica gives
+ * up the VM's last writes, which would be in vain if the VM then could not start.
+ */
 async function mustHaveMedia({ host, images, replication }: Replicating, xml: string): Promise<void> {
   const self = await nodeNameOf(host);
   const lacking = (what: string): MinimeError =>
@@ -69,7 +77,10 @@ async function mustHaveMedia({ host, images, replication }: Replicating, xml: st
   for (const path of paths.filter(Boolean)) if (!(await hasFile(images, path))) throw lacking(path);
 }
 
-/** After `placeReplica`, however far that and the order have come: either the VM has the images, or they are a replica again. */
+/**
+ * Completes or undoes `placeReplica`, however far it and its order have come. Afterwards either the VM has
+ * the images, or they are a replica again.
+ */
 export async function settleReplica({ host, images, replication }: Replicating, uuid: string): Promise<void> {
   const held = await heldReplicas.read(host, uuid);
   if (held?.taken === undefined) return;
@@ -98,6 +109,7 @@ export async function settleReplica({ host, images, replication }: Replicating, 
     await removeFile(images, logPathOf(held));
     return await heldReplicas.remove(host, uuid);
   }
+  // The copy has not become the VM, so the images go back to the replica.
   await undoDefinition(host, vm);
   for (const disk of disks) {
     if (isMove) await removeFile(images, overlayOf(disk.path));
@@ -110,14 +122,20 @@ export async function settleReplica({ host, images, replication }: Replicating, 
   await heldReplicas.write(host, {
     ...held,
     taken: undefined,
-    // Stamps show whether anything has written to the images meanwhile.
+    // If the copy was defined, something may have written to its images. Stamps normally show that. They
+    // cannot if there are none, or if `mustApply` excuses a later write, so the replica is then not ready
+    // until it has been compared.
     ...(vm !== undefined &&
       !isMove &&
       (held.stamps === undefined || held.log.mustApply) && { isReady: false, base: undefined }),
   });
 }
 
-/** Decides an order that was cut off in favour of its copy, if that is `defined` here. */
+/**
+ * True if the record of copies names the copy with this `mark` as the VM, now or earlier. If its order was
+ * interrupted before the decision, and the copy is `defined` on this host, this first decides the order in
+ * favour of that copy.
+ */
 export async function hasBecomeTheVm(
   host: Host,
   vm: NamedVm,
@@ -137,13 +155,18 @@ export async function hasBecomeTheVm(
 /** Removes the definition of a copy that has not become the VM. */
 export async function undoDefinition({ hypervisor }: Host, vm: VmRecord | undefined): Promise<void> {
   if (vm === undefined) return;
-  // Minime has not let it run. If an admin has, that is an outdated copy to decide about.
+  // Minime has not let this copy run. If an admin has, it is an outdated copy that an admin must decide
+  // about.
   if (vm.state === 'running') throw replicaInUse();
   await hypervisor.destroy(vm.uuid);
   await hypervisor.undefine(vm.uuid);
 }
 
-/** Where a VM of this host has its replica. One that has just arrived runs before `settleReplica` records that, and another peer would need a full copy. */
+/**
+ * Returns the peer that has the replica of a VM of this host. A VM that has just arrived by a move runs
+ * before `settleReplica` records its peer, so its old host is returned then. Any other peer would have to be
+ * sent all of its disks.
+ */
 export async function recordedPeer(host: Host, uuid: string): Promise<string | undefined> {
   const held = await heldReplicas.read(host, uuid);
   return held?.taken?.isMove === true ? held.from : (await replicaSources.read(host, uuid))?.peer;

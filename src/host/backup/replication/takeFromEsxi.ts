@@ -37,14 +37,20 @@ import { type Replicating } from './ports.ts';
 
 type Taking = BackupWorkParams<'take-vmware-replica'>;
 
-/** What becomes of the replica under the mark of the order: the ID of the copy, and the last step that makes it. */
+/**
+ * Prepares the replica to become a copy, under the `mark` of the order. Returns the ID of that copy, and the
+ * last step that makes it, if there is one.
+ */
 type Prepare = (
   held: Held,
   definition: VmwareDefinition,
   mark: string,
 ) => Promise<{ id: string; make?: () => Promise<void> }>;
 
-/** Makes the replica of a VM on ESXi the VM, registered or defined, and off. Can be repeated from any point. */
+/**
+ * Makes the replica of a VM on ESXi the VM. Afterwards the VM is registered on ESXi or defined on KVM, and is
+ * off. If this is interrupted at any point, it can be repeated.
+ */
 export function takeFromEsxi(platform: Replicating, taking: Taking): Promise<void> {
   const { host } = platform;
   const { vm: uuid, on } = taking;
@@ -61,6 +67,10 @@ export function takeFromEsxi(platform: Replicating, taking: Taking): Promise<voi
   });
 }
 
+/**
+ * Checks that the replica may start, and switches the record of copies to it. `settle` completes or undoes a
+ * switch. It runs first for an attempt that was interrupted, and last for this one.
+ */
 async function take(
   store: ReplicaStore,
   { vm: uuid, on, vmx, fencedAt, allowedS }: Taking,
@@ -72,6 +82,7 @@ async function take(
   const found = await store.read(uuid);
   const vm = { uuid, name: found?.name ?? 'the VM' };
   const entry = await readEntry(host, vm);
+  // An earlier attempt has already made the replica on this peer the VM.
   if (entry?.current?.lostS !== undefined && entry.current.copy.host === on) return;
   const refused = (message: string): MinimeError =>
     new MinimeError({
@@ -102,6 +113,8 @@ async function take(
     async ({ mark, switchTo }) => {
       const copy = await prepare(held, definition, mark);
       const make = async (): Promise<void> => {
+        // No copy can start while `make` runs, so this is the last check that the original is gone or its
+        // host is still silent.
         if (vmx === undefined) await mustBeNowhere(host, vm, from);
         else if (
           Object.values(await withHost(host, from, ({ vmware }) => vmware.signsOfLife())).includes(true)
@@ -115,7 +128,10 @@ async function take(
   await settle();
 }
 
-/** The folder gets its name only once the record of copies has it, so that a switch that fails leaves a replica. */
+/**
+ * Prepares a replica on a datastore. Its folder gets the VM's name only once the record of copies has the new
+ * copy, so that a switch that fails leaves a replica.
+ */
 const forEsxi =
   (reached: Reached, store: DatastoreStore): Prepare =>
   async (held, { files }, mark) => {
@@ -132,7 +148,8 @@ const forEsxi =
     for (const disk of held.disks)
       await writeIdentity(vmware, store.fileOf(held, disk), restoredIdentity(files, disk, false));
     if (nvram !== undefined) await vmware.writeFile(`${folder}/${base}.nvram`, nvram);
-    // A new generation ID tells a domain controller that it has lost writes.
+    // Without these keys the VM gets a new generation ID, which tells a domain controller that it has lost
+    // writes.
     const changed = editVmx(restoredVmx(vmx, { base, disks, copy: undefined }), {
       'vm.genid': undefined,
       'vm.genidX': undefined,
@@ -144,6 +161,7 @@ const forEsxi =
     };
   };
 
+/** Prepares a replica on this host: translates its `.vmx`, and patches its disks to boot on KVM. */
 const forKvm =
   (platform: Replicating): Prepare =>
   async (held, { files }, mark) => {
@@ -166,7 +184,8 @@ const forKvm =
     );
     const make = async (): Promise<void> => {
       await placeReplica(platform, { vm: uuid, mark, isMove: false }, xml);
-      // If this is undone, the images need new stamps, and the next pass must find the patches.
+      // The patches change the images. If the switch is undone, the images need new stamps, which `mustApply`
+      // brings about, and the next pass must find the patches, which it does without a `base`.
       const placed = patches.size > 0 ? await heldReplicas.read(host, uuid) : undefined;
       if (placed !== undefined)
         await heldReplicas.write(host, { ...placed, base: undefined, log: { bytes: 0, mustApply: true } });

@@ -9,7 +9,7 @@ import type { Replicating } from './ports.ts';
 
 /* The receiver's part when another host's self-test moves its VM as if it had a replica here. */
 
-/** An empty image stands for the replica. */
+/** Creates an empty image that stands for the replica, and puts an overlay on it. */
 export async function placeTestDisk(
   { images, replication }: Replicating,
   { from }: BackupWorkParams<'place-test-disk'>,
@@ -21,7 +21,10 @@ export async function placeTestDisk(
   await replication.coverImage(path);
 }
 
-/** Merges the overlay of the VM that has arrived. Returns the hashes of the blocks below it, in base64. */
+/**
+ * Merges the overlay of the VM that has arrived, and forces the VM off. Returns the hashes of the blocks of
+ * the merged image, in base64.
+ */
 export async function mergeTestDisk(
   { host, images, replication }: Replicating,
   { from }: BackupWorkParams<'merge-test-disk'>,

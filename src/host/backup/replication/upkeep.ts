@@ -22,17 +22,23 @@ import { tendOldDisks } from './oldDisks.ts';
 import { settleReplica } from './placing.ts';
 import { type Replicating } from './ports.ts';
 
-/** A libvirt that restarts, or a QEMU that is still ending, is over by then. */
+/**
+ * A chore is reported once it has failed this many times in a row. By then a libvirt that restarts is back,
+ * and a QEMU that was still ending is gone.
+ */
 const failuresToReport = 3;
 
-/** One piece of tidying up. `name` is that of its VM. */
+/** One piece of tidying up. `name` is the name of its VM. */
 interface Chore {
   key: string;
   name: string;
   work: () => Promise<void>;
 }
 
-/** Finishes what failovers and moves have left, checks the replicas here, and deletes those that nobody needs. */
+/**
+ * Finishes what failovers and moves have left, checks the replicas on this host, and deletes those that
+ * nobody needs.
+ */
 export class ReplicaUpkeep {
   readonly #platform: Replicating;
   readonly #signal: AbortSignal;
@@ -40,9 +46,12 @@ export class ReplicaUpkeep {
   readonly #running = new Set<string>();
   /** The chores whose last try has failed, by their keys. */
   readonly #failed = new Map<string, Untidy & { times: number }>();
-  /** When the other hosts were last asked whether a replica or old disks are needed, by the key of that chore. */
+  /**
+   * When the other hosts were last asked whether a replica or old disks are still needed, by the key of that
+   * chore.
+   */
   readonly #askedAt = new Map<string, number>();
-  /** A seed copies whole disks, so one is made at a time. */
+  /** Seeding a replica from old disks copies whole disks, so only one seed is made at a time. */
   readonly #inTurn = oneAtATime();
 
   constructor(platform: Replicating, signal: AbortSignal) {
@@ -51,7 +60,7 @@ export class ReplicaUpkeep {
     this.#display = untidyFile(platform.host);
   }
 
-  /** Waits for nothing: a seed may take hours. */
+  /** Starts all chores that are due, and waits for none of them, because a seed may take hours. */
   look(): void {
     this.#once('logs', () => removeOldLogs(this.#platform));
     this.#once('proofs', () => this.#checkImages());
@@ -83,7 +92,10 @@ export class ReplicaUpkeep {
     }
   }
 
-  /** The agent judges replicas by their records alone, since storage may hang. So their doubts must be recorded. */
+  /**
+   * Checks the images of each replica that is ready, and records any doubt about them. The agent judges
+   * replicas by their records alone, since storage may hang, so it knows only the doubts that are recorded.
+   */
   async #checkImages(): Promise<void> {
     const store = localStore(this.#platform);
     const isOffered = (held: Held | undefined): held is Held =>
@@ -113,6 +125,10 @@ export class ReplicaUpkeep {
     });
   }
 
+  /**
+   * Returns the chores for the replicas on this host: to settle one that was being taken, and to delete one
+   * that another has replaced or whose VM is no longer replicated.
+   */
   async #replicas(): Promise<Chore[]> {
     const platform = this.#platform;
     const { host } = platform;
@@ -130,9 +146,11 @@ export class ReplicaUpkeep {
             : isGivenUp(host, uuid, vmware !== undefined)))
         )
           return;
-        // Only an admin's order makes this host forget images on a disk that is not mounted.
+        // This check rejects if the disk of an image is not mounted. Only an admin's request to end the
+        // replication makes this host forget such images.
         if (isWished)
           for (const disk of held.disks) await hasFileOnItsDisk(platform, imagePathOf(held, disk));
+        // If the record has changed meanwhile, as after a pass, the decision no longer holds.
         await this.#locked(uuid, async () => {
           if (isSameJson(held, await heldReplicas.read(host, uuid))) await deleteReplica(platform, held);
         });
@@ -141,6 +159,7 @@ export class ReplicaUpkeep {
     });
   }
 
+  /** True if this chore may ask the other hosts again: once in `unusedMs`, or at once after a failure. */
   #mayAsk(key: string): boolean {
     const now = this.#platform.host.clock.elapsed();
     if (!this.#failed.has(key) && now - (this.#askedAt.get(key) ?? Number.NEGATIVE_INFINITY) < unusedMs)
@@ -158,6 +177,7 @@ export class ReplicaUpkeep {
     );
   }
 
+  /** Starts `work` in the background, unless the work with this key is still in progress. */
   #once(key: string, work: () => Promise<void>): void {
     if (this.#running.has(key)) return;
     this.#running.add(key);
@@ -172,6 +192,10 @@ export async function retireCopies(platform: Replicating): Promise<void> {
   for (const { work } of await departures(platform)) await work().catch(logTrouble(platform.host));
 }
 
+/**
+ * Returns a chore for each VM of this host that has an unsettled move, is outdated here, or is no longer
+ * replicated.
+ */
 async function departures(platform: Replicating): Promise<Chore[]> {
   const { host } = platform;
   const [record, { vms }] = await Promise.all([knownCopies(host), replicaSettings(host)]);

@@ -3,10 +3,12 @@ import { writeAtomically } from '../../../util/atomicFile.ts';
 import { readIfExists } from '../../../util/filesIfThere.ts';
 
 /**
- * Lets the QEMU of one VM merge an overlay into the image below it. Before 12.1, libvirt writes a rule that denies writing
- * to each such image, only to keep the audit log quiet, and that beats the rule which it appends for a commit. So this
- * removes that one line, and grants nothing. libvirt reloads the profile as it begins the commit, and writes all of it
- * anew afterwards. Source: vah_add_path and update_include_file in libvirt's src/security/virt-aa-helper.c.
+ * Lets the QEMU of one VM merge an overlay into the image below it. Before 12.1, libvirt writes a rule that
+ * denies writing to each such image, only to keep the audit log quiet. That denial beats the rule which
+ * libvirt appends for a commit. So this function removes that one line, and grants nothing. libvirt reloads
+ * the profile as it begins the commit, and writes the whole profile anew afterwards.
+ *
+ * Source: vah_add_path and update_include_file in libvirt's src/security/virt-aa-helper.c.
  */
 export async function liftWriteDenial(
   uuid: string,

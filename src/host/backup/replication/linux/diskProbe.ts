@@ -1,7 +1,10 @@
 import { join } from 'node:path';
 import { open, rm } from '../../../util/files.ts';
 
-/** Storage that is only full still has its data, and the VMs on it go on once there is room. */
+/**
+ * These errors are no fault: storage that is only full still has its data, and the VMs on it continue once
+ * there is room.
+ */
 const noFault: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 
 /** See `Replication.mustTakeWrites`. */
@@ -11,7 +14,8 @@ export async function mustTakeWrites(folder: string): Promise<void> {
     await rm(path, { force: true });
     const file = await open(path, 'wx', 0o600);
     try {
-      // Without a name, it is in no listing of a storage pool, and gone if this process dies.
+      // The file is unlinked at once, so that it appears in no listing of a storage pool, and is gone if this
+      // process dies.
       await rm(path);
       await file.writeFile(Buffer.alloc(4096, 1));
       await file.datasync();

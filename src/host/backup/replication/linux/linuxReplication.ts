@@ -17,6 +17,7 @@ import { checkpointsOf, coverImage, coverVm, pivot, uncoverVm, wholeImageMs } fr
 import { writeMarksOf } from './writeMarks.ts';
 import { mustWriteTo } from './writtenFiles.ts';
 
+/** Implements `Replication` with libvirt, qemu-img and SSH. */
 export function linuxReplication(host: Host, runner: Runner, open: OpenTransport): Replication {
   const virsh = new Virsh(runner);
   const tools = { host, runner, virsh };
@@ -54,7 +55,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
   };
 }
 
-/** The last network first: Corosync uses the first. */
+/** Connects to the receiver on `peer`. Tries the last network first, because Corosync uses the first. */
 async function reach(host: Host, peer: string, open: OpenTransport): Promise<ReplicaPeer> {
   const lost = (said: string): MinimeError =>
     new MinimeError({

@@ -28,6 +28,7 @@ import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
 import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
 import { liftWriteDenial } from './appArmorProfile.ts';
 
+/** The time limit for a tool that may read or write a whole image. */
 export const wholeImageMs = dayMs;
 
 interface Tools {
@@ -43,6 +44,7 @@ export async function checkpointsOf(virsh: Virsh, uuid: string): Promise<Checkpo
   return new Checkpoints(virsh, { uuid, repositoryId: '', disks });
 }
 
+/** See `Replication.cover`. */
 export async function coverVm(
   { runner, virsh }: Tools,
   uuid: string,
@@ -64,8 +66,9 @@ export async function coverVm(
     ]),
   );
   await withDocuments(virsh, ['snapshot-create', uuid, '--disk-only', '--atomic', '--no-metadata'], [xml]);
-  // Of each bitmap, only the overlay's part would migrate, and the next incremental backup would be wrong without any
-  // sign. libvirt has no record of most, and an image lists them all only now that it is read-only.
+  // All other bitmaps must go. Only the overlay's part of a bitmap would migrate, and the next incremental
+  // backup would be wrong without any sign. libvirt has no record of most bitmaps, and an image lists them
+  // all only now that it is read-only.
   const checkpoints = await checkpointsOf(virsh, uuid);
   const others = async (): Promise<Set<string>> => {
     const facts = await Promise.all(disks.map(({ path }) => imageFacts(runner, path)));
@@ -93,7 +96,10 @@ export async function coverImage(runner: Runner, path: string): Promise<void> {
   await chown(overlayOf(path), uid, gid);
 }
 
-/** An overlay counts only while the VM uses it: after a pivot it is older than the image below. */
+/**
+ * See `Replication.uncover`. An overlay counts only while the VM uses it: after a pivot it is older than the
+ * image below.
+ */
 export async function uncoverVm(tools: Tools, uuid: string, disks: readonly LocalDiskFile[]): Promise<void> {
   const { host, runner, virsh } = tools;
   // No start may come between the merge and the new definition.
@@ -115,9 +121,14 @@ export async function uncoverVm(tools: Tools, uuid: string, disks: readonly Loca
   });
 }
 
+/** Returns the disk as libvirt describes it now, if the VM uses its overlay. */
 const covered = async (virsh: Virsh, uuid: string, { path }: LocalDiskFile): Promise<Disk | undefined> =>
   disksIn(await virsh.run(['dumpxml', uuid])).find(({ source }) => pathOf(source) === overlayOf(path));
 
+/**
+ * Merges the overlay of a running VM into its disk, and switches the VM back to that disk. Continues a merge
+ * that is already in progress, and rejects if a merge ends without the switch.
+ */
 export async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDiskFile): Promise<void> {
   await endBackupJob(virsh, host.clock, uuid);
   let isBegun = false;
@@ -143,7 +154,10 @@ export async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDis
   }
 }
 
-/** A pivot does this by itself, unless libvirt ends at that moment. */
+/**
+ * Makes the VM's persistent definition name the disk instead of its overlay. A pivot does this by itself,
+ * unless libvirt ends at that moment.
+ */
 async function nameInDefinition(virsh: Virsh, uuid: string, { path }: LocalDiskFile): Promise<void> {
   const xml = await virsh.run(['dumpxml', uuid, '--inactive', '--security-info']);
   const isCovered = (one: XmlElement): boolean => attribute(child(one, 'source'), 'file') === overlayOf(path);

@@ -6,14 +6,22 @@ import { type VmRecord } from '../../../ports/hypervisor.ts';
 import { localDisksOf } from '../../../replicas/localDisks.ts';
 import { type Replication, type WriteMark } from '../ports.ts';
 
-/** A write sets the time of its file when it begins, and is counted when it ends. */
+/**
+ * A file counts as untouched only this long after its last write. A write sets the time of its file when it
+ * begins, but is counted only when it ends.
+ */
 const settledMs = 30_000;
 
-/** Asking libvirt costs 6 ms for each VM. So one whose files are untouched is asked about only once a minute. */
+/**
+ * Implements `Replication.writeMarks`. Asking libvirt costs 6 ms for each VM, so a VM whose files are
+ * untouched is asked about only once a minute.
+ */
 export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replication['writeMarks'] {
   const known = new Map<string, { stamp: string | undefined; mark: WriteMark | undefined }>();
+  // The known mark of a VM is used again while this stamp stays the same. Undefined means: ask libvirt.
   const stampOf = async ({ name, spec, state, definitionHash }: VmRecord): Promise<string | undefined> => {
     const now = clock.now();
+    // A file whose time cannot be read counts as just written.
     const times = await Promise.all(
       localDisksOf(spec, () => false).disks.map(({ path }) =>
         stat(path).then(
@@ -23,7 +31,8 @@ export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replicatio
       ),
     );
     if (times.some((time) => now - time <= settledMs)) return undefined;
-    // libvirt rewrites this when only the running VM gets another disk.
+    // libvirt rewrites this file when a disk is attached only to the running VM. A VM that is off has no such
+    // file; if it cannot be read, the stamp still changes each minute.
     const status = await stat(`/run/libvirt/qemu/${name}.xml`).catch(() => undefined);
     return [Math.floor(clock.elapsed() / minuteMs), state, definitionHash, times, status?.mtimeMs].join();
   };
@@ -47,7 +56,10 @@ export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replicatio
   };
 }
 
-/** From `virsh list --id --name` and `domstats --block`. A VM that is busy reports no counters, and counts as changed. */
+/**
+ * Parses the output of `virsh list --id --name` and `domstats --block` into marks, by VM name. A VM that is
+ * busy reports no counters, and counts as changed.
+ */
 export function parseWriteMarks(bootId: string, list: string, stats: string): Map<string, WriteMark> {
   const blocks = new Map(
     stats.split(/^Domain: '/m).map((text) => [text.slice(0, text.indexOf("'\n")), text]),

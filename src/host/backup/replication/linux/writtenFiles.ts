@@ -33,7 +33,10 @@ export async function mustWriteTo(
   }
 }
 
-/** Empty if the file is gone: QEMU may still have it open, and the replica is then all the more needed. */
+/**
+ * Returns the header of an image, or an empty buffer if the file is gone. That is no error: QEMU may still
+ * have the file open, and the replica is then all the more needed.
+ */
 async function headerOf(path: string): Promise<Buffer> {
   const file = await open(path).catch((error: unknown) =>
     isMissing(error) ? undefined : Promise.reject(error),
