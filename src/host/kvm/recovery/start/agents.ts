@@ -11,7 +11,7 @@ export class Agents implements TierReadiness {
   #asking = false;
 
   /**
-   * Asks each of these guest agents once. Returns undefined if there is no agent to ask, or if some are being
+   * Asks each awaited guest agent once. Returns undefined if there is no agent to ask, or if some are being
    * asked already.
    */
   ask(
