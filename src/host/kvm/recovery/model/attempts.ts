@@ -1,8 +1,8 @@
 import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
 
 /**
- * Merges the starts of one VM from two journals, oldest first. Both may have the same start, and an owner may
- * have died before it wrote the outcome to both.
+ * Merges the starts of one VM from two journals, oldest first. Both journals may have the same start, and its
+ * outcome may be in only one of them, if the owner died between the two writes.
  */
 export function mergeAttempts(one: readonly StartAttempt[], other: readonly StartAttempt[]): StartAttempt[] {
   const merged = [...one];
@@ -18,7 +18,7 @@ export function mergeAttempts(one: readonly StartAttempt[], other: readonly Star
   return merged.sort((a, b) => a.startedAt - b.startedAt);
 }
 
-/** A VM is started once at a time, so two starts that overlap on one host are the same start. */
+/** A VM has only one start at a time, so two starts that overlap on one host are the same start. */
 const isSame = (one: StartAttempt, other: StartAttempt): boolean =>
   one.host === other.host &&
   one.startedAt <= (other.endedAt ?? Infinity) &&

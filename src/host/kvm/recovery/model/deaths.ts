@@ -4,16 +4,19 @@ import type { JournalEvent } from '../../../quorum-disk/journalEvents.ts';
 import type { RoundVm } from './roundVm.ts';
 
 /**
- * A VM can bring down its host: through a device passed through, a driver, nested virtualisation. If it were
- * restarted again and again, it would bring down one host after the other. So once two hosts have died just
- * after they began to start it, it stays down until an admin starts it.
+ * A VM can bring down its host, e.g. through a passed-through device, a driver or nested virtualisation.
+ * Restarted again and again, the VM would bring down one host after the other. So once this many hosts have
+ * died just after they began to start it, the VM stays down until an admin starts it.
  */
 const atMost = 2;
-/** Longest time from the start of the VM until the other hosts notice the loss. */
+/** A host's death is blamed on a VM only if the other hosts notice it within this time of the VM's start. */
 const suspectMs = 60_000;
 /** Hosts that are lost within this time of each other had a common cause, such as power or a switch. */
 const togetherMs = 10_000;
-/** Older deaths no longer count: the VM gets another chance at the next failure, or when its host boots. */
+/**
+ * Deaths older than this no longer count: the VM gets another chance at the next failure, or when its host
+ * boots.
+ */
 const rememberedMs = 24 * 3600_000;
 
 /** What earlier records say about the starts of one VM. */
@@ -24,7 +27,10 @@ export interface PastStarts {
   forgivenAt?: number;
 }
 
-/** By uuid, from the newest record with starts of that VM. `records`: newest first. */
+/**
+ * Returns the past starts of each VM by uuid, from the newest record that has starts or deaths for that VM.
+ * `records` must be sorted newest first.
+ */
 export function pastStarts(records: readonly FailoverRecord[]): Map<string, PastStarts> {
   const past = new Map<string, PastStarts>();
   for (const { vms } of records) {
@@ -37,7 +43,9 @@ export function pastStarts(records: readonly FailoverRecord[]): Map<string, Past
 }
 
 /**
- * Hosts that died just after they began to start this VM. `losses`: by host, for all hosts that are lost now.
+ * Returns the hosts that died just after they began to start this VM: the deaths that are already known, and
+ * new ones from `losses`, which has all hosts that are lost now. Leaves out deaths that are too old, or from
+ * before an admin asked to try the VM again. `now` is in Unix milliseconds.
  */
 export function deathsOf(
   vm: Pick<RoundVm, 'attempts' | 'deaths' | 'forgivenAt'>,
@@ -49,7 +57,8 @@ export function deathsOf(
   const add = (death: HostDeath): void => void deaths.set(`${death.host} ${death.at}`, death);
   for (const death of [...(past?.deaths ?? []), ...(vm.deaths ?? [])]) add(death);
   for (const { host, startedAt, outcome } of [...(past?.attempts ?? []), ...vm.attempts]) {
-    // A host that left cleanly, for a reboot or because its engine was stopped, was not fenced and did not die.
+    // A host that left cleanly, for a reboot or because its engine was stopped, was not fenced and did not
+    // die.
     const loss = losses.get(host);
     const at = loss?.state === 'fenced' ? lostAt(loss) : undefined;
     if (at === undefined || outcome === 'failed' || at < startedAt || at - startedAt > suspectMs) continue;
@@ -62,12 +71,12 @@ export function deathsOf(
   return [...deaths.values()].filter(({ at }) => at > since);
 }
 
-/** A host that has booted since the loss only knows when the lost host was fenced. */
+/** When a host was lost. If this host has booted since then, it only knows the time of the fencing. */
 const lostAt = (loss: HostLoss | undefined): number | undefined => loss?.detectedAt ?? loss?.fencedAt;
 
 /**
- * Journal entries for these deaths. The next owner needs them: once these hosts are back, it can no longer
- * find out that they died.
+ * Returns the journal entries for these deaths. The next owner needs the entries: once these hosts are back,
+ * it can no longer find out that they died.
  */
 export const diedOf = (uuid: string, deaths: readonly HostDeath[]): JournalEvent[] =>
   deaths.map(({ host, at }) => ({ what: 'host-died', uuid, host, diedAt: at }));

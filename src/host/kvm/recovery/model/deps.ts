@@ -29,15 +29,21 @@ export interface FailoverWorld {
   /** True if this disk is still mounted here. */
   isMounted(disk: HomeDisk): Promise<boolean>;
   /**
-   * Has the cluster note what is on this disk now, so that its home host can detect if an older state is
-   * restored. Never rejects.
+   * Updates the cluster's note about what is on this disk, so that the disk's home host can detect if an
+   * older state is restored. Never rejects.
    */
   noteDisk(disk: HomeDisk): Promise<void>;
-  /** VMs that should run and are not seen running, for messages. Never rejects. */
+  /**
+   * Returns the VMs that should run and are not seen running, so that notifications can name them. Never
+   * rejects.
+   */
   missingVms(): Promise<{ uuid: string; name: string; host: string }[]>;
   /**
-   * Ends the alarm of `home`, and returns the VMs that it named. Undefined if there is none, or if it is this host's own
-   * and still lacks VMs that this host has reported: a later rejoin ends it then. Never rejects.
+   * Ends the alarm of `home`, which is the cluster's note that the admins were notified of VMs being down.
+   * Returns the VMs that the alarm named, or undefined if there is no alarm.
+   *
+   * Also returns undefined if `home` is this host and the alarm still lacks VMs that this host has reported.
+   * A later rejoin ends the alarm then. Never rejects.
    */
   endAlarm(home: string): Promise<{ uuid: string; name: string }[] | undefined>;
   /** True if this host knows that the copy on KVM with this mark is no longer the VM. */
@@ -45,10 +51,11 @@ export interface FailoverWorld {
   /** The policy as far as it is known, and its problems. Never rejects. */
   policy(): Promise<{ policy: Policy; problems: Finding[] }>;
   /**
-   * Writes to this host. Never rejects, not even if the disk is full: a failover must not wait for its log.
+   * Saves the record on this host only. Never rejects, not even if the disk is full: a failover must not wait
+   * for its log.
    */
   saveRecord(record: FailoverRecord): Promise<void>;
-  /** A record that this host has, by id. */
+  /** Returns the record with this id, or undefined if this host has none that it can read. */
   storedRecord(id: string): Promise<FailoverRecord | undefined>;
   /** All records that this host has, newest first. Never rejects. */
   records(): Promise<FailoverRecord[]>;
@@ -60,27 +67,29 @@ export interface FailoverWorld {
   /** Uuids of all VMs that an admin wants to try again, and that no failover has taken yet. Never rejects. */
   pendingRetries(): Promise<readonly string[]>;
   /**
-   * Resolves once no other failover or rejoin of this host is planning, with a function that lets the next one
-   * plan. Rejects with `busy` if that takes longer than a few seconds.
+   * Resolves once no other failover or rejoin of this host is planning. The result is a function that ends
+   * the turn, so that the next failover or rejoin can plan. Rejects with `busy` if the wait takes longer than
+   * a few seconds.
    */
   takeTurn(): Promise<() => void>;
   /**
-   * What members that do not answer calls report about these VMs through the cluster engine, without those that do not
-   * answer that way either. Never rejects.
+   * Asks members that do not answer calls about these VMs through the cluster engine. The result leaves out
+   * the members that do not answer that way either. Never rejects.
    */
   surveyThroughEngine(
     hosts: readonly string[],
     question: { vms: readonly string[]; timeoutMs: number },
   ): Promise<HostSurvey[]>;
   /**
-   * Replaces what the rejoin or failover with this id has announced. Every survey of this host shows the change once
-   * this has resolved. If it rejects, none of the VMs may be started.
+   * Replaces what the rejoin or failover with this id has announced. Once this call has resolved, every
+   * survey of this host shows the change. If the call rejects, none of the VMs may be started.
    */
   announce(id: string, announced: Announcement): Promise<void>;
-  /** Reports progress. Never rejects. */
+  /** Reports the ids of the failovers in progress, and the current problems. Never rejects. */
   show(running: readonly string[], problems: readonly Finding[]): Promise<void>;
   /**
-   * Notifies the admins in the background. Never throws. Only a process that is about to end waits for it.
+   * Notifies the admins in the background. Never throws. Only a process that is about to end waits for the
+   * sending, with `notified`.
    */
   notify(message: Message): void;
   /** Resolves when all notifications are sent or given up. */

@@ -1,9 +1,9 @@
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
 
 /**
- * Hosts on which VMs were running that could not be handed over to them, by uuid, from the newest record that
- * has the VM. Such a host still has the VM, but its quorum disk could not be written, so possibly no journal
- * shows it. `records`: newest first.
+ * Returns, by uuid, the host on which a VM was running without having been handed over to it, according to
+ * the newest record that has the VM. Such a host still has the VM, but its quorum disk could not be written,
+ * so possibly no journal shows the VM. `records` must be sorted newest first.
  */
 export function lastKnownHosts(records: readonly FailoverRecord[]): Map<string, string> {
   const known = new Set<string>();

@@ -18,9 +18,14 @@ interface NotesListener {
 export class Notes {
   readonly #world: Pick<FailoverWorld, 'clock' | 'log'>;
   readonly #listener: NotesListener;
+  /** The id of the failover. */
   readonly id: string;
+  /** The quorum disks of this failover, by home. Each disk has a journal of its own. */
   readonly disks = new Map<string, HomeDisk>();
-  /** Homes whose journals say that this failover has ended. Whoever gets the disk of another home continues it. */
+  /**
+   * The homes whose journals say that this failover has ended. If the disk of any other home moves, the host
+   * that gets the disk continues the failover.
+   */
   readonly #ended = new Set<string>();
 
   constructor(id: string, world: Pick<FailoverWorld, 'clock' | 'log'>, listener: NotesListener) {
@@ -41,8 +46,8 @@ export class Notes {
   }
 
   /**
-   * Resolves when the event is on the disks of these homes. False if all these disks have moved to other hosts,
-   * which are responsible for the VMs now.
+   * Appends the event to the journals of these homes, and resolves when the writes are over. Returns false if
+   * all these disks have moved to other hosts, which are responsible for the VMs now.
    */
   async write(homes: readonly string[], event: JournalEvent): Promise<boolean> {
     const { clock, log } = this.#world;
@@ -58,7 +63,7 @@ export class Notes {
     return here.includes(true);
   }
 
-  /** False if the disk has moved to another host. */
+  /** Returns false if the disk has moved to another host. Any other error is reported, and returns true. */
   async #write(home: string, work: (disk: HomeDisk) => Promise<void>): Promise<boolean> {
     const disk = this.disks.get(home);
     if (disk === undefined) return false;

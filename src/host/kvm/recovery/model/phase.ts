@@ -2,14 +2,23 @@ import type { Log } from '../../../host.ts';
 import { changePhase, type Transitions } from '../../../recovery/phase.ts';
 import type { Phase, RoundVm } from './roundVm.ts';
 
-/** What a survey can show of a VM that this failover has not started yet. */
+/** The phases to which a survey can lead for a VM that this failover has not started yet. */
 const found = ['running', 'elsewhere', 'shut-down', 'planned'] as const;
-/** A VM that runs nowhere gets a host, unless it has no definition that can be trusted. */
+/**
+ * The phases of a VM that was found to run nowhere: it gets a host, unless it has no definition that can be
+ * trusted.
+ */
 const freed = ['to-plan', 'refused'] as const;
-/** The host that a VM ran on has failed too, and its quorum disk says anew where the VM stands. */
+/**
+ * The phases that a VM can return to if the host that it ran on has failed too. That host's quorum disk then
+ * says anew where the VM stands.
+ */
 const readAgain = ['to-check', 'to-plan', 'refused', 'not-wanted', 'handed'] as const;
 
-/** The only way to `starting` leads through `planned`, so no VM starts without a survey and a plan. */
+/**
+ * The phases that may follow each phase; `Phase` says what they mean. The only way to `starting` leads
+ * through `planned`, so no VM starts without a survey and a plan.
+ */
 const next: Transitions<Phase> = {
   'to-check': [...found, ...freed, 'down'],
   'to-plan': [...found, 'to-check', 'down'],

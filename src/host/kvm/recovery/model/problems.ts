@@ -13,7 +13,10 @@ export const waitingForFencing = (home: string): Finding => ({
   remedy: `Check the fencing. If you are sure that ${home} is off, confirm it.`,
 });
 
-/** `running`: how many VMs the host reports as running. Undefined if it does not answer. */
+/**
+ * Reports a host that has left the cluster, but is not confirmed to run nothing. `running` is the number of
+ * VMs that the host says it runs, or undefined if it does not answer.
+ */
 export const waitingForConfirmation = (home: string, running?: number): Finding => ({
   id: running === undefined ? 'failover-waits-for-word' : 'failover-host-runs-on',
   severity: 'error',
@@ -41,7 +44,7 @@ export const cutOffButAlive = (home: string, heard: Heard): Finding => ({
   remedy: `Repair its network, and start its cluster engine if that has stopped. Or switch ${home} off, and confirm that it is off.`,
 });
 
-/** For a host whose heartbeat does not confirm its fencing. */
+/** Reports a host that is said to be fenced, but whose heartbeat does not confirm the fencing. */
 export const fencingUnproved = (home: string, heard: Heard): Finding => ({
   id: 'failover-fencing-unproved',
   severity: 'error',
@@ -121,7 +124,7 @@ export const peerSilent = (host: string, why: string): Finding => ({
   remedy: `Look at minime-dispatch.service on ${host}, and at the network between the hosts.`,
 });
 
-/** `vms`: names of VMs that are down because they may be running on this member. */
+/** `vms` has the names of the VMs that stay down because they may be running on this member. */
 export const silentHostMayRunVms = (host: string, vms: readonly string[]): Finding => ({
   id: 'silent-host-may-run-vms',
   severity: 'error',
@@ -160,7 +163,7 @@ export const diskUnreadable = (home: string, cause: string): Finding => ({
   remedy: 'Look at the kernel log and the storage. It is tried again.',
 });
 
-/** `lastSync`: Unix milliseconds. Null if there was no sync yet. */
+/** `lostAt` and `lastSync` are Unix milliseconds. `lastSync` is null if there was no sync yet. */
 export const definitionsOutdated = (home: string, lostAt: number, lastSync: number | null): Finding => ({
   id: 'definitions-outdated',
   severity: 'warning',
@@ -209,7 +212,10 @@ export const vmCrashesRepeatedly = ({ uuid, name: vm }: Named, times: number): F
   remedy: `Fix the cause first. ${decide(vm)}`,
 });
 
-/** One finding per home, for VMs that are down for now. `unixOffset`: see the function of that name. */
+/**
+ * Returns one finding per home about its VMs that are down for now. `unixOffset` is what to add to a
+ * monotonic time to get Unix milliseconds.
+ */
 export function vmsDown(vms: readonly RoundVm[], unixOffset: number): Finding[] {
   const homes = new Set(vms.map(({ homes }) => homes[0] ?? ''));
   return [...homes].map((home) => {

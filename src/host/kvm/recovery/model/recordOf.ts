@@ -13,6 +13,7 @@ import { isWaiting } from './again.ts';
 import { homeOf, isHandedOver, type RoundVm, waitsForLock } from './roundVm.ts';
 import { notTrusted } from './why.ts';
 
+/** The parts of a round's state from which its record is made. */
 export interface RecordView {
   id: string;
   clusterId: string;
@@ -25,7 +26,7 @@ export interface RecordView {
   endedAt?: number;
   losses: ReadonlyMap<string, HostLoss>;
   vms: readonly RoundVm[];
-  /** See the function of that name. */
+  /** What to add to a monotonic time to get Unix milliseconds. */
   unixOffset: number;
   policy: Policy;
   plan?: Plan;
@@ -35,7 +36,7 @@ export interface RecordView {
   earlier?: FailoverRecord;
 }
 
-/** The record of the current state. */
+/** Returns the record of a failover or rejoin as it stands now, merged with the previous owner's record. */
 export function recordOf(view: RecordView): FailoverRecord {
   const losses = [...view.losses.values()];
   const earliest = (times: (number | undefined)[]): number | undefined => {
@@ -45,7 +46,8 @@ export function recordOf(view: RecordView): FailoverRecord {
   // A host that is back no longer counts as lost, but the record must still show the loss.
   const { times: before, fencing: fencedBefore = {} } = view.earlier ?? {};
   const lost = earliest(losses.map(({ detectedAt }) => detectedAt)) ?? before?.detected;
-  // A host that shuts down cleanly releases its disk before it leaves.
+  // A host that shuts down cleanly releases its disk before it leaves, so the mount can be the first sign of
+  // the loss.
   const detected = lost === undefined ? undefined : earliest([lost, view.mountedAt]);
   const fenced = earliest(losses.map(({ fencedAt }) => fencedAt)) ?? before?.fenced;
   const planned = before?.planned ?? view.plannedAt;
@@ -87,7 +89,10 @@ export function recordOf(view: RecordView): FailoverRecord {
   };
 }
 
-/** VMs that a previous owner reported, and whose quorum disk has moved to another host since. */
+/**
+ * Returns the VMs that a previous owner reported, and whose quorum disk has moved to another host since. Once
+ * this failover has ended, none of them is shown as pending.
+ */
 function handledElsewhere({ earlier, vms, endedAt }: RecordView): FailoverVm[] {
   const left = (earlier?.vms ?? []).filter(({ uuid }) => !vms.some((vm) => vm.uuid === uuid));
   if (endedAt === undefined) return left;
@@ -100,7 +105,10 @@ function handledElsewhere({ earlier, vms, endedAt }: RecordView): FailoverVm[] {
   }));
 }
 
-/** Takes each VM from the first plan that had it. What later plans changed shows in the starts. */
+/**
+ * Merges two plans, and takes each VM from the first plan that had it. What later plans changed shows in the
+ * VM's starts.
+ */
 function planFrom(earlier: Plan | undefined, own: Plan | undefined): Plan | undefined {
   if (earlier === undefined || own === undefined) return earlier ?? own;
   const known = new Set(earlier.vms.map(({ uuid }) => uuid));
@@ -111,6 +119,7 @@ function planFrom(earlier: Plan | undefined, own: Plan | undefined): Plan | unde
   };
 }
 
+/** Says how a host was lost. If the host is back, the text of the earlier record stays in front. */
 function fencingText(loss: HostLoss, before: string | undefined): string {
   const now = lossText(loss);
   if (loss.state !== 'member' || before === undefined) return now;
@@ -133,8 +142,9 @@ export function lossText({ state, how, fencedAt }: HostLoss): string {
 }
 
 /**
- * Only the start that the VM still waits for stays without an outcome. Journals of owners that died can hold others,
- * and the VM has moved on from those: how they ended will never be known.
+ * Returns the starts of a VM for the record. Only the start that the VM still waits for stays without an
+ * outcome. The journals of owners that died can hold further starts without an outcome. The VM has moved on
+ * from those starts, and how they ended will never be known.
  */
 function ownAttempts(vm: RoundVm): StartAttempt[] {
   const awaited = vm.mayComeUpOn ?? (outcomeOf(vm) === 'pending' ? vm.host : undefined);
@@ -145,8 +155,8 @@ function ownAttempts(vm: RoundVm): StartAttempt[] {
 }
 
 /**
- * Adds starts that a previous owner reported but could not journal, because the quorum disk was full or
- * failed.
+ * Returns the starts of a VM, including those that a previous owner reported in its record (`told`) but could
+ * not journal, because the quorum disk was full or had failed.
  */
 function withReportedAttempts(vm: RoundVm, told: readonly StartAttempt[]): StartAttempt[] {
   const on = (host: string, attempts: readonly StartAttempt[]): number =>
@@ -166,7 +176,8 @@ function vmOf(
   told: readonly StartAttempt[],
 ): FailoverVm {
   const now = outcomeOf(vm);
-  // After the end, only VMs that had stayed down are tried again.
+  // After the end, only VMs that had stayed down are tried again. During such a try, the VM keeps that
+  // outcome and is marked as `trying`.
   const outcome = now === 'pending' && endedAt !== undefined ? 'stays-down' : now;
   const runs = outcome === 'running' || outcome === 'running-elsewhere';
   const why =
@@ -194,8 +205,8 @@ function vmOf(
 }
 
 /**
- * True if an admin chose a host for the VM, and it will be tried there. If that host cannot take it, the choice is
- * dropped.
+ * True if an admin chose a host for the VM, and the VM will be tried there. If that host cannot take the VM,
+ * the choice is dropped.
  */
 const isRequested = (vm: RoundVm): boolean =>
   isWaiting(vm) && vm.chosen !== undefined && vm.mayComeUpOn === undefined;

@@ -14,38 +14,46 @@ import { Notes } from './notes.ts';
 import { recordOf } from './recordOf.ts';
 import type { RoundVm } from './roundVm.ts';
 
-/** State of one failover or rejoin as this owner knows it, shared by everything that works on it. */
+/**
+ * The state of a round, which is one failover or rejoin as this owner knows it. Everything that works on the
+ * round shares this object. Times are Unix milliseconds, unless they are said to be monotonic.
+ */
 export interface RoundState {
   readonly world: FailoverWorld;
   readonly kind: FailoverRecord['kind'];
   /** True if the host starts its own VMs on itself. */
   readonly atHome: boolean;
   policy: Policy;
+  /** Writes the journals, and has the round's id and quorum disks. */
   readonly notes: Notes;
+  /** Wakes the round's loop after a change. */
   readonly bell: Wakeup;
   readonly owners: FailoverRecord['owners'];
   readonly begunAt: number;
-  /** When this owner began to work. Like `surveyed.at` and `lookedAt`, in monotonic time. */
+  /** When this owner began to work on the round, in monotonic time. */
   readonly joinedAt: number;
   mountedAt: number;
   plannedAt?: number;
   endedAt?: number;
-  /** By home. */
+  /** What is known about the loss of each home of this round, by the home's name. */
   readonly losses: Map<string, HostLoss>;
   vms: RoundVm[];
-  /** By VM, for each start in progress. Abort it once the host is known to be dead. */
+  /**
+   * A controller for each start in progress, by the VM's uuid. Abort it once the host that was asked to start
+   * the VM is known to be dead.
+   */
   readonly starts: Map<string, AbortController>;
   plan?: Plan;
   drill?: Drill;
   /** The record as the previous owner last sent it. */
   readonly earlier?: FailoverRecord;
-  /** Of the last record that this owner made. */
+  /** The stamp of the last record that this owner made. */
   stamp?: number;
   /** All problems so far, for the record. */
   readonly findings: Map<string, Finding>;
   /** Problems that exist now. */
   readonly problems: Map<string, Finding>;
-  /** Members other than the failed hosts, this one included. */
+  /** The members of the cluster, including this host, but without the failed hosts. */
   members: string[];
   /**
    * Failed hosts that are members again but do not have their quorum disks yet. They are asked what runs
@@ -54,27 +62,30 @@ export interface RoundState {
   back: string[];
   /** All other hosts that are not members. */
   absent: string[];
-  /** The heartbeats on storage and cables, from when the members were last read. */
+  /** The heartbeats on storage and cables, as they were when the list of members was last read. */
   heard: readonly Heard[];
   /** Members that answered neither a call nor a question through the cluster engine. */
   readonly mute: Set<string>;
-  /** By host: how many milliseconds its clock was ahead of ours when it last answered. */
+  /** How many milliseconds each host's clock was ahead of ours when that host last answered. */
   ahead: ReadonlyMap<string, number>;
   /** What earlier records say about starts, by VM. */
   past: ReadonlyMap<string, PastStarts>;
-  /** When all members were last asked what runs there, and which ones answered. */
+  /** When all members were last asked what runs there, in monotonic time, and which of them answered. */
   surveyed?: { at: number; hosts: ReadonlySet<string> };
-  /** True while the round runs. What it still plans after that is not announced. */
+  /** Set while `Round.run` is in progress. What the round still plans after that is not announced. */
   runs?: true;
-  /** Set once another round or another host continues. */
+  /** Set once another round or another host continues this round's work. Nothing is announced any more. */
   isOver?: true;
-  /** True while members start their own VMs. Nothing is announced then, since some may be the same VMs. */
+  /**
+   * Set while the round waits for members to start their own VMs. It announces no VMs then, since those
+   * members may be about to start some of the same VMs.
+   */
   yields?: true;
-  /** When we last checked, after the end, what became of the VMs. */
+  /** When we last checked what became of the VMs after the round had ended, in monotonic time. */
   lookedAt?: number;
   /**
-   * Set if an admin requested the start of VMs after the failover had ended. The admins are not notified of
-   * that.
+   * Set if this round only serves an admin's request to start VMs after the failover had ended. The admins
+   * are not notified of such a round as a new failover.
    */
   byAdmin?: true;
   readonly sender: RecordSender;
@@ -87,7 +98,7 @@ export interface Beginning
   id?: string;
 }
 
-/** The state before anything is known about failed hosts and their VMs. */
+/** Returns the state of a round before anything is known about the failed hosts and their VMs. */
 export function newRoundState(world: FailoverWorld, { id, ...beginning }: Beginning): RoundState {
   const state: RoundState = {
     ...beginning,
@@ -123,6 +134,7 @@ export function newRoundState(world: FailoverWorld, { id, ...beginning }: Beginn
 
 const keyOf = ({ id, host, subject }: Finding): string => [id, host, subject].join(' ');
 
+/** Notes a problem, both as current and for the record. Only its first report is logged. */
 export function report(state: RoundState, finding: Finding): void {
   const key = keyOf(finding);
   if (!state.findings.has(key)) state.world.log.warn({ finding }, finding.title);
@@ -138,6 +150,7 @@ export function clear(state: RoundState, finding: Finding): void {
 /** What to add to a monotonic time to get Unix milliseconds. */
 export const unixOffset = ({ world: { clock } }: RoundState): number => clock.now() - clock.elapsed();
 
+/** Returns the record of the round as it stands now. Each call gives the record a higher stamp. */
 export function recordNow(state: RoundState): FailoverRecord {
   state.stamp = nextStamp(state.world.clock.now(), state.stamp ?? state.earlier?.stamp);
   const record = recordOf({
@@ -151,7 +164,10 @@ export function recordNow(state: RoundState): FailoverRecord {
   return { ...record, stamp: state.stamp };
 }
 
-/** Call this after each change: sends the record to the others and wakes whatever waits for a change. */
+/**
+ * Call this after each change. It saves the record, sends it to the other members, and wakes whatever waits
+ * for a change.
+ */
 export function changed(state: RoundState): void {
   state.sender.update(recordNow(state));
   state.bell.ring();

@@ -2,9 +2,10 @@ import type { HostDeath, StartAttempt, Why } from '../../../../contract/cluster/
 import type { WantedVm } from '../../../../contract/host-api/survey.ts';
 
 /**
- * The VMs of a failover and how far each has got.
+ * How far a VM of a failover has got. A round can end only when all its VMs are in a settled phase. The table
+ * `next` in phase.ts lists the phases that may follow each phase.
  *
- * | phase | | settled |
+ * | phase | meaning | settled |
  * |---|---|---|
  * | `to-check` | it may be running or starting on `host`: a survey must find out | |
  * | `to-plan` | it runs nowhere and needs a host | |
@@ -12,10 +13,10 @@ import type { WantedVm } from '../../../../contract/host-api/survey.ts';
  * | `starting` | `host` was asked to start it | |
  * | `running` | this failover started it on `host` | yes |
  * | `elsewhere` | it was already running on `host` | yes |
- * | `shut-down` | its owner shut it down on `host`, where it had run | yes |
- * | `down` | it stays down | yes |
- * | `refused` | its definition is not trusted | yes |
- * | `not-wanted` | it did not run before the failure | yes |
+ * | `shut-down` | it had run on `host`, and someone shut it down there | yes |
+ * | `down` | it stays down: until its next try if `retry` is set | yes |
+ * | `refused` | its definition is missing or not trusted | yes |
+ * | `not-wanted` | it did not run before the failure, or has left the run record since | yes |
  * | `handed` | a previous owner started it and handed it over | yes |
  */
 export type Phase =
@@ -31,85 +32,109 @@ export type Phase =
   | 'not-wanted'
   | 'handed';
 
-/** A lock that keeps a VM from starting. Times are monotonic. */
+/** A lock on a disk that keeps a VM from starting. Times are monotonic. */
 export interface DiskLock {
-  /** False once it was found to have ended. */
+  /** False once a check no longer finds the lock held. The VM's start is then tried again. */
   isHeld: boolean;
-  /** Absent if QEMU did not name the file. */
+  /** The locked file. Absent if QEMU did not name it. */
   path?: string;
-  /** The dead host that has left it, as far as that is known. */
+  /** The dead host that left the lock behind, if that is known. */
   of?: string | undefined;
-  /** When that host died, or else when the lock was first met. */
+  /** When the host `of` died, or else when a start first met the lock. */
   since: number;
+  /** How many seconds the storage keeps the locks of a silent host. Absent if the storage does not say. */
   leaseS?: number;
-  /** When to look at it next. */
+  /** When to check the lock next. */
   next: number;
 }
 
+/** A VM of a failover or rejoin, with everything that the round knows about it. */
 export interface RoundVm {
   uuid: string;
   name: string;
-  /** Hosts whose quorum disks have the VM. Its definition is taken from the first one. */
+  /** The hosts whose quorum disks have the VM. Its definition is taken from the disk of the first host. */
   homes: string[];
-  /** The host that it belongs to, if that was noted. See `homeOf`. */
+  /** The host that the VM belongs to, if that was noted. See `homeOf`. */
   belongsTo?: string;
-  /** Figures from the run record, or from the definition if the record does not have the VM. */
+  /**
+   * What the VM needs, such as memory and processors. The figures come from the run record, or from the
+   * definition if the record does not have the VM.
+   */
   figures: WantedVm;
-  /** Content of the definition file. Undefined for VMs that are not started. */
+  /** The content of the VM's definition file. A VM without it is not started. */
   definition?: Buffer;
   tier: number;
   /** Changed only by `setPhase`. */
   readonly phase: Phase;
+  /** The host on which the VM runs, may be running or is to start, depending on `phase`. */
   host?: string;
+  /** The VM's place in its plan's sequence of starts. It decides between VMs of the same tier. */
   position?: number;
-  /** Host and position in the first plan. */
+  /** The host and the position that the first plan gave the VM. */
   planned?: { host: string; position: number };
   attempts: StartAttempt[];
-  /** Hosts on which it is not tried again, and why. */
+  /** The hosts on which the VM is not started again in this try, and why. */
   excluded: { host: string; reason: string }[];
   reasons: string[];
-  /** What keeps it down. Only valid in the phases `down` and `refused`, and while it waits for a lock. */
+  /**
+   * What keeps the VM down. It is valid only in the phases `down` and `refused`, and while the VM waits for a
+   * lock.
+   */
   why?: Why;
-  /** Set once a start has met a lock on its disk, until it runs. */
+  /** Set from when a start meets a lock on the VM's disk until the VM runs. */
   lock?: DiskLock;
+  /** When the VM was first known to run, in Unix milliseconds. */
   runningAt?: number;
-  /** When we found that it runs. Like `check` and `retry`, in monotonic time. */
+  /** When we found that the VM runs, in monotonic time. */
   upSince?: number;
-  /** Homes whose disks no longer have anything of it. */
+  /** The homes whose quorum disks no longer have anything of the VM, because it was handed over. */
   handed: Set<string>;
-  /** Set once its quorum disk has moved to another host, which continues with it. Nothing more is done here. */
+  /**
+   * Set once the VM's quorum disk has moved to another host. That host continues with the VM, and nothing
+   * more is done for it here.
+   */
   released?: true;
-  /** Host on which it ran or was going to run, and no longer does. That host may still have it defined. */
+  /**
+   * The host on which the VM ran or was going to run, and no longer does. That host may still have the VM
+   * defined.
+   */
   lostFrom?: string;
-  /** Hosts that had it defined when all were last asked. */
+  /** The hosts that had the VM defined when all hosts were last asked. */
   definedOn?: string[];
-  /** Set if it is known to have run on `host`. Otherwise it may only have been about to start there. */
+  /** Set if the VM is known to have run on `host`. Otherwise it may only have been about to start there. */
   hasRun?: true;
-  /** The target of a migration that had not finished. A process there may be the VM, or only half of it. */
+  /**
+   * The target of a migration that had not finished. A process on that host may be the VM, or only the
+   * receiving half of the migration.
+   */
   migratingTo?: string;
   /**
-   * Since when it has to be checked, how long it must stay unseen before that proves anything, and when to
-   * look for it next.
+   * The state of the search for a VM that may be running. `since` is when the search began. The VM must stay
+   * unseen for `patientMs` before that proves anything. `next` is when to look for the VM again. Times are
+   * monotonic.
    */
   check?: { since: number; patientMs: number; next?: number };
-  /** True if it stays down because the plan had no host for it. */
+  /** True if the VM stays down because the plan had no host for it. */
   noHost?: boolean;
-  /** It stays down because its start on this host may still succeed. */
+  /** The host on which a start of the VM may still succeed. The VM stays down because of that. */
   mayComeUpOn?: string;
-  /** Hosts that died just after they began to start it. */
+  /** The hosts that died just after they began to start the VM. */
   deaths?: HostDeath[];
-  /** When we noticed that it had stopped by itself, in Unix milliseconds. Deleted once that is handled. */
+  /**
+   * When we noticed that the VM had stopped by itself, in Unix milliseconds. The field is deleted once that
+   * crash is handled.
+   */
   crashedAt?: number;
-  /** When it stopped by itself while its host was up. */
+  /** The times at which the VM stopped by itself while its host was up, in Unix milliseconds. */
   ends?: number[];
-  /** Set if it stays down until an admin asks to try it again. */
+  /** Set if the VM stays down until an admin asks to try it again. */
   heldBack?: true;
-  /** When an admin last asked to try it again. Earlier failures do not count. */
+  /** When an admin last asked to try the VM again, in Unix milliseconds. Earlier failures do not count. */
   forgivenAt?: number;
-  /** The host on which an admin wants it to start. */
+  /** The host on which an admin wants the VM to start. */
   chosen?: string;
   /**
-   * While it is down: since when, and when the next try is, in monotonic time. Undefined if it
+   * Since when the VM has been down, and when its next try is due, in monotonic time. Undefined if the VM
    * stays down for good.
    */
   retry?: { since: number; at: number };
@@ -121,12 +146,13 @@ const settledPhases: readonly Phase[] = [
 
 export const isSettled = ({ phase }: RoundVm): boolean => settledPhases.includes(phase);
 
-/** True if it has a host, and is about to start there or is starting. */
+/** True if the VM has a host, and is about to start there or is starting. */
 export const isToStart = ({ phase }: RoundVm): boolean => phase === 'planned' || phase === 'starting';
 
 /**
- * True if a start of it timed out, or if its host no longer tells how the start ended. Later tiers do not wait for such a
- * VM. They wait again once it is known to run nowhere, for example because its host died.
+ * True if a start of the VM timed out, or if its host no longer reports how the start ended. Later tiers do
+ * not wait for such a VM. They wait again once the VM is known to run nowhere, for example because its host
+ * died.
  */
 export const hasHung = ({ attempts, phase }: RoundVm): boolean =>
   attempts.some(({ outcome }) => outcome === 'hung' || (outcome === 'unknown' && phase === 'to-check'));
@@ -142,13 +168,16 @@ const homesWithIt = ({ homes, host, handed }: RoundVm): string[] =>
   homes.filter((home) => home !== host && !handed.has(home));
 
 /**
- * The host that the VM belongs to. If nobody noted that, it is the one with the oldest definition: the others got
- * theirs when the VM was started there.
+ * Returns the host that the VM belongs to. If nobody noted that, it is the host with the oldest definition:
+ * the other hosts got their definitions when the VM was started there.
  */
 export const homeOf = ({ belongsTo, homes }: Pick<RoundVm, 'belongsTo' | 'homes'>): string =>
   belongsTo ?? homes.at(-1) ?? '';
 
-/** Homes whose disks are here and still have what should be on the disk of the host that runs the VM. */
+/**
+ * Returns the homes from whose quorum disks the VM must still be handed over: their disks are mounted here,
+ * and still have the VM, which belongs on the disk of the host that runs it.
+ */
 export const homesToHandOver = (vm: RoundVm): string[] =>
   isElsewhere(vm) && vm.released !== true ? homesWithIt(vm) : [];
 

@@ -4,7 +4,7 @@ import { listed } from '../../../../contract/listed.ts';
 import { notAcceptedWords } from '../../../../contract/vm/replicas.ts';
 import type { DiskLock, RoundVm } from './roundVm.ts';
 
-/** For each way in which a VM stays down, the one cause and what to do. */
+/** This file words the one cause, and the remedy, for each way in which a VM stays down. */
 
 export const mayRunOn = (host: string, cause: string): Why => ({
   cause,
@@ -20,7 +20,10 @@ export const notTrusted = ({ reasons }: RoundVm): Why => ({
 export const acceptLossOn = (host: string): string =>
   `Bring its own host back. Or start it from its replica ("vmcl replica start" on ${host}), which shows what that loses.`;
 
-/** Undefined unless starts have failed in this try. Such a failure says more than that no host is left. */
+/**
+ * Explains the failed starts of a VM, or returns undefined if no start has failed in this try. A failed start
+ * tells the admin more than the fact that no host is left.
+ */
 export function startsFailed({
   attempts,
   excluded,
@@ -40,7 +43,7 @@ export function startsFailed({
 
 const lockText = ({ of }: DiskLock): string => (of === undefined ? 'a lock on its disk' : `${of}'s lock`);
 
-/** `until`: Unix milliseconds. */
+/** `until` is when the lock should end, in Unix milliseconds. */
 export const lockAwaited = (lock: DiskLock, until: number): Why => ({
   cause: `Waiting for the storage to release ${lockText(lock)}.`,
   until: Math.floor(until),
