@@ -4,18 +4,20 @@ import { ownFailovers } from './owner.ts';
 import { worldOf } from './world.ts';
 
 /**
- * How long to wait for another process of this host before checking again whether there is anything left to
- * do.
+ * How long to wait for the failover lock, which another process of this host may hold, before checking again
+ * whether there is anything left to do.
  */
 const waitS = 2;
 
 /**
- * Makes sure that the VMs of `home`, whose quorum disk is mounted here, are taken care of. If another process
- * of this host already runs failovers, that process adds `home` to its own, and this one waits so that it can
- * continue if the other stops. Resolves when nothing is left to do, or soon after `signal` is aborted.
+ * Runs the failover of `home`, whose quorum disk is mounted here. If another process of this host already
+ * runs failovers, that process takes on `home` too. This process then waits for the lock, so that it can
+ * continue if the other process stops. Resolves when nothing is left to do, or soon after `signal` is
+ * aborted.
  */
 export async function failover(host: Host, home: string, { signal }: { signal: AbortSignal }): Promise<void> {
-  // Connects to the other hosts while the disks are read, so that they can answer at once.
+  // Connects to the other hosts while the disks are read, so that they can answer at once. A failure here is
+  // harmless: each call connects by itself, and reports a host that it cannot reach.
   host.peers.warmUp().catch(() => undefined);
   const world = await worldOf(host, 'failover');
   if (home === world.self) {

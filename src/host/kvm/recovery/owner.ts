@@ -11,13 +11,18 @@ import type { RoundOptions } from './round/beginRound.ts';
 import { Round } from './round/round.ts';
 
 const pollEveryMs = 2000;
-/** Upper limit: sending gives up earlier on admins that cannot be reached. */
+/**
+ * The longest wait for notifications at the end. Sending gives up earlier if the admins cannot be reached.
+ */
 const tellMs = 90_000;
 
 /**
- * Takes care of the VMs of all other hosts whose quorum disks are mounted here, until nothing is left to do
- * for them or `signal` is aborted. The caller must hold the failover lock of this host. `waitingSince`: when
- * it began to wait for that lock, in Unix milliseconds.
+ * The main loop of a failover's owner. It takes care of the VMs of all other hosts whose quorum disks are
+ * mounted here, until nothing is left to do for them or `signal` is aborted. It begins a `Round` when the VMs
+ * of a home may start, and runs an ended round again when more can be done.
+ *
+ * The caller must hold the failover lock of this host. `waitingSince` is when the caller began to wait for
+ * that lock, in Unix milliseconds.
  */
 export async function ownFailovers(
   world: FailoverWorld,
@@ -25,14 +30,15 @@ export async function ownFailovers(
   waitingSince?: number,
 ): Promise<void> {
   const begunAt = world.clock.now();
+  // True if another process of this host ended the journal's failover while we waited for its lock.
   const wasHandledHere = ({ owners, endedAt = 0 }: JournalState): boolean =>
     owners.at(-1)?.host === world.self && endedAt >= (waitingSince ?? begunAt) && endedAt < begunAt;
   const watch = new HomeWatch(world);
   const handover = new Handover(world);
   const states: RoundState[] = [];
-  /** Ended, but some VMs are retried, or are not handed over yet to the hosts they run on. */
+  /** Rounds that have ended, but still retry VMs, or have not handed all VMs over to their new hosts. */
   const open = new Set<Round>();
-  /** Ended, with nothing left to do unless an admin wants one of their VMs to run. */
+  /** Rounds that have ended, and have nothing left to do unless an admin wants one of their VMs to run. */
   const closed = new Set<Round>();
   const sort = (round: Round): void => {
     (round.isOpen ? open : closed).add(round);
@@ -41,7 +47,7 @@ export async function ownFailovers(
   const waits = new WaitNotifier(world);
   const noting: Promise<void>[] = [];
   let unreadable: Finding[] = [];
-  /** True once another host continues the record of a round that has more to do here. */
+  /** True once a round has work left here, but another host continues its record. */
   let beginsAnew = false;
   const show = async (): Promise<void> => {
     const running = states.filter(({ endedAt }) => endedAt === undefined).map(({ notes }) => notes.id);
@@ -52,8 +58,8 @@ export async function ownFailovers(
   const carryOn = async (round: Round): Promise<void> => {
     const before = open.has(round) ? round.running : undefined;
     const ended = await round.run();
-    // Runs in the background; only the end of this function waits for it. Tries without a result change no
-    // disk.
+    // The cluster's notes about the disks are updated in the background; only the end of `ownFailovers` waits
+    // for that. A retry that got no further VM running has changed no disk, and needs no new note.
     if (ended && round.running !== before) for (const disk of round.disks) noting.push(world.noteDisk(disk));
     sort(round);
     beginsAnew = !ended && round.isOpen;
@@ -109,16 +115,17 @@ export async function ownFailovers(
       await pause(world.clock, pollEveryMs, { signal });
     }
   } finally {
-    // After an error too: the next try must be the only one that writes to the disks.
+    // This also runs after an error, since the next try must be the only one that writes to the disks.
     await handover.stop();
     await Promise.all(noting);
     await Promise.all(states.map((state) => withdraw(state)));
     await Promise.all(states.map(({ sender }) => sender.close()));
     await world.show([], []);
   }
-  // Continues from the journals, as another process of this host would.
+  // The work that is left continues from the journals, as it would in another process of this host.
   if (beginsAnew && !signal.aborted) return await ownFailovers(world, signal, waitingSince ?? begunAt);
-  // If this failover is being stopped, the caller is waiting for it, and the next owner notifies the admins.
+  // Waits until the notifications are sent, unless this failover is being stopped. In that case the caller is
+  // waiting for it, and the next owner notifies the admins.
   if (!signal.aborted) await pause(world.clock, tellMs, { signal, woken: world.notified() });
 }
 

@@ -31,18 +31,23 @@ import { worldOf } from './world.ts';
 
 const retryMs = 2000;
 const lookAgainMs = 30_000;
-/** Upper limit: sending gives up earlier on admins that cannot be reached. */
+/**
+ * The longest wait for notifications at the end. Sending gives up earlier if the admins cannot be reached.
+ */
 const tellMs = 90_000;
-/** How long this host's VMs wait for the records that it missed. Records that arrive later are still kept. */
+/**
+ * How long this host's VMs wait while it fetches the records that it missed. Records that arrive later are
+ * still kept.
+ */
 const fetchMs = 5000;
 /** A booting host may need this long until all of its services answer. */
 const bootMs = 60_000;
 
 /**
  * Takes care of the VMs of this host while it has its own quorum disk. Starts every VM that should run and
- * does not, after a boot or at any other time, retries until it runs, and clears copies of VMs that moved
- * away. Resolves when nothing is left to do, or soon after `signal` is aborted. Rejects with `not-found` if
- * the disk is not mounted here.
+ * does not, after a boot or at any other time, and retries until the VM runs. Also removes the stale
+ * definitions of VMs that moved away. Resolves when nothing is left to do, or soon after `signal` is aborted.
+ * Rejects with `not-found` if the disk is not mounted here.
  */
 export async function rejoin(host: Host, { signal }: { signal: AbortSignal }): Promise<void> {
   await host.exclusively('rejoin', () => new Rejoin(host, signal).run(), 5);
@@ -50,10 +55,13 @@ export async function rejoin(host: Host, { signal }: { signal: AbortSignal }): P
 
 type World = Awaited<ReturnType<typeof worldOf>>;
 
+/**
+ * One call of `rejoin`. It starts the VMs with a `Round`, as a failover does, but from this host's own disk.
+ */
 class Rejoin {
   readonly #host: Host;
   readonly #signal: AbortSignal;
-  /** Findings about stale copies that were kept. */
+  /** Findings about stale definitions that were kept, or could not be removed. */
   #kept: Finding[] = [];
   /** What the VMs wait for: libvirt, or other hosts. */
   #waiting: Finding[] = [];
@@ -77,13 +85,14 @@ class Rejoin {
     try {
       if (await this.#hypervisorAnswers(world)) {
         this.#kept = await clearMoved(this.#host, world.self);
-        // These records come first: they show on which hosts VMs run that could not be handed over.
+        // The missed records are fetched before any start: they show on which hosts VMs run that could not be
+        // handed over.
         await this.#fetch(world);
         await this.#startOwn(world, disk, handover);
         await this.#finish(world, disk, handover);
       }
     } finally {
-      // After an error too: the next try must be the only one that writes to the disk.
+      // This also runs after an error, since the next try must be the only one that writes to the disk.
       await handover.stop();
       await this.#fetching;
       await Promise.all(this.#states.map((state) => withdraw(state)));
@@ -137,7 +146,8 @@ class Rejoin {
   /** Starts all VMs that should run and do not. */
   async #startOwn(world: World, disk: HomeDisk, handover: Handover): Promise<void> {
     const back = await hasFlag(this.#host, 'rejoined');
-    // VMs that were shut down a moment ago may still be in the run record.
+    // If this host has rejoined since its boot, it syncs first: VMs that were shut down a moment ago may
+    // still be in the run record.
     if (back) await this.#sync();
     const options = await ownReadOptions(this.#host, world, disk, {
       back,
@@ -163,13 +173,15 @@ class Rejoin {
       await setFlag(this.#host, 'rejoined');
       // Writes the run record of this boot, which must exist before this host can die again.
       await this.#sync();
-      // The host may have been back before another host began the failover of the drill.
+      // A failover normally ends its drill, but this host may have come back before another host began that
+      // failover.
       await endDrill();
     };
     const { policy, problems } = await world.policy();
     const { view, journal } = await readHome(disk, options);
     const { vms, findings } = readHomes([view], policy);
-    // Once this host is back, the next sync writes a new run record, and nothing else would show this.
+    // An unusable run record is reported now. Once this host is back, the next sync writes a new run record,
+    // and nothing would show the problem any more.
     const unknown = findings.find(({ id }) => id === 'run-record-unusable');
     if (unknown !== undefined) world.notify(waitsMessage(unknown.title, unknown.cause, unknown.remedy));
     const idle = vms.every(({ phase }) => phase === 'not-wanted' || phase === 'handed');
@@ -189,8 +201,8 @@ class Rejoin {
       await isBack();
       return;
     }
-    // The VMs must start even if the disk cannot be written. A host that wants to start them elsewhere asks
-    // this host first.
+    // The VMs must start even if the disk cannot be written, and so keeps its shutdown mark. That is safe
+    // because a host that wants to start them elsewhere asks this host first.
     await forgetShutdown(this.#host).catch((error: unknown) => {
       this.#host.log.warn({ error }, 'cannot clear the shutdown mark in the run record');
     });
@@ -214,13 +226,15 @@ class Rejoin {
     );
     this.#round = round;
     if (round !== undefined) await round.run();
-    // Every VM that is down stays down by a rule. A failover has handled them, and this host is back in
-    // service.
+    // No round has begun although the disk is readable, so every VM that is down stays down by a rule. A
+    // failover has handled those VMs, and this host is back in service.
     else if (unreadable.length === 0) await isBack();
   }
 
   /**
-   * Notes in the history that this host is back. If it had VMs to start, the record of its rejoin shows that.
+   * Notes in the history that this host is back without having started a VM. If it had VMs to start, the
+   * record of its rejoin shows its return instead. `unknown` is the finding about an unusable run record, if
+   * there is one.
    */
   async #noteBack({ self }: World, unknown: Finding | undefined): Promise<void> {
     const { told } = await noteEvent(this.#host, {
@@ -239,7 +253,10 @@ class Rejoin {
     });
   }
 
-  /** VMs that start with their host count as wanted from now on, even if they could not be started. */
+  /**
+   * Adds the VMs that wait for another try to the run record. So VMs that start with their host count as
+   * wanted from now on, even if they could not be started.
+   */
   async #noteWanted(): Promise<void> {
     const down = (this.#states.at(-1)?.vms ?? []).filter(isWaiting).map(({ figures }) => figures);
     try {
@@ -249,6 +266,10 @@ class Rejoin {
     }
   }
 
+  /**
+   * Fetches the history and the entries of the record of copies that this host missed. Waits at most
+   * `fetchMs`; the rest arrives in the background.
+   */
   async #fetch(world: World): Promise<void> {
     const others = (await onlineMembers(world.engine)).filter((name) => name !== world.self);
     if (this.#signal.aborted) return;

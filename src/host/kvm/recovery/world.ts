@@ -24,7 +24,7 @@ import type { FailoverWorld } from './model/deps.ts';
 import { withoutOutdated } from './read/outdated.ts';
 import { withUnsaved } from './read/unsaved.ts';
 
-/** A disk that takes longer to answer is treated as failed. */
+/** A quorum disk that takes longer than this to answer is treated as failed. */
 const diskMs = 10_000;
 const turnWaitS = 2;
 
@@ -35,6 +35,7 @@ export async function worldOf(
 ): Promise<FailoverWorld & { ownDisk(): Promise<HomeDisk | undefined> }> {
   const { nodeName, clusterId } = await configOf(host);
   const key = await host.clusterKey();
+  // Callers compare disks by identity, so each disk keeps its object for as long as it stays mounted.
   const known = new Map<string, HomeDisk>();
   const mounted = async (): Promise<HomeDisk[]> => {
     const disks = await host.quorumDisks.mounted();
@@ -65,6 +66,7 @@ export async function worldOf(
       }
     },
     missingVms: () => missingVms(host),
+    // A flag that cannot be read counts as not set. That affects only notifications, and no start.
     endAlarm: async (home) =>
       home === nodeName && (await hasFlag(host, 'alarm-unshared').catch(() => false))
         ? undefined
@@ -79,12 +81,16 @@ export async function worldOf(
         host.log.error({ error, id: record.id }, 'cannot save the record of a failover');
       }
     },
+    // `getRecord` rejects if this host lacks the record, which is normal. An unreadable record counts as
+    // missing too: callers only use it to continue or complete the history.
     storedRecord: (id) => getRecord(host.paths, id).catch(() => undefined),
     records: () => listRecords(host.paths).catch(() => []),
     takeRetries: (uuids) => takeRetries(host, uuids).catch(() => new Map<string, string>()),
+    // If the requests cannot be listed, they stay in their folder, where a later call finds them.
     pendingRetries: () => pendingRetries(host).catch(() => []),
     takeTurn: () =>
       new Promise((resolve, reject) => {
+        // The lock is held until the caller calls `done`.
         const planning = (): Promise<void> => new Promise((done) => resolve(done));
         host.exclusively('planning', planning, turnWaitS).catch(reject);
       }),
@@ -98,8 +104,12 @@ export async function worldOf(
 }
 
 /**
- * Every access checks first that the disk is still mounted, so that nothing is written into an empty mount
- * point. `own`: sync writes the list of moved VMs of this disk too.
+ * Returns a quorum disk as failovers and rejoins see it: with a time limit, checked against the cluster's
+ * note about it, and without outdated copies. Every access checks first that the disk is still mounted, so
+ * that nothing is written into an empty mount point.
+ *
+ * `own` is true for this host's own disk. The sync also writes that disk's list of moved VMs, so a handover
+ * takes the sync's lock there.
  */
 function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
   const disk = new FileHomeDisk(key);

@@ -7,11 +7,14 @@ import { notHandedOver } from '../model/problems.ts';
 import { changed, clear, type RoundState, report } from '../model/roundState.ts';
 import { homeOf, homesToHandOver, isToStart, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 
-/** The other host syncs first, and may have to finish another sync before that. */
+/**
+ * How long the VM's new host has to confirm that it saved the definition. That host syncs first, and may have
+ * to finish another sync before that.
+ */
 const securedMs = 90_000;
 /**
- * A handover makes the other host sync, while its processor is needed for the VMs that are still starting. So it waits
- * for them, but not for one that hangs.
+ * A handover makes the new host sync, while its processor is needed for the VMs that are still starting. So a
+ * handover waits for the other starts, but only this long after its VM came up, since a start may hang.
  */
 const startsFirstMs = 20_000;
 const firstPauseMs = 2000;
@@ -25,9 +28,9 @@ interface Item {
 
 /**
  * Hands running VMs over to the quorum disks of the hosts they run on. A definition stays on the failed
- * host's disk until the new host has saved its own: two copies are better than none. Retries for as long as
- * the failed host's disk is mounted here. A host is asked for all of its VMs at once, and one sync there
- * answers all requests that arrive during it.
+ * host's disk until the new host has saved its own: a definition on two disks is better than on none. A
+ * handover is retried for as long as the failed host's disk is mounted here. A host is asked for all of its
+ * VMs at once, and one sync there answers all calls that arrive during that sync.
  */
 export class Handover {
   readonly #world: FailoverWorld;
@@ -36,7 +39,10 @@ export class Handover {
   readonly #underWay = new Set<Promise<void>>();
   /** Chains the writes, so that only one at a time changes the list of moved VMs. */
   readonly #inTurn = oneAtATime();
-  /** VMs that run and are on the disk of the host that runs them. Other hosts may still have them defined. */
+  /**
+   * The VMs that run and are on the disk of the host that runs them. They wait here for `#clearStrays`, since
+   * other hosts may still have them defined.
+   */
   #handed: { state: RoundState; vm: RoundVm }[] = [];
   /** VMs that run at home after a start elsewhere failed or was cut off. */
   readonly #atHome = new Set<RoundVm>();
@@ -46,12 +52,18 @@ export class Handover {
     this.#world = world;
   }
 
-  /** True while hosts are being asked to forget VMs that another host has, or notified where theirs are. */
+  /**
+   * True while hosts are being asked to forget VMs that another host has, or homes are being told where their
+   * VMs are now.
+   */
   get clearing(): boolean {
     return this.#clearing !== undefined;
   }
 
-  /** Begins to hand over every running VM that is not being handed over yet, once no others are starting. */
+  /**
+   * Begins to hand over every running VM that is not being handed over yet. While other VMs are still to
+   * start, a VM waits for up to `startsFirstMs`.
+   */
   offer(state: RoundState): void {
     const known = new Set([...this.#items].map(({ vm }) => vm));
     const now = this.#world.clock.elapsed();
@@ -67,8 +79,8 @@ export class Handover {
   }
 
   /**
-   * A VM that runs at home needs no handover, but a host that tried to start it, also in an earlier failover, may
-   * still have it defined.
+   * A VM that runs at home needs no handover. But another host that tried to start the VM, in this failover
+   * or an earlier one, may still have it defined, and must be asked to forget it.
    */
   #offerAtHome(state: RoundState, vm: RoundVm): void {
     const { host, homes, attempts, definedOn = [], lostFrom = host } = vm;
@@ -80,7 +92,7 @@ export class Handover {
     if (this.#items.size === 0) this.#clearStrays();
   }
 
-  /** Drops a VM that no longer runs there, or whose disk is gone. It is not handed over. */
+  /** Cancels the handover of a VM that no longer runs on its new host, or whose quorum disk is gone. */
   forget(vm: RoundVm): void {
     for (const item of this.#items) if (item.vm === vm) this.#items.delete(item);
   }
@@ -117,7 +129,10 @@ export class Handover {
     void this.#later(item, vm);
   }
 
-  /** Runs once for all VMs handed over so far. */
+  /**
+   * Asks other hosts to forget the VMs that were handed over so far, and tells the VMs' homes where they are.
+   * Only one such run is in progress at a time; VMs that are handed over meanwhile get the next run.
+   */
   #clearStrays(): void {
     const handed = this.#handed;
     const [first] = handed;
@@ -149,7 +164,10 @@ export class Handover {
     else this.#begin(item);
   }
 
-  /** True if nothing is left to hand over. Never rejects. */
+  /**
+   * Has the new host save the VM's definition, and only then removes the VM from the disks of the failed
+   * hosts. Returns true if nothing is left to hand over. Never rejects.
+   */
   async #handOver({ state, vm }: Item): Promise<boolean> {
     const { peers } = this.#world;
     const host = vm.host ?? '';
@@ -175,14 +193,18 @@ export class Handover {
     return (await removed).every((done) => done);
   }
 
-  /** If its home was removed from the cluster, the VM belongs to the host that failed. */
+  /** Returns the VM's home. If that home was removed from the cluster, the VM belongs to the failed host. */
   async #presentHomeOf(vm: RoundVm): Promise<string> {
     const { members } = await this.#world.engine.state();
     const home = homeOf(vm);
     return members.some(({ name }) => name === home) ? home : (vm.homes.at(-1) ?? home);
   }
 
-  /** `belongsTo`: only this host keeps the VM on its list, for good. */
+  /**
+   * Removes the VM from the quorum disk of `home`, and enters in that disk's list of moved VMs that it is on
+   * `host`. Returns true if that is done. Only the VM's own home, `belongsTo`, keeps the VM on its list for
+   * good; on any other list, a later sync removes the entry.
+   */
   async #remove(
     state: RoundState,
     vm: RoundVm,
@@ -190,7 +212,7 @@ export class Handover {
   ): Promise<boolean> {
     const disk = state.notes.disks.get(home);
     try {
-      // Whoever has the disk now hands the VM over.
+      // If the disk has moved, the host that has it now hands the VM over.
       if (disk === undefined || !(await this.#world.isMounted(disk))) return false;
       await state.notes.write([home], { what: 'handed', uuid: vm.uuid, name: vm.name, host });
       const at = Math.floor(this.#world.clock.now());
@@ -216,9 +238,10 @@ const againMs = 10_000;
 const tries = 6;
 
 /**
- * Reports VMs that do not belong to a failed host to their homes, whose lists still have the host that failed. Any
- * member may have mounted the quorum disk with such a list, or be about to. If none has it in time, the home looks
- * for the VM when it fetches it.
+ * Tells the homes of VMs that ran on a failed host, but do not belong to it, where these VMs are now. The
+ * homes' lists of moved VMs still name the failed host. All members are called, since any member may have
+ * mounted the quorum disk with such a list, or be about to. If no member has the disk in time, the home looks
+ * for the VM when it fetches the VM back.
  */
 async function tellHomes(
   world: FailoverWorld,
@@ -226,7 +249,7 @@ async function tellHomes(
   members: () => readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  // The handover has updated the lists of failed homes, and a VM that is home is on no list.
+  // The handover has updated the lists of the failed homes, and a VM that runs at home is on no list.
   let left = held.filter(({ home, holder, homes }) => home !== holder && !homes.includes(home));
   for (let round = 1; left.length > 0 && !signal.aborted; round++) {
     const known = await Promise.all(left.map((vm) => tell(world, vm, members(), signal)));
@@ -246,6 +269,7 @@ async function tell(
   signal: AbortSignal,
 ): Promise<boolean> {
   const report = { uuid, to: holder, home };
+  // A failed call counts as "not updated". `tellHomes` then tries again, and logs a warning in the end.
   const answers = await Promise.allSettled(
     members.map((host) => world.peers.call(host, 'vm.moved', report, { timeoutMs: tellMs, signal })),
   );

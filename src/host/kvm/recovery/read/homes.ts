@@ -11,32 +11,36 @@ import { witnessOf, witnessText } from '../../../survey/witness.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import * as problems from '../model/problems.ts';
 
+/** A home whose quorum disk is mounted here, and whose VMs may be restarted now. */
 export interface ReadyHome {
   disk: HomeDisk;
   loss: HostLoss;
+  /** When its disk was first seen mounted here, in Unix milliseconds. */
   mountedAt: number;
-  /** If the home is up: uuids of VMs that run there, or were shut down there by their owners. */
+  /** Set if the home is up: the uuids of the VMs that run there, or that someone shut down there. */
   settled?: ReadonlySet<string> | undefined;
 }
 
+/** What `HomeWatch` remembers about a home between two polls. */
 interface Watched {
-  /** Unix milliseconds. */
+  /** When the home's disk was first seen mounted here, in Unix milliseconds. */
   since: number;
   /** The same moment in monotonic time. */
   seenAt: number;
-  /** True once its failover has begun. */
+  /** True once the home's failover has begun. */
   done: boolean;
-  /**
-   * If the home is up: uuids of VMs that should run and do not, as of the last look. `begun` has those of
-   * them that a failover already handles.
-   */
+  /** If the home is up, these are the uuids of its VMs that should run and do not, as of the last poll. */
   lacking: readonly string[];
+  /** The VMs of `lacking` that a failover already handles. */
   begun: readonly string[];
-  /** Set once it was found to be cut off, but alive. */
+  /** A sentence for the record, set once the home was found to be cut off, but alive. */
   wasAlive?: string;
 }
 
-/** Decides whether the VMs of a home host may start here, or what they wait for. */
+/**
+ * Decides whether the VMs of a home host may start here, or what they wait for. `leave` is true if the policy
+ * leaves the VMs of a host down after its clean shutdown.
+ */
 function judgeHome(
   home: string,
   fate: Fate,
@@ -49,7 +53,10 @@ function judgeHome(
   return record?.shutdown !== undefined && leave ? wait(problems.leftByPolicy(home)) : { ready: true };
 }
 
-/** Nobody sees when these VMs stop, so the problem names them for as long as it lasts. */
+/**
+ * Adds the names of the home's VMs to a finding. Nobody sees when these VMs stop, so the problem names them
+ * for as long as it lasts.
+ */
 function namingVms(finding: Finding, record: RunRecord | undefined): Finding {
   const names = record?.vms.map(({ name }) => name) ?? [];
   return names.length === 0
@@ -69,7 +76,10 @@ function whyNotConfirmed(home: string, { loss, answer, heard = [] }: Fate): Find
 /** A host that shuts down stays a member for some seconds. Report it only after this time. */
 const leavingMs = 30_000;
 
-/** With `loss`, the VMs may start. With neither `loss` nor `finding`, there is nothing to report yet. */
+/**
+ * The result of checking one home. If `loss` is set, the home's VMs may start. If neither `loss` nor
+ * `finding` is set, there is nothing to report yet.
+ */
 interface Judged {
   loss?: HostLoss;
   settled?: ReadonlySet<string>;
@@ -87,12 +97,12 @@ export class HomeWatch {
     this.#world = world;
   }
 
-  /** What the VMs wait for, as of the last look. */
+  /** What the VMs wait for, as of the last poll. */
   get problems(): readonly Finding[] {
     return this.#problems;
   }
 
-  /** Number of homes that are here and neither ready nor done, as of the last look. */
+  /** The number of homes whose disks are here and that are neither ready nor done, as of the last poll. */
   get waiting(): number {
     return this.#waiting;
   }
@@ -108,14 +118,15 @@ export class HomeWatch {
     else known.done = true;
   }
 
+  /** Undoes `done`, so that the next poll checks the home again. */
   again({ disk }: ReadyHome): void {
     const known = this.#known.get(disk);
     if (known !== undefined) Object.assign(known, { done: false, begun: [] });
   }
 
   /**
-   * Never rejects: a home that cannot be checked now is reported as a problem, and checked again at the next
-   * look.
+   * Returns the homes whose VMs may start now. A home that cannot be checked does not make this reject: it is
+   * reported as a problem, and checked again at the next poll.
    */
   async poll(): Promise<ReadyHome[]> {
     const { clock } = this.#world;
@@ -148,9 +159,9 @@ export class HomeWatch {
   }
 
   /**
-   * A home that is up but does not get its quorum disk does not start its VMs, because it needs the disk to
-   * know them. VMs that do not run there, as the home reports, and that no one shut down are started like
-   * those of a host that is off, there or elsewhere.
+   * Checks a home that is up, but does not get its quorum disk. Such a home does not start its VMs, because
+   * it needs the disk to know them. If the home reports that a VM does not run there, and no one shut the VM
+   * down, it is started like a VM of a host that is off: on the home or elsewhere.
    */
   async #judgeLiving(
     disk: HomeDisk,
@@ -161,6 +172,8 @@ export class HomeWatch {
     // The home may be about to get its disk.
     if (answer.rejoining === true) return { finding: problems.waitingForRejoin(disk.home) };
     const settled = new Set([...answer.running.map(({ uuid }) => uuid), ...(answer.shutDown ?? [])]);
+    // If the list cannot be read, too many VMs count as lacking. That starts none of them: `readHome` reads
+    // the list again before any start, and rejects if it cannot.
     const moved = new Set(awayOnly(await disk.moved().catch(() => [])).map(({ uuid }) => uuid));
     known.lacking = (record?.vms ?? [])
       .map(({ uuid }) => uuid)
@@ -198,7 +211,7 @@ export class HomeWatch {
     const leave = (await this.#world.policy()).policy.failover.hostShutdown === 'leave';
     const verdict = judgeHome(disk.home, fate, record, leave);
     if (!verdict.ready) {
-      // For some seconds, the heartbeat of a host that has just died cannot be told from that of a living one.
+      // For some seconds, the heartbeat of a host that has just died looks like that of a living host.
       const isSure = clock.elapsed() - known.seenAt > 2 * stoppedAfterMs;
       if (isSure && verdict.finding.id === 'failover-host-alive')
         known.wasAlive = `${disk.home} was cut off from the network, but alive.`;

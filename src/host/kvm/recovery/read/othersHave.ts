@@ -8,15 +8,15 @@ import { waitingForOthers } from '../model/problems.ts';
 const retryMs = 2000;
 const answerMs = 10_000;
 /**
- * Pauses between questions through the cluster engine, each twice as long as the last. Each question makes all hosts read
- * the engine's state again, and a member may be silent for days.
+ * The pauses between questions through the cluster engine. Each pause is twice as long as the last, because
+ * each question makes all hosts read the engine's state again, and a member may be silent for days.
  */
 const pauseMs = { first: 15_000, longest: 5 * 60_000 };
 
 /**
- * Uuids of the VMs that other hosts report to have. An old disk does not show which of `ours` they have taken
- * since. Waits until each host has answered or is confirmed to be off, since a VM must not start twice.
- * Undefined if `signal` is aborted first.
+ * Returns the uuids of the VMs that other hosts report to have. A rejoin needs them if its quorum disk holds
+ * an old state, which does not show which of `ours` other hosts have taken since. Waits until each host has
+ * answered or is fenced, since a VM must not start twice. Returns undefined if `signal` is aborted first.
  */
 export async function vmsOfOthers(
   world: FailoverWorld,
@@ -27,7 +27,7 @@ export async function vmsOfOthers(
   const otherwise = (hosts: readonly string[]): Promise<HostSurvey[]> =>
     world.surveyThroughEngine(hosts, { vms, timeoutMs: answerMs });
   const questions = new Questions();
-  /** Silent members whose VMs the last question did not show either. */
+  /** The silent members whose VMs the last question through the engine did not show either. */
   let unclear: readonly string[] = [];
   while (!signal.aborted) {
     const { members } = await world.engine.state();
@@ -50,7 +50,8 @@ export async function vmsOfOthers(
       if (state !== 'fenced') unsure.push(name);
     }
     if (unsure.length === 0 && missing.length > 0) {
-      // Only hosts that answered the last question are silent. That answer may be minutes old.
+      // Every silent member answered the last question through the engine. But those answers may be minutes
+      // old, so the members are asked again now.
       questions.askNow();
       continue;
     }
@@ -64,13 +65,15 @@ export async function vmsOfOthers(
   return undefined;
 }
 
-/** When to ask silent members through the cluster engine. Times are monotonic. */
+/** Decides when to ask silent members through the cluster engine. Times are monotonic. */
 class Questions {
   #members = '';
   #nextAt = 0;
   #pauseMs = pauseMs.first;
 
-  /** Members that came or went are a reason to ask at once. */
+  /**
+   * True if it is time to ask. If a member has joined or left, the pauses start over with a question at once.
+   */
   areDue(members: readonly string[], now: number): boolean {
     const all = members.join(' ');
     if (all !== this.#members) {

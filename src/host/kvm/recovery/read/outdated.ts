@@ -4,14 +4,19 @@ import { knownCopies } from '../../../copies/store.ts';
 import { lastSeenVms } from '../../../copies/vmLists.ts';
 import type { Host } from '../../../host.ts';
 import type { HomeDefinition, HomeDisk } from '../../../quorum-disk/homeDisk.ts';
+
 /**
- * A quorum disk without its outdated copies: their VMs are elsewhere now, and nobody wants these to run. But if the VM was
- * restored or chosen on this very host, the disk has missed that. The VM is then wanted, and lacks a definition.
+ * Returns a view of a quorum disk that hides its outdated copies, in the definitions and in the run record.
+ * Another copy is the VM now, and nobody wants the outdated copy to run.
+ *
+ * There is one exception. If the current copy was restored or chosen on the disk's own home, the disk has
+ * missed that change. The VM is then still wanted, but its definition counts as unreadable.
  */
 export function withoutOutdated(host: Host, disk: HomeDisk): HomeDisk {
   const isOutdated = (record: CopyRecord, definition: HomeDefinition): boolean =>
     definition.state === 'good' &&
     standingOf(record.get(definition.uuid), kvmCopyId(definition.copyMark)) === 'outdated';
+  // Returns the VMs whose current copy is on the disk's own home.
   const missed = async (record: CopyRecord): Promise<Set<string>> => {
     if (record.size === 0) return new Set();
     const seen = await lastSeenVms(host);

@@ -23,8 +23,12 @@ interface OwnHome {
 }
 
 /**
- * How this host reads its own quorum disk to find the VMs that it must start. Undefined if `signal` is aborted
- * while waiting for other hosts.
+ * Returns the options with which this host reads its own quorum disk to find the VMs that it must start.
+ * After a boot, the VMs that start with the host are wanted besides those of the run record. Once the host
+ * has rejoined, only VMs that should run and are down need a start.
+ *
+ * If the disk holds an old state, this first waits for the other hosts to say which VMs they have. Returns
+ * undefined if `signal` is aborted during that wait.
  */
 export async function ownReadOptions(
   host: Host,
@@ -61,7 +65,7 @@ export async function ownReadOptions(
     ];
     return { ...common, alsoWanted: new Set(autostart.filter((uuid) => !elsewhere.has(uuid))) };
   } catch (error) {
-    // The VMs that ran before the boot must not wait for this.
+    // The VMs that ran before the boot must start even if the autostart settings cannot be read.
     host.log.error({ error }, 'cannot read which VMs start with this host');
     const about = { id: 'autostart-unreadable', severity: 'error', host: world.self } as const;
     return { ...common, alsoWanted: new Set(), findings: [findingOf(error, about)] };
@@ -69,8 +73,10 @@ export async function ownReadOptions(
 }
 
 /**
- * The sync that repairs the disk may come later, but what ran before a boot is started only once, so without
- * its definition a VM would stay down for good. This host can use its own definitions and needs no copy.
+ * Returns the hypervisor's definition of a VM, to replace one that is damaged or missing on the quorum disk.
+ * This host can use its own definitions, and does not need the saved ones. The sync that repairs the disk may
+ * come too late: what ran before a boot is started only once, so a VM without a definition would stay down
+ * for good.
  */
 async function definitionHere(host: Host, uuid: string): Promise<GoodDefinition | undefined> {
   const [config, vms] = await Promise.all([host.config(), host.hypervisor.vms()]);

@@ -9,7 +9,7 @@ import type { HomeView } from './wanted.ts';
 
 export interface HomeContents {
   view: HomeView;
-  /** Of the last failover, ended or not. */
+  /** The journal of the last failover, whether that failover has ended or not. */
   journal: JournalState | undefined;
   findings: Finding[];
   /** When all definitions were last saved, in Unix milliseconds. Null if never. */
@@ -20,25 +20,25 @@ export interface ReadOptions {
   /** VMs that are wanted even if the run record does not have them. */
   alsoWanted?: ReadonlySet<string>;
   withoutRecord: HomeView['withoutRecord'];
-  /** Hosts on which VMs ran that could not be handed over, by uuid. */
+  /** By uuid, the host on which a VM ran without having been handed over to it. */
   lastKnown?: ReadonlyMap<string, string>;
-  /**
-   * If the home is up: its VMs that need nothing, because they run there or were shut down by their owners.
-   */
+  /** Set if the home is up: its VMs that need nothing, because they run there or someone shut them down. */
   settled?: ReadonlySet<string> | undefined;
-  /** At home: when we noticed that VMs had stopped by themselves since this host came back, by uuid. */
+  /**
+   * Set only in a rejoin: by uuid, when we noticed that a VM had stopped by itself since this host came back.
+   */
   crashed?: ReadonlyMap<string, number>;
   /**
-   * At home, if the disk has an old state: VMs that other hosts have. All others in its run record are
-   * wanted.
+   * Set only in a rejoin: the VMs that other hosts have. If the disk holds an old state, all other VMs in its
+   * run record are wanted.
    */
   elsewhere?: ReadonlySet<string>;
   /**
-   * At home: returns the hypervisor's own definition of a VM whose definition on the disk is damaged or
-   * missing.
+   * Set only in a rejoin. Returns the hypervisor's own definition of a VM whose definition on the disk is
+   * damaged or missing.
    */
   ownDefinition?: (uuid: string) => Promise<GoodDefinition | undefined>;
-  /** What could not be found out for these options. */
+  /** Findings about what could not be read while these options were put together. */
   findings?: readonly Finding[];
 }
 
@@ -50,7 +50,7 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
     disk.definitions(),
     disk.runRecord(),
     disk.moved(),
-    // Only says where VMs belong, so they must not stay down for it.
+    // This list only says which hosts the VMs belong to. No VM must stay down because it cannot be read.
     disk.guests().catch(() => new Map<string, string>()),
     disk.lastSync(),
   ]);
@@ -87,11 +87,13 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
   };
 }
 
+/** Returns the run record without these VMs. The result counts as good, even if the record was old. */
 const without = (record: RunRecord, elsewhere: ReadonlySet<string>): FoundRecord => ({
   state: 'good',
   value: { ...record, vms: record.vms.filter(({ uuid }) => !elsewhere.has(uuid)) },
 });
 
+/** Returns the stored definitions, completed by `ownDefinition` for each wanted VM that has no good one. */
 async function completed(
   stored: readonly HomeDefinition[],
   wanted: readonly string[],

@@ -1,7 +1,11 @@
 import { lastSeenVms, readVmList } from '../../../copies/vmLists.ts';
 import type { Host } from '../../../host.ts';
 import type { HomeDisk } from '../../../quorum-disk/homeDisk.ts';
-/** The quorum disk of another host, with the VMs that it has started while it could not write its run record. */
+
+/**
+ * Returns a view of another host's quorum disk, whose run record also has the VMs that this other host
+ * started while it could not write the record. Those VMs are known from the list of VMs that each host sends.
+ */
 export function withUnsaved(host: Host, disk: HomeDisk): HomeDisk {
   return {
     ...disk,
@@ -14,9 +18,10 @@ export function withUnsaved(host: Host, disk: HomeDisk): HomeDisk {
       const { vms, at } = found.value;
       const defined = (await disk.definitions()).map(({ uuid }) => uuid);
       const added = [...(await lastSeenVms(host)).values()]
-        // A later run record knows better.
+        // If the run record was written after the VM's start, the record is right and the list is ignored.
         .filter((vm) => vm.host === disk.home && vm.since > at)
         .filter((vm) => !vms.some(({ uuid }) => uuid === vm.uuid))
+        // If another host lists the VM too, that host's disk may have it. Here it then needs a definition.
         .filter((vm) => !vm.isListedTwice || defined.includes(vm.uuid))
         .flatMap(({ unsaved }) => unsaved ?? []);
       return { ...found, value: { ...found.value, vms: [...vms, ...added] } };

@@ -4,36 +4,50 @@ import { type Message, waitsMessage, withMissingVms } from '../../../notify/mess
 import { raiseAlarm } from '../../../recovery/alarm.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 
-/** What the cluster engine or a booting host will soon resolve by itself is not worth waking an admin. */
+/**
+ * A problem is reported only after this time. What the cluster engine or a booting host will soon resolve by
+ * itself is not worth waking an admin.
+ */
 const patienceMs = 15_000;
 
 interface World extends Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'missingVms'> {
   notify(message: Message, named: readonly NamedVm[]): void;
 }
 
+/** One problem that VMs wait for. Times are monotonic. */
 interface Wait {
   since: number;
-  /** The VMs that its notifications have named. Undefined before the first. */
+  /** The VMs that the notifications of this problem have named. Undefined before the first notification. */
   named?: Set<string>;
-  /** Since when a VM is missing that none has named. */
+  /** Since when a VM has been missing that no notification has named. */
   newsSince?: number | undefined;
 }
 
-/** Notifies the admins of what VMs wait for: once for each reason, and again if it keeps further VMs down. */
+/**
+ * Notifies the admins of what VMs wait for: once for each reason, and again if that reason keeps further VMs
+ * down.
+ */
 export class WaitNotifier {
   readonly #world: World;
   readonly #patienceMs: number;
   readonly #known = new Map<string, Wait>();
   readonly #isOneWait: boolean;
 
-  /** `isOneWait`: a problem that follows another one without a break is as old as that, unless that was reported. */
+  /**
+   * `longerMs` is added to the time after which a problem is reported. With `isOneWait`, a problem that
+   * follows another without a break counts as having begun with the earlier problem, unless the earlier
+   * problem was already reported.
+   */
   constructor(world: World, longerMs = 0, { isOneWait = false } = {}) {
     this.#world = world;
     this.#isOneWait = isOneWait;
     this.#patienceMs = patienceMs + longerMs;
   }
 
-  /** Takes all current problems. Those with severity `error` keep the VMs of their host down, or those of all hosts. */
+  /**
+   * Call this regularly with all current problems. Only problems with the severity `error` are reported: they
+   * keep the VMs of their host down, or the VMs of all hosts.
+   */
   async reconcile(problems: readonly Finding[]): Promise<void> {
     const now = this.#world.clock.elapsed();
     const waiting = problems.filter(({ severity }) => severity === 'error');
@@ -51,7 +65,8 @@ export class WaitNotifier {
   }
 
   async #notify({ id, title, cause, remedy, host }: Finding, wait: Wait, now: number): Promise<void> {
-    // Without its engine, this host cannot tell whether any other looks after VMs.
+    // Without its engine, this host cannot tell whether any other host looks after VMs, so it names the
+    // missing VMs of all hosts.
     const isOfAll = host === undefined || id === 'engine-not-running';
     const vms = (await this.#world.missingVms()).filter((vm) => isOfAll || vm.host === host);
     const missing = vms.map(({ uuid }) => uuid);

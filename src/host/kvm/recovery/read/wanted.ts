@@ -9,7 +9,7 @@ import type { FoundRecord } from '../../../quorum-disk/runRecord.ts';
 import { mergeAttempts } from '../model/attempts.ts';
 import type { Phase, RoundVm } from '../model/roundVm.ts';
 
-/** Contents of a quorum disk. */
+/** The contents of a quorum disk, and what else decides which of its VMs are wanted. */
 export interface HomeView {
   home: string;
   definitions: readonly HomeDefinition[];
@@ -17,15 +17,15 @@ export interface HomeView {
   moved: readonly MovedVm[];
   /** Home hosts of VMs that do not belong to `home`, by uuid. */
   guests: ReadonlyMap<string, string>;
-  /** Of the failover to continue. Undefined if it is a new one. */
+  /** The journal of the failover to continue. Undefined if the failover is new. */
   journal: JournalState | undefined;
   /** VMs that are wanted even if the run record does not have them. */
   alsoWanted?: ReadonlySet<string>;
-  /** Hosts on which VMs ran that could not be handed over, by uuid. */
+  /** By uuid, the host on which a VM ran without having been handed over to it. */
   lastKnown?: ReadonlyMap<string, string>;
   /** When we noticed that VMs had stopped by themselves while the home was up, by uuid. */
   crashed?: ReadonlyMap<string, number>;
-  /** If the run record is unusable: `all` VMs are wanted, or `none` except `alsoWanted`. */
+  /** Which VMs are wanted if the run record is unusable: `all` of them, or `none` except `alsoWanted`. */
   withoutRecord: 'all' | 'none';
 }
 
@@ -35,6 +35,9 @@ export interface ReadHomes {
 }
 
 /**
+ * Returns the VMs on these quorum disks, sorted by priority, each in the phase in which it enters the round.
+ * Unless a journal says more about a VM, this table decides:
+ *
  * | in the run record | definition | result |
  * |---|---|---|
  * | yes | signature valid | wanted |
@@ -43,10 +46,12 @@ export interface ReadHomes {
  * | yes | none | refused: there is nothing to start |
  * | no | any | not wanted |
  *
- * A VM that moved after the record was written is not wanted either. If its migration had not finished, it
- * may be running on the target host, and no other failover handles it, so it is checked there. A VM that is
- * on several disks, because a host died while the VM was being handed over to it, counts once, with the
- * newest definition.
+ * A VM that moved after the run record was written is not wanted either. But if its migration had not
+ * finished, the VM may be running on the target host, and no other failover handles it, so it is checked
+ * there.
+ *
+ * A VM is on several disks if a host died while the VM was being handed over to it. Such a VM counts once,
+ * with the newest definition.
  */
 export function readHomes(views: readonly HomeView[], policy: Policy): ReadHomes {
   const findings = views.flatMap(findingsOf);
@@ -65,6 +70,7 @@ export function readHomes(views: readonly HomeView[], policy: Policy): ReadHomes
 
 type Draft = Omit<RoundVm, 'tier'>;
 
+/** Returns what one disk says about each of its VMs. `savedAt` is when the VM's definition was saved. */
 function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
   const definitions = new Map(view.definitions.map((each) => [each.uuid, each]));
   const wanted = wantedIn(view);
@@ -104,6 +110,8 @@ function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
       figures === undefined && isLeftOff(view, journaled)
         ? { phase: 'not-wanted' as const, reason: 'It was shut down, removed or taken over since.' }
         : judge(figures !== undefined, definition, journaled);
+    // A VM that was migrating, or that ran somewhere without a handover, may still run on that host. So it is
+    // looked for there before it is planned.
     const lastHost = leaving.get(uuid) ?? view.lastKnown?.get(uuid);
     const mayRun = judged.phase === 'to-plan' && lastHost !== undefined && lastHost !== view.home;
     const { phase, reason, host, hasRun }: Judgement = mayRun
@@ -112,8 +120,8 @@ function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
     if (phase === undefined) continue;
     if (phase === 'handed') {
       base.handed.add(view.home);
-      // Another owner, which has another disk with this VM, began these starts later. Its journal has their
-      // outcome.
+      // Starts without an outcome are dropped. Another owner, which has another disk with this VM, began them
+      // later, and its journal has their outcome.
       base.attempts = base.attempts.filter(({ outcome }) => outcome !== undefined);
     }
     drafts.push({
@@ -132,7 +140,10 @@ function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
   return drafts;
 }
 
-/** That is all that a journal which was begun again keeps of a VM that has left the disk. The record has the rest. */
+/**
+ * True if the journal has nothing about the VM but the deaths of hosts. A journal that was begun again keeps
+ * no more than that about a VM that has left the disk. The failover's record has the rest.
+ */
 const hasOnlyDeaths = (vm: JournaledVm | undefined): boolean =>
   vm?.state === 'free' && vm.handedTo === undefined && vm.attempts.length === 0;
 
@@ -145,8 +156,9 @@ interface Judgement {
 }
 
 /**
- * True if an admin has taken a VM that stayed down out of the run record since the failover began. A rejoin also
- * journals VMs that start with their host, which the run record need not have.
+ * True if a VM that is not wanted now had stayed down in this failover: an admin has taken it out of the run
+ * record since the failover began. The journal of a rejoin proves no such thing, since it also has VMs that
+ * start with their host, which the run record need not have.
  */
 const isLeftOff = ({ record, journal }: HomeView, journaled: JournaledVm | undefined): boolean =>
   record.state === 'good' &&
@@ -154,6 +166,10 @@ const isLeftOff = ({ record, journal }: HomeView, journaled: JournaledVm | undef
   journaled?.state === 'free' &&
   journaled.handedTo === undefined;
 
+/**
+ * Returns the first phase of a VM. The journal counts before the run record, so a VM that an earlier owner
+ * may have started is looked for, and not simply planned again.
+ */
 function judge(
   wanted: boolean,
   definition: HomeDefinition | undefined,
@@ -176,6 +192,7 @@ function judge(
   return { phase: 'refused', reason: `Its definition ${what}. ${definition.cause}` };
 }
 
+/** Returns the VMs of this disk that should run, by uuid. */
 function wantedIn(view: HomeView): Map<string, WantedVm> {
   const { record, moved, definitions } = view;
   const wanted = new Map<string, WantedVm>();
@@ -188,6 +205,8 @@ function wantedIn(view: HomeView): Map<string, WantedVm> {
     return { uuid, name, memory, vcpus };
   };
   const entries = new Map(awayOnly(moved).map((entry) => [entry.uuid, entry]));
+  // A VM that is listed as moved counts as away, unless its definition is here and the move was before
+  // `since`.
   const isAway = (uuid: string, since: number): boolean => {
     const entry = entries.get(uuid);
     return entry !== undefined && (!defined.has(uuid) || entry.at >= since);
@@ -215,7 +234,10 @@ export const exclusionText = (outcome: string, reason: string | undefined): stri
 const runningAtOf = ({ attempts }: JournaledVm): number | undefined =>
   attempts.findLast(({ outcome }) => outcome === 'running')?.endedAt;
 
-/** Ranks how much a disk knows about a VM: the disk that knows most decides. */
+/**
+ * Ranks the phases by how much they say about a VM. If a VM is on several disks, the phase with the highest
+ * weight wins. `to-check` ranks highest, so a VM that may be running is looked for first.
+ */
 const weight: Record<Phase, number> = {
   'to-check': 6,
   refused: 3,
@@ -230,6 +252,10 @@ const weight: Record<Phase, number> = {
   down: 4,
 };
 
+/**
+ * Merges what two disks say about one VM. The phase comes from the disk with the greater `weight`; the
+ * definition and the figures come from the disk with the newer definition.
+ */
 function merge(
   one: { vm: Draft; savedAt: number },
   other: { vm: Draft; savedAt: number },
