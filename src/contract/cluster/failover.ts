@@ -17,19 +17,22 @@ export const startAttemptSchema = z.object({
   startedAt: time,
   endedAt: time.optional(),
   /**
-   * `hung`: abandoned after the timeout of the policy. `unknown`: the owner died before it learned the
-   * result.
+   * `hung` means that the start was abandoned after the policy's timeout. `unknown` means that its result was
+   * never learned, e.g. because the owner died first. Absent while the start is in progress.
    */
   outcome: z.enum(['running', 'failed', 'hung', 'unknown']).optional(),
-  /** Set if it started from a replica or a restore point: the seconds of its last writes that are lost, at most. */
+  /**
+   * Set if the VM started from a replica or a restore point. It has lost at most this many seconds of its
+   * last writes.
+   */
   lostS: z.number().optional(),
-  /** Set if that was a restore point. */
+  /** Set if the VM started from a restore point. */
   fromBackup: z.literal(true).optional(),
-  /** Why it failed, in words for the admin. */
+  /** Why the start failed, in words for the admin. */
   reason: z.string().optional(),
 });
 
-/** A host that died just after it began to start a VM. `at`: when the other hosts noticed. */
+/** A host that died just after it began to start a VM. `at` is when the other hosts noticed the loss. */
 export const hostDeathSchema = z.object({ host: z.string(), at: time });
 
 /** The one thing that keeps a VM from running. */
@@ -43,7 +46,10 @@ const whySchema = z.object({
 });
 export type Why = z.infer<typeof whySchema>;
 
-/** The cause and the remedy. Records of older versions have only the reasons. */
+/**
+ * Returns the cause and the remedy as one text. Without `why`, as in records of older versions, it returns
+ * the reasons.
+ */
 export const causeText = ({ why, reasons }: { why?: Why | undefined; reasons: readonly string[] }): string =>
   why === undefined ? reasons.join(' ') : `${why.cause} ${why.remedy ?? ''}`.trim();
 
@@ -54,10 +60,10 @@ export const failoverVmSchema = z.object({
   name: z.string(),
   /** The VM's home host. */
   home: z.string(),
-  /** Index into the policy's tiers, and the name that the tier had then. */
+  /** The index of the VM's tier in the policy. `tierName` is the name that the tier had at the time. */
   tier: z.number().int().nonnegative(),
   tierName: z.string(),
-  /** The first plan for this VM. Absent if that plan left it down. */
+  /** Where the first plan put this VM. Absent if that plan left the VM down. */
   planned: z.object({ host: z.string(), position: z.number().int().positive() }).optional(),
   attempts: z.array(startAttemptSchema),
   /**
@@ -70,13 +76,13 @@ export const failoverVmSchema = z.object({
   /** When it was first known to run. */
   runningAt: time.optional(),
   /**
-   * Hosts that died just after they began to start it. After two deaths it stays down until an admin starts
-   * it.
+   * The hosts that died just after they began to start the VM. After two deaths, the VM stays down until an
+   * admin starts it.
    */
   deaths: z.array(hostDeathSchema).optional(),
-  /** When it stopped unexpectedly although its host was alive. */
+  /** The times at which the VM stopped unexpectedly although its host was alive. */
   ends: z.array(time).optional(),
-  /** When an admin last asked to try it again. Earlier deaths and stops no longer count. */
+  /** When an admin last asked to try the VM again. Earlier deaths and stops no longer count. */
   forgivenAt: time.optional(),
   /**
    * While it stays down: time of the next attempt, unless a change triggers one earlier. Absent if none is
@@ -84,16 +90,17 @@ export const failoverVmSchema = z.object({
    */
   nextTry: time.optional(),
   /**
-   * Set while it is being tried again after the failover has ended, and while it is down and will be tried on the host
-   * that an admin chose.
+   * Set while the VM is being tried again after the failover has ended, and while it is down and will be
+   * tried on the host that an admin chose.
    */
   trying: z.literal(true).optional(),
-  /** Why it stays down or was refused, or why it runs where it does, in words for the admin. */
+  /** Why the VM stays down or was refused, or why it runs where it does, in words for the admin. */
   reasons: z.array(z.string()),
   /** Set while it stays down, or waits for the storage. */
   why: whySchema.optional(),
   /**
-   * True once its definition is on the quorum disk of its new host and no longer on that of the failed host.
+   * True once the VM's definition is on the quorum disk of its new host, and no longer on the disk of the
+   * failed host.
    */
   handedOver: z.boolean(),
 });
@@ -104,23 +111,23 @@ export const failoverVmSchema = z.object({
  */
 export const failoverKinds = ['failover', 'rejoin'] as const;
 
-/** In `fencing`, for a host that did not fail. */
+/** The text in a record's `fencing` for a host that did not fail. */
 export const shutDownCleanly = 'shut down cleanly';
 
 export const failoverRecordSchema = z.object({
   format: z.literal(1),
-  /** Shared by all records of one failover, whichever owner writes them. */
+  /** All records of one failover have the same id, whichever owner writes them. */
   id: z.uuid(),
   /**
-   * Tells versions of this record apart, since it still changes after the end, e.g. when a VM that had stayed
-   * down starts. Unix milliseconds, but always greater than in the version before.
+   * Tells the versions of this record apart. A record still changes after the end, e.g. when a VM that had
+   * stayed down starts. The stamp is in Unix milliseconds, but always greater than in the version before.
    */
   stamp: time.optional(),
   clusterId: z.string(),
   kind: z.enum(failoverKinds),
   /** Hosts whose VMs are restarted. */
   failed: z.array(z.string()).min(1),
-  /** All owners in order. There is more than one if an owner died. */
+  /** All owners, from the first to the last. There is more than one if an owner died. */
   owners: z.array(z.object({ host: z.string(), from: time })).min(1),
   /** When each step was reached. Absent if not reached or not known. */
   times: z.object({
@@ -141,7 +148,7 @@ export const failoverRecordSchema = z.object({
   }),
   /** By host, how it was fenced: "fence-sbd at 03:12:08", "confirmed by hand", "shut down cleanly". */
   fencing: z.record(z.string(), z.string()),
-  /** By host, what its heartbeats on storage and cables showed. */
+  /** What the heartbeats of each failed host on storage and cables showed, by host. */
   seen: z.record(z.string(), z.string()).optional(),
   vms: z.array(failoverVmSchema),
   /** Set if the failover was caused on purpose, with what was expected of it. */
@@ -231,14 +238,17 @@ export type FailoverVm = z.infer<typeof failoverVmSchema>;
 export type FailoverRecord = z.infer<typeof failoverRecordSchema>;
 export type FailoverSummary = z.infer<typeof failoverSummarySchema>;
 
-/** From when downtime counts: the earliest time that is known. */
+/** Returns the time from which downtime counts: the earliest of these times that is known. */
 export const downSince = ({
   begun,
   detected = begun,
   lastSeen = begun,
 }: Pick<FailoverSummary, 'begun' | 'detected' | 'lastSeen'>): number => Math.min(lastSeen, detected, begun);
 
-/** Milliseconds of downtime, also of VMs that have waited. Null until it has ended. */
+/**
+ * Returns the downtime in milliseconds, up to the last start if VMs started after the end of the failover.
+ * Null until the failover has ended.
+ */
 export const durationOf = (summary: FailoverSummary): number | null =>
   summary.ended === undefined ? null : (summary.lateStart ?? summary.ended) - downSince(summary);
 
@@ -275,9 +285,10 @@ export function summaryOf(record: FailoverRecord): FailoverSummary {
   };
 }
 
-/** Any further reasons are only in the record. */
+/** The details have at most this many reasons for a VM. Any further reasons are only in the record. */
 const maxReasons = 6;
 
+/** Reduces a record to the details that hosts push to the consoles. */
 export function detailsOf({ times, fencing, vms, plan }: FailoverRecord): FailoverDetails {
   const ruled = new Set(
     plan?.vms.flatMap((vm) => (vm.outcome === 'stays-down' && vm.cause === 'rule' ? [vm.uuid] : [])),

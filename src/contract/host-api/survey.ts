@@ -4,8 +4,8 @@ import { heldReplicaSchema } from '../vm/replicas.ts';
 import { surveyedTrialSchema } from '../vm/trial.ts';
 
 /**
- * What a host reports when a failover, a move or a forecast is planned. It is always read anew from the host
- * itself. Sizes in bytes, times in Unix milliseconds of the host's clock.
+ * A survey is what a host reports when a failover, a move or a forecast is planned. It is always read anew
+ * from the host itself. Sizes are in bytes, and times in Unix milliseconds by the host's clock.
  */
 
 const bytes = z.number().int().nonnegative();
@@ -18,17 +18,17 @@ export const surveyedVmSchema = z.object({
   /** Measured use, in percent of one core. Absent if not measured yet. */
   cpuPercent: z.number().nonnegative().optional(),
   /**
-   * True while it is starting, or if it started so recently that the host's figures do not include its memory
-   * yet.
+   * True while the VM is starting, or if it started so recently that the host's figures do not include its
+   * memory yet.
    */
   starting: z.boolean(),
-  /** True if it is paused. */
+  /** True if the VM is paused. */
   paused: z.boolean().optional(),
 });
 
 /**
- * UUIDs of the VMs that the rejoin and the failover of a host are about to start, on any host. An entry is absent
- * until that job has looked for VMs to start.
+ * The UUIDs of the VMs that a host's rejoin and its failover are about to start, on any host. Each list is
+ * absent until the rejoin or the failover has looked for VMs to start.
  */
 const announcedSchema = z.object({
   rejoin: z.array(z.string()).optional(),
@@ -48,7 +48,10 @@ export const hostSurveySchema = z.object({
   cores: z.number().int().positive(),
   /** Use of all cores together, 0 to 100. */
   cpuPercent: z.number().nonnegative(),
-  /** Why it takes no VMs now (maintenance, libvirt does not answer …). Absent if it does. */
+  /**
+   * Why the host takes no VMs now, e.g. maintenance, or a libvirt that does not answer. Absent if it takes
+   * VMs.
+   */
   unavailable: z.string().optional(),
   /**
    * True if the host has not started its own VMs since it booted, so that its figures do not include them
@@ -64,8 +67,8 @@ export const hostSurveySchema = z.object({
   /** UUIDs of all VMs defined here, running or not. Absent if the hypervisor does not answer. */
   defined: z.array(z.string()).optional(),
   /**
-   * VMs defined here that were started directly from a restore point and still read from it. `repository`: its place.
-   * Absent if the hypervisor does not answer.
+   * The VMs defined here that were started directly from a restore point and still read from it. `repository`
+   * is the place of that restore point's repository. Absent if the hypervisor does not answer.
    */
   onPoints: z.array(z.object({ name: z.string(), repository: z.string() })).optional(),
   /**
@@ -73,16 +76,22 @@ export const hostSurveySchema = z.object({
    * remembers.
    */
   shutDown: z.array(z.string()).optional(),
-  /** By UUID: the marks of the copies that are defined here. An original has none. */
+  /** The marks of the copies that are defined here, by the VM's UUID. A VM's original copy has no mark. */
   copyMarks: z.record(z.string(), z.string()).optional(),
-  /** Only in answers through the engine, by UUID: the epoch of this host's entry in the record of copies. */
+  /**
+   * The epoch of each VM's entry in this host's record of copies, by UUID. Only answers through the cluster
+   * engine have this field.
+   */
   copyEpochs: z.record(z.string(), z.number()).optional(),
   announced: announcedSchema.optional(),
-  /** VMs that the rejoin or the failover of this host asked other hosts to start, without learning the result. */
+  /**
+   * The VMs that the rejoin or the failover of this host asked other hosts to start, without learning the
+   * result.
+   */
   inDoubt: z.array(vmInDoubtSchema).optional(),
   /** Results of trials of other hosts' VMs on this host. */
   trials: z.array(surveyedTrialSchema).optional(),
-  /** The replicas that it keeps. */
+  /** The replicas that this host stores as their receiver. */
   replicas: z.array(heldReplicaSchema).optional(),
 });
 
@@ -91,30 +100,41 @@ export const hostSurveySchema = z.object({
  */
 export const hostLossSchema = z.object({
   /**
-   * `member`: it is not lost. `fenced`: it was fenced after this loss. `left`: it left cleanly, or nothing
-   * proves that it was fenced; its VMs may still run. `unfenced`: it does not respond, and may still be
-   * alive.
+   * | state | meaning |
+   * |---|---|
+   * | `member` | the host is not lost |
+   * | `fenced` | the host was fenced after this loss |
+   * | `left` | the host left cleanly, or nothing proves that it was fenced; its VMs may still run |
+   * | `unfenced` | the host does not respond, and may still be alive |
+   *
+   * The state alone does not permit a start elsewhere: the host program decides that with `runsNothing`.
    */
   state: z.enum(['member', 'fenced', 'left', 'unfenced']),
-  /** Set with `fenced`: Corosync reports a loss when its timeouts have run out, so that much earlier. */
+  /**
+   * The host's last sign of life, set only in the state `fenced`. Corosync reports a loss when its timeouts
+   * have run out, so this is `detectedAt` minus those timeouts.
+   */
   lastSeenAt: z.number().optional(),
   detectedAt: z.number().optional(),
   fencedAt: z.number().optional(),
-  /** How it was fenced: "fence-sbd", "confirmed by hand". */
+  /** How the host was fenced, e.g. "fence-sbd" or "confirmed by hand". */
   how: z.string().optional(),
   /**
-   * Set with `fenced` if an admin confirmed it, or if the fencing may have begun before this loss. The host
-   * itself must then be asked.
+   * Set in the state `fenced` if an admin confirmed the fencing, or if the fencing may have begun before this
+   * loss. The host itself must then be asked.
    */
   doubtful: z.boolean().optional(),
-  /** What its heartbeats on storage and cables showed, in sentences. Set by the failover, not by the engine. */
+  /**
+   * What the host's heartbeats on storage and cables showed, in sentences. The failover sets this field, not
+   * the engine.
+   */
   seen: z.string().optional(),
 });
 
 /** What a member knows of another host. */
 export const hostFateSchema = z.object({
   loss: hostLossSchema,
-  /** From the run record of the other host, if its quorum disk is mounted on this member. */
+  /** Parts of the other host's run record. Set only if its quorum disk is mounted on this member. */
   record: z
     .object({
       bootId: z.string(),
@@ -128,7 +148,7 @@ export const hostFateSchema = z.object({
         .optional(),
     })
     .optional(),
-  /** Its heartbeats on storage and cables, as this member hears them. */
+  /** The other host's heartbeats on storage and cables, as this member hears them. */
   heard: z.array(heardSchema).optional(),
 });
 
@@ -136,16 +156,16 @@ export const hostFateSchema = z.object({
 export const wantedVmSchema = z.object({
   uuid: z.string(),
   name: z.string(),
-  /** Bytes that a host needs for it, including the hypervisor's overhead if known. */
+  /** The bytes that a host needs for the VM, including the hypervisor's overhead if that is known. */
   memory: z.number().int().nonnegative(),
   vcpus: z.number().int().positive(),
   /** Measured use, in percent of one core. Absent if not measured yet. */
   cpuPercent: z.number().nonnegative().optional(),
-  /** Why it cannot be started on another host. Absent if it can. */
+  /** Why the VM cannot be started on another host. Absent if it can. */
   unprotected: z.string().optional(),
-  /** Set if its disks are local, so that another host starts it only from a replica. */
+  /** Set if the VM's disks are local, so that another host starts it only from a replica. */
   replicated: z.literal(true).optional(),
-  /** Hosts that lack something that it needs, and what. */
+  /** The hosts that lack something that the VM needs, each with what it lacks. */
   unfit: z.array(z.object({ host: z.string(), reason: z.string() })).optional(),
 });
 
