@@ -1,6 +1,10 @@
 import { z } from 'zod';
 import { vmUuidSchema } from './vm.ts';
-/** One set of disks of a VM, with its definition. A failover or a migration keeps the copy; a restore makes a new one. */
+
+/**
+ * One set of disks of a VM, with its definition. A failover or a migration keeps the copy; a restore makes a
+ * new one.
+ */
 export const copySchema = z.object({
   /** `kvm:` and the mark in its definition, which an original lacks; or `vmware:` and the path of its `.vmx`. */
   id: z.string().max(4200),
@@ -32,10 +36,16 @@ export const isOutdated = ({ copy }: { copy?: CopyLabel | undefined }): boolean 
 export const copyStopSchema = z.object({ copy: namedCopySchema, action: z.enum(['shut-down', 'force-off']) });
 export type CopyStop = z.infer<typeof copyStopSchema>;
 
-/** The generation that was the VM when the admin looked; empty if it had none. Work is refused if another has come since. */
+/**
+ * The ID of the generation that was current when the admin looked, or empty if the VM had none. An order is
+ * refused if another generation has come since.
+ */
 export const seenGenerationSchema = z.string().max(36).optional();
 
-/** `choose`: make it the VM. `discard`: undefine or unregister it, which leaves its disks. */
+/**
+ * An admin's decision about a copy. `choose` makes the copy the VM. `discard` undefines or unregisters the
+ * copy, which leaves its disks.
+ */
 export const copyDecisionSchema = z.object({
   copy: namedCopySchema,
   what: z.enum(['choose', 'discard']),
@@ -43,16 +53,17 @@ export const copyDecisionSchema = z.object({
 });
 export type CopyDecision = z.infer<typeof copyDecisionSchema>;
 
-/** `notes`: what the decision loses, in sentences. */
+/** The preview of a decision. `notes` says in sentences what the decision loses. */
 export const copyPreviewSchema = z.object({ notes: z.array(z.string()), generation: z.string().optional() });
 export type CopyPreview = z.infer<typeof copyPreviewSchema>;
 
+/** A copy as a host reports it, with its power state. */
 export const sightingSchema = copySchema.extend({
-  /** `on`: also paused or being started. `unknown`: its host cannot read it. */
+  /** A copy that is paused or being started counts as `on`. `unknown` means that its host cannot read it. */
   power: z.enum(['on', 'off', 'unknown']).catch('unknown'),
-  /** Set if its VMware host starts it at a boot. */
+  /** Set if the copy's VMware host starts it at a boot. */
   autostart: z.literal(true).optional(),
-  /** Set if its VMware host does not answer, so that this is its last known state. */
+  /** Set if the copy's VMware host does not answer, so that this is the last known state. */
   silent: z.literal(true).optional(),
 });
 export type Sighting = z.infer<typeof sightingSchema>;
@@ -60,42 +71,60 @@ export type Sighting = z.infer<typeof sightingSchema>;
 const id = z.string().max(36);
 const copyId = copySchema.shape.id;
 
-/** One decision that a copy is the VM. Times in Unix milliseconds. */
+/**
+ * One decision that a copy is the VM. It has the ID of the order that made it. Times are in Unix
+ * milliseconds.
+ */
 const generationSchema = z.object({
   id,
   copy: copySchema,
   at: z.number(),
   /** A noun for messages: "restore", "move". */
   cause: z.string().max(100),
-  /** The restore point that it descends from. Others from before `at` may be of another copy. */
+  /** The restore point that the copy descends from. Other points from before `at` may be of another copy. */
   point: z.string().max(100).optional(),
-  /** The copy whose definition it has overwritten, as a roll-back does. */
+  /** The ID of the copy whose definition this generation has overwritten, as a roll-back does. */
   overwrote: copyId.optional(),
-  /** Set if it was a replica of the copy before: the seconds of writes that it lacks at most. */
+  /** Set if the copy was a replica of the previous copy. It lacks at most this many seconds of writes. */
   lostS: z.number().optional(),
 });
 export type Generation = z.infer<typeof generationSchema>;
 
-/** Work that may make another copy the VM. A VM has one at a time. */
+/**
+ * Work that may make another copy the VM. A VM has one order at a time. The fields show its stage:
+ *
+ * | stage | shown by | meaning | what follows |
+ * |---|---|---|---|
+ * | entered | none of the below | Other orders are refused. The present copy is still the VM. | switching; or the order is removed |
+ * | switching | `next` | No copy starts. | switched; or entered, if the switch fails |
+ * | switched | `id` is that of the entry's `current` | The new copy is the VM, and may start. | the order is removed |
+ * | interrupted, in any stage above | `interruptedAt` | No process carries the order out. | another order replaces it; or an agent removes it after a day, once `next` is decided |
+ */
 const orderSchema = z.object({
   id,
   cause: generationSchema.shape.cause,
-  /** The Linux host that carries it out. */
+  /** The Linux host that carries the order out. */
   host: copySchema.shape.host,
-  /** When it was recorded that the VM is to run there afterwards. */
+  /** When the wish was recorded that the VM is to run on `host` after the order. */
   startWishedAt: z.number().optional(),
-  /** Another host on which the VM was started meanwhile. No preview has shown the loss of what it wrote there. */
+  /**
+   * Another host on which the VM was started during the order. The switch is then refused, because no preview
+   * has shown the loss of what the VM wrote there.
+   */
   ranOn: copySchema.shape.host.optional(),
-  /** While this is set, no copy starts. If the order is interrupted, the first start decides between the two. */
+  /**
+   * The generation that is about to become current. While this is set, no copy starts. If the order is
+   * interrupted, the first start decides between the present copy and this one.
+   */
   next: generationSchema.optional(),
   /** Set with `next` if that copy is to run on the order's host, however it becomes the VM. */
   startsNext: z.literal(true).optional(),
-  /** When it was found that nobody carries it out any more. */
+  /** When an agent found that no process carries the order out any more. */
   interruptedAt: z.number().optional(),
 });
 export type CopyOrder = z.infer<typeof orderSchema>;
 
-/** Orders the writes of one entry. `writer` is random, and breaks ties. */
+/** Ranks the writes of one entry: the higher `epoch` wins. `writer` is random, and breaks ties. */
 export const ballotSchema = z.object({ epoch: z.number().int().nonnegative(), writer: id });
 export type Ballot = z.infer<typeof ballotSchema>;
 
@@ -111,7 +140,11 @@ export const copyEntrySchema = z.object({
   current: generationSchema.optional(),
   /** IDs of the generations that this entry supersedes, newest first. */
   ancestors: z.array(id).max(keptAncestors),
-  /** Until when other copies were the VM, newest first. Without `id`: whatever was there before the first generation. */
+  /**
+   * The copies that were the VM before, newest first, and until when. An item without `id` stands for
+   * whatever was there before the first generation. `overwritten` is set if the next generation has
+   * overwritten the copy's definition, and `replicated` if the next generation was the copy's replica.
+   */
   former: z
     .array(
       z.object({

@@ -6,6 +6,7 @@ import { type Host } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
 import { fromOldDisks } from './words.ts';
 
+/** Logs a finding about the copies of a VM, and notifies the admins in the background. */
 export function announce(host: Host, { id, title, cause, remedy }: Omit<Finding, 'severity'>): void {
   host.log.warn({ id }, title);
   const lines = [cause, remedy].filter((line) => line !== undefined);
@@ -16,7 +17,10 @@ export function announce(host: Host, { id, title, cause, remedy }: Omit<Finding,
   });
 }
 
-/** Enters in the history what a switch to a replica has lost. Resolves with that sentence if it is news. Never rejects. */
+/**
+ * Enters in the history what a switch to a replica or to old disks has lost. Resolves with that sentence if
+ * the history did not have it yet. Never rejects.
+ */
 export async function noteLoss(
   host: Host,
   name: string,

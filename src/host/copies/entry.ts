@@ -8,25 +8,35 @@ import {
 } from '../../contract/vm/copies.ts';
 import { copyMarkIn } from '../linux/libvirt/definitions/copyMark.ts';
 import type { VmContent, VmRecord } from '../ports/hypervisor.ts';
-/** What an entry in the record of copies means, and how it changes. Pure. */
+
+/** What an entry in the record of copies means, and how it changes. All functions here are pure. */
 
 export interface NamedVm {
   uuid: string;
   name: string;
 }
 
-/** By UUID. */
+/** The entries of the record of copies, by the UUID of their VM. */
 export type CopyRecord = ReadonlyMap<string, CopyEntry>;
 
 export const kvmCopyId = (mark: string | undefined): string => `kvm:${mark ?? ''}`;
 export const vmwareCopyId = (vmx: string): string => `vmware:${vmx}`;
-/** Undefined for a copy on KVM. */
+/** Returns the path of the `.vmx` in the ID of a copy on VMware, and undefined for a copy on KVM. */
 export const vmxOfCopy = (id: string): string | undefined => /^vmware:(.*)/s.exec(id)?.[1];
 
-/** `pending`: an order is about to make it the VM. `disputed`: it is one of several that were made the VM. */
+/**
+ * What the record says of one copy.
+ *
+ * | standing | meaning | what follows |
+ * |---|---|---|
+ * | `current` | The copy is the VM. | `outdated` if an order makes another copy the VM; `disputed` if a rival generation turns up |
+ * | `pending` | An order is about to make the copy the VM. | `current` if the switch is completed, otherwise the standing that it had before |
+ * | `outdated` | Another copy is the VM. This one does not start. | `pending` if an admin chooses it |
+ * | `disputed` | The copy is one of several that were made the VM. None of them starts. | `pending` if an admin chooses it; `outdated` if another copy becomes the VM |
+ */
 export type Standing = 'current' | 'pending' | 'outdated' | 'disputed';
 
-/** Without a generation, any copy is the VM. */
+/** Returns the standing of the copy with this ID. While a VM has no generation, any copy is the VM. */
 export function standingOf(entry: CopyEntry | undefined, id: string): Standing {
   if (entry?.order?.next?.copy.id === id) return 'pending';
   if (entry?.current === undefined) return 'current';
@@ -43,7 +53,10 @@ export const isOutdatedOnVmware = (
   { uuid, vmx }: { uuid: string; vmx: string },
 ): boolean => standingOf(record.get(uuid), vmwareCopyId(vmx)) === 'outdated';
 
-/** Until when an outdated copy was the VM. For one that the entry does not name, the earliest time that it knows. */
+/**
+ * Returns until when an outdated copy was the VM. If the entry does not name the copy, this is the earliest
+ * such time that the entry knows.
+ */
 export const outdatedSince = ({ former }: CopyEntry, id: string): number | undefined =>
   (former.find((each) => each.id === id) ?? former.at(-1))?.until;
 
@@ -61,13 +74,14 @@ export const emptyEntry = ({ uuid, name }: NamedVm): CopyEntry => ({
   rivals: [],
 });
 
-/** The generations that nothing supersedes. */
+/** Returns the generations that nothing supersedes: the current one and its rivals. */
 export const headsOf = ({ current, rivals }: CopyEntry): Generation[] =>
   current === undefined ? [] : [current, ...rivals];
 
 /**
- * What two hosts know together. Among majorities, the higher ballot knows all that the lower one does. A host that went on
- * alone may not: then the generation counts that descends from the other, and if neither does, they are rivals.
+ * Merges the entries that two hosts have for a VM. If majorities wrote both, the entry with the higher ballot
+ * knows all that the other does. That may not hold if a host continued alone. Then the generation that
+ * descends from the other one counts, and if neither does, they are rivals.
  */
 export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined): CopyEntry | undefined {
   if (one === undefined || other === undefined) return one ?? other;
@@ -77,6 +91,7 @@ export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined)
   const unknown = headsOf(earlier).filter(({ id }) => !known.has(id));
   if (unknown.length === 0) return later;
   const own = headsOf(later).filter(({ id }) => !earlier.ancestors.includes(id));
+  // Sorting by ID makes every host pick the same rival as `current`.
   const [current, ...rivals] = [...own, ...unknown].sort((a, b) => (a.id < b.id ? -1 : 1));
   return {
     ...later,
@@ -87,7 +102,11 @@ export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined)
   };
 }
 
-/** Ends the doubt between the present copy and the next one of the order: `adopt` makes that the VM. */
+/**
+ * Decides between the present copy and the `next` copy of the order. With `adopt`, the next copy becomes the
+ * VM. Otherwise its generation is listed as superseded, so that no merge brings it back. The order itself
+ * stays in the entry.
+ */
 export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
   if (entry.order?.next === undefined) return entry;
   const { next, startsNext, ...order } = entry.order;
@@ -109,8 +128,9 @@ export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
 }
 
 /**
- * True if a definition that is off may be removed because another host has the VM: that host has the same copy, or a
- * roll-back has overwritten this one. Any other copy may hold data that exists nowhere else.
+ * True if this host may remove its definition of a VM that is off, because the surveyed host has the VM. That
+ * holds if the surveyed host has the same copy, or if a roll-back has overwritten the copy here. Any other
+ * copy may hold data that exists nowhere else.
  */
 export function isRedundant(
   entry: CopyEntry | undefined,
@@ -127,7 +147,10 @@ export function isRedundant(
   );
 }
 
-/** True if an order has made this host's definition the VM after that time, whatever older lists say of it. */
+/**
+ * True if an order has made this host's definition the VM after `since`, or is about to. That outweighs
+ * whatever older lists say of the VM.
+ */
 export function wasMadeHereSince(
   record: CopyRecord,
   { uuid, spec }: VmRecord,
@@ -142,6 +165,9 @@ export function wasMadeHereSince(
 
 export const copyIdOf = ({ xml }: VmContent): string => kvmCopyId(copyMarkIn(xml));
 
-/** True if the restore point was made while this generation was the VM. The time of a point is cut to whole seconds. */
+/**
+ * True if the restore point was made while this generation was the VM. The time of a point is cut to whole
+ * seconds.
+ */
 export const isPointOf = (generation: Generation | undefined, point: { at: number }): boolean =>
   point.at + 1000 > (generation?.at ?? 0);

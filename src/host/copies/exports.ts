@@ -7,9 +7,13 @@ import { hasLocalDisks } from '../util/sharedPaths.ts';
 import { kvmCopyId, vmxOfCopy } from './entry.ts';
 import { locateCopies } from './locate.ts';
 import { pollReplicas } from './poll.ts';
-/** An export is a VM that an admin has copied to another host. It has the ID of its original, so only the host tells them apart. */
 
-/** True if it has disks of this host, and the record does not place it here. */
+/**
+ * An export is a VM that an admin has copied to another host. It has the same copy ID as its original, so
+ * only the host tells the two apart.
+ */
+
+/** True if the VM has local disks on this host, and the record does not place it here. */
 export async function isNewHere(host: Host, { spec }: VmRecord, current?: Generation): Promise<boolean> {
   const { nodeName, sharedFolders = [] } = await configOf(host);
   return (
@@ -18,7 +22,11 @@ export async function isNewHere(host: Host, { spec }: VmRecord, current?: Genera
   );
 }
 
-/** Only replication keeps the host in the record up to date. An export that runs has data of its own, which is worth a backup. */
+/**
+ * Rejects with `conflict` if the VM on this host may be an export. Only replicated VMs are checked, because
+ * only replication keeps the host in the record up to date. A VM that runs passes too: an export that runs
+ * has data of its own, which is worth a backup.
+ */
 export async function mustBeNoExport(host: Host, uuid: string, current?: Generation): Promise<void> {
   if (
     current === undefined ||
@@ -29,11 +37,16 @@ export async function mustBeNoExport(host: Host, uuid: string, current?: Generat
   const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
   if (vm === undefined || !isOff(vm.state) || !(await isNewHere(host, vm, current))) return;
   const { answers } = await pollReplicas(host);
-  // At first, only the host that has ended a replication knows of that.
+  // The VM counts as replicated only if all hosts that answer say so. When a replication ends, at first only
+  // the host that has ended it knows.
   if (answers.size > 0 && [...answers.values()].every(({ settings }) => uuid in settings.vms))
     await mustBeOnlyCopy(host, vm, current);
 }
 
+/**
+ * Rejects with `conflict` if another host defines a copy with the same ID, or if newer data may exist: on the
+ * host that the record names or, if that host has left the cluster, in a replica.
+ */
 export async function mustBeOnlyCopy(
   host: Host,
   { uuid, name, spec }: VmRecord,
@@ -59,7 +72,7 @@ export async function mustBeOnlyCopy(
     );
 }
 
-/** Also if only its libvirt does not answer. */
+/** True if `other` defines the VM, or does not answer, or answers while its libvirt does not. */
 const mayHaveVm = ({ peers, log }: Host, other: string, uuid: string): Promise<boolean> =>
   peers.call(other, 'survey', {}, { timeoutMs: 10_000 }).then(
     ({ defined }) => defined?.includes(uuid) !== false,

@@ -3,7 +3,12 @@ import type { Finding } from '../../contract/finding.ts';
 import type { CopyEntry, CopyOrder, Sighting } from '../../contract/vm/copies.ts';
 import { headsOf, outdatedSince, standingOf, vmxOfCopy } from './entry.ts';
 import { chooseRemedy, generationText, utcTime } from './words.ts';
-/** Undefined for the copy that is the VM, or is about to be. `self`: the Linux host that reports it. */
+
+/**
+ * Returns the finding about an outdated or disputed copy, and undefined for the copy that is the VM or is
+ * about to be. `self` is the Linux host that reports the finding. `isOnlyCopy` is true if no host has the
+ * copy that the record names.
+ */
 export function copyFinding(
   entry: CopyEntry,
   { id, host, power }: Sighting,
@@ -86,6 +91,7 @@ export const unreadableFinding = (
     'Another host repairs it if it has the entry. Otherwise remove all other copies of that VM, then this file.',
 });
 
+/** The finding for a VM that last ran as an outdated copy, on a host that is silent now. */
 export const lastCopyLost = ({ name }: CopyEntry, host: string): Finding => ({
   id: 'copy-outdated-lost',
   severity: 'error',
@@ -95,6 +101,7 @@ export const lastCopyLost = ({ name }: CopyEntry, host: string): Finding => ({
   remedy: `Bring ${host} back, and make its copy the VM. Or restore ${name}.`,
 });
 
+/** The finding for a VM whose new host fell silent before its list of VMs showed the VM. */
 export const unlistedCopyLost = ({ name, host }: { name: string; host: string }): Finding => ({
   id: 'copy-outdated-lost',
   severity: 'error',
@@ -104,6 +111,7 @@ export const unlistedCopyLost = ({ name, host }: { name: string; host: string })
   remedy: `Bring ${host} back, or restore ${name}.`,
 });
 
+/** The finding for one of two hosts that cannot catch up with its partner: see `partner.ts`. */
 export const uncheckedFinding = (host: string, partner: string, cause: string): Finding => ({
   id: 'copies-unchecked',
   severity: 'error',

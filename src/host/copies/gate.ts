@@ -27,11 +27,12 @@ import { rememberAutostart } from './rememberedAutostart.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
 import { knownCopies } from './store.ts';
 import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
+
 /** The only code that starts or registers a VM, or gives it autostart. Lint refuses these calls elsewhere. */
 
 /**
- * Rejects with `conflict` unless this copy is the VM, and with `busy` while that is not known. `done` completes
- * "web was not …".
+ * Rejects with `conflict` unless this copy is the VM, and with `busy` while that is not known. Resolves with
+ * the VM's entry, if it has one. `done` completes the message "web was not …".
  */
 export async function mustBeTheVm(
   host: Host,
@@ -42,6 +43,10 @@ export async function mustBeTheVm(
   return await judged(host, await readEntry(host, vm), copy, done);
 }
 
+/**
+ * Does the work of `mustBeTheVm` with an entry that was already read. If an order was interrupted during its
+ * switch, this also writes to the record: it decides the switch in favour of `copy`, unless that is outdated.
+ */
 async function judged(
   host: Host,
   read: CopyEntry | undefined,
@@ -61,7 +66,11 @@ async function judged(
   return entry;
 }
 
-/** No lock guards against another copy, which a hypervisor's autostart or an admin may have started. */
+/**
+ * Rejects with `conflict` if a host reports that another copy of the VM runs. No lock guards against such a
+ * copy, which a hypervisor's autostart or an admin may have started. Hosts that do not answer do not prevent
+ * the start.
+ */
 async function mustRunNowhereElse(host: Host, { uuid, name }: NamedVm, copy: Copy): Promise<void> {
   const { copies } = await locateCopies(host, uuid, { hurried: true });
   const isThisStart = (other: Sighting): boolean =>
@@ -78,9 +87,9 @@ async function mustRunNowhereElse(host: Host, { uuid, name }: NamedVm, copy: Cop
 }
 
 /**
- * Rejects with `conflict` if the Linux host `target`, by default this one, is in maintenance or shuts down. Each order
- * that would add a running VM to a host asks this when it begins, and again when its long work has ended. A failover
- * asks in its survey.
+ * Rejects with `conflict` if the Linux host `target`, by default this one, is in maintenance or shuts down.
+ * Each request that would add a running VM to a host calls this when it begins, and again when its long work
+ * has ended. A failover checks the same in its survey.
  */
 export async function mustAcceptVms(host: Host, vmName: string, target?: string): Promise<void> {
   const config = await host.config();
@@ -107,7 +116,10 @@ export async function mustAcceptVms(host: Host, vmName: string, target?: string)
 }
 
 export interface StartOptions {
-  /** For an admin's start: also looks for other copies of a VM without an entry, which no failover waits for. */
+  /**
+   * Set for an admin's start, which looks for other copies even if the VM has no entry. A failover does not
+   * wait for that search.
+   */
   thorough?: boolean;
 }
 
@@ -123,7 +135,8 @@ export async function mustBeStartable(
   { thorough = false }: StartOptions = {},
 ): Promise<CopyEntry | undefined> {
   const entry = await readEntry(host, vm);
-  // The caller has surveyed the Linux hosts.
+  // The caller has surveyed the Linux hosts. So for a VM without an entry, only VMware hosts are left to
+  // check, and only a thorough start does that.
   if (entry === undefined && !(thorough && (await readVmwareSettings(host)).hosts.length > 0))
     return undefined;
   const copy = await copyDefinedHere(host, vm.uuid);
@@ -134,17 +147,22 @@ export async function mustBeStartable(
   return entry;
 }
 
+/** Starts the copy that is defined on this host, if `mustBeStartable` allows it. */
 export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal): Promise<void> {
   const entry = await mustBeStartable(host, vm);
 
   signal?.throwIfAborted();
   await host.hypervisor.start(vm.uuid, signal);
-  // The VM runs by now. This process may end with the call, but the next tier must not wait for a slow host.
+  // The VM runs by now. We wait for the start to be recorded, because this process may end with the call. We
+  // wait at most 2 s, because the next tier of VMs must not wait for a slow host.
   if (entry?.order !== undefined)
     await pause(host.clock, 2000, { woken: noteStart(host, entry, await nodeNameOf(host)) });
 }
 
-/** Asks no other host: a VM that storage has paused must go on without a majority too. */
+/**
+ * Resumes a paused VM, unless this host knows its copy to be outdated. A VM that storage has paused must
+ * continue even without a majority, so other hosts are asked only if an order is switching to this copy.
+ */
 export async function resumeOnKvm(host: Host, uuid: string): Promise<void> {
   const entry = (await knownCopies(host)).get(uuid);
   if (entry !== undefined) {
@@ -155,14 +173,17 @@ export async function resumeOnKvm(host: Host, uuid: string): Promise<void> {
   await host.hypervisor.resume(uuid);
 }
 
-/** Switches libvirt's own autostart on. */
+/** Switches libvirt's own autostart on, if the copy on this host is the VM. */
 export async function autostartOnKvm(host: Host, vm: NamedVm): Promise<void> {
   const entry = await mustBeTheVm(host, vm, await copyDefinedHere(host, vm.uuid), 'given autostart');
   await mustBeNoExport(host, vm.uuid, entry?.current);
   await host.hypervisor.setAutostart(vm.uuid, true);
 }
 
-/** For a copy that has just become the VM. In a cluster libvirt must not have it for a moment: this host may fail in it. */
+/**
+ * Gives autostart to a copy that has just become the VM. In a cluster, Minime remembers the autostart itself.
+ * libvirt must not have it even for a moment, because this host may fail in that moment.
+ */
 export async function handOnAutostart(host: Host, vm: NamedVm): Promise<void> {
   const config = await host.config();
   if (config === undefined || isAlone(config)) await autostartOnKvm(host, vm);
@@ -170,8 +191,9 @@ export async function handOnAutostart(host: Host, vm: NamedVm): Promise<void> {
 }
 
 /**
- * The last restore point must be of the VM: a restore takes it, and retention deletes others for it. A host that is current
- * asks no other, which would cost each backup a connection.
+ * Rejects unless this copy is the VM. The last restore point must be of the VM, because a restore takes that
+ * point, and retention deletes older ones in its favour. If this host is current and its own entry leaves no
+ * doubt, it does not read the entries of other hosts, which would cost each backup a connection.
  */
 export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: string }): Promise<void> {
   const known = (await knownCopies(host)).get(vm.uuid);
@@ -183,11 +205,15 @@ export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: s
   await mustBeNoExport(host, vm.uuid, entry?.current);
 }
 
-/** Before a live migration to this host, which replaces any definition here. */
+/**
+ * Call this before a live migration from `from` to this host. Rejects during an order, or if the arriving
+ * copy is not the VM. The migration replaces any definition here, so that of an outdated copy is saved first.
+ */
 export async function mustBeReceivable(host: Host, vm: NamedVm, from: string): Promise<void> {
   const entry = await readEntry(host, vm);
   if (entry === undefined) return;
-  // A move with a replica has an order of this host.
+  // A move with a replica is itself an order of this host, whose switch loses nothing. That order must not
+  // refuse its own migration.
   if (
     entry.order?.next?.lostS === 0 &&
     entry.current?.copy.host === from &&
@@ -209,7 +235,10 @@ export async function mustBeReceivable(host: Host, vm: NamedVm, from: string): P
 
 const surveying = { timeoutMs: 10_000 };
 
-/** Before a clean-up removes this host's definition of a VM because `holder` has it. */
+/**
+ * True if a clean-up may remove this host's definition of a VM because the host `holder` has the VM. Always
+ * true for a VM without an entry. See `isRedundant`.
+ */
 export async function isRedundantHere(host: Host, vm: NamedVm, holder: string): Promise<boolean> {
   const entry = await readEntry(host, vm);
   const here = entry && (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid);
@@ -219,7 +248,9 @@ export async function isRedundantHere(host: Host, vm: NamedVm, holder: string): 
 }
 
 type VmwareAt = Pick<Reached, 'host' | 'vmware'> & { known: { name: string } };
-/** `uuid`: also of a registration that is invalid, whose own is empty. */
+/**
+ * A copy on VMware. `uuid` must be the VM's even if the registration is invalid, and so reports an empty one.
+ */
 type VmwareCopy = NamedVm & { vmx: string };
 type Registered = VmwareCopy & { id: string };
 
@@ -228,32 +259,42 @@ const copyAt = ({ known }: VmwareAt, { vmx }: VmwareCopy): Copy => ({
   host: known.name,
 });
 
-/** VMware's `busy` means that a lock holds, which proves that a host lives. No refusal of ours may pass for that. */
+/**
+ * Rethrows a refusal of ours as `conflict`. From VMware, `busy` means that another host holds a lock on the
+ * VM, which proves that this other host lives. No refusal of ours may be mistaken for that.
+ */
 const asConflict = (error: unknown): never => {
   throw error instanceof MinimeError ? new MinimeError({ ...error.info, kind: 'conflict' }) : error;
 };
 
-/** Rejects with `conflict` if the record forbids it, otherwise as `VmwareHost.start`. */
+/**
+ * Powers a copy on. Rejects with `conflict` if the record forbids that, and otherwise as `VmwareHost.start`
+ * does.
+ */
 export async function startOnVmware(
   at: VmwareAt,
   vm: Registered,
   { thorough = false }: StartOptions = {},
 ): Promise<void> {
   const start = (): Promise<void> => checkAndPowerOn(at, vm, thorough);
-  // Without an entry, it has no other copy to choose.
+  // A VM without an entry has no other copy that an admin could choose meanwhile, so it needs no lock.
   await ((await knownCopies(at.host)).has(vm.uuid) ? whilePoweringOn(at.host, vm.uuid, start) : start());
 }
 
 async function checkAndPowerOn(at: VmwareAt, vm: Registered, thorough: boolean): Promise<void> {
   const entry = await mustBeTheVm(at.host, vm, copyAt(at, vm), 'started').catch(asConflict);
-  // A power-on may wait minutes for a lock, during which an order would take the VM for off.
+  // A power-on may wait minutes for VMware's lock, and an order would meanwhile take the VM to be off. So no
+  // power-on begins during an order, unless that order has completed its switch.
   if (entry?.order !== undefined && entry.order.id !== entry.current?.id)
     await mustHaveNoOrder(at.host, vm).catch(asConflict);
   if (entry !== undefined || thorough) await mustRunNowhereElse(at.host, vm, copyAt(at, vm));
   await at.vmware.start(vm.id);
 }
 
-/** Resolves with its ID. An order may register its next copy. */
+/**
+ * Registers a copy, and resolves with its ID on that VMware host. The copy must be the VM, or the next copy
+ * of an order.
+ */
 export async function registerOnVmware(at: VmwareAt, vm: VmwareCopy): Promise<string> {
   const entry = await readEntry(at.host, vm).catch(asConflict);
   const copy = copyAt(at, vm);

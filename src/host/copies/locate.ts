@@ -14,7 +14,8 @@ import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import { kvmCopyId, type NamedVm, vmwareCopyId, vmxOfCopy } from './entry.ts';
 import { poll, unconfirmed } from './poll.ts';
 import { readVmList } from './vmLists.ts';
-/** Where the copies of a VM are, on both platforms. */
+
+/** Finds out where the copies of a VM are, on KVM and on VMware. */
 
 export interface Located {
   copies: Sighting[];
@@ -22,13 +23,16 @@ export interface Located {
   silent: { host: string; cause: string | undefined }[];
   /** Linux hosts that are confirmed to run nothing. They may have a copy all the same. */
   off: string[];
-  /** Linux hosts of a release that reads no record. */
+  /** Linux hosts whose release of Minime is too old to read the record of copies. */
   notUpdated: string[];
-  /** The VMware hosts that were asked in vain. */
+  /** VMware hosts that were asked and did not answer. */
   silentVmware: string[];
 }
 
-/** VMware's VMs as the keeper last saw them, by UUID. Empty on other hosts. `isLive`: its host has answered this keeper's last call. */
+/**
+ * Returns the VMs on VMware as the keeper last saw them, each with its UUID. Empty unless this host is the
+ * keeper. `isLive` is true if the VM's host has answered this keeper's last call.
+ */
 export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm & { isLive: boolean })[]> {
   const { keeper } = await readVmwareStatus(host);
   return (keeper?.hosts ?? []).flatMap(({ name, state, silent, unasked }) =>
@@ -52,13 +56,19 @@ const vmwareSighting = (
   autostart: autostart || undefined,
 });
 
-/** For when no keeper answers: by this host's copy of its files. */
+/**
+ * Returns the copies that the VMware host `name` had last, according to the keeper's files as this host
+ * stores them. This is the fallback for when no keeper answers.
+ */
 async function lastSightings(host: Host, name: string, uuid: string): Promise<Sighting[]> {
   const { state, uuids } = (await lastStateOf(host, name)) ?? {};
   return (state?.vms ?? []).flatMap((vm) => (uuids?.get(vm.vmx) === uuid ? vmwareSighting(name, vm) : []));
 }
 
-/** If libvirt does not answer, the processes still tell whether the VM runs, and the list of VMs which copy it is. */
+/**
+ * Returns the copies of a VM on this host and, if it is the keeper, on the VMware hosts. If libvirt does not
+ * answer, the processes still show whether the VM runs, and the list of VMs shows which copy it is.
+ */
 export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting[]> {
   const isStarting = (await startingVms(host)).some((vm) => vm.uuid === uuid && vm.endedAt === undefined);
   const [self, vms, processes, ofVmware] = await Promise.all([
@@ -66,7 +76,8 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
     withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch(() => undefined),
     host.hypervisor.processes(),
     vmwareSightings(host),
-    // The VMware hosts are asked next. While this host grows into a cluster, only it may know them.
+    // The caller asks the VMware hosts next. While this host grows into a cluster, it may be the only one
+    // that has their settings, so it passes them on now.
     bringDocuments(host, { keep: true }),
   ]);
   const vm = vms?.find((each) => each.uuid === uuid);
@@ -85,6 +96,9 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
 
 const libvirtMs = 6000;
 
+/**
+ * Asks one Linux host for its copies. A host too old for that call is surveyed, and added to `notUpdated`.
+ */
 async function askHost(
   host: Host,
   other: string,
@@ -107,12 +121,19 @@ async function askHost(
 }
 
 export interface LocateOptions {
-  /** Asks only members, and briefly: a failover waits for the answer. */
+  /** Set to ask only the members, with a short time limit, because a failover waits for the answer. */
   hurried?: boolean;
-  /** Asks every VMware host itself. Otherwise only those on which the keeper has just seen the VM run. */
+  /**
+   * Set to ask every VMware host directly. Otherwise only those are asked on which the keeper has just seen
+   * the VM run.
+   */
   everyVmwareHost?: boolean;
 }
 
+/**
+ * Asks the Linux hosts for the copies of a VM, and then the VMware hosts that the options select. The answer
+ * of a VMware host replaces what the keeper has reported about it.
+ */
 export async function locateCopies(
   host: Host,
   uuid: string,
@@ -131,6 +152,7 @@ export async function locateCopies(
   );
   const silentVmware: string[] = [];
   const askVmware = async (name: string): Promise<Sighting[]> => {
+    // A host that fails to answer is reported in `silentVmware`, and its last known copies as `silent`.
     const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch(() => undefined);
     const known = ofVmware.length > 0 ? ofVmware : await lastSightings(host, name, uuid);
     if (state === undefined) {

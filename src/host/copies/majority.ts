@@ -25,7 +25,7 @@ import { mayRunThere } from './words.ts';
 /** Reads and writes the record of copies on a majority of the Linux hosts. */
 
 const reading = { timeoutMs: 3000 };
-/** Includes a new SSH connection and a flush, on a busy host. */
+/** The time limit of a write allows for a new SSH connection and a flush to disk, on a busy host. */
 const writing = { timeoutMs: 20_000 };
 const throughEngineMs = 10_000;
 const tries = 5;
@@ -34,13 +34,16 @@ const together = (files: Iterable<EntryFile | undefined>): CopyEntry | undefined
   [...files].map((file) => file?.entry).reduce(merged, undefined);
 
 /**
- * The entry of a VM, for a decision. Waits for no write on another host. No order proposes a copy before every host has
- * stored the entry or is off, so a host that has caught up since its boot need not ask about a VM for which it has none.
- * Rejects with `busy` if another host may know better.
+ * Reads the entry of a VM from the members, so that a decision can rest on it. Waits for no write on another
+ * host. Rejects with `busy` if another host may have a newer entry.
+ *
+ * No order proposes a copy before every host has stored the entry or is off. So a host that has caught up
+ * since its boot need not ask about a VM for which it has no entry.
  */
 export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<CopyEntry | undefined> {
   if ((await host.config()) === undefined) return undefined;
   const isCurrent = await hasFlag(host, 'copies-current');
+  // An unreadable file does not count as "no entry", so the other hosts are asked.
   const hasNone = await ownFile(host, uuid).then(
     (file) => file === undefined,
     () => false,
@@ -58,16 +61,19 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
       host.log.warn({ error }, 'cannot write the record of copies'),
     );
   const isUnchecked = await hasMissedPartner(host, asked);
-  // Each change begins with an order, which this host would have stored.
+  // A current host whose entry has no order needs no majority: each change begins with an order, which this
+  // host would have stored.
   const isSettled = isCurrent && asked.answers.has(self) && entry?.order === undefined;
   if ((isMajority(asked) && !isUnchecked) || isSettled) return entry;
+  // Members that cannot be called report the epoch of their entry through the engine. They count towards the
+  // majority, unless one has a newer entry than we do.
   const unasked = asked.members.filter((other) => other !== self && asked.silent.has(other));
   const indirect = await surveyThroughEngine(host, unasked, { vms: [uuid], timeoutMs: throughEngineMs });
   if (isUnchecked && indirect.length === 0)
     throw new MinimeError({
       kind: 'busy',
       message: `It is not known which copy of ${name} is the VM: the other Linux host has not answered since ${self} booted.`,
-      // The record of a failover keeps no remedy.
+      // The advice is in the cause, because the record of a failover keeps no remedy.
       cause: `It may have restored VMs meanwhile. If it is off and has not, run "vmcl confirm-off ${[...asked.silent.keys()].join()}" on ${self}.`,
       remedy: 'Otherwise bring it back.',
     });
@@ -86,7 +92,7 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
   throw noMajority(`It is not known which copy of ${name} is the VM`, asked);
 }
 
-/** Fetches the entries that this host has missed. An answer is true if that host is current. */
+/** Fetches the entries that this host has missed. In the result, a host's answer is true if it is current. */
 export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
   const self = await nodeNameOf(host);
   await saveUnsaved(host).catch((error: unknown) =>
@@ -104,7 +110,10 @@ export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
   });
 }
 
-/** Fetches what this host has missed. True if it is current now. `onFailure`: gets why a part could not be fetched. */
+/**
+ * Fetches what this host has missed, and updates the flag `copies-current`. Resolves with true if this host
+ * is current now. `onFailure` is called with the reason if a part could not be fetched.
+ */
 export async function catchUp(host: Host, onFailure?: (cause: string) => void): Promise<boolean> {
   const self = await nodeNameOf(host);
   const asked = await fetchMissed(host);
@@ -112,9 +121,11 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
   const cause = await compareWithPartners(host, asked);
   if (cause !== undefined) onFailure?.(cause);
   if (await hasMissedPartner(host, asked)) return false;
-  // Without quorum the others may take this host for off, and write without it.
+  // A host without quorum is not current, unless it is the only one: the others may take it to be off, and
+  // write without it.
   const isMember = members.includes(self) || answers.size + silent.size === 1;
-  // A majority is not enough: hosts that were just added may be one, and know nothing.
+  // This host needs the entries of a current host, or of all members. A majority is not enough: hosts that
+  // were just added may form one, and know nothing.
   const isCurrent =
     isMember && ([...answers.values()].includes(true) || !members.some((name) => silent.has(name)));
   if (!isMember) await clearFlag(host, 'copies-current');
@@ -123,9 +134,11 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
 }
 
 /**
- * Changes an entry as in Paxos: a majority stores a higher ballot and returns its entries, then stores the new one. `change`
- * may be called again, also with its own result. If this rejects, the change may take effect all the same. `everywhere`:
- * each host must take part, or be confirmed to run nothing.
+ * Changes an entry in two rounds, as in Paxos. First a majority stores a higher ballot and returns its
+ * entries, then it stores the new entry. `change` may be called more than once, even with its own result. If
+ * this function rejects, the change may take effect all the same.
+ *
+ * With `everywhere`, each host must take part, or be confirmed to run nothing.
  */
 export async function changeEntry(
   host: Host,
@@ -134,8 +147,9 @@ export async function changeEntry(
   { everywhere = false } = {},
 ): Promise<CopyEntry> {
   const { uuid, name } = vm;
+  // Our own file gives only a first guess of the epoch. If that is too low, the answers correct it.
   let { epoch } = (await ownFile(host, uuid).catch(() => undefined))?.promised ?? noBallot;
-  /** Undefined if another writer came first. */
+  /** Runs one round. Resolves with the files of the hosts, or undefined if another writer came first. */
   const round = async (
     promised: Ballot,
     entry?: CopyEntry,
@@ -188,7 +202,7 @@ async function send(
   });
 }
 
-/** Each host waits for another time, so that two writers do not outvote each other for ever. */
+/** Each host waits for a different time, so that two writers do not outvote each other for ever. */
 async function backOff(host: Host, tried: number): Promise<void> {
   const rank = (await clusterHosts(host))?.hosts.indexOf(await nodeNameOf(host)) ?? 0;
   await host.clock.sleep(100 * tried * (rank + 1));

@@ -8,9 +8,10 @@ import type { Located } from './locate.ts';
 import { pollReplicas } from './poll.ts';
 import { lastSeenVms, listedHosts } from './vmLists.ts';
 import { generationText } from './words.ts';
+
 /** What the preview of a restore says about other copies. */
 
-/** Hosts that may have the VM and start it, whatever the record says. */
+/** Warns of hosts that may have the VM and start it, whatever the record says. */
 export async function oldHostNotes(
   host: Host,
   { uuid, name }: NamedVm,
@@ -45,17 +46,21 @@ export async function oldHostNotes(
 const replicaNote = (holder: string, name: string, lossS: number): string =>
   `${holder} has a replica of ${name} that lacks at most ${lossInWords(lossS)}, and is given up with this. To keep that data, start the VM from its replica instead.`;
 
-/** A replica that is no longer renewed may be all that is left of the VM's last data. */
+/**
+ * Warns of the replicas that are given up when another copy becomes the VM. A replica that is no longer
+ * renewed may be all that is left of the VM's last data.
+ */
 export async function replicaNotes(
   host: Host,
   { uuid, name }: NamedVm,
   entry: CopyEntry | undefined,
   wasOnVmware: boolean,
 ): Promise<string[]> {
-  // The first pass from KVM makes an entry.
+  // The first pass of a replication from KVM makes an entry, so a KVM VM without one has no replica.
   if (entry === undefined && !wasOnVmware) return [];
   const { answers, silent } = await pollReplicas(host);
   const sent = [...answers.values()].flatMap((each) => each.sent).filter((each) => each.uuid === uuid);
+  // No warning is needed while a Linux host still renews the replica from the VM's own disks.
   if (sent.some(({ from, error }) => from === undefined && (error?.kind ?? 'busy') === 'busy')) return [];
   const losses = new Map<string, number>();
   for (const [other, { held, onEsxi = {} }] of answers)
@@ -65,7 +70,8 @@ export async function replicaNotes(
     ].flat())
       if (lossS !== undefined) losses.set(holder, lossS);
   const isOnKvm = entry?.current !== undefined && vmxOfCopy(entry.current.copy.id) === undefined;
-  // Only a start looks on the datastores for that of a VM which no host lists.
+  // If no VMware host lists the VM, only a start searches the datastores for its replica. So here we know
+  // only that the settings ask for one.
   if (
     losses.size === 0 &&
     !isOnKvm &&
@@ -75,7 +81,7 @@ export async function replicaNotes(
       `${name} may have a replica with newer data, which is given up with this. "vmcl replica start" shows its age.`,
     ];
   const unasked = [...silent.keys()].filter((other) => other !== entry?.current?.copy.host);
-  // While its host has its disks, those are newer than any replica.
+  // While the VM's host still has its disks, they are newer than any replica.
   const hasDisks = sent.some(({ error }) => error?.kind !== 'not-found');
   if (
     losses.size === 0 &&
@@ -89,7 +95,10 @@ export async function replicaNotes(
   return [...losses].map(([holder, lossS]) => replicaNote(holder, name, lossS));
 }
 
-/** For a VM that comes to another Linux host. */
+/**
+ * Warns that Minime takes over an autostart that was left to the hypervisor. This concerns a VM that comes to
+ * another Linux host.
+ */
 export async function keptAutostartNotes(
   host: Host,
   { uuid }: NamedVm,
@@ -105,7 +114,10 @@ export async function keptAutostartNotes(
     : [];
 }
 
-/** Pure. */
+/**
+ * Warns if the restore point may hold data that was given up: the point is older than the current generation,
+ * but not older than the state from which that generation continued. Pure.
+ */
 export function discardedPointNotes(
   entry: CopyEntry | undefined,
   point: { name: string; at: number },

@@ -11,7 +11,11 @@ import { changeEntry, readEntry } from './majority.ts';
 import { knownCopies } from './store.ts';
 import { lastSeenVms } from './vmLists.ts';
 import { generationText, hasOrder, orderLost, ranMeanwhile, switchInDoubt } from './words.ts';
-/** Orders: the only work that makes another copy the VM. */
+
+/**
+ * Orders are the only work that makes another copy the VM. Their stages are listed at `orderSchema` in
+ * `contract/vm/copies.ts`.
+ */
 
 export interface CopySwitch {
   to: Copy;
@@ -19,36 +23,58 @@ export interface CopySwitch {
   overwrites?: string | undefined;
   /** The restore point that the new copy descends from. */
   point?: string | undefined;
-  /** Records with the switch that the new copy is to run on this host. */
+  /** Set to record, together with the switch, that the new copy is to run on this host. */
   toStart?: boolean;
-  /** See `Generation`. */
+  /** Set if the new copy was a replica: the seconds of writes that it lacks at most. See `Generation`. */
   lostS?: number;
-  /** Runs once no copy can start any more: checks for the last time that none runs, then defines or registers the new one. */
+  /**
+   * Is called once no copy can start any more. It must check for the last time that no copy runs, and then
+   * define or register the new one.
+   */
   make(): Promise<void>;
 }
 
+/** What the work inside `withOrder` can do with its order. */
 export interface HeldOrder {
-  /** For the definition of a new copy on KVM: see `withCopyMark`. */
+  /** The mark to put into the definition of a new copy on KVM: see `withCopyMark`. */
   mark: string;
-  /** Records that the VM is to run on this host afterwards, also if the order is interrupted. Call it before a shutdown. */
+  /**
+   * Records the wish that the VM runs on this host afterwards, even if the order is interrupted. Call this
+   * before shutting the VM down.
+   */
   wishStart(): Promise<void>;
-  /** Has the agent treat the order as interrupted once it ends, and so fulfil that wish as soon as it can. */
+  /**
+   * Leaves the order in the record when the work ends. The agent then treats it as interrupted, and fulfils
+   * the wish to start the VM as soon as it can.
+   */
   leaveToAgent(): void;
-  /** If it rejects, the new copy is the VM only if this host has its definition all the same. */
+  /**
+   * Makes the new copy the VM. If `make` or a step before it fails, the new copy is the VM only if this host
+   * has its definition all the same. If the last write fails, the outcome is in doubt: see `switchInDoubt`.
+   */
   switchTo: (change: CopySwitch) => Promise<void>;
 }
 
-/** `generation`: from `seenGeneration`, before the preview. */
+/**
+ * `generation` is what `seenGeneration` returned before the preview. The order is refused if another
+ * generation has come since.
+ */
 type SeenVm = NamedVm & { generation?: string | undefined };
 
-/** Undefined while that is not known. */
+/**
+ * Returns the ID of the VM's current generation, or an empty string if it has none. Undefined while that is
+ * not known; an order then does not compare generations.
+ */
 export const seenGeneration = (host: Host, vm: NamedVm): Promise<string | undefined> =>
   readEntry(host, vm).then(
     (entry) => entry?.current?.id ?? '',
     () => undefined,
   );
 
-/** A host of no cluster has no key to sign a record with, and nothing there starts a VM by itself. */
+/**
+ * Stands in for an order on a host that belongs to no cluster. Such a host has no key to sign a record with,
+ * and nothing there starts a VM by itself.
+ */
 const unrecorded = (): HeldOrder => ({
   mark: randomUUID(),
   wishStart: () => Promise.resolve(),
@@ -57,8 +83,10 @@ const unrecorded = (): HeldOrder => ({
 });
 
 /**
- * Holds a VM against other orders in the whole cluster while `work` runs. `cause`: a noun, such as "restore". Rejects with
- * `busy` if it has one, and with `conflict` while a silent Linux host may run VMs. If this process ends, an agent reports it.
+ * Holds a VM against other orders in the whole cluster while `work` runs. `cause` is a noun for messages,
+ * such as "restore". Rejects with `busy` if the VM already has an order, and with `conflict` while a silent
+ * Linux host may run VMs. If this process ends before the work does, an agent reports the order as
+ * interrupted.
  */
 export async function withOrder<T>(
   host: Host,
@@ -85,7 +113,10 @@ export async function withOrder<T>(
       void (await change((entry, order) => ({ ...entry, order: { ...order, ...fields } })));
     const warn = (error: unknown): void =>
       host.log.warn({ error, vm: vm.name }, `cannot record the end of a ${cause}; the agent does`);
-    /** Set if its switch may or may not be recorded, or its VM still has to start. The agent then treats the order as interrupted. */
+    /**
+     * Set if the switch may or may not be recorded, or if the VM still has to start. The order then stays in
+     * the record, and the agent treats it as interrupted.
+     */
     let isInDoubt = false;
     const switchTo = async (copy: CopySwitch): Promise<void> => {
       const next = {
@@ -137,7 +168,10 @@ export async function withOrder<T>(
   });
 }
 
-/** Enters the order, in place of one that was interrupted. The caller holds this host's lock. */
+/**
+ * Enters the order on every host that is not confirmed to be off, in place of any order that was interrupted.
+ * The caller holds this host's lock `order-UUID`, so an earlier order of this host has ended.
+ */
 async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
   const left = (await readEntry(host, vm))?.order;
   if (left !== undefined && left.host !== own.host && (await isInProgress(host, vm.uuid, left)))
@@ -160,12 +194,12 @@ async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
     return { ...settled(entry, adopt), name: vm.name, order: own };
   };
   const entered = await changeEntry(host, vm, enter, { everywhere: true });
-  // No agent will find it now.
+  // The interrupted order is gone from the record now, so no agent would report it.
   if (left !== undefined && left.interruptedAt === undefined)
     announce(host, interruptedFinding(entered, { ...left, next: undefined }));
 }
 
-/** Does nothing if the VM no longer has this order. */
+/** Changes the entry of a VM while its order has this `id`. Otherwise the entry stays as it is. */
 export const changeOrder = (
   host: Host,
   vm: NamedVm,
@@ -175,28 +209,36 @@ export const changeOrder = (
   changeEntry(host, vm, (entry) => (entry.order?.id === id ? change(entry, entry.order) : entry));
 
 /**
- * True if the order has overwritten this host's definition with that of its new copy, so that there is no way back. A
- * copy that was there before the order proves nothing. Rejects if libvirt does not answer.
+ * True if the order has overwritten this host's definition with that of its new copy, so that there is no way
+ * back. A copy that was there before the order proves nothing. Rejects if libvirt does not answer.
  */
 export async function wasDefinedHere(host: Host, uuid: string, { id, copy }: Generation): Promise<boolean> {
   if (copy.id !== kvmCopyId(id)) return false;
   return (await host.hypervisor.vms()).some((vm) => vm.uuid === uuid && vm.spec.copyMark === id);
 }
 
+/** True while a process of this host holds the VM's order lock. */
 export const isOrderedHere = (host: Host, uuid: string): Promise<boolean> => isLocked(host, `order-${uuid}`);
 
-/** True unless its host says that it has ended, is confirmed to run nothing, or has left the cluster. */
+/**
+ * True unless the order is marked as interrupted, or its host reports that it has ended, is confirmed to run
+ * nothing, or has left the cluster.
+ */
 export async function isInProgress(host: Host, uuid: string, order: CopyOrder): Promise<boolean> {
   if (order.interruptedAt !== undefined || (await clusterHosts(host))?.hosts.includes(order.host) !== true)
     return false;
   try {
     return (await host.peers.call(order.host, 'copies.working', { uuid }, { timeoutMs: 3000 })).working;
   } catch {
+    // A host that does not answer may still be working, unless it is confirmed to run nothing.
     return (await mayRunVms(host, [order.host])).length > 0;
   }
 }
 
-/** After a start on `at`. Keeps another host's order from discarding what the VM writes there. Never rejects. */
+/**
+ * Records that the VM was started on the host `at` during another host's order. That order then fails at its
+ * switch, instead of discarding what the VM writes there. Never rejects.
+ */
 export async function noteStart(host: Host, entry: CopyEntry, at: string): Promise<void> {
   if (entry.order === undefined) return;
   const { id, host: orderedOn, interruptedAt } = entry.order;
@@ -206,13 +248,16 @@ export async function noteStart(host: Host, entry: CopyEntry, at: string): Promi
   );
 }
 
-/** Before an admin's action that would cross an order. Rejects with `busy` while one is in progress. */
+/**
+ * Rejects with `busy` while an order is in progress for the VM. Call this before an admin's action that would
+ * interfere with an order.
+ */
 export async function mustHaveNoOrder(host: Host, vm: NamedVm): Promise<void> {
   const order = (await knownCopies(host)).get(vm.uuid)?.order;
   if (order !== undefined && (await isInProgress(host, vm.uuid, order))) throw hasOrder(vm.name, order);
 }
 
-/** VMs that an order shuts down on this host, and that should run all the same. */
+/** Returns the UUIDs of the VMs that an order wishes to run on this host, even if it has shut them down. */
 export async function startWishes(host: Host): Promise<string[]> {
   const self = await nodeNameOf(host);
   const entries = [...(await knownCopies(host)).values()];
@@ -230,7 +275,10 @@ export async function dropStartWish(host: Host, vm: NamedVm): Promise<void> {
   }));
 }
 
-/** No preview has warned of a host that leaves during the work. `members`: the Linux hosts when that began. */
+/**
+ * Rejects with `conflict` if the host that last had the VM has left the cluster during the work, because no
+ * preview has warned of that. `members` are the Linux hosts of the cluster when the work began.
+ */
 export async function mustNotHaveLeftSince(
   host: Host,
   vm: NamedVm,

@@ -2,22 +2,31 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import { type ReplicasSection } from '../../contract/vm/replicas.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { mayRunVms } from '../survey/fates.ts';
+
 /** The answers of the Linux hosts to one question. */
 export interface Poll<T> {
   answers: Map<string, T>;
-  /** Why the others gave none. Hosts of a release without the record of copies are in neither. */
+  /**
+   * Why each of the other hosts gave no answer. A host whose release does not know the call, such as one
+   * without the record of copies, is in neither map.
+   */
   silent: Map<string, string>;
-  /** Those that the engine counts as online. Empty unless it has quorum. */
+  /** The hosts that the engine counts as online. Empty without quorum, and in a cluster of one host. */
   members: string[];
 }
 
 /**
- * `members`: only these, while there is quorum. `living`: also those that are not confirmed to run nothing, since a host
- * answers without its engine. A call to a dead host takes seconds.
+ * Which hosts a poll asks. The choice matters because a call to a dead host takes seconds.
+ *
+ * `members` asks only the members while there is quorum, and all hosts otherwise. `living` asks the members
+ * and every other host that is not confirmed to run nothing, since a host can answer without its engine.
  */
 type Whom = 'members' | 'living';
 
-/** Asks the hosts at once, this one too. `off`: the silent ones that are confirmed to run nothing, with `living`. */
+/**
+ * Asks the hosts in parallel, including this one. Hosts that are skipped count as silent. With `living`,
+ * `off` lists the silent hosts that are confirmed to run nothing.
+ */
 export async function poll<T>(
   host: Host,
   whom: Whom,
@@ -47,8 +56,9 @@ export async function poll<T>(
 }
 
 /**
- * True if these hosts speak for the cluster: a majority, or all members of a partition with quorum. Corosync gives quorum to
- * fewer than a majority only if one of two hosts has seen the other go, or on an admin's word.
+ * True if the `counted` hosts speak for the cluster: they are a majority, or all members of a partition with
+ * quorum. Corosync gives quorum to fewer than a majority only if one of two hosts has seen the other go, or
+ * on an admin's word.
  */
 export function isMajority(
   { answers, silent, members }: Poll<unknown>,
@@ -59,7 +69,7 @@ export function isMajority(
   return voters.length > 0 && voters.every((name) => counted.includes(name));
 }
 
-/** Silent hosts that may run VMs. */
+/** Returns the silent hosts that are not confirmed to run nothing. */
 export const unconfirmed = ({ silent, off }: Poll<unknown> & { off: string[] }): string[] =>
   [...silent.keys()].filter((name) => !off.includes(name)).sort();
 

@@ -4,9 +4,15 @@ import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
 import type { NamedVm } from './entry.ts';
 import { poll, unconfirmed } from './poll.ts';
 
-/* VMware shows a VM as off for the first seconds of its power-on, and an admin's choice of another copy takes less. */
+/*
+ * VMware shows a VM as off for the first seconds of its power-on, and an admin's choice of another copy takes
+ * less time than that. So a power-on holds a lock, which the choice looks for.
+ */
 
-/** Each start holds one of these. It waits for no other: one that hangs on a dead host must not hold up the next. */
+/**
+ * Each start holds one of these locks. There are several so that no start waits for another: a start that
+ * hangs on a dead host must not hold up the next.
+ */
 const locksOf = (uuid: string): ExclusiveWork[] =>
   [1, 2, 3, 4].map((slot) => `power-on-${uuid}-${slot}` as const);
 
@@ -22,13 +28,19 @@ export async function whilePoweringOn(host: Host, uuid: string, work: () => Prom
   throw occupied;
 }
 
-/** One lock at a time, since looking takes it for a moment. */
+/**
+ * True while this host powers the VM on. Testing a lock takes it for a moment, so the locks are tested one at
+ * a time, which leaves the others free for a start.
+ */
 export async function isPoweringOn(host: Host, uuid: string): Promise<boolean> {
   for (const lock of locksOf(uuid)) if (await isLocked(host, lock)) return true;
   return false;
 }
 
-/** For the holder of an order, which keeps further starts away. Call it before looking for copies that run. */
+/**
+ * Rejects if a Linux host is powering the VM on, or may be and does not answer. The caller must hold an
+ * order, which keeps further starts away. Call this before looking for copies that run.
+ */
 export async function mustNotBePoweringOn(host: Host, { uuid, name }: NamedVm): Promise<void> {
   const asked = await poll(host, 'living', (other) =>
     host.peers.call(other, 'copies.working', { uuid }, { timeoutMs: 3000 }),

@@ -10,14 +10,14 @@ import { parseJson } from '../util/json.ts';
 import { writeStored } from '../util/storedFile.ts';
 
 /**
- * VMs whose autostart was on, by uuid, with their names. The hypervisor's autostart is switched off in a
- * cluster, because it would start a VM that has failed over or was restored elsewhere. Instead, the rejoin starts the VMs in
- * this file.
+ * The file lists the VMs whose autostart was on, as names by UUID. The hypervisor's autostart is switched off
+ * in a cluster, because it would start a VM that has failed over or was restored elsewhere. Instead, the
+ * rejoin starts the VMs in this file.
  */
 const rememberedSchema = z.object({ format: z.literal(1), vms: z.record(z.string(), z.string()) });
 const pathOf = (host: Host): string => join(host.paths.state, 'autostart.json');
 
-/** Names by uuid of the VMs that VMCL starts because the hypervisor's autostart was on. */
+/** Returns the VMs that Minime starts because the hypervisor's autostart was on, as names by UUID. */
 export async function rememberedAutostart(host: Host): Promise<Map<string, string>> {
   const text = await readIfExists(pathOf(host));
   if (text === undefined) return new Map();

@@ -5,8 +5,9 @@ import { readEntry } from './majority.ts';
 import { saveDefinition } from './saveDefinition.ts';
 
 /**
- * Saves and removes this host's definition of a copy, if that is still outdated and off. Only an order of this host can
- * make it the VM again, so this takes their lock, and looks afterwards. Rejects with `busy` during one.
+ * Saves and removes this host's definition of a copy, if the copy is still outdated and off. Resolves with
+ * true if it was removed. Only an order of this host can make the copy the VM again, so this takes the order
+ * lock first, and reads the record afterwards. Rejects with `busy` during such an order.
  */
 export const removeOutdated = (host: Host, named: NamedVm, copyId: string): Promise<boolean> =>
   host.exclusively(

@@ -10,10 +10,13 @@ import { mustNotHaveLeftSince } from './order.ts';
 import { lastSeenVms } from './vmLists.ts';
 import { mayRunThere } from './words.ts';
 
-/** Whether another copy may become the VM. */
+/** The checks that decide whether another copy may become the VM. */
 
 const notReplaced = 'its disks are not replaced';
-/** A start that the record refuses, or that fails, has ended by then. */
+/**
+ * A copy counts as on while it is being started. A start that the record refuses, or that fails, has ended
+ * after this time.
+ */
 const failingStartMs = 3000;
 
 /** Throws `conflict` if one of these copies runs, or a silent Linux host may run one. */
@@ -43,22 +46,26 @@ export async function mustBeOff(host: Host, vm: NamedVm, consequence: string): P
   mustAllBeOff(vm, await nodeNameOf(host), { ...found, copies }, consequence, 'Back it up where it runs.');
 }
 
+/** Describes the restore in place that `mustBeReplaceable` checks. */
 export interface Replacing {
   to: 'kvm' | 'vmware';
   point: { name: string; at: number };
-  /** The Linux host that had the VM at that point. */
+  /** The Linux host that had the VM when the restore point was made. */
   backedUpOn?: string | undefined;
-  /** The caller shuts down the copy on this host. */
+  /** True if the copy on this host may still run, because the caller shuts it down. */
   mayRunHere?: boolean;
   /** True if the VM was on VMware once, so that any VMware host may have it. */
   isOfVmware: boolean;
-  /** A move has dealt with the VMware hosts itself, and the VM is down meanwhile. */
+  /**
+   * True for a move, which has dealt with the VMware hosts itself. The VM is down meanwhile, so the check
+   * only makes sure that no copy runs, and returns no notes.
+   */
   isMove?: boolean;
 }
 
 /**
- * Before a restore in place: rejects with `conflict` if a copy runs, or the VM still exists on another platform or VMware
- * host. `notes`: what becomes of the other copies, for the preview.
+ * Call this before a restore in place. Rejects with `conflict` if a copy runs, or if the VM still exists on
+ * another platform or VMware host. `notes` says what becomes of the other copies, for the preview.
  */
 export async function mustBeReplaceable(
   host: Host,
@@ -112,7 +119,10 @@ export async function mustBeReplaceable(
   return { notes, copies: found.copies, hadAutostart };
 }
 
-/** The host that had the VM last, if it has left the cluster and no member runs the VM: a removed host keeps its VMs running. */
+/**
+ * Returns the host that had the VM last, if that host has left the cluster and no member runs the VM. A host
+ * that is removed keeps its VMs running.
+ */
 export async function leftWithHost(
   host: Host,
   { uuid }: NamedVm,
@@ -142,8 +152,10 @@ export async function leftWithHostNotes(
 }
 
 /**
- * A VMware host that is silent is the usual reason for a restore, and most have no board to prove that they are off. So the
- * admin who goes on after these notes declares it. Rejects if one that last ran the VM shows that it lives.
+ * Warns of each silent VMware host. Such a host is the usual reason for a restore, and most have no
+ * management board to prove that they are off. So an admin who continues after these notes declares that the
+ * host is off. Rejects with `conflict` if a silent host that may have run the VM last still answers over SSH
+ * or to a ping.
  */
 export async function silentVmwareNotes(
   host: Host,

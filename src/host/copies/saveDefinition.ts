@@ -6,10 +6,13 @@ import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
 import { kvmCopyId, standingOf } from './entry.ts';
 
-/** Below the folder of this host's state. */
+/** The folder for saved definitions, relative to this host's state folder. */
 export const savedFolder = 'outdated-copies';
 
-/** Before the definition of an outdated copy is removed or replaced. Its disks may be unreadable without their TPM state. */
+/**
+ * Saves the definition of an outdated copy with its UEFI variables, TPM state and snapshots. Call this before
+ * the definition is removed or replaced: the copy's disks may be unreadable without their TPM state.
+ */
 export async function saveDefinition(host: Host, { uuid, definitionHash }: VmRecord): Promise<void> {
   const { xml, nvram, tpm, snapshots = [] } = await host.hypervisor.content(uuid);
   const folder = join(host.paths.state, savedFolder, `${uuid}-${definitionHash.slice(0, 8)}`);
@@ -26,7 +29,10 @@ export async function saveDefinition(host: Host, { uuid, definitionHash }: VmRec
   host.log.info({ uuid, folder }, 'saved the definition of an outdated copy');
 }
 
-/** Before the VM comes to this host, which has one definition for each UUID. */
+/**
+ * Saves this host's definition of the VM if it is that of an outdated copy. Call this before the VM comes to
+ * this host, which can have only one definition for each UUID.
+ */
 export async function saveOutdatedHere(host: Host, entry: CopyEntry | undefined): Promise<void> {
   const vm = entry && (await host.hypervisor.vms()).find(({ uuid }) => uuid === entry.uuid);
   if (vm !== undefined && standingOf(entry, kvmCopyId(vm.spec.copyMark)) === 'outdated')

@@ -14,7 +14,10 @@ import { mkdir, rm } from '../util/files.ts';
 import { namesIn, readIfExists } from '../util/filesIfThere.ts';
 import { type CopyRecord, isHigher, merged, noBallot } from './entry.ts';
 
-/** This host's own files of the record of copies, one for each UUID. Hosts send each other the same signed texts. */
+/**
+ * This host's own files of the record of copies, one for each UUID. Hosts send each other the same signed
+ * texts.
+ */
 
 const fileSchema = z.object({
   format: z.literal(1),
@@ -25,14 +28,19 @@ const fileSchema = z.object({
 });
 export type EntryFile = z.infer<typeof fileSchema>;
 
-/** A host that joins another cluster begins with that one's record. */
+/**
+ * Each cluster has its own folder, so a host that joins another cluster begins with that cluster's record.
+ */
 const folderOf = async (host: Host): Promise<string> =>
   join(host.paths.state, 'copies', encodeURIComponent((await configOf(host)).clusterId));
 
 export const entryPath = async (host: Host, uuid: string): Promise<string> =>
   join(await folderOf(host), `${uuid}.json`);
 
-/** For what the system disk has refused. It counts as no vote, but this host must not plan by an older entry. */
+/**
+ * This folder in `/run` holds the entries that the system disk has refused. Storing one here counts as no
+ * vote, but keeps this host from planning by an older entry.
+ */
 const unsavedFolder = (host: Host): string => join(host.paths.run, 'copies');
 const unsavedPath = (host: Host, uuid: string): string => join(unsavedFolder(host), `${uuid}.json`);
 
@@ -45,7 +53,10 @@ const readText = async (host: Host, uuid: string): Promise<string | undefined> =
 export const signFile = async (host: Host, file: EntryFile): Promise<string> =>
   seal('copies', file, await host.clusterKey());
 
-/** Rejects with `invalid-input`, or with `NewerError`. */
+/**
+ * Checks the signature of a file, and parses it. Rejects with `invalid-input` if it is damaged or not that of
+ * `uuid`, and with `NewerError` if it needs a newer release.
+ */
 export async function verifyFile(host: Host, signed: string, uuid?: string): Promise<EntryFile> {
   const what = 'An entry in the record of copies';
   const opened = unseal('copies', signed, await host.clusterKey());
@@ -56,7 +67,10 @@ export async function verifyFile(host: Host, signed: string, uuid?: string): Pro
   throw new MinimeError({ kind: 'invalid-input', message: `${what} is damaged.`, cause });
 }
 
-/** Undefined if there is none. Rejects if it cannot be read: that must not pass for "no entry". */
+/**
+ * Reads this host's file for a VM. Undefined if there is none. Rejects if the file cannot be read, which must
+ * not be mistaken for "no entry".
+ */
 export async function ownFile(host: Host, uuid: string): Promise<EntryFile | undefined> {
   const signed = await readText(host, uuid);
   return signed === undefined ? undefined : await verifyFile(host, signed, uuid);
@@ -64,11 +78,14 @@ export async function ownFile(host: Host, uuid: string): Promise<EntryFile | und
 
 interface OwnRecord {
   entries: CopyRecord;
-  /** By UUID: why its file cannot be read. */
+  /** The error of each file that cannot be read, by the UUID of its VM. */
   unreadable: ReadonlyMap<string, ErrorInfo>;
 }
 
-/** Changes with each write, so that loops which need the whole record every few seconds read only this file. */
+/**
+ * This file changes with each write to the record. Loops that need the whole record every few seconds read
+ * only this file, and use the cache while it is unchanged.
+ */
 export const revisionPath = (host: Host): string => join(host.paths.run, 'copies', 'revision');
 const cache = new WeakMap<StatePaths, { revision: string; record: OwnRecord }>();
 
@@ -94,8 +111,9 @@ export async function ownRecord(host: Host, { fresh = false } = {}): Promise<Own
 }
 
 /**
- * The record as far as this host knows it, without asking another: enough to plan and to show. Never rejects, since
- * failovers go on with a broken system disk, and each start asks again.
+ * Returns the record as far as this host knows it, without asking another host. That is enough to plan and to
+ * show. Entries that cannot be read are left out. Never rejects, since failovers must continue with a broken
+ * system disk, and each start reads its entry again.
  */
 export const knownCopies = (host: Host): Promise<CopyRecord> =>
   ownRecord(host).then(
@@ -103,7 +121,10 @@ export const knownCopies = (host: Host): Promise<CopyRecord> =>
     () => new Map(),
   );
 
-/** Replaces a damaged file. If it rejects, this host no longer trusts its own files. */
+/**
+ * Changes this host's file for a VM. A damaged file counts as empty, and is replaced. If the change fails,
+ * this host no longer trusts its own files: it clears `copies-current`, and rejects.
+ */
 async function changeFile(
   host: Host,
   uuid: string,
@@ -147,8 +168,9 @@ export async function saveUnsaved(host: Host): Promise<void> {
   }
 }
 
-/** Keeps what another host knows. */
+/** Merges an entry from another host into this host's file. */
 export async function learn(host: Host, theirs: CopyEntry): Promise<void> {
+  // This read only saves a needless write. If it fails, `changeFile` reads the file again.
   const own = (await ownFile(host, theirs.uuid).catch(() => undefined))?.entry;
   if (merged(own, theirs) === own) return;
   await changeFile(host, theirs.uuid, (file) => ({
@@ -158,6 +180,10 @@ export async function learn(host: Host, theirs: CopyEntry): Promise<void> {
   }));
 }
 
+/**
+ * Casts this host's vote in a round of `changeEntry`: it stores the ballot and any entry, unless it has
+ * promised a higher ballot.
+ */
 export async function answerWrite(host: Host, signed: string): Promise<DispatchCallResult<'copies.write'>> {
   const { uuid, promised, entry } = await verifyFile(host, signed);
   try {
@@ -170,6 +196,8 @@ export async function answerWrite(host: Host, signed: string): Promise<DispatchC
     };
   } catch (error) {
     host.log.error({ error, uuid }, 'cannot write the record of copies');
+    // The answer `failed` promises that this host asks the others from now on. That holds only if the flag
+    // was cleared.
     if (await hasFlag(host, 'copies-current')) throw error;
     return { outcome: 'failed' };
   }
@@ -180,6 +208,7 @@ export async function answerRead(host: Host, uuid: string): Promise<DispatchCall
   return { signed: file && (await signFile(host, file)) };
 }
 
+/** Returns a hash by which two hosts see that they have the same record, without sending it. */
 export const digestOf = (record: CopyRecord): string =>
   createHash('sha256')
     .update(
@@ -199,6 +228,7 @@ export async function answerList(host: Host, digest: string): Promise<DispatchCa
   return { signed: await Promise.all([...entries.values()].map(sign)), isCurrent };
 }
 
+/** Returns the epochs of this host's entries by UUID, for a host that can ask only through the engine. */
 export async function epochsOf(host: Host, uuids: readonly string[]): Promise<Record<string, number>> {
   const entries = [...(await knownCopies(host)).values()].filter(({ uuid }) => uuids.includes(uuid));
   return Object.fromEntries(entries.map(({ uuid, ballot }) => [uuid, ballot.epoch]));

@@ -16,17 +16,26 @@ import { vmMark } from '../util/vmMark.ts';
 import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
 import { knownCopies } from './store.ts';
 
-/** What each Linux host last said of its VMs, on this host's own disk. The list of a host that has left the cluster stays. */
+/**
+ * This host keeps on its own disk the list of VMs that each Linux host has last sent. The list of a host that
+ * has left the cluster stays.
+ */
 
 const fileSchema = vmListSchema.extend({ format: z.literal(1) });
 
 export const vmListsFolder = async (host: Host): Promise<string> =>
   join(host.paths.state, 'vm-lists', encodeURIComponent((await configOf(host)).clusterId));
 
-/** By host: its file as last read. Each sync reads the lists of all hosts, and few have changed. */
+/**
+ * Caches the file of each host as it was last read, by host name. Each sync reads the lists of all hosts, and
+ * few have changed.
+ */
 const parsed = new Map<string, { text: string; list: VmList | undefined }>();
 
-/** Undefined if it is missing or damaged. The caller must not change it. */
+/**
+ * Returns the list of the host `of`, or undefined if it is missing or damaged. The result is cached, so the
+ * caller must not change it.
+ */
 export async function storedVmList(host: Host, of: string): Promise<VmList | undefined> {
   const text = await readIfExists(join(await vmListsFolder(host), `${of}.json`));
   if (text === undefined) return undefined;
@@ -55,13 +64,19 @@ export async function saveOwnVmList(host: Host, vms: ListedVm[]): Promise<void> 
     await saveVmList(host, self, { vms, stamp: nextStamp(host.clock.now(), before?.stamp) });
 }
 
-/** The VMs that a host has started after its run record of that time, which it could not write. Never rejects. */
+/**
+ * Returns the VMs that the host `of` has started after its run record of the time `recordedAt`, and could not
+ * write into that record. Never rejects.
+ */
 export const unsavedVms = async (host: Host, of: string, recordedAt: number): Promise<WantedVm[]> =>
   (await readVmList(host, of).catch(() => [])).flatMap(({ since, unsaved }) =>
     since > recordedAt ? (unsaved ?? []) : [],
   );
 
-/** After an admin has left a VM off. A host that is down cannot correct its list itself. Never rejects. */
+/**
+ * Marks a VM as not wanted in the stored list of the host `of`, after an admin has left the VM off. A host
+ * that is down cannot correct its list itself. Never rejects.
+ */
 export async function listAsOff(host: Host, of: string, uuid: string): Promise<void> {
   try {
     const { vms = [], stamp = 0 } = (await storedVmList(host, of)) ?? {};
@@ -78,7 +93,10 @@ export async function listAsOff(host: Host, of: string, uuid: string): Promise<v
 export const listedHosts = async (host: Host): Promise<string[]> =>
   (await namesIn(await vmListsFolder(host))).flatMap((name) => /^(.+)\.json$/.exec(name)?.[1] ?? []).sort();
 
-/** A list that another host passes on replaces only an older one, and never this host's own. */
+/**
+ * Stores the sender's own list, and the lists of absent hosts that it passes on. A list that is passed on
+ * replaces only an older one, and never this host's own.
+ */
 export async function receiveVmLists(
   host: Host,
   sender: string,
@@ -93,11 +111,14 @@ export async function receiveVmLists(
 
 export interface LastSeenVm extends ListedVm {
   host: string;
-  /** True if it has run on another host that still lists it, whose quorum disk may have it. */
+  /** True if the VM has also run on another host that still lists it, and whose quorum disk may have it. */
   isListedTwice: boolean;
 }
 
-/** By UUID: each VM on the host that began to run it last, without outdated copies. Never rejects: no failover may end for these lists. */
+/**
+ * Returns each listed VM by UUID, with the host that began to run it last. Outdated copies are left out.
+ * Never rejects, because these lists must never make a failover fail.
+ */
 export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> {
   const seen = new Map<string, LastSeenVm>();
   try {
@@ -121,8 +142,9 @@ export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> 
 }
 
 /**
- * VMs of the cluster that should run, and that neither this host nor a heartbeat shows. Needs no engine, no libvirt and no
- * quorum disk. Never rejects. `mayHaveStarted`: true for a host whose list is known to be old, so that its VMs that were off count too.
+ * Returns the VMs of the cluster that should run, and that neither this host nor a heartbeat shows. Needs no
+ * engine, no libvirt and no quorum disk. Never rejects. `mayHaveStarted` returns true for a host whose list
+ * is known to be old, so that the VMs which it lists as off count too.
  */
 export async function missingVms(
   host: Host,
@@ -131,6 +153,7 @@ export async function missingVms(
   const [seen, heard, processes, cluster] = await Promise.all([
     lastSeenVms(host),
     host.heartbeats.heard(),
+    // If the processes cannot be listed, more VMs count as missing, never fewer.
     host.hypervisor.processes().catch(() => []),
     clusterHosts(host).catch(() => undefined),
   ]);
@@ -139,7 +162,8 @@ export async function missingVms(
     ...heard.flatMap(({ state, last }) => (state === 'beating' ? (last?.marks ?? []) : [])),
   ]);
   const wanted = [...seen.values()].filter((vm) => vm.wanted || mayHaveStarted(vm.host));
-  // The host of a restore may have fallen silent before its next list.
+  // A VM whose order has completed its switch counts too: the host of a restore may have fallen silent before
+  // it sent its next list.
   const ordered = [...(await knownCopies(host)).values()].flatMap(({ uuid, name, order, current }) =>
     order !== undefined &&
     order.id === current?.id &&
@@ -153,7 +177,7 @@ export async function missingVms(
   );
 }
 
-/** All copies in the lists, also outdated ones. `on` means that it should run. */
+/** Returns all copies in the lists, including outdated ones. Here `on` means that the copy should run. */
 export async function listedCopies(host: Host): Promise<(Sighting & { uuid: string })[]> {
   const copies: (Sighting & { uuid: string })[] = [];
   for (const of of await listedHosts(host))
@@ -162,11 +186,15 @@ export async function listedCopies(host: Host): Promise<(Sighting & { uuid: stri
   return copies;
 }
 
-/** VMs that a host has got by a restore or from a replica since the last list that this one has of it. */
+/**
+ * Returns the VMs that a host has received by a restore or from a replica since the last list that this host
+ * has from it.
+ */
 export async function unlistedVms(host: Host): Promise<(NamedVm & { host: string })[]> {
   const found = [];
   for (const { uuid, name, order, current } of (await knownCopies(host)).values()) {
     if (current === undefined || order !== undefined || vmxOfCopy(current.copy.id) !== undefined) continue;
+    // A list that cannot be read counts as too old, so the VM is not overlooked.
     const { stamp = 0 } = (await storedVmList(host, current.copy.host).catch(() => undefined)) ?? {};
     if (stamp < current.at + minuteMs) found.push({ uuid, name, host: current.copy.host });
   }

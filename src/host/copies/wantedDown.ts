@@ -33,7 +33,7 @@ export async function downButWanted(host: Host): Promise<WantedVm[]> {
     (await movedOrNone(disk)).flatMap(({ uuid, state }) => (state === 'leaving' ? [uuid] : [])),
   );
   for (const uuid of await shutDownVms(host, vms)) if (!leaving.has(uuid)) busy.add(uuid);
-  // Nor do those that were deleted since the last sync, which a start would define again.
+  // VMs that were deleted since the last sync need no start either. A start would define them again.
   const kept = new Set([
     ...vms.map(({ uuid }) => uuid),
     ...leaving,

@@ -1,7 +1,8 @@
 import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
 import { headsOf, standingOf } from './entry.ts';
-/** Times are in UTC, since hosts and admins may be in any zone. */
+
+/** Formats a time for messages. It is in UTC, since hosts and admins may be in any zone. */
 export const utcTime = (at: number): string =>
   `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
@@ -14,7 +15,7 @@ export const generationText = ({ cause, at, copy }: Generation): string =>
 export const chooseRemedy =
   'choose "Make it the VM" on the Overview (vmcl copies choose), which shows what that loses.';
 
-/** `done` completes "web was not …". */
+/** The error for a copy that is outdated or disputed. `done` completes the message "web was not …". */
 export function notCurrent(entry: CopyEntry, copy: Copy, done: string): MinimeError {
   const isDisputed = standingOf(entry, copy.id) === 'disputed';
   return new MinimeError({
@@ -53,7 +54,10 @@ export const mayRunThere = (
     remedy: `Bring ${host} back. Or switch it off, and confirm that in Minime.`,
   });
 
-/** Never of a kind that says that nothing was done. */
+/**
+ * The error for a switch whose last write has failed. Its kind is `unreachable` whatever that of `why` is,
+ * because it must never have a kind that says that nothing was done.
+ */
 export const switchInDoubt = (name: string, { cause }: CopyOrder, why: ErrorInfo): MinimeError =>
   new MinimeError({
     kind: 'unreachable',
