@@ -29,7 +29,10 @@ import {
 import { answering, copyOn, fetchCopies, fileFrom } from './fetchCopies.ts';
 import { keepUnsentRecord, unsentRecord } from './unsentRecords.ts';
 
-/** What the holder has last sent. `told`: the members that have it. */
+/**
+ * What the holder has last sent of a quorum disk, kept in a file beside the working folder. `told` lists the
+ * members that have stored it.
+ */
 const sentSchema = z.object({
   ballot: ballotSchema,
   number: z.number(),
@@ -38,10 +41,14 @@ const sentSchema = z.object({
   told: z.array(z.string()),
 });
 
+/** The folder in memory in which the holder keeps the files of the quorum disk of `home`. */
 export const workingFolder = ({ paths }: Pick<Host, 'paths'>, home: string): string =>
   join(paths.run, 'disks', home);
 
-/** Quorum disks without shared storage. The holder works in memory, and what counts is what a majority of the hosts has stored. */
+/**
+ * Copied quorum disks, for a cluster without shared storage. The holder works in memory, and a change counts
+ * once a majority of the hosts has stored it in their mirrors.
+ */
 class CopiedDisks implements QuorumDisks {
   readonly folderOf: QuorumDisks['folderOf'];
   readonly mounted: QuorumDisks['mounted'];
@@ -67,7 +74,8 @@ class CopiedDisks implements QuorumDisks {
       await rm(folder, { recursive: true, force: true });
       await mkdir(folder, { recursive: true, mode: 0o700 });
       for (const [path, name] of Object.entries(files)) {
-        // A file that is damaged everywhere comes empty, and is reported like one on any other disk.
+        // A file that is damaged in every mirror is written empty, and is then reported like a damaged file
+        // on any other quorum disk.
         const bytes =
           (await storedDiskFile(host, home, name)) ?? (await fileFrom(host, voters, home, name)) ?? '';
         await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
@@ -81,7 +89,8 @@ class CopiedDisks implements QuorumDisks {
         { format: 1, clusterId, home },
         { format: 1, node: nodeName, mmpHostname: nodeName, mountedAt: host.clock.now() },
       );
-      // A minority may have had it, and nobody may act on what the next holder could miss.
+      // Only a minority may have had this content, and nobody may act on what the next holder could miss. So
+      // a majority must store it before the disk is attached.
       await this.#send(home, { ballot, number: 0, files, syncedAt, told: [] });
       await this.#mounts.attach(home, folder);
     });
@@ -124,16 +133,21 @@ class CopiedDisks implements QuorumDisks {
     return fetchCopies(this.#host, leaving);
   }
 
-  /** Has a majority refuse all earlier holders. Resolves with the latest content among them. */
+  /**
+   * Has a majority refuse all earlier holders. Resolves with the new ballot, the hosts that have voted, and
+   * the latest content in their mirrors.
+   */
   async #takeOver(
     home: string,
   ): Promise<{ ballot: Ballot; content: DiskContent | undefined; voters: string[] }> {
     const host = this.#host;
+    // Our own mirror gives only a first guess of the epoch. If that is too low, the answers correct it.
     let { epoch } =
       (await copyOn(host, await nodeNameOf(host), home).catch(() => undefined))?.promised ?? noBallot;
     for (let tries = 1; ; tries++) {
-      // An absent host may know ballots that no voter does, and would refuse this holder when it returns. The time
-      // outranks those. A wrong clock loses only that advantage.
+      // An absent host may know ballots that no voter does, and would refuse this holder when it returns. So
+      // the epoch is at least the present time, which outranks those ballots. A wrong clock loses only that
+      // advantage.
       const ballot = { epoch: Math.max(epoch + 1, Math.floor(host.clock.now())), writer: randomUUID() };
       const asked = await poll(host, 'members', (other) => copyOn(host, other, home, ballot));
       if (isMajority(asked) && (await hasMissedPartner(host, asked))) throw mayBeOld(home, asked);
@@ -153,6 +167,10 @@ class CopiedDisks implements QuorumDisks {
     }
   }
 
+  /**
+   * Sends the working folder to the mirrors of the members, unless all of them have this content already.
+   * Rejects with `storage` unless a majority has stored it.
+   */
   async #send(home: string, { told, ...last }: z.infer<typeof sentSchema>): Promise<void> {
     const host = this.#host;
     const folder = workingFolder(host, home);
@@ -192,12 +210,13 @@ class CopiedDisks implements QuorumDisks {
         message: `By what ${other} knows, another host has taken it over. If that lasts, reboot the host that has it mounted.`,
       });
     };
-    // No number is used twice, even if this process ends now.
+    // The number is noted before sending, so that it is never used twice, even if this process ends now.
     await note([]);
     const asked = await poll(host, 'members', sendTo);
     if (isMajority(asked)) return await note([...asked.answers.keys()]);
     const record = byPath.get(runRecordFile)?.bytes.toString();
-    // A mount that fails has nothing new, and must not replace what the last one left.
+    // Only a mount sends with the number 0. A mount that fails has nothing new, and must not replace the
+    // unsent run record that the last mount left.
     if (record !== undefined && last.number > 0 && home === (await nodeNameOf(host)))
       await keepUnsentRecord(host, home, { ...content, signed: record }, asked);
     throw noMajorityFor(home, asked);
@@ -212,6 +231,7 @@ class CopiedDisks implements QuorumDisks {
   }
 }
 
+/** Returns as many of the first files as fit into one call, but at least one, in base64. */
 function firstBatch(all: readonly Buffer[]): string[] {
   const batch: string[] = [];
   let size = 0;
@@ -223,7 +243,11 @@ function firstBatch(all: readonly Buffer[]): string[] {
   return batch;
 }
 
-/** Without what is being written, or only tests the disk. */
+/**
+ * Reads the files of a working folder by path, each with the hash that names it in a mirror. Leaves out files
+ * that are being written, `monitor`, which only tests the disk, and `holder` and `synced`, which each mount
+ * makes anew.
+ */
 async function filesBelow(
   folder: string,
   below = '',
@@ -246,7 +270,10 @@ async function filesBelow(
   return found;
 }
 
-/** What this host wrote would replace what the other one knows. */
+/**
+ * Refuses a mount on one of two hosts that has missed its partner. What this host wrote would replace what
+ * the partner knows.
+ */
 const mayBeOld = (home: string, { silent }: Poll<unknown>): MinimeError =>
   new MinimeError({
     kind: 'busy',
@@ -269,11 +296,14 @@ const noMajorityFor = (home: string, { silent }: Poll<unknown>): MinimeError =>
 const changesDisks = (what: ExclusiveWork): boolean =>
   what === 'sync' || what === 'guests' || what.startsWith('moved-');
 
-/** Gives a host these quorum disks. */
+/**
+ * Gives a host copied quorum disks. It also wraps the host's locks, so that work which may have changed a
+ * disk publishes the change when it ends.
+ */
 export function useCopiedDisks(host: Host, mounts: FolderMounts): void {
   const disks = new CopiedDisks(host, mounts);
   const exclusively = host.exclusively.bind(host);
-  // The next sync tries again, and reports it.
+  // A failure here is only logged: the next sync tries again, and reports it.
   const publishAll = async (): Promise<void> => {
     await Promise.all(
       (await disks.mounted()).map(({ home }) =>

@@ -18,7 +18,10 @@ import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir, readFile, rename, rm } from '../util/files.ts';
 import { namesIn, readIfExists } from '../util/filesIfThere.ts';
 
-/* This host's copy of each quorum disk, in a cluster without shared storage: a signed list, and each file under its SHA-256. */
+/*
+ * This host's mirror of each copied quorum disk, in a cluster without shared storage. A mirror is a folder
+ * with a signed list of the disk's files, and each file under its SHA-256.
+ */
 
 const diskPath = z
   .string()
@@ -30,7 +33,10 @@ const copySchema = z.object({
   home: nodeNameSchema,
   /** A holder with a lower ballot is refused. */
   promised: ballotSchema,
-  /** `ballot`: of the mount. `number`: of the change since. */
+  /**
+   * The state of the disk. `ballot` is that of the mount which wrote it, and `number` counts the changes
+   * since that mount. `files` has the SHA-256 of each file, by path.
+   */
   content: z
     .object({
       ballot: ballotSchema,
@@ -43,6 +49,7 @@ const copySchema = z.object({
 export type DiskCopy = z.infer<typeof copySchema>;
 export type DiskContent = NonNullable<DiskCopy['content']>;
 
+/** True if `one` is later than `other`: by its number within one mount, and otherwise by its ballot. */
 export const isLaterContent = (one: DiskContent | undefined, other: DiskContent | undefined): boolean =>
   one !== undefined &&
   (other === undefined ||
@@ -50,7 +57,7 @@ export const isLaterContent = (one: DiskContent | undefined, other: DiskContent 
       ? one.number > other.number
       : isHigher(one.ballot, other.ballot)));
 
-/** Bytes of files that one call stores, unless a single file is larger. */
+/** One call stores at most this many bytes of files, unless a single file is larger. */
 export const mostAtOnce = 2 * MiB;
 
 export const nameOfContent = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
@@ -65,7 +72,10 @@ const listName = 'list.json';
 export const signDiskCopy = async (host: Host, copy: DiskCopy): Promise<string> =>
   seal('disk-copy', copy, await host.clusterKey());
 
-/** Undefined if it is damaged. Rejects with `NewerError`. */
+/**
+ * Checks the signature of a mirror's list, and parses it. Undefined if the list is missing, damaged or that
+ * of another disk. Rejects with `NewerError` if it needs a newer release.
+ */
 export async function openDiskCopy(host: Host, home: string, signed = ''): Promise<DiskCopy | undefined> {
   const opened = unseal('disk-copy', signed, await host.clusterKey());
   const found = opened.state === 'good' ? readStored(opened.body, copySchema) : opened;
@@ -73,7 +83,11 @@ export async function openDiskCopy(host: Host, home: string, signed = ''): Promi
   return found.state === 'good' && found.value.home === home ? found.value : undefined;
 }
 
-/** Stores a holder's ballot, and its content once all its files are here. */
+/**
+ * Stores a holder's ballot and any content in this host's mirror, unless the mirror has promised a higher
+ * ballot. The list changes only once all files of the content are here. Until then, `lacking` names the files
+ * to send.
+ */
 export async function storeDiskCopy(
   host: Host,
   { home, signed, files }: DispatchCallParams<'diskCopy.store'>,
@@ -107,7 +121,10 @@ export async function storeDiskCopy(
   return await host.exclusively(`mount-${home}.copy`, store, 10);
 }
 
-/** Undefined if it is missing. A damaged one is deleted, so that the holder sends it again. */
+/**
+ * Reads a file of this host's mirror. Undefined if it is missing, unreadable or damaged. A damaged file is
+ * deleted, so that the holder sends it again.
+ */
 export async function storedDiskFile(host: Host, home: string, name: string): Promise<Buffer | undefined> {
   const path = join(await folderOf(host, home), name);
   const bytes = await readFile(path).catch(() => undefined);
@@ -116,7 +133,11 @@ export async function storedDiskFile(host: Host, home: string, name: string): Pr
   return undefined;
 }
 
-/** The next host of that name must not get the VMs of one that was removed. `keepsFiles`: for an admin. Safe to repeat. */
+/**
+ * Deletes this host's mirror of the quorum disk of a removed host, because the next host of that name must
+ * not get its VMs. With `keepsFiles`, the files are first saved in a plain folder for an admin. Safe to
+ * repeat.
+ */
 export async function forgetDiskCopy(host: Host, home: string, keepsFiles: boolean): Promise<void> {
   if (!nodeNameSchema.safeParse(home).success || (await clusterHosts(host))?.hosts.includes(home) !== false)
     throw new MinimeError({ kind: 'conflict', message: `${home} has not been removed from this cluster.` });
@@ -125,8 +146,13 @@ export async function forgetDiskCopy(host: Host, home: string, keepsFiles: boole
   await rm(folder, { recursive: true, force: true });
 }
 
-/** What is damaged, or has lost its name with the list, may still be the only trace of a VM. */
+/**
+ * Saves the files of a mirror under their paths on the quorum disk. A file that is damaged, or whose path was
+ * lost with the list, may still be the only trace of a VM, so it goes to `unchecked`. `missing.txt` names the
+ * files that were not found.
+ */
 async function keepFiles(host: Host, home: string, folder: string): Promise<void> {
+  // A file that cannot be read is not lost: it is moved to `unchecked` below.
   const read = (name: string): Promise<Buffer | undefined> =>
     readFile(join(folder, name)).catch(() => undefined);
   const placeFor = async (...path: string[]): Promise<string> => {

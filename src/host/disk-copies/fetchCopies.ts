@@ -12,13 +12,19 @@ import {
   storeDiskCopy,
 } from './diskCopyStore.ts';
 
-/** A member that has just died must not hold up a failover's journal, which waits 10 s. */
+/**
+ * The time limit of a call to a mirror. A member that has just died must not hold up a failover's journal,
+ * which waits 10 s.
+ */
 export const answering = { timeoutMs: 8000 };
 
-/** Of one quorum disk, which lies in its holder's memory. */
+/** A host fetches at most this many bytes of one quorum disk, which lies in its holder's memory. */
 const mostBytes = GiB;
 
-/** What `other` has of a quorum disk. It refuses lower ballots than `promised` from then on. */
+/**
+ * Returns the list of the mirror that `other` has of a quorum disk. From then on, that host refuses ballots
+ * lower than `promised`.
+ */
 export async function copyOn(
   host: Host,
   other: string,
@@ -34,7 +40,7 @@ export async function copyOn(
   return await openDiskCopy(host, home, signed);
 }
 
-/** From the first of these hosts that has it undamaged. */
+/** Fetches a file of a quorum disk from the first of these hosts that has it undamaged. */
 export async function fileFrom(
   host: Host,
   others: readonly string[],
@@ -50,8 +56,9 @@ export async function fileFrom(
 }
 
 /**
- * A host that joins may soon be the only voter that is left, after a failure or a removal. So it does not wait for the holders
- * to send. Tries every disk but that of `leaving`, and rejects with all causes.
+ * Brings this host's mirrors up to date. A host that joins may soon be the only voter that is left, after a
+ * failure or a removal, so it does not wait for the holders to send. Tries every disk except that of
+ * `leaving` and those that are mounted here, and then rejects with the causes of all failures.
  */
 export async function fetchCopies(host: Host, leaving?: string): Promise<void> {
   const self = await nodeNameOf(host);
@@ -85,7 +92,10 @@ async function fetchCopy(host: Host, source: string, home: string): Promise<void
   }
 }
 
-/** False if the disk was written or taken over meanwhile. */
+/**
+ * Fetches the mirror of `source` if it is later than this host's. False if the disk was written or taken over
+ * meanwhile, or a file is damaged there.
+ */
 async function tryFetch(host: Host, source: string, home: string): Promise<boolean> {
   const self = await nodeNameOf(host);
   const [theirs, own] = await Promise.all([copyOn(host, source, home), copyOn(host, self, home)]);
@@ -105,6 +115,8 @@ async function tryFetch(host: Host, source: string, home: string): Promise<boole
         remedy: 'Delete what does not belong on it.',
       });
     if (bytes !== undefined) files.push(bytes.toString('base64'));
+    // The files are stored in batches: when enough bytes have come, after the last file, or when one is
+    // missing.
     if (bytes !== undefined && fetchedBytes - storedBytes < mostAtOnce && name !== lacking.at(-1)) continue;
     stored = await storeDiskCopy(host, { home, signed, files: files.splice(0) });
     storedBytes = fetchedBytes;

@@ -8,7 +8,12 @@ import { hadQuorumPath, needsPledges, storedPledge, storePledge } from '../surve
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
 
-/** Tells the hosts what holds now. Resolves with those that have stored it. */
+/*
+ * A pledge tells the other hosts whether SBD would reset this host if it lost quorum. This file sends pledges
+ * and withdraws them; `survey/pledges.ts` stores them.
+ */
+
+/** Sends the pledge that `now` returns to the hosts. Resolves with the hosts that have stored it. */
 function tell(
   host: Host,
   whom: 'members' | 'living',
@@ -26,23 +31,29 @@ function tell(
       async (other) => (await host.peers.call(other, 'host.pledge', pledge, { timeoutMs: 5000 })).at,
     );
     const latest = Math.max(...answers.values());
-    // Its clock was set back, and its own file is gone.
+    // A host has a later pledge of ours: our clock was set back, and our own file is gone. We store that
+    // time, so that our next pledge is later still.
     if (latest > pledge.at) await storePledge(host, self, { ...pledge, at: latest });
     return [...answers].flatMap(([other, at]) => (at === pledge.at ? other : []));
   });
 }
 
+/** Returns 1 if any VM runs or is being started on this host, and otherwise 0. */
 const runningVms = async (host: Host): Promise<number> =>
   Number(
     (await startingVms(host)).some(({ endedAt }) => endedAt === undefined) ||
       (await host.hypervisor.processes()).length > 0,
   );
 
-/** Before Pacemaker stops: resolves once any later majority knows that, or no VM runs here. */
+/**
+ * Withdraws this host's pledge before Pacemaker stops. Resolves once a majority has stored that, so that any
+ * later majority knows it, or once no VM runs here.
+ */
 export async function withdrawPledge(host: Host): Promise<void> {
   if (!needsPledges(await host.config())) return;
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
   for (; (await runningVms(host)) > 0; await host.clock.sleep(1000)) {
+    // A failure counts as if no host had been told, so the loop tries again.
     const told = await tell(host, 'living', async () => ({ canBeFenced: false, vms: 1 })).catch(() => []);
     if (2 * told.length > hosts.length) return;
     host.log.warn(
@@ -52,13 +63,18 @@ export async function withdrawPledge(host: Host): Promise<void> {
   }
 }
 
-/** Keeps the other hosts up to date in a cluster without shared storage, above all one that has just joined. */
+/**
+ * Keeps the other hosts up to date in a cluster without shared storage, above all a host that has just
+ * joined. It sends this host's pledge, and publishes the quorum disks that are mounted here when the members
+ * change.
+ */
 export class DiskCopiesWatch {
   readonly #host: Host;
+  /** The pledge and the members as JSON, if all those members have stored that pledge. Otherwise empty. */
   #told = '';
   #members = '';
 
-  /** `host`: may answer from its last known state. */
+  /** `host` may answer from its last known state. */
   constructor(host: Host) {
     this.#host = host;
   }
@@ -67,6 +83,8 @@ export class DiskCopiesWatch {
     const { engine, quorumDisks } = this.#host;
     const pledges = needsPledges(await this.#host.config());
     if (!pledges && quorumDisks.publish === undefined) return;
+    // If the engine does not answer, the list is empty. Its next answer is then a change of members, so
+    // everything is sent again.
     const members = await onlineMembers(engine).catch((): string[] => []);
     if (pledges) await this.#pledge(members);
     if (members.join() !== this.#members)
@@ -87,12 +105,17 @@ export class DiskCopiesWatch {
         : '';
   }
 
-  /** SBD spares a host that has never had quorum. One that loses it is reset, so its pledge stays. */
+  /**
+   * Returns what this host can pledge now. SBD spares a host that has never had quorum, so the host pledges
+   * only once it has had quorum in this run of SBD. A host that loses quorum after that is reset, so its
+   * pledge stays.
+   */
   async #state(): Promise<Omit<Beat, 'at'> & { run?: string | undefined }> {
     const host = this.#host;
     const path = hadQuorumPath(host);
     const run = await host.heartbeats.fencedRun?.();
     if (run !== undefined && run !== (await readIfExists(path))) {
+      // If the engine does not answer, this host pledges nothing, which is the safe side.
       const state = await host.engine.state({ fresh: true }).catch(() => undefined);
       if (
         state?.quorate !== true ||

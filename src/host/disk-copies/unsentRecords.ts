@@ -8,8 +8,9 @@ import { SharedDocument } from '../util/sharedDocument.ts';
 import type { DiskContent } from './diskCopyStore.ts';
 
 /**
- * A host goes on starting and stopping VMs while other members cannot store its quorum disk, so its signed run record then
- * travels by Corosync. By home. An entry counts only for an earlier content of the same mount, so none has to be removed.
+ * Holds the signed run records that no majority has stored, by home host. A host continues to start and stop
+ * VMs while other members cannot store its quorum disk, so its run record then travels by Corosync. An entry
+ * counts only against an earlier content of the same mount, so no entry has to be removed.
  */
 const unsentRecords = new SharedDocument(
   'unsent-run-records',
@@ -23,7 +24,10 @@ const unsentRecords = new SharedDocument(
   'The list of run records that no majority has',
 );
 
-/** `content`: what no majority has stored. Never rejects. */
+/**
+ * Keeps a run record in the CIB. The third argument is the content that no majority has stored, with its
+ * signed run record. Never rejects.
+ */
 export async function keepUnsentRecord(
   { engine, log }: Host,
   home: string,
@@ -32,7 +36,8 @@ export async function keepUnsentRecord(
 ): Promise<void> {
   try {
     const { quorate, members } = await engine.state({ fresh: true });
-    // Otherwise a host has just failed, and the next try needs no answer from it.
+    // The record is kept only if there is quorum and a member is silent. Otherwise a host has just failed,
+    // and the next try needs no answer from it.
     if (!quorate || !members.some(({ name, online }) => online && silent.has(name))) return;
     await unsentRecords.change(engine, (all) =>
       all.homes[home]?.signed === signed && all.homes[home].ballot.writer === ballot.writer
@@ -44,7 +49,10 @@ export async function keepUnsentRecord(
   }
 }
 
-/** The run record that is later than that of `content`, if any. Never rejects: the mount must not fail for it. */
+/**
+ * Returns the run record in the CIB, if it is later than that of `content`. Never rejects, because this must
+ * not make the mount fail. If the CIB cannot be read in four tries, the admins are notified.
+ */
 export async function unsentRecord(
   host: Host,
   home: string,
