@@ -11,7 +11,10 @@ interface Rule {
 const adapters = 'adapters|linux|ports';
 /** The VM of the probe is Minime's own, and has no other copy. */
 const mayStart = new RegExp(`^src/host/(${adapters}|copies/gate\\.ts|vmware/hosts/probe)`);
-const plainFolders = /^src\/host\/(adapters|copies|kvm|recovery|vmware)\//;
+/** These folders decide whether a VM runs twice, and from which disks, so they must be the easiest to read. */
+const core = 'copies|disk-copies|replicas|sync|kvm|vm-start|backup/replication|backup/targets/replica';
+const coreFolders = new RegExp(`^src/host/(${core})/`);
+const plainFolders = new RegExp(`^src/host/(${core}|adapters|recovery|vmware)/`);
 
 /** These take web addresses apart. */
 const readsAddresses =
@@ -71,6 +74,12 @@ const rules: readonly Rule[] = [
     files: plainFolders,
     refused: /^\s*(const |let )?\[[^=;]*,[^=;]*\] = \[[^;]*\];/gm,
     why: 'write one assignment for each value in place of [a, b] = [x, y]',
+  },
+  {
+    files: coreFolders,
+    // The formatter leaves comments alone. The row of a table cannot be wrapped.
+    refused: /^(?= *(\/\/|\/?\*))(?! *\* \|).{111,}/gm,
+    why: 'wrap this comment at 110 columns, like the code',
   },
 ];
 

@@ -68,7 +68,8 @@ class CopiedDisks implements QuorumDisks {
     return this.#alone(home, async () => {
       if (await this.#isMounted(home)) return;
       const host = this.#host;
-      const [folder, { clusterId, nodeName }] = [workingFolder(host, home), await configOf(host)];
+      const folder = workingFolder(host, home);
+      const { clusterId, nodeName } = await configOf(host);
       const { ballot, content, voters } = await this.#takeOver(home);
       const { files = {}, syncedAt = null } = content ?? {};
       await rm(folder, { recursive: true, force: true });

@@ -104,7 +104,8 @@ async function tryFetch(host: Host, source: string, home: string): Promise<boole
   let stored = await storeDiskCopy(host, { home, signed, files: [] });
   const { lacking } = stored;
   const files: string[] = [];
-  let [fetchedBytes, storedBytes] = [0, 0];
+  let fetchedBytes = 0;
+  let storedBytes = 0;
   for (const name of lacking) {
     const bytes = await fileFrom(host, [source], home, name);
     fetchedBytes += bytes?.length ?? 0;

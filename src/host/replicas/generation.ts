@@ -23,7 +23,8 @@ export async function renewGeneration(host: Host, vm: VmRecord, cause: string): 
  * names, so this first records a new generation if none names this host.
  */
 export async function generationToSend(host: Host, vm: VmRecord): Promise<string> {
-  const [self, copyId] = [await nodeNameOf(host), kvmCopyId(vm.spec.copyMark)];
+  const self = await nodeNameOf(host);
+  const copyId = kvmCopyId(vm.spec.copyMark);
   const current = async (): Promise<Generation | undefined> =>
     (await knownCopies(host)).get(vm.uuid)?.current;
   await mustBeWorthBackingUp(host, { ...vm, copyId });

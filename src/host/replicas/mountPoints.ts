@@ -35,7 +35,8 @@ export async function mustBeMounted(host: Host, path: string): Promise<void> {
     if (!path.startsWith(`${point}/`)) continue;
     // The mount point may be a link, so its mount may have another name. A disk is mounted there if the
     // folder above belongs to a different mount.
-    const [own, above] = [await machine.mountAt(point), await machine.mountAt(posix.dirname(point))];
+    const own = await machine.mountAt(point);
+    const above = await machine.mountAt(posix.dirname(point));
     if (own?.folder !== above?.folder) continue;
     const forGood = planned.includes(point) ? 'remove it from /etc/fstab, and ' : '';
     throw new MinimeError({

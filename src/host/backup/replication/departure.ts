@@ -32,10 +32,8 @@ export async function coverDisks(
   signal: AbortSignal,
 ): Promise<string> {
   const { host, images, replication } = platform;
-  const [vm, source] = [
-    (await host.hypervisor.vms()).find((each) => each.uuid === uuid),
-    await replicaSources.read(host, uuid),
-  ];
+  const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
+  const source = await replicaSources.read(host, uuid);
   if (
     vm === undefined ||
     source === undefined ||

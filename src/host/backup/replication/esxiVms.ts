@@ -68,11 +68,13 @@ export class EsxiVms implements ReplicatedVms {
       clusterHosts(host),
       policyForFailover(host),
     ]);
-    const [all, linux] = [siteHosts({ settings, keeper }), cluster?.hosts ?? []];
+    const all = siteHosts({ settings, keeper });
+    const linux = cluster?.hosts ?? [];
     // The agent may not have recorded a new clone yet.
     const latest = originsIn({ vmware: wishes, origins }, keeper?.hosts ?? [], copies);
     return kept.flatMap((vm): Sighted | [] => {
-      const [wish, sender] = [wishes[vm.uuid], senders.get(vm.uuid)];
+      const wish = wishes[vm.uuid];
+      const sender = senders.get(vm.uuid);
       if (wish === undefined || isClone({ origins: latest }, vm)) return [];
       const { allowedHosts } = policy.rules.vms[vm.uuid] ?? {};
       const fit = all.filter(

@@ -141,7 +141,8 @@ export class KvmVms implements ReplicatedVms {
     const assigned = assignedIn(senders);
     const isNew = [...assigned].join() !== this.#judged;
     if (host.clock.elapsed() - this.#askedAt < (isNew ? minuteMs : askPeersEveryMs)) return;
-    [this.#askedAt, this.#judged] = [host.clock.elapsed(), [...assigned].join()];
+    this.#askedAt = host.clock.elapsed();
+    this.#judged = [...assigned].join();
     const view = await viewOfPeers(host);
     const planned = plannedHosts(view, assigned);
     for (const [uuid, sender] of senders) {

@@ -73,7 +73,8 @@ export interface PassResult {
 
 /** Sends the state of a VM at one moment, or a part of a longer comparison. The caller holds `disksLock`. */
 export async function makePass(host: Host, source: PassSource, order: PassOrder): Promise<PassResult> {
-  const [{ vm, generation }, { peer }] = [source, order];
+  const { vm, generation } = source;
+  const { peer } = order;
   const { uuid } = vm;
   const { base, digest, ageMs, fault } = await peer.ask('begin', { uuid, generation });
   order.onBegun?.(ageMs);
@@ -230,10 +231,13 @@ class Pass {
     from: number,
     { isBehind, comparedAt }: Pick<PassBase, 'isBehind' | 'comparedAt'>,
   ): Promise<number | undefined> {
-    const [clock, { sliceMs }, { intervalS, onShare }] = [this.#clock, this.#frozen, this.#order];
+    const clock = this.#clock;
+    const { sliceMs } = this.#frozen;
+    const { intervalS, onShare } = this.#order;
     const share = comparedAt === 0 ? firstShare : routineShare;
     const end = clock.elapsed() + (isBehind ? sliceMs : Math.min(sliceMs, share * 1000 * intervalS));
-    let [cursor, start] = [from, 0];
+    let cursor = from;
+    let start = 0;
     for (const disk of disks) {
       while (cursor < start + disk.blocks) {
         if (clock.elapsed() > end) return cursor;

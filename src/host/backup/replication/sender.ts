@@ -29,11 +29,9 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
   const { host } = platform;
   setMaxListeners(0, signal);
   await host.exclusively('backup-replication', async () => {
-    const [display, upkeep, earlier] = [
-      sendingFile(host),
-      new ReplicaUpkeep(platform, signal),
-      await readSending(host),
-    ];
+    const display = sendingFile(host);
+    const upkeep = new ReplicaUpkeep(platform, signal);
+    const earlier = await readSending(host);
     let limit: { mib: number; limiter: Limiter } | undefined;
     const ownDisks = new OwnDisks(platform);
     const shared: Shared = {

@@ -102,10 +102,8 @@ async function take(
   if (lostS > allowedS)
     throw refused(`Its replica would lose up to ${lossInWords(lostS)}, which no admin has accepted.`);
   const { host: from } = found.vmware;
-  const [held, definition] = [
-    await withOnlyItsState(store, await mustBeProved(store, found)),
-    await openVmwareDefinition(host, uuid, found.definition),
-  ];
+  const held = await withOnlyItsState(store, await mustBeProved(store, found));
+  const definition = await openVmwareDefinition(host, uuid, found.definition);
   await withOrder(
     host,
     { ...vm, generation: entry?.current?.id ?? '' },
@@ -136,7 +134,8 @@ const forEsxi =
   (reached: Reached, store: DatastoreStore): Prepare =>
   async (held, { files }, mark) => {
     const { vmware } = reached;
-    const [folder, base] = [store.folderOf(held), fileStemOf(held.name)];
+    const folder = store.folderOf(held);
+    const base = fileStemOf(held.name);
     const [vmx = Buffer.alloc(0), nvram] = [files.get(vmwareFiles.vmx), files.get(vmwareFiles.nvram)];
     const names = new Map(held.disks.map((disk) => [disk.target, posix.basename(store.fileOf(held, disk))]));
     const disks = new Map(

@@ -45,7 +45,8 @@ export class UnstartedStates {
     const { host } = this.#platform;
     const { uuid, state, spec } = vm;
     if (!isOff(state) || spec.copyMark === undefined) return false;
-    const [source, copyId] = [await replicaSources.read(host, uuid), kvmCopyId(spec.copyMark)];
+    const source = await replicaSources.read(host, uuid);
+    const copyId = kvmCopyId(spec.copyMark);
     // Only a pass records `writtenAt`, so passes of this copy have begun already.
     if (source?.copyId === copyId && source.writtenAt !== undefined) return false;
     if (entry?.order !== undefined || (await downButWanted(host)).some((vm) => vm.uuid === uuid)) return true;

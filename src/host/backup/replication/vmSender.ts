@@ -144,8 +144,10 @@ export class VmSender {
     if (this.seen?.generation !== undefined && this.seen.generation !== seen.generation)
       this.status.at = undefined;
     const isSameRun = this.seen?.run === seen.run;
-    if (this.seen?.obstacle !== undefined && seen.obstacle === undefined)
-      [this.status.error, this.#failingSince] = [undefined, undefined];
+    if (this.seen?.obstacle !== undefined && seen.obstacle === undefined) {
+      this.status.error = undefined;
+      this.#failingSince = undefined;
+    }
     this.seen = seen;
     this.status.name = seen.vm.name;
     if (isSameRun && clock.elapsed() < this.#restUntil && seen.obstacle === undefined) return undefined;
@@ -278,7 +280,8 @@ export class VmSender {
     const work = async (signal: AbortSignal): Promise<void> => {
       setMaxListeners(0, signal);
       await seen.record?.(this.status.peer);
-      const [at, began] = [host.clock.now(), host.clock.elapsed()];
+      const at = host.clock.now();
+      const began = host.clock.elapsed();
       const made = await makePass(host, await seen.source(to), {
         intervalS,
         onShare: (share) => {
@@ -293,8 +296,10 @@ export class VmSender {
         onBegun: (ageMs) => {
           this.#restUntil = began + seen.restMs;
           // This peer already has a replica that could start, which an earlier keeper has made.
-          if (this.status.peer === undefined && ageMs !== undefined)
-            [this.status.peer, this.#next] = [to, undefined];
+          if (this.status.peer === undefined && ageMs !== undefined) {
+            this.status.peer = to;
+            this.#next = undefined;
+          }
           if (to === this.status.peer) this.status.at = ageMs === undefined ? undefined : at - ageMs;
         },
       });

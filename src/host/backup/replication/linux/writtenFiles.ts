@@ -17,7 +17,8 @@ export async function mustWriteTo(
     (xml) => new Map(disksIn(xml).map((disk) => [disk.target, jobDiskOf(disk).image])),
   );
   for (const { target, path } of disks) {
-    const [now, next] = [live?.get(target), defined?.get(target)];
+    const now = live?.get(target);
+    const next = defined?.get(target);
     if (now !== undefined && next !== undefined && now !== next)
       throw new MinimeError({
         kind: 'conflict',

@@ -35,7 +35,8 @@ async function firstDifference(
 ): Promise<string | undefined> {
   for (const disk of disks.filter(({ size }) => size > 0)) {
     const file = store.fileOf(held, disk);
-    const [recorded, found] = [held.stamps?.[file], await store.stampOf(file)];
+    const recorded = held.stamps?.[file];
+    const found = await store.stampOf(file);
     if (found === undefined) return `${file} is gone.`;
     if (held.stamps === undefined || isSameStamp(recorded, found)) continue;
     // A later time is acceptable only if the record says that Minime itself was writing to this image.
@@ -140,7 +141,8 @@ export async function stamped(
   const stamps: Record<string, ImageStamp> = {};
   const disks = [...held.disks, ...(held.next?.disks ?? [])];
   for (const file of new Set(disks.map((disk) => store.fileOf(held, disk)))) {
-    const [recorded, found] = [held.stamps[file], await store.stampOf(file)];
+    const recorded = held.stamps[file];
+    const found = await store.stampOf(file);
     const isOurs = opened === undefined || (opened.has(file) && opened.get(file)?.inode === found?.inode);
     if (found !== undefined && isOurs)
       stamps[file] = isSameStamp(recorded, found) ? found : await store.stamp(file, found);

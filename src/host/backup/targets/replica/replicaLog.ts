@@ -77,10 +77,8 @@ export class ReplicaLog {
   async *read(what: 'heads' | 'all'): AsyncGenerator<LoggedJob, void> {
     for (let at = 0; at < this.bytes; ) {
       const start = await readAll(this.#file, at, Buffer.alloc(prefixBytes + mostHeadBytes));
-      const [head, length] = [
-        start.subarray(prefixBytes, prefixBytes + start.readUInt32BE(0)),
-        start.readUInt32BE(4),
-      ];
+      const head = start.subarray(prefixBytes, prefixBytes + start.readUInt32BE(0));
+      const length = start.readUInt32BE(4);
       const job = headSchema.safeParse(parseJson(head.toString())).data;
       if (job === undefined || length > mostJobBytes) throw damagedLog;
       at += prefixBytes + head.length;
