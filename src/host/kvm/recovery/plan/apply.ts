@@ -11,6 +11,20 @@ import { check, type Verdict } from './check.ts';
 const recheckMs = 5000;
 
 /**
+ * Leaves alone each planned VM that the survey shows on a host, as after an admin has started it by hand. Any
+ * survey renews the permission to start all planned VMs, so call this after each, whichever VMs it was for.
+ */
+export async function sparePlannedThatRun(state: RoundState, surveyed: Surveyed): Promise<void> {
+  const running = new Set(surveyed.surveys.flatMap((one) => one.running.map(({ uuid }) => uuid)));
+  for (const vm of state.vms) {
+    // If an earlier owner has asked for this start, asking that host again returns its result.
+    const isAsked = vm.attempts.some(({ outcome }) => outcome === undefined);
+    if (vm.phase === 'planned' && !isAsked && running.has(vm.uuid))
+      await apply(state, vm, surveyed, new Set());
+  }
+}
+
+/**
  * Brings a VM of the round in line with what a survey shows about it (see `check`): changes its phase, and
  * journals what was found. `empty` has the hosts that are confirmed to run nothing.
  */

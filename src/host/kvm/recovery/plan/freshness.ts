@@ -2,7 +2,7 @@ import { pause } from '../../../../util/time.ts';
 import { survey } from '../../../survey/survey.ts';
 import type { RoundState } from '../model/roundState.ts';
 import type { RoundVm } from '../model/roundVm.ts';
-import { apply } from './apply.ts';
+import { sparePlannedThatRun } from './apply.ts';
 import { throughEngine } from './askSilent.ts';
 import { surveyBooted } from './planning.ts';
 
@@ -25,7 +25,7 @@ export const isAgeing = ({ surveyed, world }: RoundState): boolean =>
   surveyed !== undefined && world.clock.elapsed() - surveyed.at > freshMs / 2;
 
 /**
- * Asks all hosts again before planned VMs start. A VM of `due` that is found running is left alone. If a host
+ * Asks all hosts again before planned VMs start. A planned VM that is found running is left alone. If a host
  * that answered the last survey is silent now, the survey is not renewed for up to `silentMs`.
  */
 export async function refresh(state: RoundState, due: readonly RoundVm[]): Promise<void> {
@@ -48,10 +48,5 @@ export async function refresh(state: RoundState, due: readonly RoundVm[]): Promi
   }
   state.ahead = new Map([...state.ahead, ...surveyed.ahead]);
   state.surveyed = { at: answered.at, hosts: new Set(answered.surveys.map(({ host }) => host)) };
-  const running = new Set(surveyed.surveys.flatMap((one) => one.running.map(({ uuid }) => uuid)));
-  for (const vm of due) {
-    const isAsked = vm.attempts.some(({ outcome }) => outcome === undefined);
-    if (vm.phase === 'planned' && !isAsked && running.has(vm.uuid))
-      await apply(state, vm, surveyed, new Set());
-  }
+  await sparePlannedThatRun(state, surveyed);
 }

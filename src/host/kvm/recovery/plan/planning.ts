@@ -9,7 +9,7 @@ import { changed, clear, explain, type RoundState, report } from '../model/round
 import type { RoundVm } from '../model/roundVm.ts';
 import { startsFailed } from '../model/why.ts';
 import { announce } from './announce.ts';
-import { apply } from './apply.ts';
+import { apply, sparePlannedThatRun } from './apply.ts';
 import { throughEngine } from './askSilent.ts';
 import { hostsInDoubt } from './check.ts';
 import { holdBack } from './holdBack.ts';
@@ -115,6 +115,7 @@ export async function planNow(
       ...absent.surveys,
     ],
   };
+  await sparePlannedThatRun(state, seen);
   for (const vm of mine) await apply(state, vm, seen, absent.empty);
   // This survey may have freed a VM that we had not announced. Another owner may have asked the hosts before
   // us, and not know that we want that VM too. So we announce it, and ask again.
