@@ -225,6 +225,10 @@ export class Judge {
       needed.push('autostart-for-seconds');
       return undefined;
     }
+    if (vm.history.ranOutOfSight) {
+      needed.push('started-out-of-sight');
+      return undefined;
+    }
     const reason = whyDown(this.scene, vm);
     // The other hosts cannot know of a start on a host that was cut off, so that host warns of this in advance.
     const warning = vm.history.ranWithoutQuorum

@@ -16,6 +16,8 @@ export class RunHistory {
   mayLackAutostart = false;
   /** True if it last ran on a removed host, and no deployment had brought that host back by then. */
   ranOutside = false;
+  /** True if it was to be off, and has run only while its ESXi host was unplugged. */
+  ranOutOfSight = false;
   /** True if its last run has ended in a crash. */
   hasCrashed = false;
   /** Counts crashes on a whole site, while nothing else happens. */
@@ -47,7 +49,8 @@ export class RunHistory {
     this.#hostsLostAfterStart = 0;
   }
 
-  starts(host: string): void {
+  starts(host: string, wasWanted: boolean): void {
+    this.ranOutOfSight = !wasWanted && isEsxi(host);
     this.unprotectedAt = undefined;
     this.hasCrashed = false;
     this.triedOn = undefined;
@@ -60,6 +63,7 @@ export class RunHistory {
   runsOn(host: string): void {
     const scene = this.#scene;
     this.ranOutside = !scene.belongs(host) || (this.ranOutside && scene.isHalfDeployed);
+    this.ranOutOfSight &&= scene.has(`unplug ${host}`);
     this.ranWithoutQuorum &&= !isEsxi(host) && !scene.hasQuorum(host);
     // While a change of the cluster is cut off, no keeper looks at the ESXi hosts.
     const isUnseen = this.ranForSeconds && isEsxi(host) && scene.has('deployment');

@@ -92,6 +92,8 @@ export const excuses = {
   'crash-out-of-sight': 0.001,
   /** ESXi's autostart has started a VM that an admin had shut down, and it ran for some seconds only. */
   'autostart-for-seconds': 0.001,
+  /** A VM that was to be off has started on an unplugged ESXi host, and has gone down before anybody could see it. */
+  'started-out-of-sight': 0.001,
   /** Hosts without quorum may have missed the start of a VM, and can only say that VMs stay down. Until the repairs. */
   'named-as-a-group': 0.005,
   /** An unprotected VM is down while no Linux host is up, as on a dead single host. It is judged after the repairs. */

@@ -241,8 +241,8 @@ export class VmWatch {
     this.#lineage.become(stateOf(start));
     this.#lineage.former = before;
     this.unaskedAt = !this.isWanted && this.#hasStartedByItself(start.host) ? this.#scene.now : undefined;
+    this.history.starts(start.host, this.isWanted);
     this.isWanted = true;
-    this.history.starts(start.host);
     this.replica?.upset();
     this.last = { host: start.host, at: this.#scene.now };
   }
