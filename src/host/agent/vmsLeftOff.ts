@@ -7,6 +7,7 @@ import { namesOf } from '../../health/coverage/risk.ts';
 import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { notifyInBackground } from '../notify/send.ts';
+import { hasFlag } from '../run-files/flags.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
 import { patienceMs } from './failedAutostarts.ts';
@@ -19,6 +20,8 @@ export const lastRunningSchema = z.object({
   missed: z.array(z.string()),
   /** True if this was a single host when it wrote the list. */
   wasAlone: z.boolean().optional(),
+  /** The VMs that ran before a boot in a cluster, until the rejoin has dealt with them. */
+  awaitRejoin: z.array(z.string()).optional(),
 });
 
 /**
@@ -34,16 +37,30 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
   const atStart = async (): Promise<z.infer<typeof lastRunningSchema>> => {
     const { bootId } = await host.machine.identity();
     const before = await readJsonIfExists(path, lastRunningSchema);
-    if (before?.bootId === bootId) return before;
+    const isSingle = isAlone(await host.config());
+    const awaitRejoin = before?.awaitRejoin ?? [];
+    if (before?.bootId === bootId) {
+      if (!isSingle || awaitRejoin.length === 0) return before;
+      // The cluster has shrunk to this host before its rejoin, so nothing starts these VMs any more.
+      isWritten = false;
+      return { ...before, missed: [...before.missed, ...awaitRejoin], awaitRejoin: [] };
+    }
     // A cluster restarts them. Its hosts keep the list all the same, since it may shrink just before a boot.
     // A host that grows into a cluster after this boot still owes its report, so the file must say so at once.
-    const isUnprotected = before?.wasAlone === true || isAlone(await host.config());
-    const ended = isUnprotected ? (before?.running ?? []) : [];
+    const isUnprotected = before?.wasAlone === true || isSingle;
+    const ended = [...(before?.running ?? []), ...awaitRejoin];
     if (ended.length > 0) isWritten = false;
-    return { format: 1, bootId, running: [], missed: [...ended, ...(before?.missed ?? [])] };
+    const missed = before?.missed ?? [];
+    return isUnprotected
+      ? { format: 1, bootId, running: [], missed: [...ended, ...missed] }
+      : { format: 1, bootId, running: [], missed, awaitRejoin: ended };
   };
   return async () => {
     saved ??= await atStart();
+    if (saved.awaitRejoin?.length && (await hasFlag(host, 'rejoined'))) {
+      saved = { ...saved, awaitRejoin: [] };
+      isWritten = false;
+    }
     const events = vmEvents();
     if (events === listedAfter && isWritten && saved.missed.length === 0) return;
     const { missed } = saved;
@@ -65,7 +82,8 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
     [saved, isWritten] = [next, false];
     if (isDue) {
       const title = `${namesOf(off)}: off since ${self} has booted, but running before.`;
-      const remedy = 'Start each that should run. To have one start at every boot, run virsh autostart VM.';
+      const remedy =
+        'Start each that should run, unless another host has it now. To have one start at every boot, run virsh autostart VM.';
       notifyInBackground(host, { kind: 'vms-down', title, lines: [remedy] });
       await noteEvent(host, { kind: 'vm-power', severity: 'warning', host: self, text: title });
     }
