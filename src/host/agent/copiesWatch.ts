@@ -115,6 +115,8 @@ export class CopiesWatch {
     if (await isInProgress(host, entry.uuid, order)) return;
     const now = host.clock.now();
     const isOwn = order.host === this.#self;
+    // The order's host may have joined since this poll began. It then finishes the order itself, with its wish.
+    if (!isOwn && (await onlineMembers(host.engine)).includes(order.host)) return;
     if (
       order.interruptedAt !== undefined &&
       now - order.interruptedAt > interruptionShownMs &&
