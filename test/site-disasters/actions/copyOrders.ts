@@ -4,6 +4,7 @@ import type { Judge } from '../judge/judge.ts';
 import { stateOf } from '../judge/lineage.ts';
 import { isEsxi } from '../judge/scene.ts';
 import { type VmWatch } from '../judge/vmWatch.ts';
+import { whyDown } from '../judge/whyDown.ts';
 import { type Actions, hasLeft, inSight, isAtRest, perVm, readWarnings } from './action.ts';
 import { turnOff } from './vmOrders.ts';
 
@@ -52,6 +53,8 @@ export const copyOrders: Actions = {
     choices: perVm((vm, judge) => [withOldCopy(vm, judge), ['at-once', 'after-force-off']]),
     isSafe: (judge, [name, , when]) => {
       const vm = judge.vm(name);
+      // Minime starts a wanted VM as soon as it can, and then rightly refuses the choice.
+      if (vm.isWanted && vm.runsOn.length === 0 && whyDown(judge.scene, vm) === undefined) return false;
       return isAtRest(judge, vm) && !hasLeft(judge, vm) && (when !== 'at-once' || vm.runsOn.length === 0);
     },
     run: async (judge, [name, host = '', when]) => {

@@ -33,9 +33,12 @@ export async function turnOff(
   host: string,
   how: 'shut-down' | 'force-off',
 ): Promise<void> {
+  const hasRun = vm.runsOn.includes(host);
   vm.isWanted = false;
   await power(judge, vm, host, how);
-  if (vm.runsOn.length === 0) vm.isWanted = false;
+  if (vm.runsOn.length > 0) return;
+  vm.isWanted = false;
+  vm.history.wasTurnedOff ||= hasRun;
 }
 
 /** On ESXi that needs Tools, which take a while to start. */

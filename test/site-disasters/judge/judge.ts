@@ -218,7 +218,7 @@ export class Judge {
     const how = `${platform}, ${isRepaired ? 'after' : 'before'} the repairs`;
     const isOwed = vm.isWanted && !vm.awaitsStartAfterRestore;
     const allClear = this.admin.allClearAbout(name, vm.home, last.at, isOwed);
-    if (allClear !== undefined)
+    if (allClear !== undefined && (isOwed || !vm.history.wasTurnedOff))
       return { rule: 'false-all-clear', how, text: `${name} is still down after the mail "${allClear}"` };
     if (!vm.isWanted) return undefined;
     if (isEsxi(last.host) && vm.unaskedAt !== undefined && vm.history.ranForSeconds) {

@@ -16,6 +16,8 @@ export class RunHistory {
   mayLackAutostart = false;
   /** True if it last ran on a removed host, and no deployment had brought that host back by then. */
   ranOutside = false;
+  /** True if an admin has ended its last run. A host that is cut off may still call it down, by an old list. */
+  wasTurnedOff = false;
   /** True if it was to be off, and has run only while its ESXi host was unplugged. */
   ranOutOfSight = false;
   /** True if its last run has ended in a crash. */
@@ -51,6 +53,7 @@ export class RunHistory {
 
   starts(host: string, wasWanted: boolean): void {
     this.ranOutOfSight = !wasWanted && isEsxi(host);
+    this.wasTurnedOff = false;
     this.unprotectedAt = undefined;
     this.hasCrashed = false;
     this.triedOn = undefined;
