@@ -9,7 +9,7 @@ import type {
 } from '../../../src/contract/host-api/hostProtocol.ts';
 import type { KvmMove } from '../../../src/contract/host-api/kvmMove.ts';
 import { type SectionReaders, sectionReaders } from '../../../src/host/api/sectionReaders.ts';
-import type { Scene } from './scene.ts';
+import { isEsxi, type Scene } from './scene.ts';
 
 /** Mails that leave the admin believing that nothing is down, or that are about something else. */
 const noAlarm =
@@ -129,7 +129,9 @@ export class Admin {
       if (!isOwed && subject.includes('no more VMs') && text.includes(` ${vm}`)) return undefined;
       const about = /All VMs (?:of (\w+) .*)?are running again|(\w+) is back, and its VMs/.exec(subject);
       // A host also says that it is back after an alarm of its own, which is not about a VM that nobody waits for.
-      if (!isOwed && about?.[2] !== undefined && !alarm.text.includes('keeps trying')) continue;
+      // A failover of KVM raises no alarm for a VM that it does not try again, so any all-clear is for another one.
+      const mayEndOther = about?.[2] !== undefined || (failed !== undefined && !isEsxi(failed));
+      if (!isOwed && mayEndOther && !alarm.text.includes('keeps trying')) continue;
       if (about !== null && hosts.includes(about[1] ?? about[2] ?? home)) return subject;
     }
     return undefined;

@@ -35,6 +35,8 @@ export class RunHistory {
   readonly #scene: Scene;
   #crashedAt: number[] = [];
   #hostsLostAfterStart = 0;
+  /** The host that it last ran on, and since when. A migration changes these without a start. */
+  #stay = { host: '', since: Number.NEGATIVE_INFINITY };
 
   constructor(scene: Scene) {
     this.#scene = scene;
@@ -70,7 +72,9 @@ export class RunHistory {
     this.ranWithoutQuorum &&= !isEsxi(host) && !scene.hasQuorum(host);
     // While a change of the cluster is cut off, no keeper looks at the ESXi hosts.
     const isUnseen = this.ranForSeconds && isEsxi(host) && scene.has('deployment');
-    this.ranForSeconds = isUnseen || scene.now - this.startedAt < 15_000;
+    if (this.#stay.host !== host)
+      this.#stay = { host, since: this.#stay.host === '' ? this.startedAt : scene.now };
+    this.ranForSeconds = isUnseen || scene.now - Math.max(this.startedAt, this.#stay.since) < 15_000;
     if (scene.now - this.startedAt > 10 * minuteMs) this.#hostsLostAfterStart = 0;
   }
 
