@@ -34,7 +34,8 @@ async function afterMove(): Promise<Replicating> {
 }
 
 async function expectWholeReplica({ host, images }: Replicating): Promise<void> {
-  const held = (await heldReplicas.read(host, web.uuid)) ?? expect.unreachable();
+  const held = await heldReplicas.read(host, web.uuid);
+  if (held === undefined) throw new Error('The host holds no replica of the VM.');
   expect(held).toMatchObject({ isReady: true, from: 'n1', generation: 'new' });
   for (const disk of disks)
     expect(await readFile(images.at(imagePathOf(held, disk)))).toEqual(Buffer.alloc(4096, disk.target));
