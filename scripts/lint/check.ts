@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { isProduct, refusedPatterns } from './patterns.ts';
 import { hidingPipes } from './pipes.ts';
-import { againstTables, cycles, importsOf, layersIn } from './structure.ts';
+import { againstTables, cycles, importsOf } from './structure.ts';
 
 /** Refuses import cycles in the product, imports against the tables of docs/architecture.md, and the code in patterns.ts and pipes.ts. */
 
@@ -27,7 +27,7 @@ const problems = [
   ...[...sources.filter(({ path }) => isProduct(path)), ...hostFiles].flatMap(({ path, text }) =>
     hidingPipes(path, text),
   ),
-  ...cycles(imports, layersIn(page).flat()),
+  ...cycles(imports),
   ...againstTables(imports, page),
 ];
 for (const problem of problems) console.error(problem);

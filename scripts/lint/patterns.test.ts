@@ -4,18 +4,22 @@ import { refusedPatterns } from './patterns.ts';
 test.each([
   ['backup/a.ts', 'await host.hypervisor\n  .start(uuid);', 1],
   ['vmware/a.ts', 'await other.register(vmx);', 1],
-  ['sync/a.ts', 'await vmware.setAutostart(id, !held);', 1],
-  ['sync/a.ts', 'await vmware.setAutostart(id, false); loop.start();', 0],
+  ['protection/sync/a.ts', 'await vmware.setAutostart(id, !held);', 1],
+  ['protection/sync/a.ts', 'await vmware.setAutostart(id, false); loop.start();', 0],
   ['copies/gate.ts', 'await vmware.start(id);', 0],
   ['vmware/a.ts', 'const c = { ...{ a, b } };', 1],
   ['vmware/a.ts', 'const [a, b] = [x, y];\n[vm.a, vm.b] = [\n x, y];', 2],
   ['vmware/a.ts', 'const [first, second] = [...all].sort();', 0],
   ['backup/replication/a.ts', 'const [a, b] = [x, y];', 1],
-  ['sync/a.ts', `  // ${'x'.repeat(106)}\n/** ${'x'.repeat(110)} */\n * ${'x'.repeat(108)}`, 3],
-  ['sync/a.ts', `  // ${'x'.repeat(105)}\n * | ${'x'.repeat(120)} |\nthrow '${'x'.repeat(120)}';`, 0],
+  ['protection/sync/a.ts', `  // ${'x'.repeat(106)}\n/** ${'x'.repeat(110)} */\n * ${'x'.repeat(108)}`, 3],
+  [
+    'protection/sync/a.ts',
+    `  // ${'x'.repeat(105)}\n * | ${'x'.repeat(120)} |\nthrow '${'x'.repeat(120)}';`,
+    0,
+  ],
   ['a.test.ts', "new URL('.', import.meta.url).pathname; const { pathname } = url;", 2],
   ['backup/a.ts', "import { open, rename } from 'node:fs/promises';", 1],
-  ['linux/a.ts', "run(['dd', 'iflag=direct']); run(['test', '-w', path]);", 2],
+  ['adapters/linux/a.ts', "run(['dd', 'iflag=direct']); run(['test', '-w', path]);", 2],
 ])('%s with %j has %i problems', (path, source, problems) => {
   expect(refusedPatterns(`src/host/${path}`, source)).toHaveLength(problems);
 });

@@ -8,13 +8,15 @@ interface Rule {
   why: string;
 }
 
-const adapters = 'adapters|linux|ports';
 /** The VM of the probe is Minime's own, and has no other copy. */
-const mayStart = new RegExp(`^src/host/(${adapters}|copies/gate\\.ts|vmware/hosts/probe)`);
+const mayStart = /^src\/host\/(adapters|ports|copies\/gate\.ts|cluster\/vmware-access\/probe)/;
 /** These folders decide whether a VM runs twice, and from which disks, so they must be the easiest to read. */
-const core = 'copies|disk-copies|replicas|sync|kvm|vm-start|backup/replication|backup/targets/replica';
+const core =
+  'store|wanted|copies|replicas|protection/sync|failover/(kvm|start)|backup/replication|backup/targets/replica';
 const coreFolders = new RegExp(`^src/host/(${core})/`);
-const plainFolders = new RegExp(`^src/host/(${core}|adapters|recovery|vmware)/`);
+const plainFolders = new RegExp(
+  `^src/host/(${core}|adapters/vmware|failover/shared|vmware|cluster/vmware-access)/`,
+);
 
 /** These take web addresses apart. */
 const readsAddresses =
@@ -40,7 +42,7 @@ const rules: readonly Rule[] = [
   },
   {
     files: /^(electron|src)\//,
-    except: /^src\/host\/linux\//,
+    except: /^src\/host\/adapters\/linux\//,
     refused: /\brename(Sync)?\b[^;]* from 'node:fs/g,
     why: 'rename through src/files, which waits for Windows to release the file',
   },

@@ -25,7 +25,7 @@ it('finds sibling folders that import each other, at any depth and through a thi
 it.each([
   ['src/ui/a.ts', 'src/host/util/b.ts', 'may not import src/host'],
   ['src/contract/a.ts', 'src/util/b.ts', 'may not import src/util'],
-  ['src/host/linux/a.ts', 'src/host/backup/b.ts', 'backup is above linux'],
+  ['src/host/adapters/linux/a.ts', 'src/host/backup/b.ts', 'backup is above adapters'],
   ['src/host/novel/a.ts', 'src/host/util/b.ts', 'in no layer'],
   ['src/novel/a.ts', 'src/util/b.ts', 'in no folder'],
 ])('%s may not import %s', (from, to, why) => {

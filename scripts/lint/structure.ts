@@ -33,18 +33,11 @@ function siblings([from, to]: Import): Import[] {
   return [[one.slice(0, depth).join('/'), other.slice(0, depth).join('/')]];
 }
 
-/** The innermost of the layers that holds the file, or else its folder in `src/host`. */
-const layerOf = (path: string, layers: readonly string[]): string | undefined =>
-  layers.find((layer) => layer.includes('/') && path.startsWith(`src/host/${layer}/`)) ??
-  /^src\/host\/([^/]+)\//.exec(path)?.[1];
+/** The folder directly in `src/host` that holds the file. */
+const layerOf = (path: string): string | undefined => /^src\/host\/([^/]+)\//.exec(path)?.[1];
 
-/** A layer inside another one, such as `vmware/hosts`, counts as its sibling. */
-export function cycles(imports: readonly Import[], layers: readonly string[] = []): string[] {
-  const lifted = (path: string): string => {
-    const layer = layerOf(path, layers) ?? '';
-    return path.replace(layer, layer.replaceAll('/', ':'));
-  };
-  const folders = imports.flatMap(([from, to]) => siblings([lifted(from), lifted(to)]));
+export function cycles(imports: readonly Import[]): string[] {
+  const folders = imports.flatMap(siblings);
   return [
     ...cyclesIn(imports).map((cycle) => `Files import each other: ${cycle}`),
     ...cyclesIn(folders).map((cycle) => `Folders import each other: ${cycle}`),
@@ -65,7 +58,7 @@ function rowsOf(page: string, heading: string): string[][] {
 }
 
 /** The rows of the table of layers, from the top. */
-export const layersIn = (page: string): string[][] => rowsOf(page, 'layer').map(([cell]) => named(cell));
+const layersIn = (page: string): string[][] => rowsOf(page, 'layer').map(([cell]) => named(cell));
 
 /** Imports that the two tables in `page`, docs/architecture.md, do not allow. */
 export function againstTables(imports: readonly Import[], page: string): string[] {
@@ -85,7 +78,7 @@ export function againstTables(imports: readonly Import[], page: string): string[
     if (part === undefined || other === undefined) return `${from} or ${to} is in no folder of the table.`;
     if (part !== other)
       return part.allowed.includes(other.name) ? [] : `${from} may not import ${other.folder}.`;
-    const [upper, lower] = [from, to].map((path) => layerOf(path, layers.flat()));
+    const [upper, lower] = [from, to].map(layerOf);
     if (upper === undefined || lower === undefined || upper === lower) return [];
     const [own = -1, its = -1] = [upper, lower].map((layer) =>
       layers.findIndex((row) => row.includes(layer)),

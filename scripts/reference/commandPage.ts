@@ -1,13 +1,13 @@
 import { PassThrough } from 'node:stream';
 import type { Argument, Command, Option } from 'commander';
 import { pino } from 'pino';
+import { ChildRunner } from '../../src/host/adapters/linux/runner/childRunner.ts';
 import { addBackupCommands, addImport } from '../../src/host/api/cli/backup/commands.ts';
 import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
 import { vmclProgram } from '../../src/host/api/cli/program.ts';
 import { backupCommand } from '../../src/host/api/cli/runProgram.ts';
 import { addScreenCommand } from '../../src/host/api/cli/screenCommand.ts';
 import { addSelfTestCommand } from '../../src/host/api/cli/selfTestCommand.ts';
-import { ChildRunner } from '../../src/host/linux/runner/childRunner.ts';
 import { linuxHost } from '../../src/host/linuxHost.ts';
 import { commentsOf } from './comments.ts';
 import { code, page, table } from './markdown.ts';

@@ -77,7 +77,7 @@ const range = (length: number): number[] => Array.from({ length }, (_, index) =>
 test.each([1, 2, 3, 10, 30])(
   'runs that are %i commits apart reach every suite in one rotation, and in time',
   (step) => {
-    for (const changed of [[], ['src/host/kvm/recovery/x.ts'], everything]) {
+    for (const changed of [[], ['src/host/failover/kvm/x.ts'], everything]) {
       const runs = range(turns).map((run) =>
         planned(inOrderOfUrgency(suites, changed, 1000 + run * step), minutesForTurn * 60),
       );

@@ -5,7 +5,7 @@ import { exitCodes } from '../host/api/cli/exitCodes.ts';
 import { runVmcl } from '../host/api/cli/run.ts';
 import { statusText } from '../host/api/cli/statusText.ts';
 import { vmsOfSelf } from '../host/api/monitoring/observed.ts';
-import { withHost } from '../host/vmware/hosts/reach.ts';
+import { withHost } from '../host/cluster/vmware-access/reach.ts';
 import { uuidOf } from './description.ts';
 import { VmwareSite, vmFolder } from './testing/vmwareSite.ts';
 

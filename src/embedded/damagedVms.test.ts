@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { beginMaintenance } from '../host/migration/calls.ts';
+import { beginMaintenance } from '../host/actions/migration/calls.ts';
 import { uuidOf } from './description.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
 

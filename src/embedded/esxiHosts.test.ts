@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { offers } from '../contract/vmware/probe.ts';
-import { readVmwareSettings } from '../host/vmware/hosts/settings.ts';
+import { readVmwareSettings } from '../host/cluster/vmware-access/settings.ts';
 import { addEsxi } from './testing/esxi.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
 

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { initialPolicy } from '../contract/cluster/policy.ts';
-import { stableAfterMs } from '../host/migration/automatic.ts';
-import { beginMaintenance, bringVmsHome, endMaintenance } from '../host/migration/calls.ts';
-import { setPolicy } from '../host/policy/policy.ts';
-import { readGuests } from '../host/quorum-disk/guests.ts';
-import { changeMoved, withMoved } from '../host/quorum-disk/movedVms.ts';
-import { ownDisk } from '../host/quorum-disk/ownDisk.ts';
+import { stableAfterMs } from '../host/actions/migration/automatic.ts';
+import { beginMaintenance, bringVmsHome, endMaintenance } from '../host/actions/migration/calls.ts';
+import { setPolicy } from '../host/cluster/policy/policy.ts';
+import { readGuests } from '../host/cluster/quorum-disk/guests.ts';
+import { changeMoved, withMoved } from '../host/cluster/quorum-disk/movedVms.ts';
+import { ownDisk } from '../host/cluster/quorum-disk/ownDisk.ts';
 import { rm } from '../host/util/files.ts';
 import { fillDisk, setDiskFault, shutDownVm } from './breakage.ts';
 import { uuidOf } from './description.ts';

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { initialPolicy } from '../contract/cluster/policy.ts';
 import type { PowerAction, VmResult } from '../contract/vm/vmPower.ts';
-import { beginMaintenance, bringVmsHome } from '../host/migration/calls.ts';
-import { setPolicy } from '../host/policy/policy.ts';
-import { migrateVm } from '../host/vm-actions/migrate.ts';
-import { powerVms } from '../host/vm-actions/power.ts';
-import { migrationTargets } from '../host/vm-actions/targets.ts';
+import { beginMaintenance, bringVmsHome } from '../host/actions/migration/calls.ts';
+import { migrateVm } from '../host/actions/vms/migrate.ts';
+import { powerVms } from '../host/actions/vms/power.ts';
+import { migrationTargets } from '../host/actions/vms/targets.ts';
+import { setPolicy } from '../host/cluster/policy/policy.ts';
 import { uuidOf } from './description.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
 

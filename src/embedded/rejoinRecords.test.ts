@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FailoverRecord } from '../contract/cluster/failover.ts';
+import { RecordSender } from '../host/failover/shared/recordSender.ts';
 import type { Peers } from '../host/ports/peers.ts';
-import { RecordSender } from '../host/recovery/recordSender.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
 
 test.each([

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { HostConfig } from '../contract/host-api/manifest.ts';
 import { heldHomesFolder, homeLock } from '../host/agent/heldHomes.ts';
+import { retryOnceUsable } from '../host/cluster/quorum-disk/retryMount.ts';
 import type { Host } from '../host/host.ts';
-import { retryOnceUsable } from '../host/quorum-disk/retryMount.ts';
 import { mkdir, open, rm } from '../host/util/files.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import type { Resources } from './engine/groups.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { migrateVm } from '../host/vm-actions/migrate.ts';
+import { migrateVm } from '../host/actions/vms/migrate.ts';
 import { uuidOf } from './description.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
 

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { initialPolicy, type Policy } from '../contract/cluster/policy.ts';
-import { listRecords } from '../host/history/store.ts';
-import { beginMaintenance, endMaintenance } from '../host/migration/calls.ts';
-import { setPolicy } from '../host/policy/policy.ts';
-import { powerVms } from '../host/vm-actions/power.ts';
-import { offerStart, startVmOn } from '../host/vm-actions/startOn.ts';
+import { beginMaintenance, endMaintenance } from '../host/actions/migration/calls.ts';
+import { powerVms } from '../host/actions/vms/power.ts';
+import { offerStart, startVmOn } from '../host/actions/vms/startOn.ts';
+import { listRecords } from '../host/cluster/history/store.ts';
+import { setPolicy } from '../host/cluster/policy/policy.ts';
 import { uuidOf } from './description.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
 

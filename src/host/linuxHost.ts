@@ -1,30 +1,30 @@
 import { join } from 'node:path';
 import { hasCopiedDisks, isAlone } from '../contract/host-api/manifest.ts';
 import { aloneFolder, documentsFolder, hostPaths } from '../contract/hostPaths.ts';
+import { aloneEngine } from './adapters/linux/alone/aloneEngine.ts';
+import { folderAsDisk } from './adapters/linux/alone/folderAsDisk.ts';
+import { fencedRun, linuxHeartbeats } from './adapters/linux/heartbeats/linuxHeartbeats.ts';
+import { configAtStart, readClusterKey, readHostConfig } from './adapters/linux/hostConfig.ts';
+import { LibvirtHypervisor, type LibvirtOptions } from './adapters/linux/libvirt/libvirtHypervisor.ts';
+import { agentBySocket } from './adapters/linux/machine/agentSocket.ts';
+import { LinuxMachine } from './adapters/linux/machine/linuxMachine.ts';
+import { linuxMessenger } from './adapters/linux/machine/linuxMessenger.ts';
+import { PacemakerEngine } from './adapters/linux/pacemaker/pacemakerEngine.ts';
+import { bindMounts } from './adapters/linux/quorum-disk/bindMounts.ts';
+import { Ext4QuorumDisks } from './adapters/linux/quorum-disk/ext4QuorumDisks.ts';
+import { withFileLock } from './adapters/linux/runner/fileLock.ts';
+import { linuxSelfTests } from './adapters/linux/self-test/linuxSelfTests.ts';
+import { openProcess } from './adapters/linux/ssh/ssh.ts';
 import { esxiHosts, startHostsProcess } from './adapters/vmware/esxi/esxiHosts.ts';
 import { withWorkstation } from './adapters/vmware/workstation/withWorkstation.ts';
 import { workProcesses } from './backup/worker/workProcess.ts';
-import { useCopiedDisks } from './disk-copies/copiedDisks.ts';
 import type { Host, Log } from './host.ts';
-import { aloneEngine } from './linux/alone/aloneEngine.ts';
-import { folderAsDisk } from './linux/alone/folderAsDisk.ts';
-import { fencedRun, linuxHeartbeats } from './linux/heartbeats/linuxHeartbeats.ts';
-import { configAtStart, readClusterKey, readHostConfig } from './linux/hostConfig.ts';
-import { LibvirtHypervisor, type LibvirtOptions } from './linux/libvirt/libvirtHypervisor.ts';
-import { agentBySocket } from './linux/machine/agentSocket.ts';
-import { LinuxMachine } from './linux/machine/linuxMachine.ts';
-import { linuxMessenger } from './linux/machine/linuxMessenger.ts';
-import { PacemakerEngine } from './linux/pacemaker/pacemakerEngine.ts';
-import { bindMounts } from './linux/quorum-disk/bindMounts.ts';
-import { Ext4QuorumDisks } from './linux/quorum-disk/ext4QuorumDisks.ts';
-import { withFileLock } from './linux/runner/fileLock.ts';
-import { linuxSelfTests } from './linux/self-test/linuxSelfTests.ts';
-import { openProcess } from './linux/ssh/ssh.ts';
 import { systemClock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import type { Peers } from './ports/peers.ts';
 import type { Runner } from './ports/runner.ts';
 import type { VmwareHosts } from './ports/vmware.ts';
+import { useCopiedDisks } from './store/mirrors/copiedDisks.ts';
 
 const runFolder = '/run/minime';
 const lockWaitSeconds = 60;
@@ -101,7 +101,7 @@ export function linuxHost(
 function peersOf(host: () => Host): Peers {
   let loading: Promise<Peers> | undefined;
   const loaded = (): Promise<Peers> => {
-    loading ??= import('./linux/ssh/peers.ts').then(
+    loading ??= import('./adapters/linux/ssh/peers.ts').then(
       ({ SshPeers }) =>
         new SshPeers({
           config: () => readHostConfig(),

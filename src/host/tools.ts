@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { hostPaths } from '../contract/hostPaths.ts';
-import { ChildRunner } from './linux/runner/childRunner.ts';
-import { startThroughLauncher } from './linux/runner/launcher.ts';
-import { startInOpenVirsh } from './linux/runner/openVirsh.ts';
-import { startAsChild } from './linux/runner/startTool.ts';
+import { ChildRunner } from './adapters/linux/runner/childRunner.ts';
+import { startThroughLauncher } from './adapters/linux/runner/launcher.ts';
+import { startInOpenVirsh } from './adapters/linux/runner/openVirsh.ts';
+import { startAsChild } from './adapters/linux/runner/startTool.ts';
 
 export const isAgent = process.argv[2] === 'agent';
 export const isBackupRun = /^backup (run |work (back-up|replicate))/.test(process.argv.slice(2).join(' '));

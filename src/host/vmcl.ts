@@ -1,11 +1,15 @@
 import type { Command } from 'commander';
 import { hostPaths } from '../contract/hostPaths.ts';
+import {
+  startDiskProcess,
+  useDiskProcesses,
+  useNvramProcesses,
+} from './adapters/linux/disk-process/reach.ts';
+import { KnownDefinitions } from './adapters/linux/libvirt/definitions/knownDefinitions.ts';
+import { followTimeZone } from './adapters/linux/machine/followTimeZone.ts';
+import { feedWatchdog } from './adapters/linux/machine/watchdog.ts';
 import { backupCommand, emptyProgram, importCommand, runProgram } from './api/cli/runProgram.ts';
 import type { Host } from './host.ts';
-import { startDiskProcess, useDiskProcesses, useNvramProcesses } from './linux/disk-process/reach.ts';
-import { KnownDefinitions } from './linux/libvirt/definitions/knownDefinitions.ts';
-import { followTimeZone } from './linux/machine/followTimeZone.ts';
-import { feedWatchdog } from './linux/machine/watchdog.ts';
 import { linuxHost, linuxVmware } from './linuxHost.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import { log } from './processLog.ts';

@@ -5,9 +5,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
+import { ChildRunner } from '../../src/host/adapters/linux/runner/childRunner.ts';
 import { esxiHost } from '../../src/host/adapters/vmware/esxi/esxiHost.ts';
 import { publicKeyOf } from '../../src/host/adapters/vmware/ssh/credentials.ts';
-import { ChildRunner } from '../../src/host/linux/runner/childRunner.ts';
 import { MiB } from '../../src/util/units.ts';
 import { EsxiSite } from '../lab/esxi/site.ts';
 

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isTrialUuid } from '../../src/host/linux/libvirt/trial/mark.ts';
+import { isTrialUuid } from '../../src/host/adapters/linux/libvirt/trial/mark.ts';
 import { Lab } from '../lab/lab.ts';
 import { installTrials, tryOn } from '../lab/trial/site.ts';
 import { quantile } from './quantile.ts';

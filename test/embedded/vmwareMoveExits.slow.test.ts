@@ -23,7 +23,7 @@ import {
   web,
 } from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
-import { kvmMoves } from '../../src/host/vmware/hosts/settings.ts';
+import { kvmMoves } from '../../src/host/cluster/vmware-access/settings.ts';
 
 type Way = (site: VmwareSite) => Promise<void>;
 

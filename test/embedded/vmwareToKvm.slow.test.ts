@@ -3,8 +3,8 @@ import { initialPolicy } from '../../src/contract/cluster/policy.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import type { EsxiDescription } from '../../src/embedded/esxi/description.ts';
 import { VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
-import { setPolicy } from '../../src/host/policy/policy.ts';
-import { chooseKvm, protect, rehearseEsxi } from '../../src/host/vmware/recovery/admin.ts';
+import { setPolicy } from '../../src/host/cluster/policy/policy.ts';
+import { chooseKvm, protect, rehearseEsxi } from '../../src/host/vmware/failover/admin.ts';
 
 const linux = ['n1', 'n2', 'n3'];
 const web = { name: 'web', host: 'e1' };

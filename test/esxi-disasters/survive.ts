@@ -3,7 +3,7 @@ import type { HostTraits } from '../../src/embedded/esxi/model.ts';
 import { answer } from '../../src/embedded/esxi/power.ts';
 import { reload } from '../../src/embedded/esxi/registry.ts';
 import { VirtualClock } from '../../src/embedded/testing/virtualClock.ts';
-import { confirmOff, planStop } from '../../src/host/vmware/recovery/admin.ts';
+import { confirmOff, planStop } from '../../src/host/vmware/failover/admin.ts';
 import { minuteMs } from '../../src/util/units.ts';
 import type { Disaster, Fault } from './disaster.ts';
 import { type Excuse } from './excuses.ts';

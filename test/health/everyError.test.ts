@@ -7,13 +7,13 @@ import type { Finding } from '../../src/contract/finding.ts';
 import { stateOf } from '../../src/health/judge.ts';
 import { selectOpenProblems } from '../../src/health/problems/concerns.ts';
 import { backupSummary } from '../../src/host/agent/backupSummary.ts';
+import { readHealth } from '../../src/host/agent/health/readHealth.ts';
 import { RoutineReports } from '../../src/host/agent/routineReports.ts';
 import { statusText } from '../../src/host/api/cli/statusText.ts';
 import { metricsOf } from '../../src/host/api/monitoring/metrics.ts';
 import { verdictOf } from '../../src/host/api/monitoring/pluginOutput.ts';
 import { hostStatusWith, type Monitored } from '../../src/host/api/monitoring/testing/statuses.ts';
-import { readHealth } from '../../src/host/health/readHealth.ts';
-import { setNotifications } from '../../src/host/notify/settings.ts';
+import { setNotifications } from '../../src/host/cluster/notify/settings.ts';
 import { FakeHost } from '../../src/host/testing/fakeHost.ts';
 
 const contract = new URL('../../src/contract/', import.meta.url);

@@ -5,7 +5,7 @@ import { VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
 import { stateOf } from '../../src/health/judge.ts';
 import { selectProblems } from '../../src/health/problems/problems.ts';
 import { selectClusters } from '../../src/health/site/clusters.ts';
-import { planFailures } from '../../src/host/health/planFailures.ts';
+import { planFailures } from '../../src/host/agent/health/planFailures.ts';
 import { orderMoves } from '../../src/host/vmware/moves/orders.ts';
 import { selectInventory } from '../../src/ui/features/vms/rows/inventory.ts';
 import { blockerOf } from '../../src/ui/features/vms/rows/inventoryVm.ts';

@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { join } from 'node:path';
 import { MinimeError } from '../../src/contract/errors.ts';
-import { startThroughLauncher } from '../../src/host/linux/runner/launcher.ts';
+import { startThroughLauncher } from '../../src/host/adapters/linux/runner/launcher.ts';
 import { noteProgress } from '../support/progress.ts';
 
 export interface CommandOptions {

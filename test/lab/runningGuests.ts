@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { trialVm } from '../../src/host/linux/libvirt/trial/mark.ts';
+import { trialVm } from '../../src/host/adapters/linux/libvirt/trial/mark.ts';
 import { waitUntil } from '../support/progress.ts';
 import type { EsxiHost } from './esxi/host.ts';
 import type { GuestRecord } from './guests.ts';

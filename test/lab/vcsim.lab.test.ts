@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import type { VmwareAddress } from '../../src/contract/vmware/vmwareAddress.ts';
+import { ChildRunner } from '../../src/host/adapters/linux/runner/childRunner.ts';
 import { propertyOf } from '../../src/host/adapters/vmware/esxi/api/collector.ts';
 import { LoginGuard } from '../../src/host/adapters/vmware/esxi/api/loginGuard.ts';
 import { Api, managerOf } from '../../src/host/adapters/vmware/esxi/api/session.ts';
@@ -13,7 +14,6 @@ import { field, valueOf } from '../../src/host/adapters/vmware/esxi/api/soap.ts'
 import { recentTasks, taskOf } from '../../src/host/adapters/vmware/esxi/api/tasks.ts';
 import { esxiHosts } from '../../src/host/adapters/vmware/esxi/esxiHosts.ts';
 import { accountOf } from '../../src/host/adapters/vmware/ssh/credentials.ts';
-import { ChildRunner } from '../../src/host/linux/runner/childRunner.ts';
 import type { VmwareHost } from '../../src/host/ports/vmware.ts';
 import { children, type XmlElement } from '../../src/util/xml.ts';
 import { noteProgress } from '../support/progress.ts';

@@ -3,7 +3,7 @@ import { defaultDataFolder } from '../../electron/console/files/dataFolder.ts';
 import { chooseBrowser } from '../../electron/web/chooseBrowser.ts';
 import { consoleLogger } from '../../electron/web/consoleLogger.ts';
 import { readCommandLine } from '../../scripts/start/commandLine.ts';
-import { linuxSelfTests } from '../../src/host/linux/self-test/linuxSelfTests.ts';
+import { linuxSelfTests } from '../../src/host/adapters/linux/self-test/linuxSelfTests.ts';
 import type { Program } from './program.ts';
 
 /** Checks what each variable and start flag of a release does. The caller restores the environment. */

@@ -12,8 +12,8 @@ import { notificationKinds, type WebhookForm } from '../../src/contract/cluster/
 import { hostStatusSchema, syncReportSchema } from '../../src/contract/host-api/hostState.ts';
 import { printListing } from '../../src/host/api/cli/backup/filesCommand.ts';
 import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
-import { begunMessage, endedMessage, testMessage, webhookOf } from '../../src/host/notify/message.ts';
-import { postOf } from '../../src/host/notify/webhookForms.ts';
+import { begunMessage, endedMessage, testMessage, webhookOf } from '../../src/host/cluster/notify/message.ts';
+import { postOf } from '../../src/host/cluster/notify/webhookForms.ts';
 import { csvExports } from './csvExports.ts';
 import { effects } from './effects.ts';
 import { FixtureFolder } from './fixtureFolder.ts';

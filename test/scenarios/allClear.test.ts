@@ -9,9 +9,9 @@ import {
 } from '../../src/embedded/breakage.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
-import { setNotifications } from '../../src/host/notify/settings.ts';
-import { runRecordFile } from '../../src/host/quorum-disk/runRecord.ts';
-import { raiseAlarm } from '../../src/host/recovery/alarm.ts';
+import { setNotifications } from '../../src/host/cluster/notify/settings.ts';
+import { runRecordFile } from '../../src/host/cluster/quorum-disk/runRecord.ts';
+import { raiseAlarm } from '../../src/host/failover/shared/alarm.ts';
 import { boot, kill, power, restore, uuid, withWeb } from './run/web.ts';
 
 const endsOfAlarms = (site: VmwareSite) =>

@@ -1,8 +1,8 @@
 import { beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { shutDownVm } from '../../src/embedded/breakage.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
-import * as store from '../../src/host/disk-copies/diskCopyStore.ts';
-import * as fetching from '../../src/host/disk-copies/fetchCopies.ts';
+import * as fetching from '../../src/host/store/mirrors/fetchMirrors.ts';
+import * as store from '../../src/host/store/mirrors/mirrorFiles.ts';
 import { writeAtomically } from '../../src/host/util/atomicFile.ts';
 import { mkdir, rm } from '../../src/host/util/files.ts';
 import { namesIn, readIfExists } from '../../src/host/util/filesIfThere.ts';

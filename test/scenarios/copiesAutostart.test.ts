@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import * as steps from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
-import { withHost } from '../../src/host/vmware/hosts/reach.ts';
+import { withHost } from '../../src/host/cluster/vmware-access/reach.ts';
 import { onEsxi, onSingle, restoreToShared, vmcl } from './run/admin.ts';
 import { boot, kill, power, uuid, withWeb } from './run/web.ts';
 

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import * as steps from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { mustBeNew } from '../../src/host/backup/import/mustBeNew.ts';
-import { entryPath } from '../../src/host/copies/store.ts';
+import { withHost } from '../../src/host/cluster/vmware-access/reach.ts';
+import { entryPath } from '../../src/host/store/register/entryFiles.ts';
 import { writeAtomically } from '../../src/host/util/atomicFile.ts';
 import { namesIn, readIfExists } from '../../src/host/util/filesIfThere.ts';
-import { withHost } from '../../src/host/vmware/hosts/reach.ts';
 import {
   fillSystemDisk,
   onEsxi,

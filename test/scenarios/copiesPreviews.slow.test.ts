@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import * as steps from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { mustBeNew } from '../../src/host/backup/import/mustBeNew.ts';
-import { missingVms } from '../../src/host/copies/vmLists.ts';
+import { missingVms } from '../../src/host/wanted/vmLists.ts';
 import { onEsxi, redefine, vmcl, withOutdatedOnN3, withoutMetadata } from './run/admin.ts';
 import { goBack, moveStorage, previewOn, startUnrecorded, withStores } from './run/chores.ts';
 import { backUp, boot, expectDone, kill, ofWeb, power, running, uuid, withWeb } from './run/web.ts';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { expectedOf } from '../../src/contract/cluster/drill.ts';
-import { beginDrill } from '../../src/host/drill/begin.ts';
-import { rehearse } from '../../src/host/drill/rehearse.ts';
-import { listRecords } from '../../src/host/history/store.ts';
+import { beginDrill } from '../../src/host/actions/drill/begin.ts';
+import { rehearse } from '../../src/host/actions/drill/rehearse.ts';
+import { listRecords } from '../../src/host/cluster/history/store.ts';
 import type { Host } from '../../src/host/host.ts';
 import { parseCommands } from './run/commands.ts';
 import { bootOf, Scenario, scenarioClusterSchema } from './run/scenario.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type ClusterEvent, mergeEvents } from '../../src/contract/cluster/events.ts';
-import { readJournal } from '../../src/host/history/journal.ts';
+import { readJournal } from '../../src/host/cluster/history/journal.ts';
 import { parseCommands } from './run/commands.ts';
 import { bootOf, Scenario, scenarioClusterSchema } from './run/scenario.ts';
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
-import { localCopy } from '../../src/host/vmware/hosts/lastState.ts';
+import { localCopy } from '../../src/host/cluster/vmware-access/lastState.ts';
+import { Journal, writeJournalCopy } from '../../src/host/vmware/failover/journal.ts';
+import { emptyState, toStored } from '../../src/host/vmware/failover/state.ts';
 import { readKeeperState } from '../../src/host/vmware/keeperState.ts';
-import { Journal, writeJournalCopy } from '../../src/host/vmware/recovery/journal.ts';
-import { emptyState, toStored } from '../../src/host/vmware/recovery/state.ts';
 
 it('a standby replaces the copy of the journal by an older one only once the keeper is elsewhere', () =>
   VmwareSite.run({ hosts: [], datastores: [] }, async (site) => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
-import { setFlag } from '../../src/host/run-files/flags.ts';
+import { setFlag } from '../../src/host/cluster/run-files/flags.ts';
 import { beginRestore, expectDone, kill, ofWeb, power, restore, running, uuid, withWeb } from './run/web.ts';
 
 const enter = (site: VmwareSite, host: string) => site.order(host, 'maintenance.enter', {});

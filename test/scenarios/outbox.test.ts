@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { MinimeError } from '../../src/contract/errors.ts';
-import { setNotifications } from '../../src/host/notify/settings.ts';
+import { setNotifications } from '../../src/host/cluster/notify/settings.ts';
 import { parseCommands } from './run/commands.ts';
 import { bootOf, Scenario, scenarioClusterSchema } from './run/scenario.ts';
 

@@ -3,8 +3,8 @@ import { powerOn } from '../../src/embedded/esxi/power.ts';
 import { setAutostart } from '../../src/embedded/esxi/settings.ts';
 import { act, order, ready, runsOn, small } from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
-import { withHost } from '../../src/host/vmware/hosts/reach.ts';
-import { pendingRestarts, recordRestart } from '../../src/host/vmware/hosts/restarts.ts';
+import { withHost } from '../../src/host/cluster/vmware-access/reach.ts';
+import { pendingRestarts, recordRestart } from '../../src/host/cluster/vmware-access/restarts.ts';
 import { web, withSite } from '../esxi-disasters/withSite.ts';
 import { expectDone, ofWeb, power, running, uuid, withWeb } from './run/web.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { setNotifications } from '../../src/host/notify/settings.ts';
+import { setNotifications } from '../../src/host/cluster/notify/settings.ts';
 import { parseCommands } from './run/commands.ts';
 import { bootOf, Scenario, scenarioClusterSchema } from './run/scenario.ts';
 

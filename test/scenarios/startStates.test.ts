@@ -4,7 +4,7 @@ import { lossOfOldDisks, lossOfReplica } from '../../src/contract/vm/replicas.ts
 import { setStartFault } from '../../src/embedded/breakage.ts';
 import { dataDiskOf } from '../../src/embedded/testing/dataDisks.ts';
 import { localFolder } from '../../src/embedded/world/sharedStorage.ts';
-import { freezeRunRecord } from '../../src/host/sync/run-record/freeze.ts';
+import { freezeRunRecord } from '../../src/host/protection/sync/run-record/freeze.ts';
 import {
   failOver,
   imagesOf,

@@ -4,7 +4,7 @@ import { stallDisk } from '../../src/embedded/testing/breakage.ts';
 import { repository, type VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
 import { recordSite } from '../../src/host/backup/run/recordSite.ts';
 import { rememberedAutostart } from '../../src/host/copies/rememberedAutostart.ts';
-import { missingVms } from '../../src/host/copies/vmLists.ts';
+import { missingVms } from '../../src/host/wanted/vmLists.ts';
 import { startUnrecorded } from './run/chores.ts';
 import { boot, expectDone, kill, power, restore, running, uuid, withWeb } from './run/web.ts';
 

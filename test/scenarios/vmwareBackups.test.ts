@@ -6,9 +6,9 @@ import { repository, VmwareSite, vmFolder } from '../../src/embedded/testing/vmw
 import { readBackupsSection } from '../../src/host/api/sections/backups.ts';
 import { readCapacity } from '../../src/host/backup/schedule/capacity.ts';
 import { setBackupSettings } from '../../src/host/backup/schedule/settings.ts';
+import { withHost } from '../../src/host/cluster/vmware-access/reach.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
 import { askForProbe, removeVmwareHost } from '../../src/host/vmware/admin.ts';
-import { withHost } from '../../src/host/vmware/hosts/reach.ts';
 import { KeptFiles, keeperDisk } from '../../src/host/vmware/keptFiles.ts';
 import { MiB } from '../../src/util/units.ts';
 import { parseVmx } from '../../src/vmware/vmx.ts';

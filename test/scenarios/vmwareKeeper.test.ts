@@ -3,11 +3,11 @@ import { initialPolicy } from '../../src/contract/cluster/policy.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { powerOn } from '../../src/embedded/esxi/power.ts';
 import { setAutostart } from '../../src/embedded/esxi/settings.ts';
+import { vmIn, withHost } from '../../src/host/cluster/vmware-access/reach.ts';
+import { recordRestart } from '../../src/host/cluster/vmware-access/restarts.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
-import { vmIn, withHost } from '../../src/host/vmware/hosts/reach.ts';
-import { recordRestart } from '../../src/host/vmware/hosts/restarts.ts';
-import { confirmOff, planStop, protect } from '../../src/host/vmware/recovery/admin.ts';
-import { giveOrder } from '../../src/host/vmware/recovery/orders.ts';
+import { confirmOff, planStop, protect } from '../../src/host/vmware/failover/admin.ts';
+import { giveOrder } from '../../src/host/vmware/failover/orders.ts';
 import { web, withSite } from '../esxi-disasters/withSite.ts';
 
 const uuids = [uuidOf('web')];

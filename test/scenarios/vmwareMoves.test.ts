@@ -17,8 +17,8 @@ import {
 } from '../../src/embedded/testing/moveSteps.ts';
 import { repository, VmwareSite, vmFolder } from '../../src/embedded/testing/vmwareSite.ts';
 import * as booting from '../../src/host/backup/restore/kvm/boot/testBoot.ts';
+import * as restarts from '../../src/host/cluster/vmware-access/restarts.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
-import * as restarts from '../../src/host/vmware/hosts/restarts.ts';
 import { actingDisk, readKeeperState } from '../../src/host/vmware/keeperState.ts';
 
 const restore = (site: VmwareSite, point: string, to: RestoreTarget) =>

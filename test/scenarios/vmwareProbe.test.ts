@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { changeHost, vmwareSettings } from '../../src/host/cluster/vmware-access/settings.ts';
 import { askForProbe, removeVmwareHost } from '../../src/host/vmware/admin.ts';
-import { changeHost, vmwareSettings } from '../../src/host/vmware/hosts/settings.ts';
 
 const web = { name: 'web', host: 'e1', datastore: 'shared' };
 const linux = {};

@@ -9,10 +9,10 @@ import {
   vmFolder,
 } from '../../src/embedded/testing/vmwareSite.ts';
 import { observedVms } from '../../src/host/api/monitoring/observed.ts';
-import { setNotifications } from '../../src/host/notify/settings.ts';
-import { vmwareSettings } from '../../src/host/vmware/hosts/settings.ts';
+import { setNotifications } from '../../src/host/cluster/notify/settings.ts';
+import { vmwareSettings } from '../../src/host/cluster/vmware-access/settings.ts';
+import { rehearseEsxi } from '../../src/host/vmware/failover/admin.ts';
 import { orderMoves } from '../../src/host/vmware/moves/orders.ts';
-import { rehearseEsxi } from '../../src/host/vmware/recovery/admin.ts';
 
 const web = { name: 'web', host: 'e1', autostart: true };
 const db = { name: 'db', host: 'e1' };

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { toErrorInfo } from '../../src/contract/errors.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { repository, VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
-import { vmwareSettings } from '../../src/host/vmware/hosts/settings.ts';
+import { vmwareSettings } from '../../src/host/cluster/vmware-access/settings.ts';
 
 const web = { name: 'web', host: 'e1' };
 const ofWeb = { folder: repository, vm: uuidOf('web') };

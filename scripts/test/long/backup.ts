@@ -22,8 +22,8 @@ export const backupSuites: readonly LongSuite[] = [
     runs: [lab('otherHost'), e2e('recovery'), { argv: ['npm', 'run', 'demo:recovery'] }],
     minutes: 7,
     guards: [
-      'src/host/linux/libvirt/fit',
-      'src/host/linux/libvirt/objects',
+      'src/host/adapters/linux/libvirt/fit',
+      'src/host/adapters/linux/libvirt/objects',
       'src/ui/features/backups/recovery',
       'test/lab/recovery',
     ],
@@ -92,7 +92,7 @@ export const backupSuites: readonly LongSuite[] = [
       'src/host/backup/replication',
       'src/host/backup/targets/replica',
       'src/host/replicas',
-      'src/host/vmware/recovery',
+      'src/host/vmware/failover',
     ],
   },
   {
@@ -113,7 +113,7 @@ export const backupSuites: readonly LongSuite[] = [
     needs: ['lab'],
     runs: [lab('replicaDisks')],
     minutes: 9,
-    guards: ['src/host/backup/replication', 'src/host/backup/targets/replica', 'src/host/vm-start'],
+    guards: ['src/host/backup/replication', 'src/host/backup/targets/replica', 'src/host/failover/start'],
   },
   {
     name: 'replica-backups',
@@ -127,14 +127,14 @@ export const backupSuites: readonly LongSuite[] = [
     needs: ['lab'],
     runs: [lab('sharedNothing'), { argv: ['npm', 'run', 'demo:replica'] }],
     minutes: 20,
-    guards: ['src/host/disk-copies'],
+    guards: ['src/host/store'],
   },
   {
     name: 'two-hosts',
     needs: ['lab'],
     runs: [lab('twoHosts')],
     minutes: 7,
-    guards: ['src/host/disk-copies'],
+    guards: ['src/host/store'],
   },
   {
     name: 'replica-cuts',
@@ -148,7 +148,7 @@ export const backupSuites: readonly LongSuite[] = [
     needs: ['lab'],
     runs: [lab('selfTest')],
     minutes: 9,
-    guards: ['src/host/self-test', 'src/host/linux/self-test'],
+    guards: ['src/host/actions/self-test', 'src/host/adapters/linux/self-test'],
   },
   {
     name: 'freezing',

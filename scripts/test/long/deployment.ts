@@ -37,7 +37,7 @@ export const deploymentSuites: readonly LongSuite[] = [
     needs: ['lab', 'chromium'],
     runs: [e2e('single-host')],
     minutes: 9,
-    guards: ['src/host/linux/alone', 'electron/console/deploy/alone'],
+    guards: ['src/host/adapters/linux/alone', 'electron/console/deploy/alone'],
   },
   {
     name: 'journeys',
@@ -51,14 +51,14 @@ export const deploymentSuites: readonly LongSuite[] = [
     needs: ['lab'],
     runs: [lab('fips')],
     minutes: 4,
-    guards: ['electron/console/deploy/plan', 'src/host/linux/ssh'],
+    guards: ['electron/console/deploy/plan', 'src/host/adapters/linux/ssh'],
   },
   {
     name: 'modular-libvirt',
     needs: ['lab'],
     runs: [lab('modularLibvirt')],
     minutes: 5,
-    guards: ['resources/host/systemd', 'src/host/linux/libvirt/migration', 'test/lab/like'],
+    guards: ['resources/host/systemd', 'src/host/adapters/linux/libvirt/migration', 'test/lab/like'],
   },
   {
     name: 'update',

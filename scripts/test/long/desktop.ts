@@ -9,7 +9,7 @@ export const desktopSuites: readonly LongSuite[] = [
     guards: [
       'src/host/vmware',
       'src/embedded',
-      'src/host/kvm/recovery',
+      'src/host/failover/kvm',
       'electron/console/embedded',
       'test/embedded',
       'electron/console/backups',

@@ -1,9 +1,9 @@
+import { parseDomain } from '../../host/adapters/linux/libvirt/definitions/domainXml.ts';
 import { isServed, type ServedImage } from '../../host/backup/images/image.ts';
 import { RawImage } from '../../host/backup/images/rawImage.ts';
 import type { Boots } from '../../host/backup/restore/kvm/boot/boots.ts';
 import { type DiskReader } from '../../host/backup/targets/repository/repository.ts';
 import type { Host } from '../../host/host.ts';
-import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import type { Guests } from '../world/guests.ts';
 import { dataOf } from './plainImages.ts';
 

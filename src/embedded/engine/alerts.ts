@@ -1,4 +1,4 @@
-import type { ClusterEvent } from '../../host/linux/pacemaker/events.ts';
+import type { ClusterEvent } from '../../host/adapters/linux/pacemaker/events.ts';
 import type { EngineEvent } from '../../host/ports/clusterEngine.ts';
 
 /** When a live host is fenced, it is reset, and so lost, this long before its fencing is reported. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { listRecords } from '../../host/history/store.ts';
-import { changeHost } from '../../host/vmware/hosts/settings.ts';
-import { chooseKvm, confirmOff, protect } from '../../host/vmware/recovery/admin.ts';
+import { listRecords } from '../../host/cluster/history/store.ts';
+import { changeHost } from '../../host/cluster/vmware-access/settings.ts';
+import { chooseKvm, confirmOff, protect } from '../../host/vmware/failover/admin.ts';
 import { uuidOf } from '../description.ts';
 import { VmwareSite, vmFolder } from '../testing/vmwareSite.ts';
 

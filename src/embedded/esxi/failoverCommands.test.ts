@@ -1,7 +1,7 @@
 import { PassThrough, Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { runVmcl } from '../../host/api/cli/run.ts';
-import { listRecords } from '../../host/history/store.ts';
+import { listRecords } from '../../host/cluster/history/store.ts';
 import { uuidOf } from '../description.ts';
 import { VmwareSite, vmFolder } from '../testing/vmwareSite.ts';
 

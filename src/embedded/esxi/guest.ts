@@ -1,4 +1,4 @@
-import { isProbeDisk, probeRecord } from '../../host/vmware/hosts/probe/guest.ts';
+import { isProbeDisk, probeRecord } from '../../host/cluster/vmware-access/probe/guest.ts';
 import { everyMs, noteBytes, noteIn, places, writesOf } from '../world/guestDisks.ts';
 import type { Link } from './link.ts';
 import type { Esxi, Run } from './model.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readVmwareSection } from '../../host/api/sections/vmware.ts';
-import { changeHost } from '../../host/vmware/hosts/settings.ts';
+import { changeHost } from '../../host/cluster/vmware-access/settings.ts';
 import { VmwareSite } from '../testing/vmwareSite.ts';
 
 it('a host names the tools that it lacks, once a failover needs them', () =>

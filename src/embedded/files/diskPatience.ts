@@ -1,4 +1,4 @@
-import { doesNotAnswer, fileWasClosed } from '../../host/linux/disk-process/deadDisk.ts';
+import { doesNotAnswer, fileWasClosed } from '../../host/adapters/linux/disk-process/deadDisk.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Boot } from '../world/boot.ts';
 import type { SharedDisk, Stall } from '../world/sharedStorage.ts';

@@ -3,7 +3,7 @@ import { type VirtualIpSpec, virtualIpSpecSchema } from '../../contract/cluster/
 import { MinimeError } from '../../contract/errors.ts';
 import type { FenceDevices } from '../../contract/host-api/hostProtocol.ts';
 import type { HostLoss } from '../../contract/host-api/survey.ts';
-import { lossFrom } from '../../host/linux/pacemaker/loss.ts';
+import { lossFrom } from '../../host/adapters/linux/pacemaker/loss.ts';
 import type {
   ClusterEngine,
   EngineChange,

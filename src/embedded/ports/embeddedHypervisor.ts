@@ -1,7 +1,7 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { hashContent } from '../../host/linux/libvirt/definitions/content.ts';
-import { withCopyMark } from '../../host/linux/libvirt/definitions/copyMark.ts';
-import { withDamage } from '../../host/linux/libvirt/definitions/damageNote.ts';
+import { hashContent } from '../../host/adapters/linux/libvirt/definitions/content.ts';
+import { withCopyMark } from '../../host/adapters/linux/libvirt/definitions/copyMark.ts';
+import { withDamage } from '../../host/adapters/linux/libvirt/definitions/damageNote.ts';
 import type {
   DiskLayer,
   Hypervisor,

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import type { HostConfig } from '../../contract/host-api/manifest.ts';
-import { workingFolder } from '../../host/disk-copies/copiedDisks.ts';
+import * as diskErrors from '../../host/adapters/linux/quorum-disk/diskErrors.ts';
+import { checkOwner, checkWritable, claimDisk } from '../../host/adapters/linux/quorum-disk/diskFiles.ts';
 import { type Host } from '../../host/host.ts';
-import * as diskErrors from '../../host/linux/quorum-disk/diskErrors.ts';
-import { checkOwner, checkWritable, claimDisk } from '../../host/linux/quorum-disk/diskFiles.ts';
 import type { Files } from '../../host/ports/files.ts';
 import type { MountedDisk, QuorumDisks } from '../../host/ports/quorumDisks.ts';
 import { type FolderMounts } from '../../host/ports/quorumDisks.ts';
+import { workingFolder } from '../../host/store/mirrors/copiedDisks.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';

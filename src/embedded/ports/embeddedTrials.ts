@@ -1,5 +1,5 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { obstacleOf } from '../../host/linux/libvirt/trial/obstacleOf.ts';
+import { obstacleOf } from '../../host/adapters/linux/libvirt/trial/obstacleOf.ts';
 import type {
   TrialOptions,
   TrialOrigin,

@@ -1,9 +1,9 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { MinimeError } from '../../contract/errors.ts';
+import { withCopyMark } from '../../host/adapters/linux/libvirt/definitions/copyMark.ts';
 import { blockBytes } from '../../host/backup/images/blocks.ts';
-import { withCopyMark } from '../../host/linux/libvirt/definitions/copyMark.ts';
+import { takeExpected } from '../../host/cluster/run-files/expectedVms.ts';
 import type { MigrationOptions } from '../../host/ports/hypervisor.ts';
-import { takeExpected } from '../../host/run-files/expectedVms.ts';
 import type { ClusterParts } from '../clusterParts.ts';
 import { sleepOn } from '../time/worldClock.ts';
 import { overlayBitmap } from '../world/bitmaps.ts';

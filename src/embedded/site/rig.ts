@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shortestIntervalS, usualLossS } from '../../contract/vm/replicas.ts';
+import { readPolicy, setPolicy } from '../../host/cluster/policy/policy.ts';
 import type { Host } from '../../host/host.ts';
-import { readPolicy, setPolicy } from '../../host/policy/policy.ts';
+import { sync } from '../../host/protection/sync/sync.ts';
 import { changeReplicaSettings } from '../../host/replicas/changeSettings.ts';
-import { sync } from '../../host/sync/sync.ts';
 import { type ChangedDefinition, changeDefinition, overwrite, tamperedText } from '../breakage.ts';
 import { uuidOf } from '../description.ts';
 import { EmbeddedCluster } from '../embeddedCluster.ts';

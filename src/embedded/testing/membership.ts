@@ -5,7 +5,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import { hasCopiedDisks, isAlone } from '../../contract/host-api/manifest.ts';
 import { aloneFolder, documentsFolder } from '../../contract/hostPaths.ts';
 import { runVmcl } from '../../host/api/cli/run.ts';
-import { needsPledges } from '../../host/survey/pledges.ts';
+import { needsPledges } from '../../host/cluster/survey/pledges.ts';
 import { readdir, rm } from '../../host/util/files.ts';
 import { diskOf } from '../breakage.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';

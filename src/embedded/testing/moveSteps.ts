@@ -1,10 +1,10 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { KvmMove, MoveOrder } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareAction } from '../../contract/host-api/vmwareCalls.ts';
+import { kvmMoves } from '../../host/cluster/vmware-access/settings.ts';
 import { actOnVmware } from '../../host/vmware/actions.ts';
-import { kvmMoves } from '../../host/vmware/hosts/settings.ts';
+import { chooseKvm, protect } from '../../host/vmware/failover/admin.ts';
 import { orderMoves } from '../../host/vmware/moves/orders.ts';
-import { chooseKvm, protect } from '../../host/vmware/recovery/admin.ts';
 import { uuidOf } from '../description.ts';
 import { type VmwareSite, vmFolder } from './vmwareSite.ts';
 

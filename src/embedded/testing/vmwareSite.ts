@@ -16,15 +16,15 @@ import type { HostCallName, HostCallParams, HostCallResult } from '../../contrac
 import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareSection } from '../../contract/host-api/vmwareSection.ts';
 import { vmUuidSchema } from '../../contract/vm/vm.ts';
+import { type Judged, readHealth } from '../../host/agent/health/readHealth.ts';
 import { statusReader } from '../../host/api/healthStatus.ts';
 import { sectionReaders } from '../../host/api/sectionReaders.ts';
 import { readVmwareSection } from '../../host/api/sections/vmware.ts';
 import { problemsOf } from '../../host/api/status.ts';
 import { setBackupSettings } from '../../host/backup/schedule/settings.ts';
 import { makeRepository } from '../../host/backup/targets/repository/folder/place.ts';
-import { type Judged, readHealth } from '../../host/health/readHealth.ts';
+import { setNotifications } from '../../host/cluster/notify/settings.ts';
 import type { Host } from '../../host/host.ts';
-import { setNotifications } from '../../host/notify/settings.ts';
 import type { BackupWorkOptions } from '../../host/ports/backupWork.ts';
 import { plainImages } from '../backup/plainImages.ts';
 import type { EmbeddedClusterOptions, WorldEvent } from '../clusterOptions.ts';

@@ -1,6 +1,6 @@
+import { hashContent } from '../../host/adapters/linux/libvirt/definitions/content.ts';
+import { parseDomain } from '../../host/adapters/linux/libvirt/definitions/domainXml.ts';
 import { storedDomain } from '../../host/backup/restore/kvm/definition.ts';
-import { hashContent } from '../../host/linux/libvirt/definitions/content.ts';
-import { parseDomain } from '../../host/linux/libvirt/definitions/domainXml.ts';
 import type { VmContent, VmSpec } from '../../host/ports/hypervisor.ts';
 import { change, writeXml, type XmlElement } from '../../util/xml.ts';
 

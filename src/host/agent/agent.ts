@@ -2,30 +2,30 @@ import { join } from 'node:path';
 import { coalesce } from '../../util/queue.ts';
 import { pause } from '../../util/time.ts';
 import { minuteMs } from '../../util/units.ts';
+import { runMoves } from '../actions/migration/mover.ts';
+import { SelfTestSchedule } from '../actions/self-test/schedule.ts';
 import { BackupKeeper } from '../backup/schedule/keeper.ts';
-import { epochsOf } from '../copies/store.ts';
-import type { Host } from '../host.ts';
-import { failover } from '../kvm/recovery/failover.ts';
-import { rejoin } from '../kvm/recovery/rejoin.ts';
-import { LoadLog } from '../load/loadLog.ts';
-import { runMoves } from '../migration/mover.ts';
-import { bringDocuments } from '../policy/keptDocuments.ts';
-import type { Hypervisor } from '../ports/hypervisor.ts';
-import type { Watch } from '../ports/watch.ts';
-import { TrialKeeper } from '../protection/trials/keeper.ts';
-import { forgetAnnounced } from '../run-files/announced.ts';
-import { dropRequest, readRequests } from '../run-files/moveRequests.ts';
-import { isStartingVms } from '../run-files/starting.ts';
-import type { StatusFile } from '../run-files/statusFile.ts';
+import { LoadLog } from '../cluster/load/loadLog.ts';
+import { bringDocuments } from '../cluster/policy/keptDocuments.ts';
+import { forgetAnnounced } from '../cluster/run-files/announced.ts';
+import { dropRequest, readRequests } from '../cluster/run-files/moveRequests.ts';
+import { isStartingVms } from '../cluster/run-files/starting.ts';
+import type { StatusFile } from '../cluster/run-files/statusFile.ts';
 import {
   standbyStatusName,
   type VmwareStatus,
   vmwareStatusFile,
   vmwareStatusName,
-} from '../run-files/vmwareStatus.ts';
-import { SelfTestSchedule } from '../self-test/schedule.ts';
-import { StrayKeeper } from '../stale-copies/strayKeeper.ts';
-import { EngineQuestions } from '../survey/throughEngine.ts';
+} from '../cluster/run-files/vmwareStatus.ts';
+import { EngineQuestions } from '../cluster/survey/throughEngine.ts';
+import { failover } from '../failover/kvm/failover.ts';
+import { rejoin } from '../failover/kvm/rejoin.ts';
+import { StrayKeeper } from '../failover/stale-definitions/strayKeeper.ts';
+import type { Host } from '../host.ts';
+import type { Hypervisor } from '../ports/hypervisor.ts';
+import type { Watch } from '../ports/watch.ts';
+import { TrialKeeper } from '../protection/trials/keeper.ts';
+import { epochsOf } from '../store/register/entryFiles.ts';
 import { removeUnfinished } from '../util/atomicFile.ts';
 import { mkdir, rm, watchFolder } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';

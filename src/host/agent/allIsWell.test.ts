@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { VmBackup } from '../../contract/backups/backupStatus.ts';
 import { backupOf, jobFor, statusWith, vmNamed } from '../api/monitoring/testing/statuses.ts';
-import type { Judged } from '../health/readHealth.ts';
 import { backupSummary } from './backupSummary.ts';
+import type { Judged } from './health/readHealth.ts';
 
 const withBackup = (fields: Partial<VmBackup> = {}): Judged =>
   statusWith(({ vms, backups }) => {

@@ -4,11 +4,11 @@ import type { Finding } from '../../contract/finding.ts';
 import { troublesOf } from '../../health/judge.ts';
 import { minuteMs } from '../../util/units.ts';
 import { readBackupSettings } from '../backup/schedule/settings.ts';
-import type { Judged } from '../health/readHealth.ts';
+import { backupsFailingMessage } from '../cluster/notify/message.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
+import { readChannels } from '../cluster/notify/settings.ts';
 import type { Host } from '../host.ts';
-import { backupsFailingMessage } from '../notify/message.ts';
-import { notifyInBackground } from '../notify/send.ts';
-import { readChannels } from '../notify/settings.ts';
+import type { Judged } from './health/readHealth.ts';
 
 /** No single host can see these, so none has notified of them. */
 const gapIds: readonly Finding['id'][] = [

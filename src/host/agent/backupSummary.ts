@@ -4,11 +4,11 @@ import { namesOf } from '../../health/coverage/risk.ts';
 import { troublesOf } from '../../health/judge.ts';
 import { titleWithHost } from '../../health/problems/titles.ts';
 import { dayMs, hourMs } from '../../util/units.ts';
-import { vaultModeTexts } from '../../util/vaultPlanText.ts';
 import { count, formatBytes } from '../../util/words.ts';
+import { vaultModeTexts } from '../../vault/setup/vaultPlanText.ts';
 import { concernsOf } from '../backup/schedule/problems.ts';
-import type { Judged } from '../health/readHealth.ts';
-import { backupSummaryMessage, type Message } from '../notify/message.ts';
+import { backupSummaryMessage, type Message } from '../cluster/notify/message.ts';
+import type { Judged } from './health/readHealth.ts';
 
 /** The backups that one host makes. No `status` if the host is down or does not say. */
 interface HostBackups {

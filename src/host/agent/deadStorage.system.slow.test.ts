@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { FrozenDisk } from '../linux/disk-process/testing/frozenDisk.ts';
+import { FrozenDisk } from '../adapters/linux/disk-process/testing/frozenDisk.ts';
 
 let folder: string;
 let frozen: FrozenDisk;

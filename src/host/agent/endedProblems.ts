@@ -4,9 +4,9 @@ import type { FindingFamily, FindingId } from '../../contract/findingIds.ts';
 import { isOfFamily } from '../../contract/findingIds.ts';
 import { acceptanceId } from '../../health/coverage/risk.ts';
 import { hourMs } from '../../util/units.ts';
-import type { Judged } from '../health/readHealth.ts';
+import { changeAcknowledged, readAcknowledged } from '../cluster/policy/acknowledged.ts';
 import type { Host } from '../host.ts';
-import { changeAcknowledged, readAcknowledged } from '../policy/acknowledged.ts';
+import type { Judged } from './health/readHealth.ts';
 
 /** Errors that a console may have although no host does. */
 const ofConsoles: readonly FindingFamily[] = [

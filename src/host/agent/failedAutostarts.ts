@@ -2,9 +2,9 @@ import { isAlone } from '../../contract/host-api/manifest.ts';
 import { isActive } from '../../contract/vm/vm.ts';
 import { namesOf } from '../../health/coverage/risk.ts';
 import { minuteMs } from '../../util/units.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
+import { readAutostarts, writeAutostarts } from '../cluster/run-files/autostarts.ts';
 import type { Host } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
-import { readAutostarts, writeAutostarts } from '../run-files/autostarts.ts';
 
 /** libvirt starts one VM after the other. */
 export const patienceMs = 3 * minuteMs;

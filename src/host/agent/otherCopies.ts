@@ -2,14 +2,20 @@ import type { Finding } from '../../contract/finding.ts';
 import type { MovePhase } from '../../contract/host-api/kvmMove.ts';
 import type { CopyEntry } from '../../contract/vm/copies.ts';
 import { isOff } from '../../contract/vm/vm.ts';
-import { type CopyRecord, isOutdatedOnKvm, kvmCopyId, standingOf, vmxOfCopy } from '../copies/entry.ts';
+import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
+import { kvmMoves } from '../cluster/vmware-access/settings.ts';
 import { copyFinding, lastCopyLost, unlistedCopyLost } from '../copies/findings.ts';
 import { vmwareSightings } from '../copies/locate.ts';
-import { listedCopies, unlistedVms } from '../copies/vmLists.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
-import { replaceAutostart } from '../sync/autostart.ts';
-import { kvmMoves } from '../vmware/hosts/settings.ts';
+import { replaceAutostart } from '../protection/sync/autostart.ts';
+import {
+  type CopyRecord,
+  isOutdatedOnKvm,
+  kvmCopyId,
+  standingOf,
+  vmxOfCopy,
+} from '../store/register/entry.ts';
+import { listedCopies, unlistedVms } from '../wanted/vmLists.ts';
 
 /** A move leaves two copies for a moment, and reports its own trouble. */
 const inTransit: readonly MovePhase[] = ['switching', 'starting', 'stopping', 'returning'];

@@ -1,10 +1,10 @@
 import { coalesce } from '../../util/queue.ts';
-import { storedVmList, vmListsFolder } from '../copies/vmLists.ts';
 import type { Host } from '../host.ts';
 import { nodeNameOf } from '../host.ts';
 import type { Watch } from '../ports/watch.ts';
-import { type SentList, sendOwnList } from '../sync/sendOwnList.ts';
+import { type SentList, sendOwnList } from '../protection/sync/sendOwnList.ts';
 import { mkdir, watchFolder } from '../util/files.ts';
+import { storedVmList, vmListsFolder } from '../wanted/vmLists.ts';
 
 /** Sends this host's list of VMs to each member that does not have it as it is now. */
 export class OwnListSender {

@@ -1,11 +1,11 @@
 import type { SyncReport } from '../../contract/host-api/hostState.ts';
-import { downButWanted } from '../copies/wantedDown.ts';
+import { tendMoves } from '../actions/migration/automatic.ts';
+import { bringDocuments } from '../cluster/policy/keptDocuments.ts';
+import { noteRealFencing } from '../cluster/policy/notes.ts';
+import { policyForFailover } from '../cluster/policy/policyInForce.ts';
 import type { Host } from '../host.ts';
-import { tendMoves } from '../migration/automatic.ts';
-import { bringDocuments } from '../policy/keptDocuments.ts';
-import { noteRealFencing } from '../policy/notes.ts';
-import { policyForFailover } from '../policy/policyInForce.ts';
-import { syncRoutine } from '../sync/routine.ts';
+import { syncRoutine } from '../protection/sync/routine.ts';
+import { downButWanted } from '../wanted/wantedDown.ts';
 
 /**
  * Runs on a timer and after every change of a VM. Syncs, starts VMs that should run and do not, finishes

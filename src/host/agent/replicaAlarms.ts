@@ -1,8 +1,8 @@
 import { type Finding, inSentences } from '../../contract/finding.ts';
 import type { SentReplica } from '../../contract/vm/replicas.ts';
 import { firstOf } from '../../util/words.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
 import { readSending, readUntidy } from '../replicas/status.ts';
 
 /** An admin who deletes a VM has this long to delete its replica too. */

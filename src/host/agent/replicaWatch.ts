@@ -2,10 +2,10 @@ import { type Finding, inSentences } from '../../contract/finding.ts';
 import { type ReplicaSettings } from '../../contract/vm/replicas.ts';
 import { minuteMs } from '../../util/units.ts';
 import { count } from '../../util/words.ts';
-import { kvmCopyId, standingOf } from '../copies/entry.ts';
-import { knownCopies } from '../copies/store.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
+import { activityWriter } from '../cluster/run-files/activity.ts';
+import { StatusFile } from '../cluster/run-files/statusFile.ts';
 import { configOf, type Host, nodeNameOf } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
 import { noteOrigins } from '../replicas/origins.ts';
 import { replicasFolder } from '../replicas/records.ts';
 import { fetchReplicaSettings, replicaSettings } from '../replicas/settings.ts';
@@ -16,8 +16,8 @@ import {
   replicatedOnEsxi,
   untidyFile,
 } from '../replicas/status.ts';
-import { activityWriter } from '../run-files/activity.ts';
-import { StatusFile } from '../run-files/statusFile.ts';
+import { kvmCopyId, standingOf } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 import { namesIn } from '../util/filesIfThere.ts';
 import { hasLocalDisks } from '../util/sharedPaths.ts';
 import { ReplicaAlarms } from './replicaAlarms.ts';

@@ -1,12 +1,12 @@
 import { titleWithHost } from '../../health/problems/titles.ts';
 import { lastDue } from '../backup/schedule/schedule.ts';
-import { type Judged, readHealth } from '../health/readHealth.ts';
+import { notifyInBackground, sendPing } from '../cluster/notify/send.ts';
+import { readChannels } from '../cluster/notify/settings.ts';
 import type { Host } from '../host.ts';
-import { notifyInBackground, sendPing } from '../notify/send.ts';
-import { readChannels } from '../notify/settings.ts';
 import { BackupGaps } from './backupGaps.ts';
 import { backupSummary } from './backupSummary.ts';
 import { EndedProblems } from './endedProblems.ts';
+import { type Judged, readHealth } from './health/readHealth.ts';
 
 const askMs = 45_000;
 /** A date follows. The document says that the summary of that day was sent. */

@@ -1,11 +1,11 @@
 import type { Finding } from '../../contract/finding.ts';
 import type { SurveyedVm } from '../../contract/host-api/survey.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
+import { activityWriter } from '../cluster/run-files/activity.ts';
+import { readMoves } from '../cluster/run-files/moves.ts';
+import { onlineMembers } from '../cluster/survey/members.ts';
+import { runsTwice } from '../failover/stale-definitions/findings.ts';
 import type { Host } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
-import { activityWriter } from '../run-files/activity.ts';
-import { readMoves } from '../run-files/moves.ts';
-import { runsTwice } from '../stale-copies/findings.ts';
-import { onlineMembers } from '../survey/members.ts';
 import { vmMark } from '../util/vmMark.ts';
 
 const answerMs = 4000;

@@ -2,9 +2,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { allSent } from '../notify/send.ts';
-import { setNotifications } from '../notify/settings.ts';
-import { hasFlag, setFlag } from '../run-files/flags.ts';
+import { allSent } from '../cluster/notify/send.ts';
+import { setNotifications } from '../cluster/notify/settings.ts';
+import { hasFlag, setFlag } from '../cluster/run-files/flags.ts';
 import { FakeHost } from '../testing/fakeHost.ts';
 import { UnattendedNotifier } from './unattended.ts';
 

@@ -1,18 +1,18 @@
 import { hostDocuments } from '../../contract/cluster/documents.ts';
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
-import type { NamedVm } from '../copies/entry.ts';
-import { missingVms } from '../copies/vmLists.ts';
+import type { Message } from '../cluster/notify/message.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
+import { copyChannels } from '../cluster/notify/settings.ts';
+import { readRecord } from '../cluster/quorum-disk/syncMark.ts';
+import { clearFlag, hasFlag, setFlag } from '../cluster/run-files/flags.ts';
+import { WaitNotifier } from '../failover/kvm/read/waits.ts';
+import { notSeenRunning } from '../failover/kvm/round/allClear.ts';
+import { raiseAlarm } from '../failover/shared/alarm.ts';
 import type { Host } from '../host.ts';
-import { WaitNotifier } from '../kvm/recovery/read/waits.ts';
-import { notSeenRunning } from '../kvm/recovery/round/allClear.ts';
-import type { Message } from '../notify/message.ts';
-import { notifyInBackground } from '../notify/send.ts';
-import { copyChannels } from '../notify/settings.ts';
 import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
-import { readRecord } from '../quorum-disk/syncMark.ts';
-import { raiseAlarm } from '../recovery/alarm.ts';
-import { clearFlag, hasFlag, setFlag } from '../run-files/flags.ts';
+import type { NamedVm } from '../store/register/entry.ts';
+import { missingVms } from '../wanted/vmLists.ts';
 import { cannotLookAfter, unfencedHosts, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 
 /** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */

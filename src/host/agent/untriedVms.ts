@@ -1,10 +1,10 @@
 import type { Finding } from '../../contract/finding.ts';
 import { namesOf } from '../../health/coverage/risk.ts';
 import { minuteMs } from '../../util/units.ts';
+import { policyForFailover } from '../cluster/policy/policyInForce.ts';
+import { readUntriedVms, writeUntriedVms } from '../cluster/run-files/untriedVms.ts';
 import type { Host } from '../host.ts';
-import { policyForFailover } from '../policy/policyInForce.ts';
 import { vmsToTry } from '../protection/trials/offer.ts';
-import { readUntriedVms, writeUntriedVms } from '../run-files/untriedVms.ts';
 
 export const untriedLookMs = 5 * minuteMs;
 const patienceMs = 30 * minuteMs;

@@ -1,13 +1,13 @@
 import { type Finding } from '../../contract/finding.ts';
 import { type ReplicaSettings } from '../../contract/vm/replicas.ts';
-import { type NamedVm, standingOf, vmxOfCopy } from '../copies/entry.ts';
+import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { vmwareSightings } from '../copies/locate.ts';
-import { knownCopies } from '../copies/store.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { isClone } from '../replicas/origins.ts';
 import { heldReplicas } from '../replicas/records.ts';
 import { replicaSettings } from '../replicas/settings.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { type NamedVm, standingOf, vmxOfCopy } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 
 /* Replicas that get no passes, since their VM is gone or has other files. */
 

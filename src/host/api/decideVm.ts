@@ -1,6 +1,6 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
-import { noteEvent } from '../history/note.ts';
+import { noteEvent } from '../cluster/history/note.ts';
 import { configOf, type Host } from '../host.ts';
 
 const lookMs = 20_000;

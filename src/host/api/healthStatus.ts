@@ -1,5 +1,5 @@
 import { type HostStatus, type SectionName, sectionNames } from '../../contract/host-api/hostState.ts';
-import { agentProblems } from '../health/agentProblems.ts';
+import { agentProblems } from '../agent/health/agentProblems.ts';
 import type { Host } from '../host.ts';
 import { type SectionReaders, sectionReaders } from './sectionReaders.ts';
 import { sparingReaders } from './sparingReaders.ts';

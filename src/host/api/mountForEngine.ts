@@ -1,8 +1,8 @@
 import type { Duplex } from 'node:stream';
 import { toErrorInfo } from '../../contract/errors.ts';
 import { heldHomesFolder } from '../agent/heldHomes.ts';
+import { retryOnceUsable } from '../cluster/quorum-disk/retryMount.ts';
 import type { Host } from '../host.ts';
-import { retryOnceUsable } from '../quorum-disk/retryMount.ts';
 import { namesIn } from '../util/filesIfThere.ts';
 import { exitCodeOf, exitCodes, reasonOf } from './cli/exitCodes.ts';
 

@@ -1,9 +1,9 @@
 import { aborted, pause } from '../../util/time.ts';
+import { carryOut, listen } from '../adapters/linux/machine/agentSocket.ts';
 import { Agent } from '../agent/agent.ts';
 import { holdOwnHomeIfAlone } from '../agent/heldHomes.ts';
+import { allSent } from '../cluster/notify/send.ts';
 import { configOf, type Host } from '../host.ts';
-import { carryOut, listen } from '../linux/machine/agentSocket.ts';
-import { allSent } from '../notify/send.ts';
 import { serve } from './consoles/consoleServer.ts';
 import { SharedSections } from './consoles/sharedSections.ts';
 import { answerFrom } from './healthStatus.ts';

@@ -1,6 +1,6 @@
 import type { SectionName, Sections } from '../../contract/host-api/hostState.ts';
+import { LoadReader } from '../cluster/load/load.ts';
 import type { Host } from '../host.ts';
-import { LoadReader } from '../load/load.ts';
 import { PortabilityReader } from '../protection/portability/reader.ts';
 import { readReplicasSection } from '../replicas/status.ts';
 import { readBackupsSection } from './sections/backups.ts';

@@ -1,9 +1,9 @@
 import { type Finding } from '../../contract/finding.ts';
 import { type Generation } from '../../contract/vm/copies.ts';
 import { lossInWords } from '../../contract/vm/replicas.ts';
-import { noteOnce } from '../history/note.ts';
+import { noteOnce } from '../cluster/history/note.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
 import { type Host } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
 import { fromOldDisks } from './words.ts';
 
 /** Logs a finding about the copies of a VM, and notifies the admins in the background. */

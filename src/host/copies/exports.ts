@@ -3,10 +3,10 @@ import type { Generation } from '../../contract/vm/copies.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { kvmCopyId, vmxOfCopy } from '../store/register/entry.ts';
+import { pollReplicas } from '../store/voters.ts';
 import { hasLocalDisks } from '../util/sharedPaths.ts';
-import { kvmCopyId, vmxOfCopy } from './entry.ts';
 import { locateCopies } from './locate.ts';
-import { pollReplicas } from './poll.ts';
 
 /**
  * An export is a VM that an admin has copied to another host. It has the same copy ID as its original, so

@@ -1,7 +1,7 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { CopyEntry, CopyOrder, Sighting } from '../../contract/vm/copies.ts';
-import { headsOf, outdatedSince, standingOf, vmxOfCopy } from './entry.ts';
+import { headsOf, outdatedSince, standingOf, vmxOfCopy } from '../store/register/entry.ts';
 import { chooseRemedy, generationText, utcTime } from './words.ts';
 
 /**

@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
+import { changeSnapshot } from '../actions/vms/changeSnapshot.ts';
+import { setFlag } from '../cluster/run-files/flags.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
-import { setFlag } from '../run-files/flags.ts';
 import {
   defineCopy,
   type FakeCluster,
@@ -10,7 +11,6 @@ import {
   stateOn,
   web,
 } from '../testing/fakeCluster.ts';
-import { changeSnapshot } from '../vm-actions/changeSnapshot.ts';
 import {
   autostartOnKvm,
   autostartOnVmware,

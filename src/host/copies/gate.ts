@@ -3,12 +3,12 @@ import { isAlone } from '../../contract/host-api/manifest.ts';
 import type { Copy, CopyEntry, Sighting } from '../../contract/vm/copies.ts';
 import type { AutostartEntry } from '../../contract/vmware/vmwareState.ts';
 import { pause } from '../../util/time.ts';
+import { readMaintenance } from '../cluster/policy/notes.ts';
+import { hasFlag } from '../cluster/run-files/flags.ts';
+import { mustKeepPledge } from '../cluster/survey/pledges.ts';
+import type { Reached } from '../cluster/vmware-access/reach.ts';
+import { readVmwareSettings } from '../cluster/vmware-access/settings.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { readMaintenance } from '../policy/notes.ts';
-import { hasFlag } from '../run-files/flags.ts';
-import { mustKeepPledge } from '../survey/pledges.ts';
-import type { Reached } from '../vmware/hosts/reach.ts';
-import { readVmwareSettings } from '../vmware/hosts/settings.ts';
 import {
   isRedundant,
   kvmCopyId,
@@ -17,15 +17,15 @@ import {
   standingOf,
   vmwareCopyId,
   vmxOfCopy,
-} from './entry.ts';
+} from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
+import { readEntry } from '../store/register/register.ts';
 import { mustBeNoExport } from './exports.ts';
 import { locateCopies } from './locate.ts';
-import { readEntry } from './majority.ts';
 import { changeOrder, isInProgress, isOrderedHere, mustHaveNoOrder, noteStart } from './order.ts';
 import { whilePoweringOn } from './poweringOn.ts';
 import { rememberAutostart } from './rememberedAutostart.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
-import { knownCopies } from './store.ts';
 import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
 
 /** The only code that starts or registers a VM, or gives it autostart. Lint refuses these calls elsewhere. */

@@ -4,16 +4,16 @@ import type { Sighting } from '../../contract/vm/copies.ts';
 import { isOff } from '../../contract/vm/vm.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { withTimeout } from '../../util/time.ts';
+import { bringDocuments } from '../cluster/policy/keptDocuments.ts';
+import { startingVms } from '../cluster/run-files/starting.ts';
+import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
+import { lastStateOf } from '../cluster/vmware-access/lastState.ts';
+import { withHost } from '../cluster/vmware-access/reach.ts';
+import { readVmwareSettings } from '../cluster/vmware-access/settings.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { bringDocuments } from '../policy/keptDocuments.ts';
-import { startingVms } from '../run-files/starting.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
-import { lastStateOf } from '../vmware/hosts/lastState.ts';
-import { withHost } from '../vmware/hosts/reach.ts';
-import { readVmwareSettings } from '../vmware/hosts/settings.ts';
-import { kvmCopyId, type NamedVm, vmwareCopyId, vmxOfCopy } from './entry.ts';
-import { poll, unconfirmed } from './poll.ts';
-import { readVmList } from './vmLists.ts';
+import { kvmCopyId, type NamedVm, vmwareCopyId, vmxOfCopy } from '../store/register/entry.ts';
+import { poll, unconfirmed } from '../store/voters.ts';
+import { readVmList } from '../wanted/vmLists.ts';
 
 /** Finds out where the copies of a VM are, on KVM and on VMware. */
 

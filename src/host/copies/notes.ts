@@ -1,12 +1,12 @@
 import type { CopyEntry } from '../../contract/vm/copies.ts';
 import { lossInWords } from '../../contract/vm/replicas.ts';
+import { readVmwareSettings } from '../cluster/vmware-access/settings.ts';
 import type { Host } from '../host.ts';
-import { readVmwareSettings } from '../vmware/hosts/settings.ts';
-import type { NamedVm } from './entry.ts';
-import { isPointOf, vmxOfCopy } from './entry.ts';
+import type { NamedVm } from '../store/register/entry.ts';
+import { isPointOf, vmxOfCopy } from '../store/register/entry.ts';
+import { pollReplicas } from '../store/voters.ts';
+import { lastSeenVms, listedHosts } from '../wanted/vmLists.ts';
 import type { Located } from './locate.ts';
-import { pollReplicas } from './poll.ts';
-import { lastSeenVms, listedHosts } from './vmLists.ts';
 import { generationText } from './words.ts';
 
 /** What the preview of a restore says about other copies. */

@@ -1,15 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
+import { mayRunVms } from '../cluster/survey/fates.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
-import { mayRunVms } from '../survey/fates.ts';
+import { kvmCopyId, type NamedVm, settled } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
+import { changeEntry, readEntry } from '../store/register/register.ts';
 import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
+import { lastSeenVms } from '../wanted/vmLists.ts';
 import { announce, noteLoss } from './announce.ts';
-import { kvmCopyId, type NamedVm, settled } from './entry.ts';
 import { interruptedFinding } from './findings.ts';
-import { changeEntry, readEntry } from './majority.ts';
-import { knownCopies } from './store.ts';
-import { lastSeenVms } from './vmLists.ts';
 import { generationText, hasOrder, orderLost, ranMeanwhile, switchInDoubt } from './words.ts';
 
 /**

@@ -1,12 +1,12 @@
 import { expect, it, vi } from 'vitest';
+import { decideCopy } from '../api/copy-actions/decideCopy.ts';
 import { mustBeNew } from '../backup/import/mustBeNew.ts';
-import { decideCopy } from '../copy-actions/decideCopy.ts';
+import { answerWrite, signFile } from '../store/register/entryFiles.ts';
 import { defineCopy, fakeCluster, generationOf, record, stateOn, web } from '../testing/fakeCluster.ts';
+import { receiveVmLists } from '../wanted/vmLists.ts';
 import { withOrder } from './order.ts';
 import { removeOutdated } from './removeOutdated.ts';
 import { mustBeReplaceable } from './replaceable.ts';
-import { answerWrite, signFile } from './store.ts';
-import { receiveVmLists } from './vmLists.ts';
 
 const discard = { copy: { ...web, id: 'kvm:old', host: 'n1' }, what: 'discard' } as const;
 

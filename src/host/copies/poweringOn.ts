@@ -1,8 +1,8 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { ExclusiveWork, Host } from '../host.ts';
+import type { NamedVm } from '../store/register/entry.ts';
+import { poll, unconfirmed } from '../store/voters.ts';
 import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
-import type { NamedVm } from './entry.ts';
-import { poll, unconfirmed } from './poll.ts';
 
 /*
  * VMware shows a VM as off for the first seconds of its power-on, and an admin's choice of another copy takes

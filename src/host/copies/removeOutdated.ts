@@ -1,7 +1,7 @@
 import { isOff } from '../../contract/vm/vm.ts';
 import type { Host } from '../host.ts';
-import { kvmCopyId, type NamedVm, standingOf } from './entry.ts';
-import { readEntry } from './majority.ts';
+import { kvmCopyId, type NamedVm, standingOf } from '../store/register/entry.ts';
+import { readEntry } from '../store/register/register.ts';
 import { saveDefinition } from './saveDefinition.ts';
 
 /**

@@ -1,14 +1,14 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { CopyEntry, Sighting } from '../../contract/vm/copies.ts';
+import { withHost } from '../cluster/vmware-access/reach.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
-import { withHost } from '../vmware/hosts/reach.ts';
-import { type NamedVm, standingOf, vmxOfCopy } from './entry.ts';
+import { type NamedVm, standingOf, vmxOfCopy } from '../store/register/entry.ts';
+import { readEntry } from '../store/register/register.ts';
+import { mayRunThere } from '../store/voters.ts';
+import { lastSeenVms } from '../wanted/vmLists.ts';
 import { type Located, locateCopies } from './locate.ts';
-import { readEntry } from './majority.ts';
 import { discardedPointNotes, oldHostNotes, replicaNotes } from './notes.ts';
 import { mustNotHaveLeftSince } from './order.ts';
-import { lastSeenVms } from './vmLists.ts';
-import { mayRunThere } from './words.ts';
 
 /** The checks that decide whether another copy may become the VM. */
 

@@ -2,9 +2,9 @@ import { dirname, join } from 'node:path';
 import type { CopyEntry } from '../../contract/vm/copies.ts';
 import type { Host } from '../host.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
+import { kvmCopyId, standingOf } from '../store/register/entry.ts';
 import { writeAtomically } from '../util/atomicFile.ts';
 import { mkdir } from '../util/files.ts';
-import { kvmCopyId, standingOf } from './entry.ts';
 
 /** The folder for saved definitions, relative to this host's state folder. */
 export const savedFolder = 'outdated-copies';

@@ -1,6 +1,6 @@
 import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
-import { headsOf, standingOf } from './entry.ts';
+import { headsOf, standingOf } from '../store/register/entry.ts';
 
 /** Formats a time for messages. It is in UTC, since hosts and admins may be in any zone. */
 export const utcTime = (at: number): string =>
@@ -39,19 +39,6 @@ export const orderLost = (name: string, { cause, host }: CopyOrder): MinimeError
     message: `The ${cause} of ${name} was given up.`,
     cause: `The other hosts took ${host} for off meanwhile.`,
     remedy: `Check where ${name} runs, and begin again if it is still needed.`,
-  });
-
-export const mayRunThere = (
-  name: string,
-  host: string,
-  cause: string | undefined,
-  consequence = 'nothing was changed',
-): MinimeError =>
-  new MinimeError({
-    kind: 'conflict',
-    message: `The VM ${name} may run on ${host}, which gives no answer, so ${consequence}.`,
-    cause,
-    remedy: `Bring ${host} back. Or switch it off, and confirm that in Minime.`,
   });
 
 /**

@@ -2,12 +2,12 @@ import { createHash } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { MinimeError } from '../../contract/errors.ts';
+import { disksIn, pathOf } from '../adapters/linux/libvirt/definitions/disk.ts';
+import { type Definition, decodeDefinition, encodeDefinition } from '../cluster/quorum-disk/format.ts';
+import { seal, unseal } from '../cluster/quorum-disk/signed.ts';
 import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
 import { configOf, type Host } from '../host.ts';
-import { disksIn, pathOf } from '../linux/libvirt/definitions/disk.ts';
 import { type VmContent, type VmRecord } from '../ports/hypervisor.ts';
-import { type Definition, decodeDefinition, encodeDefinition } from '../quorum-disk/format.ts';
-import { seal, unseal } from '../quorum-disk/signed.ts';
 import { diskTargetSchema, type Held, heldSchema, type LocalDiskFile } from './records.ts';
 
 /**

@@ -1,11 +1,11 @@
 import { type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
-import { kvmCopyId, vmxOfCopy } from '../copies/entry.ts';
 import { isNewHere, mustBeOnlyCopy } from '../copies/exports.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
 import { withOrder } from '../copies/order.ts';
-import { knownCopies } from '../copies/store.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type VmRecord } from '../ports/hypervisor.ts';
+import { kvmCopyId, vmxOfCopy } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 
 /** Begins a new generation of the same copy, so that no earlier replica starts. */
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {

@@ -1,6 +1,6 @@
 import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
 import { child } from '../../util/xml.ts';
-import { disksIn } from '../linux/libvirt/definitions/disk.ts';
+import { disksIn } from '../adapters/linux/libvirt/definitions/disk.ts';
 import { type VmSpec } from '../ports/hypervisor.ts';
 import { disksByPlace } from '../util/sharedPaths.ts';
 import { type LocalDiskFile } from './records.ts';

@@ -10,13 +10,13 @@ import {
 } from '../../contract/vm/replicas.ts';
 import { withTimeout } from '../../util/time.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
-import { type CopyRecord } from '../copies/entry.ts';
-import { knownCopies } from '../copies/store.ts';
+import { confirmedByHand } from '../adapters/linux/pacemaker/loss.ts';
+import { fateSeenHere } from '../cluster/survey/fates.ts';
+import { onlineMembers } from '../cluster/survey/members.ts';
+import { witnessOf } from '../cluster/survey/witness.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { confirmedByHand } from '../linux/pacemaker/loss.ts';
-import { fateSeenHere } from '../survey/fates.ts';
-import { onlineMembers } from '../survey/members.ts';
-import { witnessOf } from '../survey/witness.ts';
+import { type CopyRecord } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { readJsonIfExists } from '../util/filesIfThere.ts';
 import { generationIn } from './generation.ts';
@@ -202,7 +202,7 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
     if (all.length === 0) return [];
     const sources = [...new Set(all.flatMap(({ from, vmware }) => (vmware === undefined ? from : [])))];
     // If a fate cannot be read in time, the loss counts until now. A start judges the replica again, with the
-    // fate (`vm-start/takeReplica.ts`).
+    // fate (`failover/start/takeReplica.ts`).
     const fates = await Promise.all(
       sources.map((from) => withTimeout(fateOf(from), 2000, { clock: host.clock }).catch(() => undefined)),
     );

@@ -1,8 +1,8 @@
 import { MinimeError } from '../../contract/errors.ts';
-import { type NamedVm, standingOf, vmxOfCopy } from '../copies/entry.ts';
 import { locateCopies } from '../copies/locate.ts';
-import { readEntry } from '../copies/majority.ts';
 import { type Host } from '../host.ts';
+import { type NamedVm, standingOf, vmxOfCopy } from '../store/register/entry.ts';
+import { readEntry } from '../store/register/register.ts';
 import { isClone } from './origins.ts';
 import { replicaSettings } from './settings.ts';
 

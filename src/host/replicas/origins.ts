@@ -3,10 +3,10 @@ import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import { type CopyEntry } from '../../contract/vm/copies.ts';
 import { mostClones, type ReplicaOrigin, type ReplicaSettings } from '../../contract/vm/replicas.ts';
 import { datastoreOf } from '../../contract/vmware/vmwareState.ts';
-import { vmxOfCopy } from '../copies/entry.ts';
-import { knownCopies } from '../copies/store.ts';
+import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import type { Host } from '../host.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { vmxOfCopy } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settings.ts';
 
 /*

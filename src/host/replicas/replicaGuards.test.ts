@@ -4,13 +4,15 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { plainImages } from '../../embedded/backup/plainImages.ts';
 import { dayMs, hourMs } from '../../util/units.ts';
+import { noteMigrated, receiveWithReplica } from '../actions/migration/replicaMove.ts';
+import { changeSnapshot } from '../actions/vms/changeSnapshot.ts';
 import { retireCopy } from '../backup/replication/oldCopies.ts';
 import { tendOldDisks } from '../backup/replication/oldDisks.ts';
 import { settleReplica } from '../backup/replication/placing.ts';
 import type { Replicating } from '../backup/replication/ports.ts';
 import { ReplicaReceiver } from '../backup/targets/replica/receiver.ts';
 import { localStore } from '../backup/targets/replica/store.ts';
-import { noteMigrated, receiveWithReplica } from '../migration/replicaMove.ts';
+import { previewReplica, takeReplica } from '../failover/start/takeReplica.ts';
 import {
   defineCopy,
   defineWithDisks,
@@ -24,8 +26,6 @@ import {
 import type { FakeHost } from '../testing/fakeHost.ts';
 import { withHeldReplica } from '../testing/heldReplica.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
-import { changeSnapshot } from '../vm-actions/changeSnapshot.ts';
-import { previewReplica, takeReplica } from '../vm-start/takeReplica.ts';
 import { signedDefinition } from './definition.ts';
 import { judgeReplica, replicasRunPath } from './loss.ts';
 import { heldReplicas, oldDisks, replicaSources } from './records.ts';

@@ -12,10 +12,10 @@ import {
 } from '../../contract/vm/replicas.ts';
 import { localStoreOf } from '../../planner/vmware/places.ts';
 import { minuteMs } from '../../util/units.ts';
-import { type NamedVm } from '../copies/entry.ts';
+import { StatusFile } from '../cluster/run-files/statusFile.ts';
+import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { StatusFile } from '../run-files/statusFile.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { type NamedVm } from '../store/register/entry.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { rm } from '../util/files.ts';
 import { namesIn, readIfExists, readJsonIfExists } from '../util/filesIfThere.ts';

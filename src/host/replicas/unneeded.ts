@@ -1,8 +1,8 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
-import { pollReplicas } from '../copies/poll.ts';
-import { knownCopies } from '../copies/store.ts';
 import { type Host } from '../host.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
+import { pollReplicas } from '../store/voters.ts';
 import { momentOf } from './loss.ts';
 import { type Held } from './records.ts';
 

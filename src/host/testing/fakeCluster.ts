@@ -5,9 +5,9 @@ import { setTimeout } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import { MinimeError } from '../../contract/errors.ts';
 import type { CopyEntry, Generation } from '../../contract/vm/copies.ts';
+import { parseDomain } from '../adapters/linux/libvirt/definitions/domainXml.ts';
 import { dispatchHandlers } from '../api/peers/handlers.ts';
-import { changeEntry } from '../copies/majority.ts';
-import { parseDomain } from '../linux/libvirt/definitions/domainXml.ts';
+import { changeEntry } from '../store/register/register.ts';
 import { FakeHost } from './fakeHost.ts';
 import { plainSpec } from './fakeHypervisor.ts';
 

@@ -1,6 +1,6 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { Pause } from '../../contract/vm/vm.ts';
-import { hashContent } from '../linux/libvirt/definitions/content.ts';
+import { hashContent } from '../adapters/linux/libvirt/definitions/content.ts';
 import {
   type Hypervisor,
   type HypervisorEvent,

@@ -2,8 +2,10 @@ import { MinimeError } from '../../contract/errors.ts';
 import { type HostCallParams, type HostCallResult } from '../../contract/host-api/hostProtocol.ts';
 import { lossInWords } from '../../contract/vm/replicas.ts';
 import type { StartState } from '../../contract/vm/startStates.ts';
-import { knownCopies } from '../copies/store.ts';
-import { noteEvent } from '../history/note.ts';
+import { powerVms } from '../actions/vms/power.ts';
+import { noteEvent } from '../cluster/history/note.ts';
+import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
+import { withHost } from '../cluster/vmware-access/reach.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { generationIn, hasLeftVmware } from '../replicas/generation.ts';
 import { lossUntil, momentNow } from '../replicas/loss.ts';
@@ -12,11 +14,9 @@ import { findOnDatastores } from '../replicas/onDatastore.ts';
 import { canStart, type Held, heldReplicas } from '../replicas/records.ts';
 import { replicaSettings } from '../replicas/settings.ts';
 import { replicatedOnEsxi } from '../replicas/status.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
-import { powerVms } from '../vm-actions/power.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 import { actOnVmware } from './actions.ts';
-import { withHost } from './hosts/reach.ts';
-import { giveOrder } from './recovery/orders.ts';
+import { giveOrder } from './failover/orders.ts';
 
 /** The keeper's figure and that of the replica's own host may differ by their clocks. */
 const slackS = 10;

@@ -8,23 +8,23 @@ import { limits } from '../../contract/limits.ts';
 import type { VmResult } from '../../contract/vm/vmPower.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { editVmx } from '../../vmware/vmx.ts';
-import { vmwareCopyId, vmxOfCopy } from '../copies/entry.ts';
+import { noteEvent } from '../cluster/history/note.ts';
+import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
+import { keptVms } from '../cluster/vmware-access/keptVms.ts';
+import { lockOf } from '../cluster/vmware-access/ownThings.ts';
+import { type Reached, vmIn, withHost } from '../cluster/vmware-access/reach.ts';
+import { dropRestarts, recordRestart } from '../cluster/vmware-access/restarts.ts';
+import { knownHost, kvmMoves, vmwareSettings } from '../cluster/vmware-access/settings.ts';
 import { mustBeTheVm, startOnVmware } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { mustHaveNoOrder } from '../copies/order.ts';
-import { knownCopies } from '../copies/store.ts';
-import { noteEvent } from '../history/note.ts';
 import type { Host } from '../host.ts';
 import { disksInUse, disksLock, goingFirst } from '../replicas/locks.ts';
 import { getsPasses } from '../replicas/settings.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
-import { keptVms } from './hosts/keptVms.ts';
-import { lockOf } from './hosts/ownThings.ts';
-import { type Reached, vmIn, withHost } from './hosts/reach.ts';
-import { dropRestarts, recordRestart } from './hosts/restarts.ts';
-import { knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
+import { vmwareCopyId, vmxOfCopy } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
+import { giveOrder } from './failover/orders.ts';
 import { becomesOff, restart, restartLockOf, shutdownMs } from './power.ts';
-import { giveOrder } from './recovery/orders.ts';
 
 const doneWords: Record<VmwareAction, string> = {
   start: 'Started',

@@ -1,21 +1,21 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { HostCallParams } from '../../contract/host-api/hostProtocol.ts';
 import { firstOf } from '../../util/words.ts';
-import { isOutdatedOnVmware } from '../copies/entry.ts';
-import { knownCopies } from '../copies/store.ts';
-import { noteEvent } from '../history/note.ts';
+import { noteEvent } from '../cluster/history/note.ts';
+import { notify } from '../cluster/notify/send.ts';
+import { heldAutostarts } from '../cluster/vmware-access/autostart.ts';
+import { lastStateOf } from '../cluster/vmware-access/lastState.ts';
+import { ownFolders, ownSnapshots } from '../cluster/vmware-access/ownThings.ts';
+import { loginOf, type Reached, withHost } from '../cluster/vmware-access/reach.ts';
+import { changeHost, knownHost, kvmMoves, vmwareSettings } from '../cluster/vmware-access/settings.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
-import { notify } from '../notify/send.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
 import { uuidOfFolder } from '../replicas/onDatastore.ts';
 import { replicaSettings } from '../replicas/settings.ts';
-import { heldAutostarts } from './hosts/autostart.ts';
-import { lastStateOf } from './hosts/lastState.ts';
-import { ownFolders, ownSnapshots } from './hosts/ownThings.ts';
-import { loginOf, type Reached, withHost } from './hosts/reach.ts';
-import { changeHost, knownHost, kvmMoves, vmwareSettings } from './hosts/settings.ts';
+import { isOutdatedOnVmware } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
+import { keepBoards } from './failover/bmc.ts';
 import { dropMovesFrom } from './moves/orders.ts';
-import { keepBoards } from './recovery/bmc.ts';
 
 export const vmwareKey = async (host: Host): Promise<string> => host.vmware.publicKey(await loginOf(host));
 

@@ -1,10 +1,16 @@
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
-import { mustStillBeKeeper } from './hosts/keeperRole.ts';
-import { obstacleOf } from './hosts/obstacles.ts';
-import { isProbeVm, lockOf, ownName, ownSnapshots, removeClones } from './hosts/ownThings.ts';
-import type { Reached } from './hosts/reach.ts';
-import { mustHaveRoom, reserveOf } from './hosts/room.ts';
+import { mustStillBeKeeper } from '../cluster/vmware-access/keeperRole.ts';
+import { obstacleOf } from '../cluster/vmware-access/obstacles.ts';
+import {
+  isProbeVm,
+  lockOf,
+  ownName,
+  ownSnapshots,
+  removeClones,
+} from '../cluster/vmware-access/ownThings.ts';
+import type { Reached } from '../cluster/vmware-access/reach.ts';
+import { mustHaveRoom, reserveOf } from '../cluster/vmware-access/room.ts';
 
 /** Minutes before each try. They are few, since each that fails adds a delta. */
 const pauses = [1, 4, 8, 16, 32, 64, 128, 256];

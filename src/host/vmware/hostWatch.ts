@@ -2,7 +2,7 @@ import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { pause } from '../../util/time.ts';
 import { minuteMs } from '../../util/units.ts';
-import type { Reached } from './hosts/reach.ts';
+import type { Reached } from '../cluster/vmware-access/reach.ts';
 import type { KeptFiles } from './keptFiles.ts';
 import { type Leftover, Leftovers } from './leftovers.ts';
 import { StoppedVms } from './stoppedVms.ts';

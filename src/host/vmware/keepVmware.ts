@@ -1,9 +1,9 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { aborted, pause } from '../../util/time.ts';
+import type { StatusFile } from '../cluster/run-files/statusFile.ts';
+import type { VmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
+import { keeperHome, kvmMoves, vmwareSettings } from '../cluster/vmware-access/settings.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import type { StatusFile } from '../run-files/statusFile.ts';
-import type { VmwareStatus } from '../run-files/vmwareStatus.ts';
-import { keeperHome, kvmMoves, vmwareSettings } from './hosts/settings.ts';
 import { VmwareKeeper } from './keeper.ts';
 import { keeperDisk } from './keptFiles.ts';
 import { Arrivals } from './moves/arrivals.ts';

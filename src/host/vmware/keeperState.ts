@@ -4,21 +4,21 @@ import { z } from 'zod';
 import type { DispatchCallParams, DispatchCallResult } from '../../contract/host-api/dispatchProtocol.ts';
 import { vmwareStateSchema } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
-import { poll } from '../copies/poll.ts';
+import { makeFolder } from '../cluster/quorum-disk/room.ts';
+import { seal, unseal } from '../cluster/quorum-disk/signed.ts';
+import { type DiskKey, readSigned } from '../cluster/quorum-disk/signedFile.ts';
+import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
+import { localCopy, stateFile } from '../cluster/vmware-access/lastState.ts';
+import { isProbeVm } from '../cluster/vmware-access/ownThings.ts';
+import { pendingRestarts } from '../cluster/vmware-access/restarts.ts';
+import { keeperHome, vmwareSettings } from '../cluster/vmware-access/settings.ts';
 import { type Host, nodeNameOf } from '../host.ts';
-import { makeFolder } from '../quorum-disk/room.ts';
-import { seal, unseal } from '../quorum-disk/signed.ts';
-import { type DiskKey, readSigned } from '../quorum-disk/signedFile.ts';
-import { readVmwareStatus } from '../run-files/vmwareStatus.ts';
+import { poll } from '../store/voters.ts';
 import { rm, stat } from '../util/files.ts';
 import { isMissing, namesIn } from '../util/filesIfThere.ts';
-import { localCopy, stateFile } from './hosts/lastState.ts';
-import { isProbeVm } from './hosts/ownThings.ts';
-import { pendingRestarts } from './hosts/restarts.ts';
-import { keeperHome, vmwareSettings } from './hosts/settings.ts';
+import { asCopy, journalFile, writeJournalCopy } from './failover/journal.ts';
+import { type StoredState, storedStateSchema } from './failover/state.ts';
 import { KeptFiles, keeperDisk } from './keptFiles.ts';
-import { asCopy, journalFile, writeJournalCopy } from './recovery/journal.ts';
-import { type StoredState, storedStateSchema } from './recovery/state.ts';
 
 /**
  * What a keeper needs of its predecessor. It is on the quorum disk, and each Linux host keeps a copy on its system disk,

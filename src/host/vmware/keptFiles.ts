@@ -7,17 +7,17 @@ import { limits } from '../../contract/limits.ts';
 import type { VmwareState, VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../util/queue.ts';
 import { isOn, parseVmx } from '../../vmware/vmx.ts';
-import { isOutdatedOnVmware } from '../copies/entry.ts';
-import { knownCopies } from '../copies/store.ts';
+import { diskOf } from '../cluster/quorum-disk/ownDisk.ts';
+import { makeFolder } from '../cluster/quorum-disk/room.ts';
+import { type DiskKey, readSigned, writeSigned } from '../cluster/quorum-disk/signedFile.ts';
+import { keptStateSchema, readLastState, stateFile, uuidsOf } from '../cluster/vmware-access/lastState.ts';
+import { isProbeVm } from '../cluster/vmware-access/ownThings.ts';
+import type { Reached } from '../cluster/vmware-access/reach.ts';
 import type { Host } from '../host.ts';
-import { diskOf } from '../quorum-disk/ownDisk.ts';
-import { makeFolder } from '../quorum-disk/room.ts';
-import { type DiskKey, readSigned, writeSigned } from '../quorum-disk/signedFile.ts';
+import { isOutdatedOnVmware } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 import { rm } from '../util/files.ts';
 import { namesIn } from '../util/filesIfThere.ts';
-import { keptStateSchema, readLastState, stateFile, uuidsOf } from './hosts/lastState.ts';
-import { isProbeVm } from './hosts/ownThings.ts';
-import type { Reached } from './hosts/reach.ts';
 
 /** Apart from the state, which all Linux hosts copy whenever it changes. */
 const seenFile = 'seen.json';

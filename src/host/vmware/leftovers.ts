@@ -2,9 +2,7 @@ import { posix } from 'node:path';
 import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
-import { tendReplicaFolders } from '../replicas/onDatastore.ts';
-import { Consolidation } from './consolidation.ts';
-import { mustStillBeKeeper } from './hosts/keeperRole.ts';
+import { mustStillBeKeeper } from '../cluster/vmware-access/keeperRole.ts';
 import {
   idOf,
   isProbeVm,
@@ -13,8 +11,10 @@ import {
   ownSnapshots,
   removeClones,
   removeOwn,
-} from './hosts/ownThings.ts';
-import type { Reached } from './hosts/reach.ts';
+} from '../cluster/vmware-access/ownThings.ts';
+import type { Reached } from '../cluster/vmware-access/reach.ts';
+import { tendReplicaFolders } from '../replicas/onDatastore.ts';
+import { Consolidation } from './consolidation.ts';
 
 export interface Leftover {
   /** "the snapshot … of web", or a folder. */

@@ -1,11 +1,11 @@
 import { MinimeError } from '../../contract/errors.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
+import { lockOf } from '../cluster/vmware-access/ownThings.ts';
+import { type Reached, stateOnce } from '../cluster/vmware-access/reach.ts';
+import { updateRestart } from '../cluster/vmware-access/restarts.ts';
 import { registerOnVmware, startOnVmware } from '../copies/gate.ts';
 import type { ExclusiveWork } from '../host.ts';
-import { lockOf } from './hosts/ownThings.ts';
-import { type Reached, stateOnce } from './hosts/reach.ts';
-import { updateRestart } from './hosts/restarts.ts';
 
 export const shutdownMs = 5 * minuteMs;
 

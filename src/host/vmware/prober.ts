@@ -1,9 +1,14 @@
 import type { ProbeReport } from '../../contract/vmware/probe.ts';
 import type { KnownVmwareHost } from '../../contract/vmware/vmwareSettings.ts';
 import { minuteMs } from '../../util/units.ts';
+import {
+  type DueProbe,
+  dueProbe,
+  mergedProofs,
+  type ProbedHost,
+} from '../cluster/vmware-access/probe/schedule.ts';
+import { changeHost } from '../cluster/vmware-access/settings.ts';
 import type { Host } from '../host.ts';
-import { type DueProbe, dueProbe, mergedProofs, type ProbedHost } from './hosts/probe/schedule.ts';
-import { changeHost } from './hosts/settings.ts';
 import type { HostWatch } from './hostWatch.ts';
 
 /** Probes the hosts that have not proved themselves with their present build and datastores, one at a time. */

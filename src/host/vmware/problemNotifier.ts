@@ -1,8 +1,8 @@
 import { type Finding, severityRank } from '../../contract/finding.ts';
 import { minuteMs } from '../../util/units.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
+import { alarmedHosts, endAlarm, raiseAlarm } from '../failover/shared/alarm.ts';
 import type { Host } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
-import { alarmedHosts, endAlarm, raiseAlarm } from '../recovery/alarm.ts';
 import type { HostWatch } from './hostWatch.ts';
 
 type Ids = ReadonlySet<Finding['id']>;

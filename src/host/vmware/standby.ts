@@ -2,16 +2,16 @@ import { toErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import { minuteMs } from '../../util/units.ts';
 import { firstOf } from '../../util/words.ts';
-import { noteEvent } from '../history/note.ts';
+import { noteEvent } from '../cluster/history/note.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
+import type { StatusFile } from '../cluster/run-files/statusFile.ts';
+import { standbyStatusFile, type VmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
+import { localCopy, localCopyFolder } from '../cluster/vmware-access/lastState.ts';
+import { keeperHome, vmwareSettings } from '../cluster/vmware-access/settings.ts';
 import type { Host } from '../host.ts';
-import { notifyInBackground } from '../notify/send.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
-import type { StatusFile } from '../run-files/statusFile.ts';
-import { standbyStatusFile, type VmwareStatus } from '../run-files/vmwareStatus.ts';
 import { rm } from '../util/files.ts';
 import { agentDown, notePoll, whatToWatch } from './agentDown.ts';
-import { localCopy, localCopyFolder } from './hosts/lastState.ts';
-import { keeperHome, vmwareSettings } from './hosts/settings.ts';
 import { keepLocalCopy, mergeSeen } from './keeperState.ts';
 
 /** By then, Pacemaker has replaced a keeper whose host has failed. */

@@ -2,11 +2,11 @@ import { hasPassed } from '../../contract/vmware/probe.ts';
 import type { VmwareState, VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
 import { firstOf } from '../../util/words.ts';
-import { isOutdatedOnVmware } from '../copies/entry.ts';
-import { knownCopies } from '../copies/store.ts';
-import { notifyInBackground } from '../notify/send.ts';
-import { isProbeVm } from './hosts/ownThings.ts';
-import type { Reached } from './hosts/reach.ts';
+import { notifyInBackground } from '../cluster/notify/send.ts';
+import { isProbeVm } from '../cluster/vmware-access/ownThings.ts';
+import type { Reached } from '../cluster/vmware-access/reach.ts';
+import { isOutdatedOnVmware } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 import { isSameBoot, markOf } from './vmEnd.ts';
 
 /** By default, ESXi's autostart waits two minutes after each VM. */

@@ -2,7 +2,7 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { limits } from '../../contract/limits.ts';
 import { isOn, parseVmx } from '../../vmware/vmx.ts';
-import type { Reached } from './hosts/reach.ts';
+import type { Reached } from '../cluster/vmware-access/reach.ts';
 
 /** The time of a boot shifts a little with the host's clock. */
 export const isSameBoot = (bootedAt: number, other: number): boolean => Math.abs(bootedAt - other) <= 30_000;

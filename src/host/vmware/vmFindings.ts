@@ -1,9 +1,9 @@
 import type { Finding } from '../../contract/finding.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import { obstacleOf, whyLeftOut } from '../cluster/vmware-access/obstacles.ts';
+import { ownSnapshots } from '../cluster/vmware-access/ownThings.ts';
+import { sameUuid } from '../cluster/vmware-access/reach.ts';
 import { findingOf } from '../util/findingOf.ts';
-import { obstacleOf, whyLeftOut } from './hosts/obstacles.ts';
-import { ownSnapshots } from './hosts/ownThings.ts';
-import { sameUuid } from './hosts/reach.ts';
 
 export interface Surroundings {
   host: string;

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type ClusterEvent, mergeEvents } from '../../../src/contract/cluster/events.ts';
 import type { FailoverRecord, FailoverVm } from '../../../src/contract/cluster/failover.ts';
-import { readJournal } from '../../../src/host/history/journal.ts';
+import { readJournal } from '../../../src/host/cluster/history/journal.ts';
 import { parseCommands } from '../../scenarios/run/commands.ts';
 import { outcomeOf } from '../../scenarios/run/outcome.ts';
 import { bootOf, Scenario, scenarioClusterSchema } from '../../scenarios/run/scenario.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { trialVm } from '../../../src/host/linux/libvirt/trial/mark.ts';
+import { trialVm } from '../../../src/host/adapters/linux/libvirt/trial/mark.ts';
 import { compareWithEmbedded } from './course.ts';
 import type { Site } from './site.ts';
 

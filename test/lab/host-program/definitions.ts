@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { StoredDefinition } from '../../../src/contract/host-api/hostState.ts';
 import { hostPaths } from '../../../src/contract/hostPaths.ts';
-import { decodeDefinition } from '../../../src/host/quorum-disk/format.ts';
+import { decodeDefinition } from '../../../src/host/cluster/quorum-disk/format.ts';
 import { guestNvramPath } from '../guestXml.ts';
 import type { LabCluster } from './labCluster.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
-import { trialVm } from '../../../src/host/linux/libvirt/trial/mark.ts';
+import { trialVm } from '../../../src/host/adapters/linux/libvirt/trial/mark.ts';
 import type { LabConsole } from '../../support/labConsole.ts';
 import type { Lab } from '../lab.ts';
 import { alone } from './site.ts';

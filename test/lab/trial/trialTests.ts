@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { trialVm } from '../../../src/host/linux/libvirt/trial/mark.ts';
+import { trialVm } from '../../../src/host/adapters/linux/libvirt/trial/mark.ts';
 import type { Lab } from '../lab.ts';
 import { alone, installTrials, tryOn } from './site.ts';
 

@@ -2,10 +2,10 @@ import { text } from 'node:stream/consumers';
 import { pino } from 'pino';
 import { z } from 'zod';
 import { toErrorInfo } from '../../../src/contract/errors.ts';
-import { LibvirtTrials } from '../../../src/host/linux/libvirt/trial/trials.ts';
-import { Virsh } from '../../../src/host/linux/libvirt/virsh.ts';
-import { ChildRunner } from '../../../src/host/linux/runner/childRunner.ts';
-import { startInOpenVirsh } from '../../../src/host/linux/runner/openVirsh.ts';
+import { LibvirtTrials } from '../../../src/host/adapters/linux/libvirt/trial/trials.ts';
+import { Virsh } from '../../../src/host/adapters/linux/libvirt/virsh.ts';
+import { ChildRunner } from '../../../src/host/adapters/linux/runner/childRunner.ts';
+import { startInOpenVirsh } from '../../../src/host/adapters/linux/runner/openVirsh.ts';
 import { linuxHost } from '../../../src/host/linuxHost.ts';
 import { isSameFile } from '../../../src/host/protection/portability/sameFile.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { missingInTable } from '../../../src/host/linux/libvirt/needs/testing/schema.ts';
+import { missingInTable } from '../../../src/host/adapters/linux/libvirt/needs/testing/schema.ts';
 import type { Site } from '../failover/site.ts';
 import { rootDirectory } from '../names.ts';
 import { hostsRunning } from '../runningGuests.ts';

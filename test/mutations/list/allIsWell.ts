@@ -5,7 +5,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'untrue-run-again',
     promise: 'The end of an alarm says that its VMs run only if they do.',
-    file: 'src/host/kvm/recovery/round/allClear.ts',
+    file: 'src/host/failover/kvm/round/allClear.ts',
     from: 'off.size === 0',
     to: 'true',
     caughtBy: {
@@ -16,7 +16,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'untrue-run-again-on-esxi',
     promise: 'The end of a failover on ESXi says that its VMs run only if they do.',
-    file: 'src/host/vmware/recovery/reports.ts',
+    file: 'src/host/vmware/failover/reports.ts',
     from: "outcome === 'not-wanted' && reasons.length > 0",
     to: 'false',
     caughtBy: {
@@ -191,7 +191,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'failover-all-running',
     promise: 'The end of a failover says that all VMs run only if they do.',
-    file: 'src/host/notify/message.ts',
+    file: 'src/host/cluster/notify/message.ts',
     from: 'lost === 0 ?',
     to: 'true ?',
     caughtBy: {
@@ -202,7 +202,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'back-without-run-record',
     promise: 'A host that is back without a run record does not say that its VMs run.',
-    file: 'src/host/kvm/recovery/rejoin.ts',
+    file: 'src/host/failover/kvm/rejoin.ts',
     from: "backMessage(world.self, view.record.state === 'good')",
     to: 'backMessage(world.self)',
     caughtBy: {
@@ -213,7 +213,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'alarm-passes-to-heir',
     promise: 'An alarm continues while a replica that another host has taken fails to start.',
-    file: 'src/host/kvm/recovery/round/roundEnd.ts',
+    file: 'src/host/failover/kvm/round/roundEnd.ts',
     from: 'withdrawn.size === 0',
     to: 'true',
     caughtBy: {
@@ -224,7 +224,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'all-clear-beside-local-vm',
     promise: 'No all-clear is sent while a VM that no failover can start is down.',
-    file: 'src/host/kvm/recovery/round/roundEnd.ts',
+    file: 'src/host/failover/kvm/round/roundEnd.ts',
     from: "|| ['down', 'refused'].includes(vm.phase)",
     to: '',
     caughtBy: {
@@ -235,7 +235,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'left-off-has-its-kind',
     promise: 'A program can tell VMs that were left off from VMs that run again.',
-    file: 'src/host/notify/message.ts',
+    file: 'src/host/cluster/notify/message.ts',
     from: "...allRun, kind: 'vms-left-off',",
     to: '...allRun,',
     caughtBy: {
@@ -246,7 +246,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'left-off-has-its-kind-on-esxi',
     promise: 'A program can tell VMs of ESXi that were left off from VMs that run again.',
-    file: 'src/host/vmware/recovery/reports.ts',
+    file: 'src/host/vmware/failover/reports.ts',
     from: "kind === 'vms-run-again' ? 'vms-left-off' : kind",
     to: 'kind',
     caughtBy: {
@@ -257,7 +257,7 @@ export const allIsWell: Mutation[] = [
   {
     name: 'running-outside-is-not-down',
     promise: 'Nobody is told to start or restore a VM that runs on a host without its engine.',
-    file: 'src/host/kvm/recovery/round/allClear.ts',
+    file: 'src/host/failover/kvm/round/allClear.ts',
     from: '!members.includes(home)',
     to: 'false',
     caughtBy: {

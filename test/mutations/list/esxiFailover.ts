@@ -5,7 +5,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-twin',
     promise: 'A failover does not start a VM beside one with its UUID.',
-    file: 'src/host/vmware/recovery/decide.ts',
+    file: 'src/host/vmware/failover/decide.ts',
     from: 'twin !== undefined',
     to: 'false',
     caughtBy: {
@@ -16,7 +16,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-fencing',
     promise: 'A start that no lock guards waits until the old host is off.',
-    file: 'src/host/vmware/recovery/decide.ts',
+    file: 'src/host/vmware/failover/decide.ts',
     from: 'hosts.length === 0',
     to: 'true',
     caughtBy: {
@@ -27,7 +27,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-old-autostart',
     promise: 'A start that no lock guards waits if the old host would start the VM too.',
-    file: 'src/host/vmware/recovery/decide.ts',
+    file: 'src/host/vmware/failover/decide.ts',
     from: 'autostartHost !== undefined',
     to: 'false',
     caughtBy: {
@@ -38,7 +38,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-lock-shows-life',
     promise: 'A host whose locks hold is not fenced.',
-    file: 'src/host/vmware/recovery/decide.ts',
+    file: 'src/host/vmware/failover/decide.ts',
     from: "own.some(([vm, { kind }]) => kind === 'start' || vm.obstacle === 'lock')",
     to: 'false',
     caughtBy: {
@@ -49,7 +49,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-runs-on-kvm',
     promise: 'A failover does not start a VM on ESXi that runs on KVM.',
-    file: 'src/host/vmware/recovery/attempt.ts',
+    file: 'src/host/vmware/failover/attempt.ts',
     from: 'onKvm !== undefined',
     to: 'false',
     caughtBy: {
@@ -60,7 +60,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-locks-off',
     promise: 'A failover notices that the locks of a VM were switched off.',
-    file: 'src/host/vmware/recovery/attempt.ts',
+    file: 'src/host/vmware/failover/attempt.ts',
     from: 'hasNoLocks(bytes)',
     to: 'false',
     caughtBy: {
@@ -71,7 +71,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-signs-of-life',
     promise: 'A host that answers SSH or ping is not taken for dead.',
-    file: 'src/host/vmware/recovery/failureDetector.ts',
+    file: 'src/host/vmware/failover/failureDetector.ts',
     from: 'signs.some((sign) => sign?.ssh === true || sign?.ping === true)',
     to: 'false',
     caughtBy: {
@@ -82,7 +82,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-blind-keeper',
     promise: 'A keeper that reaches nothing suspects no host.',
-    file: 'src/host/vmware/recovery/failureDetector.ts',
+    file: 'src/host/vmware/failover/failureDetector.ts',
     from: 'await host.vmware.reachesGateway()',
     to: 'true',
     caughtBy: {
@@ -93,7 +93,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-board-says-on',
     promise: 'A host whose board reports power is not taken for off.',
-    file: 'src/host/vmware/recovery/fencer.ts',
+    file: 'src/host/vmware/failover/fencer.ts',
     from: "(await host.vmware.powerStatus(board)) === 'on'",
     to: 'false',
     caughtBy: {
@@ -104,7 +104,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-autostart-held',
     promise: 'ESXi does not start a VM by itself that no lock guards.',
-    file: 'src/host/vmware/recovery/mustBeHeld.ts',
+    file: 'src/host/vmware/failover/mustBeHeld.ts',
     from: 'settings.toKvm?.[vm.uuid] !== undefined || observation.replicas.has(vm.vmx) || isUnlocked === true',
     to: 'false',
     caughtBy: {
@@ -159,7 +159,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'esxi-power-not-cut',
     promise: 'An ESXi host counts as fenced only after its power was cut.',
-    file: 'src/host/vmware/recovery/fencer.ts',
+    file: 'src/host/vmware/failover/fencer.ts',
     from: 'await host.vmware.fence(board, this.#steps.signal);',
     to: '',
     caughtBy: {
@@ -181,7 +181,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'to-kvm-holder',
     promise: 'A failover to KVM replaces no copy that a Linux host has.',
-    file: 'src/host/vmware/recovery/toKvm.ts',
+    file: 'src/host/vmware/failover/toKvm.ts',
     from: 'holder !== undefined',
     to: 'false',
     caughtBy: {
@@ -192,7 +192,7 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'to-kvm-old-point',
     promise: 'A failover to KVM starts no restore point of an outdated copy.',
-    file: 'src/host/vmware/recovery/toKvm.ts',
+    file: 'src/host/vmware/failover/toKvm.ts',
     from: '(isPointOf(current, { at }) || name === current?.point)',
     to: 'true',
     caughtBy: {
@@ -203,11 +203,11 @@ export const esxiFailover: Mutation[] = [
   {
     name: 'to-kvm-partial-point',
     promise: 'A failover to KVM starts no restore point that lacks a disk.',
-    file: 'src/host/vmware/recovery/toKvm.ts',
+    file: 'src/host/vmware/failover/toKvm.ts',
     from: 'point.leftOut?.some(isGap) !== true',
     to: 'true',
     caughtBy: {
-      file: 'src/host/vm-start/stateGuards.test.ts',
+      file: 'src/host/failover/start/stateGuards.test.ts',
       name: 'a failover to KVM takes no restore point that lacks a disk, unless an admin has excluded it',
     },
   },
@@ -229,7 +229,7 @@ export const esxiFailover: Mutation[] = [
     from: 'found.generation !== generationIn(entry)',
     to: 'false',
     caughtBy: {
-      file: 'src/host/vm-start/stateGuards.test.ts',
+      file: 'src/host/failover/start/stateGuards.test.ts',
       name: 'the replica of a VM on ESXi is taken only if it is of the one present copy, and its loss is accepted',
     },
   },
@@ -240,7 +240,7 @@ export const esxiFailover: Mutation[] = [
     from: '(entry?.rivals.length ?? 0) > 0',
     to: 'false',
     caughtBy: {
-      file: 'src/host/vm-start/stateGuards.test.ts',
+      file: 'src/host/failover/start/stateGuards.test.ts',
       name: 'the replica of a VM on ESXi is taken only if it is of the one present copy, and its loss is accepted',
     },
   },
@@ -251,7 +251,7 @@ export const esxiFailover: Mutation[] = [
     from: 'lostS > allowedS',
     to: 'false',
     caughtBy: {
-      file: 'src/host/vm-start/stateGuards.test.ts',
+      file: 'src/host/failover/start/stateGuards.test.ts',
       name: 'the replica of a VM on ESXi is taken only if it is of the one present copy, and its loss is accepted',
     },
   },

@@ -4,7 +4,7 @@ export const onlyJudged: Mutation[] = [
   {
     name: 'start-without-quorum',
     promise: 'A host without quorum starts no VM that may have failed over.',
-    file: 'src/host/vm-actions/start.ts',
+    file: 'src/host/actions/vms/start.ts',
     from: 'await mustNotHaveFailedOver(host, vm)',
     to: 'undefined',
     caughtBy: {
@@ -35,7 +35,7 @@ export const onlyJudged: Mutation[] = [
   {
     name: 'esxi-never-fenced',
     promise: 'An unplugged ESXi host is fenced if a VM waits for that.',
-    file: 'src/host/vmware/recovery/fencer.ts',
+    file: 'src/host/vmware/failover/fencer.ts',
     from: 'const cut = isDueAt(observation.now);',
     to: 'const cut = false;',
     caughtBy: {
@@ -46,7 +46,7 @@ export const onlyJudged: Mutation[] = [
   {
     name: 'esxi-fenced-for-nothing',
     promise: 'An unplugged ESXi host whose guests hold their locks keeps its power.',
-    file: 'src/host/vmware/recovery/fencer.ts',
+    file: 'src/host/vmware/failover/fencer.ts',
     from: 'const cut = isDueAt(observation.now);',
     to: 'const cut = observation.now - lostAt > 130_000;',
     caughtBy: { rule: 'needless-fencing', sequence: 'esxi protected boards watched; 1s unplug e1' },
@@ -93,7 +93,7 @@ export const onlyJudged: Mutation[] = [
   {
     name: 'failover-starts-what-was-off',
     promise: 'A failover does not start a VM that an admin has shut down.',
-    file: 'src/host/kvm/recovery/read/wanted.ts',
+    file: 'src/host/failover/kvm/read/wanted.ts',
     from: "record.state !== 'good' && view.withoutRecord === 'all'",
     to: 'true',
     caughtBy: { rule: 'forbidden-start', sequence: 'plain; 1s shut-down web n3; 70s kill n3' },

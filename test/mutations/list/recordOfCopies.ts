@@ -141,18 +141,18 @@ export const recordOfCopies: Mutation[] = [
   {
     name: 'rival-copies',
     promise: 'Neither of two rival copies starts.',
-    file: 'src/host/copies/entry.ts',
+    file: 'src/host/store/register/entry.ts',
     from: 'heads.every((head) => head === id)',
     to: 'true',
     caughtBy: {
-      file: 'src/host/copies/entry.test.ts',
+      file: 'src/host/store/register/entry.test.ts',
       name: 'two hosts agree on two generations without each other',
     },
   },
   {
     name: 'minority-write',
     promise: 'A minority writes no record.',
-    file: 'src/host/copies/majority.ts',
+    file: 'src/host/store/register/register.ts',
     from: '!isMajority(asked, stored)',
     to: 'false',
     caughtBy: {
@@ -163,7 +163,7 @@ export const recordOfCopies: Mutation[] = [
   {
     name: 'minority-read',
     promise: 'A host that is not current needs a majority to read the record.',
-    file: 'src/host/copies/majority.ts',
+    file: 'src/host/store/register/register.ts',
     from: '(isMajority(asked) && !isUnchecked) || isSettled',
     to: 'true',
     caughtBy: {
@@ -174,7 +174,7 @@ export const recordOfCopies: Mutation[] = [
   {
     name: 'missed-partner',
     promise: 'One of two hosts starts nothing before it has asked its partner.',
-    file: 'src/host/copies/majority.ts',
+    file: 'src/host/store/register/register.ts',
     from: 'isUnchecked && indirect.length === 0',
     to: 'false',
     caughtBy: {
@@ -185,7 +185,7 @@ export const recordOfCopies: Mutation[] = [
   {
     name: 'order-everywhere',
     promise: 'An order needs every host that may run VMs.',
-    file: 'src/host/copies/majority.ts',
+    file: 'src/host/store/register/register.ts',
     from: 'missing !== undefined',
     to: 'false',
     caughtBy: {
@@ -196,7 +196,7 @@ export const recordOfCopies: Mutation[] = [
   {
     name: 'lower-ballot',
     promise: 'A writer with a lower ballot is refused.',
-    file: 'src/host/copies/store.ts',
+    file: 'src/host/store/register/entryFiles.ts',
     from: 'isHigher(file.promised, promised)',
     to: 'false',
     caughtBy: {
@@ -295,7 +295,7 @@ export const recordOfCopies: Mutation[] = [
   {
     name: 'choose-beside-running',
     promise: 'An admin cannot choose a copy while another one runs.',
-    file: 'src/host/copy-actions/decideCopy.ts',
+    file: 'src/host/api/copy-actions/decideCopy.ts',
     from: 'await mustBeAlone(host, copy, (await check()).found)',
     to: 'undefined',
     caughtBy: {

@@ -37,7 +37,7 @@ export const replicaStates: Mutation[] = [
   {
     name: 'hand-over-stops-vm',
     promise: 'A host hands a VM over only after it has stopped it.',
-    file: 'src/host/vm-start/handOver.ts',
+    file: 'src/host/failover/start/handOver.ts',
     from: 'if (runs && mark !== undefined)',
     to: 'if (false)',
     caughtBy: {
@@ -48,7 +48,7 @@ export const replicaStates: Mutation[] = [
   {
     name: 'last-pass-at-shutdown',
     promise: 'A host that shuts down waits for its last passes.',
-    file: 'src/host/migration/lastPasses.ts',
+    file: 'src/host/actions/migration/lastPasses.ts',
     from: 'awaited.length === 0',
     to: 'true',
     caughtBy: {
@@ -103,7 +103,7 @@ export const replicaStates: Mutation[] = [
   {
     name: 'old-disks-accepted-loss',
     promise: 'Old disks start only within the loss that the admin has accepted.',
-    file: 'src/host/vm-start/takeOldDisks.ts',
+    file: 'src/host/failover/start/takeOldDisks.ts',
     from: 'lossS > acceptedS',
     to: 'false',
     caughtBy: {
@@ -114,7 +114,7 @@ export const replicaStates: Mutation[] = [
   {
     name: 'old-disks-released',
     promise: 'Old disks become the VM only after its host has stopped it.',
-    file: 'src/host/vm-start/takeOldDisks.ts',
+    file: 'src/host/failover/start/takeOldDisks.ts',
     from: 'release: (mark) => mustBeReleased(host, entry, mark)',
     to: 'release: async () => undefined',
     caughtBy: {
@@ -158,7 +158,7 @@ export const replicaStates: Mutation[] = [
   {
     name: 'hand-over-healthy',
     promise: 'A host does not give up a VM that runs from sound disks.',
-    file: 'src/host/vm-start/handOver.ts',
+    file: 'src/host/failover/start/handOver.ts',
     from: 'runs && diskFault === undefined',
     to: 'false',
     caughtBy: {
@@ -169,7 +169,7 @@ export const replicaStates: Mutation[] = [
   {
     name: 'hand-over-elsewhere',
     promise: 'No replica starts while another host has the copy that is the VM.',
-    file: 'src/host/vm-start/handOver.ts',
+    file: 'src/host/failover/start/handOver.ts',
     from: 'elsewhere !== undefined',
     to: 'false',
     caughtBy: {
@@ -180,7 +180,7 @@ export const replicaStates: Mutation[] = [
   {
     name: 'replica-start-in-maintenance',
     promise: 'An admin starts no replica on a host in maintenance.',
-    file: 'src/host/vm-actions/replicaActions.ts',
+    file: 'src/host/actions/vms/replicaActions.ts',
     from: 'await mustAcceptVms(host, vm.name)',
     to: 'undefined',
     caughtBy: {
@@ -191,22 +191,22 @@ export const replicaStates: Mutation[] = [
   {
     name: 'hand-over-without-successor',
     promise: 'A host gives its VM up only for the successor that the record of copies names.',
-    file: 'src/host/vm-start/handOver.ts',
+    file: 'src/host/failover/start/handOver.ts',
     from: 'mark !== undefined && entry?.order?.next?.id !== mark',
     to: 'false',
     caughtBy: {
-      file: 'src/host/vm-start/stateGuards.test.ts',
+      file: 'src/host/failover/start/stateGuards.test.ts',
       name: 'a host forces its VM off only for the successor that the record names',
     },
   },
   {
     name: 'old-disks-of-rivals',
     promise: 'Old disks do not start while two copies claim to be the VM.',
-    file: 'src/host/vm-start/takeOldDisks.ts',
+    file: 'src/host/failover/start/takeOldDisks.ts',
     from: 'entry.rivals.length > 0',
     to: 'false',
     caughtBy: {
-      file: 'src/host/vm-start/stateGuards.test.ts',
+      file: 'src/host/failover/start/stateGuards.test.ts',
       name: 'old disks are not offered while two copies claim to be the VM',
     },
   },
@@ -217,18 +217,18 @@ export const replicaStates: Mutation[] = [
     from: '&& each.held?.generation === generationIn(copies.get(uuid))',
     to: '',
     caughtBy: {
-      file: 'src/host/vm-start/stateGuards.test.ts',
+      file: 'src/host/failover/start/stateGuards.test.ts',
       name: 'the replica of a VM that no ESXi host has is offered only if it is of the present generation',
     },
   },
   {
     name: 'replica-start-without-quorum',
     promise: 'An admin cannot start a replica on a host without quorum.',
-    file: 'src/host/vm-actions/replicaActions.ts',
+    file: 'src/host/actions/vms/replicaActions.ts',
     from: "await mustHaveQuorum(host, 'start replicas')",
     to: 'undefined',
     caughtBy: {
-      file: 'src/host/vm-start/stateGuards.test.ts',
+      file: 'src/host/failover/start/stateGuards.test.ts',
       name: 'an admin starts a replica only on a host with quorum',
     },
   },

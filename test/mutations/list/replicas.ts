@@ -5,33 +5,33 @@ export const replicas: Mutation[] = [
   {
     name: 'pledge-heard',
     promise: 'Without a pledge, a failover waits for an admin.',
-    file: 'src/host/survey/pledges.ts',
+    file: 'src/host/cluster/survey/pledges.ts',
     from: 'if (!needsPledges(await host.config())) return [];',
     to: 'if (true) return [];',
     caughtBy: {
-      file: 'src/host/survey/pledges.test.ts',
+      file: 'src/host/cluster/survey/pledges.test.ts',
       name: 'the VMs of a host that has never pledged wait for an admin',
     },
   },
   {
     name: 'pledge-missing',
     promise: 'A host that has never pledged counts as one that nothing resets.',
-    file: 'src/host/survey/pledges.ts',
+    file: 'src/host/cluster/survey/pledges.ts',
     from: '{ at: 0, vms: 1, canBeFenced: false }',
     to: '{ at: 0, vms: 1, canBeFenced: true }',
     caughtBy: {
-      file: 'src/host/survey/pledges.test.ts',
+      file: 'src/host/cluster/survey/pledges.test.ts',
       name: 'the VMs of a host that has never pledged wait for an admin',
     },
   },
   {
     name: 'pledge-late',
     promise: 'A pledge that arrives late does not replace a newer one.',
-    file: 'src/host/survey/pledges.ts',
+    file: 'src/host/cluster/survey/pledges.ts',
     from: 'pledge.at <= at',
     to: 'false',
     caughtBy: {
-      file: 'src/host/survey/pledges.test.ts',
+      file: 'src/host/cluster/survey/pledges.test.ts',
       name: 'a pledge that arrives after it was taken back does not count',
     },
   },
@@ -42,69 +42,69 @@ export const replicas: Mutation[] = [
     from: 'await mustKeepPledge(host, vm.name)',
     to: 'undefined',
     caughtBy: {
-      file: 'src/host/survey/pledges.test.ts',
+      file: 'src/host/cluster/survey/pledges.test.ts',
       name: 'a host starts a VM that may have a replica only while SBD would reset it',
     },
   },
   {
     name: 'pledge-withdrawn',
     promise: 'Pacemaker stops only after a majority knows that the pledge has ended.',
-    file: 'src/host/disk-copies/pledging.ts',
+    file: 'src/host/store/pledging.ts',
     from: '2 * told.length > hosts.length',
     to: 'true',
     caughtBy: {
-      file: 'src/host/survey/pledges.test.ts',
+      file: 'src/host/cluster/survey/pledges.test.ts',
       name: 'a host keeps taking its pledge back until a majority has heard that',
     },
   },
   {
     name: 'pledge-without-quorum',
     promise: 'A host pledges only after it has had quorum under SBD.',
-    file: 'src/host/disk-copies/pledging.ts',
+    file: 'src/host/store/pledging.ts',
     from: 'return { canBeFenced: false, vms: await runningVms(host) };',
     to: 'return { canBeFenced: true, vms: 1 };',
     caughtBy: {
-      file: 'src/host/survey/pledges.test.ts',
+      file: 'src/host/cluster/survey/pledges.test.ts',
       name: 'a host does not pledge before it has had quorum, because SBD would spare it',
     },
   },
   {
     name: 'earlier-holder',
     promise: 'An earlier holder of a copied quorum disk is refused.',
-    file: 'src/host/disk-copies/diskCopyStore.ts',
+    file: 'src/host/store/mirrors/mirrorFiles.ts',
     from: 'isHigher(own?.promised ?? noBallot, sent.promised)',
     to: 'false',
     caughtBy: {
-      file: 'src/host/disk-copies/holders.test.ts',
+      file: 'src/host/store/mirrors/holders.test.ts',
       name: 'an earlier holder can no longer change a quorum disk',
     },
   },
   {
     name: 'latest-quorum-disk',
     promise: 'A mount takes the latest copy of a quorum disk.',
-    file: 'src/host/disk-copies/copiedDisks.ts',
+    file: 'src/host/store/mirrors/copiedDisks.ts',
     from: 'isLaterContent(each, latest)',
     to: 'latest === undefined',
     caughtBy: {
-      file: 'src/host/disk-copies/holders.test.ts',
+      file: 'src/host/store/mirrors/holders.test.ts',
       name: 'a new holder gets the last change, whichever host has missed it',
     },
   },
   {
     name: 'quorum-disk-minority',
     promise: 'A change of a quorum disk counts only on a majority.',
-    file: 'src/host/disk-copies/copiedDisks.ts',
+    file: 'src/host/store/mirrors/copiedDisks.ts',
     from: 'if (isMajority(asked)) return',
     to: 'if (true) return',
     caughtBy: {
-      file: 'src/host/disk-copies/holders.test.ts',
+      file: 'src/host/store/mirrors/holders.test.ts',
       name: 'an earlier holder can no longer change a quorum disk',
     },
   },
   {
     name: 'quorum-disk-missed-partner',
     promise: 'One of two hosts mounts no quorum disk that may be old.',
-    file: 'src/host/disk-copies/copiedDisks.ts',
+    file: 'src/host/store/mirrors/copiedDisks.ts',
     from: 'isMajority(asked) && (await hasMissedPartner(host, asked))',
     to: 'false',
     caughtBy: {
@@ -170,7 +170,7 @@ export const replicas: Mutation[] = [
   {
     name: 'accepted-loss',
     promise: 'A replica loses no more than the admin has accepted.',
-    file: 'src/host/vm-start/takeReplica.ts',
+    file: 'src/host/failover/start/takeReplica.ts',
     from: 'obstacle !== undefined && lossS > (acceptedS ?? -1)',
     to: 'false',
     caughtBy: {
@@ -181,7 +181,7 @@ export const replicas: Mutation[] = [
   {
     name: 'replica-source-lives',
     promise: 'A replica starts only if its source is confirmed to be off.',
-    file: 'src/host/vm-start/handOver.ts',
+    file: 'src/host/failover/start/handOver.ts',
     from: 'runsNothing(fate)',
     to: 'true',
     caughtBy: {
@@ -192,7 +192,7 @@ export const replicas: Mutation[] = [
   {
     name: 'replica-of-rivals',
     promise: 'No replica starts while two copies claim to be the VM.',
-    file: 'src/host/vm-start/takeReplica.ts',
+    file: 'src/host/failover/start/takeReplica.ts',
     from: 'entry.rivals.length > 0',
     to: 'false',
     caughtBy: {
@@ -236,7 +236,7 @@ export const replicas: Mutation[] = [
   {
     name: 'replica-after-revert',
     promise: 'A return to a snapshot outdates the replica.',
-    file: 'src/host/vm-actions/changeSnapshot.ts',
+    file: 'src/host/actions/vms/changeSnapshot.ts',
     from: "await renewGeneration(host, vm, 'return to a snapshot')",
     to: 'undefined',
     caughtBy: {

@@ -5,7 +5,7 @@ export const starts: Mutation[] = [
   {
     name: 'startVm',
     promise: 'A failover starts the VMs of a dead host.',
-    file: 'src/host/vm-start/startVm.ts',
+    file: 'src/host/failover/start/startVm.ts',
     from: 'return await host.exclusively(',
     to: "return { outcome: 'failed', reason: 'It is broken.' }; await host.exclusively(",
     caughtBy: { sequence: 'plain; 1s kill n3', rule: 'down-although-it-could-run' },
@@ -13,7 +13,7 @@ export const starts: Mutation[] = [
   {
     name: 'takeReplica',
     promise: 'A failover starts the replica of a VM whose host is dead.',
-    file: 'src/host/vm-start/takeReplica.ts',
+    file: 'src/host/failover/start/takeReplica.ts',
     from: 'obstacle !== undefined && lossS > (acceptedS ?? -1)',
     to: 'true',
     caughtBy: { sequence: 'replica local shares-nothing; 1s kill n3', rule: 'down-although-it-could-run' },
@@ -21,29 +21,29 @@ export const starts: Mutation[] = [
   {
     name: 'start-by-failover',
     promise: 'A failover or a rejoin starts the wanted VMs.',
-    file: 'src/host/kvm/recovery/start/launch.ts',
+    file: 'src/host/failover/kvm/start/launch.ts',
     from: 'await startOn(world.peers, world.clock, order)',
     to: "{ outcome: 'running' }",
     caughtBy: {
-      file: 'src/host/kvm/recovery/hand-over/handover.test.ts',
+      file: 'src/host/failover/kvm/hand-over/handover.test.ts',
       name: 'VMs of a failed host are handed over to the hosts that run them > once no other VM is starting',
     },
   },
   {
     name: 'start-by-admin',
     promise: 'An admin can start a VM on KVM.',
-    file: 'src/host/vm-actions/start.ts',
+    file: 'src/host/actions/vms/start.ts',
     from: 'await startVm(host, { home: config.nodeName, definition, timeoutS, until })',
     to: "{ outcome: 'running' }",
     caughtBy: {
-      file: 'src/host/vm-start/oldDefinition.test.ts',
+      file: 'src/host/failover/start/oldDefinition.test.ts',
       name: 'a VM does not start at home from a disk on which another host has begun a snapshot',
     },
   },
   {
     name: 'start-on-other-host',
     promise: 'An admin can start a VM on another host.',
-    file: 'src/host/vm-actions/startFromHere.ts',
+    file: 'src/host/actions/vms/startFromHere.ts',
     from: 'await startOn(host.peers, host.clock, order)',
     to: "{ outcome: 'running' }",
     caughtBy: {
@@ -54,7 +54,7 @@ export const starts: Mutation[] = [
   {
     name: 'start-replica-by-admin',
     promise: 'An admin can start a replica.',
-    file: 'src/host/vm-actions/replicaActions.ts',
+    file: 'src/host/actions/vms/replicaActions.ts',
     from: 'await startDefined(host, vm, startTimeoutS)',
     to: "{ outcome: 'running' }",
     caughtBy: {
@@ -65,7 +65,7 @@ export const starts: Mutation[] = [
   {
     name: 'resume-by-admin',
     promise: 'An admin can resume a paused VM.',
-    file: 'src/host/vm-actions/power.ts',
+    file: 'src/host/actions/vms/power.ts',
     from: 'resumeOnKvm(host, uuid)',
     to: 'Promise.resolve()',
     caughtBy: {
@@ -109,7 +109,7 @@ export const starts: Mutation[] = [
   {
     name: 'resume-after-move',
     promise: 'A VM that moves to its replica is resumed there.',
-    file: 'src/host/migration/replicaMove.ts',
+    file: 'src/host/actions/migration/replicaMove.ts',
     from: 'await resumeOnKvm(host, uuid)',
     to: 'undefined',
     caughtBy: {
@@ -150,7 +150,7 @@ export const starts: Mutation[] = [
   {
     name: 'autostart-follows-failover',
     promise: 'A VM keeps its autostart in a failover.',
-    file: 'src/host/vm-start/startVm.ts',
+    file: 'src/host/failover/start/startVm.ts',
     from: 'await keepAutostart(host, definition)',
     to: 'undefined',
     caughtBy: {
@@ -161,7 +161,7 @@ export const starts: Mutation[] = [
   {
     name: 'esxi-start-by-failover',
     promise: 'A failover starts a VM on another ESXi host.',
-    file: 'src/host/vmware/recovery/attempt.ts',
+    file: 'src/host/vmware/failover/attempt.ts',
     from: 'await startOnVmware(watch.reached, { ...vm, id: entry.id })',
     to: 'undefined',
     caughtBy: {
@@ -172,7 +172,7 @@ export const starts: Mutation[] = [
   {
     name: 'esxi-start-on-kvm',
     promise: 'A VM that no ESXi host can take starts on KVM.',
-    file: 'src/host/vmware/recovery/decide.ts',
+    file: 'src/host/vmware/failover/decide.ts',
     from: "?? { kind: 'kvm' }",
     to: '?? stays',
     caughtBy: {
@@ -183,7 +183,7 @@ export const starts: Mutation[] = [
   {
     name: 'esxi-start-replica',
     promise: 'A failover starts the replica of an ESXi VM.',
-    file: 'src/host/vmware/recovery/fromReplica.ts',
+    file: 'src/host/vmware/failover/fromReplica.ts',
     from: '{ fencedAt: off.at, allowedS: replica.mostLossS }',
     to: 'undefined',
     caughtBy: { file: 'test/scenarios/esxiReplicas.test.ts', name: 'the next keeper finds the replica' },
@@ -235,7 +235,7 @@ export const starts: Mutation[] = [
   {
     name: 'start-on-host-in-maintenance',
     promise: 'A VM that is off does not start on another host that is in maintenance.',
-    file: 'src/host/vm-actions/startFromHere.ts',
+    file: 'src/host/actions/vms/startFromHere.ts',
     from: 'await mustAcceptVms(host, name, to)',
     to: 'undefined',
     caughtBy: {
@@ -257,7 +257,7 @@ export const starts: Mutation[] = [
   {
     name: 'restart-after-crash',
     promise: 'A VM that crashes is restarted.',
-    file: 'src/host/recovery/crashes.ts',
+    file: 'src/host/failover/shared/crashes.ts',
     from: 'ends.length > most',
     to: 'true',
     caughtBy: {
@@ -268,7 +268,7 @@ export const starts: Mutation[] = [
   {
     name: 'start-by-retry',
     promise: 'A VM that stays down is tried again.',
-    file: 'src/host/recovery/retry.ts',
+    file: 'src/host/failover/shared/retry.ts',
     from: 'return Math.min(mostMs',
     to: 'return 1e8 + Math.min(mostMs',
     caughtBy: {
@@ -312,7 +312,7 @@ export const starts: Mutation[] = [
   {
     name: 'start-old-disks',
     promise: 'An admin can start a VM from its old disks.',
-    file: 'src/host/vm-actions/replicaActions.ts',
+    file: 'src/host/actions/vms/replicaActions.ts',
     from: 'takeOldDisks(host, vm, id, mostS)',
     to: 'undefined',
     caughtBy: {

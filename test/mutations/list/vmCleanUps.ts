@@ -5,22 +5,22 @@ export const vmCleanUps: Mutation[] = [
   {
     name: 'forget-other-copy',
     promise: 'A host does not forget its copy of a VM because another host runs a different one.',
-    file: 'src/host/stale-copies/forgetVm.ts',
+    file: 'src/host/failover/stale-definitions/forgetVm.ts',
     from: '!(await isRedundantHere(host, there, holder))',
     to: 'false',
     caughtBy: {
-      file: 'src/host/stale-copies/undefineGuards.test.ts',
+      file: 'src/host/failover/stale-definitions/undefineGuards.test.ts',
       name: 'a host forgets a VM only if its holder runs the same copy',
     },
   },
   {
     name: 'migration-other-copy',
     promise: 'The handover after a migration keeps a copy that the new host does not have.',
-    file: 'src/host/migration/handover.ts',
+    file: 'src/host/actions/migration/handover.ts',
     from: 'await isRedundantHere(host, vm, vm.to)',
     to: 'true',
     caughtBy: {
-      file: 'src/host/stale-copies/undefineGuards.test.ts',
+      file: 'src/host/failover/stale-definitions/undefineGuards.test.ts',
       name: 'the handover after a migration removes a definition only if the new host has the same copy',
     },
   },
@@ -31,7 +31,7 @@ export const vmCleanUps: Mutation[] = [
     from: "vm.state === 'running'",
     to: 'false',
     caughtBy: {
-      file: 'src/host/stale-copies/undefineGuards.test.ts',
+      file: 'src/host/failover/stale-definitions/undefineGuards.test.ts',
       name: 'a replica that has not become the VM is not undefined while an admin lets it run',
     },
   },
@@ -42,7 +42,7 @@ export const vmCleanUps: Mutation[] = [
     from: '!hasLeft || (vm !== undefined && !isOff(vm.state))',
     to: '!hasLeft',
     caughtBy: {
-      file: 'src/host/stale-copies/undefineGuards.test.ts',
+      file: 'src/host/failover/stale-definitions/undefineGuards.test.ts',
       name: 'the disks that a VM has moved away from become its replica only if it is off there',
     },
   },

@@ -5,7 +5,7 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'undefine-other-copy',
     promise: 'A clean-up keeps a copy that may have data of its own.',
-    file: 'src/host/copies/entry.ts',
+    file: 'src/host/store/register/entry.ts',
     from: 'here === there',
     to: 'true',
     caughtBy: {
@@ -27,7 +27,7 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'discard-rival',
     promise: 'An admin cannot discard a copy that may be the VM.',
-    file: 'src/host/copy-actions/decideCopy.ts',
+    file: 'src/host/api/copy-actions/decideCopy.ts',
     from: "standingOf(entry, id) !== 'outdated'",
     to: 'false',
     caughtBy: {
@@ -38,7 +38,7 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'discard-running',
     promise: 'An admin cannot discard a copy that runs.',
-    file: 'src/host/copy-actions/decideCopy.ts',
+    file: 'src/host/api/copy-actions/decideCopy.ts',
     from: "if (power === 'on')",
     to: 'if (false)',
     caughtBy: {
@@ -49,40 +49,40 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'forget-unsaved',
     promise: 'A host forgets a VM only if another one runs it and has saved it.',
-    file: 'src/host/stale-copies/forgetVm.ts',
+    file: 'src/host/failover/stale-definitions/forgetVm.ts',
     from: 'doubt !== undefined',
     to: 'false',
     caughtBy: {
-      file: 'src/host/stale-copies/forgetVm.test.ts',
+      file: 'src/host/failover/stale-definitions/forgetVm.test.ts',
       name: 'the copy of a VM that another host holds > is kept if the holder does not run it',
     },
   },
   {
     name: 'undefine-last',
     promise: 'A host that returns keeps a VM that no other host has.',
-    file: 'src/host/stale-copies/decideMoved.ts',
+    file: 'src/host/failover/stale-definitions/decideMoved.ts',
     from: 'holders.some((holder) => isRedundant(entry, copy, holder))',
     to: 'true',
     caughtBy: {
-      file: 'src/host/stale-copies/decideMoved.test.ts',
+      file: 'src/host/failover/stale-definitions/decideMoved.test.ts',
       name: 'a VM that moved away > is defined only here',
     },
   },
   {
     name: 'failover-handover',
     promise: 'A failover removes a definition only after the new host has saved it.',
-    file: 'src/host/kvm/recovery/hand-over/handover.ts',
+    file: 'src/host/failover/kvm/hand-over/handover.ts',
     from: '!secured',
     to: 'false',
     caughtBy: {
-      file: 'src/host/kvm/recovery/owner.test.ts',
+      file: 'src/host/failover/kvm/owner.test.ts',
       name: 'a failover > that breaks off leaves nothing behind that still writes to the disk',
     },
   },
   {
     name: 'migration-handover',
     promise: 'A migration removes a definition only after the new host has saved it.',
-    file: 'src/host/migration/handover.ts',
+    file: 'src/host/actions/migration/handover.ts',
     from: 'reason !== undefined',
     to: 'false',
     caughtBy: {
@@ -93,40 +93,40 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'undefine-at-home',
     promise: 'A failed start does not remove a VM from its home host.',
-    file: 'src/host/vm-start/startVm.ts',
+    file: 'src/host/failover/start/startVm.ts',
     from: '!certain || (await host.config())?.nodeName === home',
     to: '!certain || false',
     caughtBy: {
-      file: 'src/host/vm-start/startVm.test.ts',
+      file: 'src/host/failover/start/startVm.test.ts',
       name: 'starting a VM of another host > keeps a VM of this host that failed to start',
     },
   },
   {
     name: 'mass-removal',
     promise: 'A sync keeps definitions if most of them disappear at once.',
-    file: 'src/host/sync/decide.ts',
+    file: 'src/host/protection/sync/decide.ts',
     from: 'gone.length > 1 && gone.length * 2 > view.stored.length',
     to: 'false',
     caughtBy: {
-      file: 'src/host/sync/sync.test.ts',
+      file: 'src/host/protection/sync/sync.test.ts',
       name: 'sync > does not accept the loss of all VMs at once',
     },
   },
   {
     name: 'hidden-definition',
     promise: 'A sync keeps a definition that libvirt has failed to load.',
-    file: 'src/host/sync/decide.ts',
+    file: 'src/host/protection/sync/decide.ts',
     from: '!view.hidden.has(uuid)',
     to: 'true',
     caughtBy: {
-      file: 'src/host/sync/decide.test.ts',
+      file: 'src/host/protection/sync/decide.test.ts',
       name: 'decideSync > keeps a definition if it is still on the host although the VM is not listed',
     },
   },
   {
     name: 'forget-member-disk',
     promise: "The copy of a member's quorum disk is not deleted.",
-    file: 'src/host/disk-copies/diskCopyStore.ts',
+    file: 'src/host/store/mirrors/mirrorFiles.ts',
     from: '(await clusterHosts(host))?.hosts.includes(home) !== false',
     to: 'false',
     caughtBy: {
@@ -225,7 +225,7 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'esxi-foreign-snapshot',
     promise: 'Minime removes only its own snapshots on ESXi.',
-    file: 'src/host/vmware/hosts/ownThings.ts',
+    file: 'src/host/cluster/vmware-access/ownThings.ts',
     from: 'idOf(prefix, name) !== undefined',
     to: 'true',
     caughtBy: {
@@ -258,33 +258,33 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'mass-removal-wait',
     promise: 'A sync accepts the loss of most definitions only after ten minutes.',
-    file: 'src/host/sync/decide.ts',
+    file: 'src/host/protection/sync/decide.ts',
     from: '10 * 60_000',
     to: '1',
     caughtBy: {
-      file: 'src/host/sync/removals.test.ts',
+      file: 'src/host/protection/sync/removals.test.ts',
       name: 'a sync removes more than half of the definitions only after ten minutes',
     },
   },
   {
     name: 'mass-removal-share',
     promise: 'A sync removes the definitions of a few deleted VMs at once.',
-    file: 'src/host/sync/decide.ts',
+    file: 'src/host/protection/sync/decide.ts',
     from: 'gone.length * 2 >',
     to: 'gone.length * 2 >=',
     caughtBy: {
-      file: 'src/host/sync/removals.test.ts',
+      file: 'src/host/protection/sync/removals.test.ts',
       name: 'a sync removes up to half of the definitions at once',
     },
   },
   {
     name: 'unreadable-definition',
     promise: 'A sync does not replace the definition of a VM that it cannot read.',
-    file: 'src/host/sync/decide.ts',
+    file: 'src/host/protection/sync/decide.ts',
     from: 'vm.hash !== undefined',
     to: 'true',
     caughtBy: {
-      file: 'src/host/sync/removals.test.ts',
+      file: 'src/host/protection/sync/removals.test.ts',
       name: 'a sync neither replaces nor removes the definition of a VM that cannot be read',
     },
   },
@@ -302,11 +302,11 @@ export const vmDeletions: Mutation[] = [
   {
     name: 'forget-before-rejoin',
     promise: 'A host forgets no VM before its rejoin.',
-    file: 'src/host/stale-copies/forgetVm.ts',
+    file: 'src/host/failover/stale-definitions/forgetVm.ts',
     from: "!(await hasFlag(host, 'rejoined'))",
     to: 'false',
     caughtBy: {
-      file: 'src/host/stale-copies/forgetVm.test.ts',
+      file: 'src/host/failover/stale-definitions/forgetVm.test.ts',
       name: 'the copy of a VM that another host holds > is kept before the rejoin',
     },
   },

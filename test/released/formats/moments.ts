@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { documentsIn } from '../../../src/host/linux/pacemaker/documents.ts';
+import { documentsIn } from '../../../src/host/adapters/linux/pacemaker/documents.ts';
 import { child, parseXml, type XmlElement } from '../../../src/util/xml.ts';
 import { Release } from '../release.ts';
 import { VmwareFixture } from '../vmware/vmwareFixture.ts';

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { hostPaths } from '../../../src/contract/hostPaths.ts';
 import { savedBareHostsSchema } from '../../../src/embedded/linux/bareHosts.ts';
 import { worldStateSchema } from '../../../src/embedded/site/worldState.ts';
-import { documentXml } from '../../../src/host/linux/pacemaker/documents.ts';
+import { documentXml } from '../../../src/host/adapters/linux/pacemaker/documents.ts';
 import { put } from './output.ts';
 
 /** Copies what a console and its embedded cluster have stored. Returns the names of the quorum disks. */

@@ -9,8 +9,13 @@ import { buildHostProgram } from '../../../scripts/build/hostProgram.ts';
 import { notificationKinds, webhookForms } from '../../../src/contract/cluster/notifications.ts';
 import { compareVersions } from '../../../src/contract/version.ts';
 import { exitCodes } from '../../../src/host/api/cli/exitCodes.ts';
-import { begunMessage, endedMessage, testMessage, webhookOf } from '../../../src/host/notify/message.ts';
-import { postOf } from '../../../src/host/notify/webhookForms.ts';
+import {
+  begunMessage,
+  endedMessage,
+  testMessage,
+  webhookOf,
+} from '../../../src/host/cluster/notify/message.ts';
+import { postOf } from '../../../src/host/cluster/notify/webhookForms.ts';
 import { csvExports } from '../csvExports.ts';
 import { Program } from '../program.ts';
 import { type Facts, Release } from '../release.ts';

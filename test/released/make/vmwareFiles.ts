@@ -8,7 +8,7 @@ import { accountOf } from '../../../src/host/adapters/vmware/ssh/credentials.ts'
 import { metricsOf } from '../../../src/host/api/monitoring/metrics.ts';
 import { judgedAlone } from '../../../src/host/api/monitoring/testing/statuses.ts';
 import type { Host } from '../../../src/host/host.ts';
-import { giveOrder } from '../../../src/host/vmware/recovery/orders.ts';
+import { giveOrder } from '../../../src/host/vmware/failover/orders.ts';
 import { FixtureFolder } from '../fixtureFolder.ts';
 import { Program } from '../program.ts';
 import { shownBy } from '../vmware/shown.ts';

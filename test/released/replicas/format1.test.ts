@@ -8,13 +8,13 @@ import { hostConfigSchema } from '../../../src/contract/host-api/manifest.ts';
 import { plainImages } from '../../../src/embedded/backup/plainImages.ts';
 import { withLogApplied } from '../../../src/host/backup/targets/replica/openReplica.ts';
 import { localStore } from '../../../src/host/backup/targets/replica/store.ts';
-import { knownCopies } from '../../../src/host/copies/store.ts';
-import { openDiskCopy, storedDiskFile } from '../../../src/host/disk-copies/diskCopyStore.ts';
-import { unsentRecord } from '../../../src/host/disk-copies/unsentRecords.ts';
+import { storedPledge } from '../../../src/host/cluster/survey/pledges.ts';
 import { openDefinition } from '../../../src/host/replicas/definition.ts';
 import { heldReplicas, oldDisks, replicaSources } from '../../../src/host/replicas/records.ts';
 import { replicaSettings } from '../../../src/host/replicas/settings.ts';
-import { storedPledge } from '../../../src/host/survey/pledges.ts';
+import { openDiskCopy, storedDiskFile } from '../../../src/host/store/mirrors/mirrorFiles.ts';
+import { unsentRecord } from '../../../src/host/store/mirrors/unsentRecords.ts';
+import { knownCopies } from '../../../src/host/store/register/entryFiles.ts';
 import { lost } from '../lost.ts';
 
 const uuid = '4fb27e29-7ff6-4aa8-bc12-246f62c7f8f3';

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import { accountOf } from '../../../src/host/adapters/vmware/ssh/credentials.ts';
+import { readChannels } from '../../../src/host/cluster/notify/settings.ts';
+import { kvmMoves, vmwareSettings } from '../../../src/host/cluster/vmware-access/settings.ts';
 import type { Host } from '../../../src/host/host.ts';
-import { readChannels } from '../../../src/host/notify/settings.ts';
-import { kvmMoves, vmwareSettings } from '../../../src/host/vmware/hosts/settings.ts';
+import { Journal } from '../../../src/host/vmware/failover/journal.ts';
+import { failoverOrders } from '../../../src/host/vmware/failover/orders.ts';
+import { toStored } from '../../../src/host/vmware/failover/state.ts';
 import { KeptFiles } from '../../../src/host/vmware/keptFiles.ts';
-import { Journal } from '../../../src/host/vmware/recovery/journal.ts';
-import { failoverOrders } from '../../../src/host/vmware/recovery/orders.ts';
-import { toStored } from '../../../src/host/vmware/recovery/state.ts';
 import { lost } from '../lost.ts';
 import { stateFolder, VmwareFixture } from './vmwareFixture.ts';
 

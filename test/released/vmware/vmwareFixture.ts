@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostConfigSchema } from '../../../src/contract/host-api/manifest.ts';
-import { aloneEngine } from '../../../src/host/linux/alone/aloneEngine.ts';
+import { aloneEngine } from '../../../src/host/adapters/linux/alone/aloneEngine.ts';
 import type { ClusterEngine } from '../../../src/host/ports/clusterEngine.ts';
 import type { VmwareLogin } from '../../../src/host/ports/vmware.ts';
 import { FixtureFolder } from '../fixtureFolder.ts';

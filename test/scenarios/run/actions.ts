@@ -27,14 +27,14 @@ import {
   takeSnapshot,
 } from '../../../src/embedded/testing/breakage.ts';
 import type { DiskFault } from '../../../src/embedded/world/sharedStorage.ts';
+import { confirmFence } from '../../../src/host/actions/drill/fenceTest.ts';
+import { beginMaintenance, endMaintenance } from '../../../src/host/actions/migration/calls.ts';
+import { migrateVm } from '../../../src/host/actions/vms/migrate.ts';
 import { decideVmAnywhere } from '../../../src/host/api/decideVm.ts';
-import { confirmFence } from '../../../src/host/drill/fenceTest.ts';
+import { setNotifications } from '../../../src/host/cluster/notify/settings.ts';
+import { diskOf } from '../../../src/host/cluster/quorum-disk/ownDisk.ts';
 import type { Host } from '../../../src/host/host.ts';
-import { beginMaintenance, endMaintenance } from '../../../src/host/migration/calls.ts';
-import { setNotifications } from '../../../src/host/notify/settings.ts';
-import { diskOf } from '../../../src/host/quorum-disk/ownDisk.ts';
-import { acceptDisk } from '../../../src/host/sync/noteDisk.ts';
-import { migrateVm } from '../../../src/host/vm-actions/migrate.ts';
+import { acceptDisk } from '../../../src/host/protection/sync/noteDisk.ts';
 import type { Action } from './commands.ts';
 import { leftToAdmins } from './outcome.ts';
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type JournalEvent, journalLineSchema } from '../../../src/host/quorum-disk/journalEvents.ts';
+import { type JournalEvent, journalLineSchema } from '../../../src/host/cluster/quorum-disk/journalEvents.ts';
 
 const lineSchema = z.object({ body: journalLineSchema });
 const journals = ['failover/journal.jsonl', 'failover/journal.new'];

@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { FailoverRecord } from '../../../src/contract/cluster/failover.ts';
 import type { EmbeddedCluster } from '../../../src/embedded/embeddedCluster.ts';
-import { listRecords } from '../../../src/host/history/store.ts';
-import { decodeDefinition } from '../../../src/host/quorum-disk/format.ts';
-import { movedVmSchema, ownOnly } from '../../../src/host/quorum-disk/movedVms.ts';
-import { unseal } from '../../../src/host/quorum-disk/signed.ts';
-import { readActivity } from '../../../src/host/run-files/activity.ts';
+import { listRecords } from '../../../src/host/cluster/history/store.ts';
+import { decodeDefinition } from '../../../src/host/cluster/quorum-disk/format.ts';
+import { movedVmSchema, ownOnly } from '../../../src/host/cluster/quorum-disk/movedVms.ts';
+import { unseal } from '../../../src/host/cluster/quorum-disk/signed.ts';
+import { readActivity } from '../../../src/host/cluster/run-files/activity.ts';
 
 /**
  * The final state of a cluster, as seen from outside: from its shared storage, its guests, and the local

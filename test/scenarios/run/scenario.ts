@@ -7,7 +7,7 @@ import { MemoryFiles } from '../../../src/embedded/files/memoryFiles.ts';
 import { VirtualClock } from '../../../src/embedded/testing/virtualClock.ts';
 import { labTiming, type Timing } from '../../../src/embedded/timing.ts';
 import type { Boot } from '../../../src/embedded/world/boot.ts';
-import { setPolicy } from '../../../src/host/policy/policy.ts';
+import { setPolicy } from '../../../src/host/cluster/policy/policy.ts';
 import { act } from './actions.ts';
 import type { Action, Script } from './commands.ts';
 import { stepsIn, stepText } from './journalWatch.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { startDiskProcess, useDiskProcesses } from '../../linux/disk-process/reach.ts';
-import { filesCommand, serveFiles } from '../../linux/disk-process/serveFiles.ts';
-import { ChildRunner } from '../../linux/runner/childRunner.ts';
-import { withFileLock } from '../../linux/runner/fileLock.ts';
+import { startDiskProcess, useDiskProcesses } from '../../adapters/linux/disk-process/reach.ts';
+import { filesCommand, serveFiles } from '../../adapters/linux/disk-process/serveFiles.ts';
+import { ChildRunner } from '../../adapters/linux/runner/childRunner.ts';
+import { withFileLock } from '../../adapters/linux/runner/fileLock.ts';
 import { systemClock } from '../../ports/clock.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { Agent } from '../agent.ts';

@@ -1,9 +1,9 @@
 import pMap from 'p-map';
 import type { CopyEntry, Sighting } from '../../../contract/vm/copies.ts';
-import { type NamedVm, outdatedSince, type Standing, standingOf } from '../../copies/entry.ts';
 import { locateCopies } from '../../copies/locate.ts';
 import { utcTime } from '../../copies/words.ts';
 import type { Host } from '../../host.ts';
+import { type NamedVm, outdatedSince, type Standing, standingOf } from '../../store/register/entry.ts';
 
 interface ListedCopy extends Sighting {
   standing: Standing;

@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
-import { readJournal } from '../../history/journal.ts';
+import { readJournal } from '../../cluster/history/journal.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { exitCodes } from './exitCodes.ts';
 import { runVmcl } from './run.ts';

@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
 import { acceptanceId } from '../../../health/coverage/risk.ts';
-import { acknowledge } from '../../policy/acknowledged.ts';
+import { acknowledge } from '../../cluster/policy/acknowledged.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { alertRules } from '../monitoring/alertRules.ts';
 import { keepTextfile, readMetrics, renewTextfile } from '../monitoring/textfile.ts';

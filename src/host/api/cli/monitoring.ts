@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { withTimeout } from '../../../util/time.ts';
-import { readHealth } from '../../health/readHealth.ts';
+import { readHealth } from '../../agent/health/readHealth.ts';
 import { configOf, type Host } from '../../host.ts';
 import { statusReader } from '../healthStatus.ts';
 import { alertRules } from '../monitoring/alertRules.ts';

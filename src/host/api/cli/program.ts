@@ -1,17 +1,21 @@
 import type { Command } from 'commander';
 import { sectionNames } from '../../../contract/host-api/hostState.ts';
 import { printable } from '../../../contract/printable.ts';
+import { shutDownHost } from '../../actions/migration/shutdown.ts';
+import { orderAgent } from '../../adapters/linux/machine/agentSocket.ts';
+import { readHealth } from '../../agent/health/readHealth.ts';
 import { regularSync } from '../../agent/regularSync.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
+import { allSent } from '../../cluster/notify/send.ts';
+import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
-import { readHealth } from '../../health/readHealth.ts';
-import { noteEvent } from '../../history/note.ts';
 import type { Host } from '../../host.ts';
-import { orderAgent } from '../../linux/machine/agentSocket.ts';
-import { shutDownHost } from '../../migration/shutdown.ts';
-import { allSent } from '../../notify/send.ts';
-import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { endAutostart, giveBackAutostart, leaveAutostartToHypervisor } from '../../sync/autostart.ts';
-import { acceptDisk } from '../../sync/noteDisk.ts';
+import {
+  endAutostart,
+  giveBackAutostart,
+  leaveAutostartToHypervisor,
+} from '../../protection/sync/autostart.ts';
+import { acceptDisk } from '../../protection/sync/noteDisk.ts';
 import { serve } from '../consoles/consoleServer.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { statusReader } from '../healthStatus.ts';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
-import { fetchMissed, noMajority } from '../../copies/majority.ts';
-import { isMajority } from '../../copies/poll.ts';
-import { forgetDiskCopy } from '../../disk-copies/diskCopyStore.ts';
+import { keepDocuments } from '../../cluster/policy/keptDocuments.ts';
 import type { Host } from '../../host.ts';
-import { keepDocuments } from '../../policy/keptDocuments.ts';
+import { forgetDiskCopy } from '../../store/mirrors/mirrorFiles.ts';
+import { fetchMissed, noMajority } from '../../store/register/register.ts';
+import { isMajority } from '../../store/voters.ts';
 import { renewLocalCopy } from '../../vmware/keeperState.ts';
 import { exitCodes } from './exitCodes.ts';
 

@@ -15,20 +15,20 @@ import {
   usualLossS,
   wishFor,
 } from '../../../contract/vm/replicas.ts';
-import { type NamedVm } from '../../copies/entry.ts';
-import { pollReplicas } from '../../copies/poll.ts';
+import { discardOldDisks, startReplica } from '../../actions/vms/replicaActions.ts';
+import { readStartStates } from '../../actions/vms/startStates.ts';
+import { allTold } from '../../cluster/history/note.ts';
+import { keptVms } from '../../cluster/vmware-access/keptVms.ts';
 import { utcTime } from '../../copies/words.ts';
-import { allTold } from '../../history/note.ts';
 import { nodeNameOf } from '../../host.ts';
 import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
 import { hasLeftVmware } from '../../replicas/generation.ts';
 import { heldReplicas, oldDisks } from '../../replicas/records.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
 import { replicaTrouble, replicatedOnEsxi } from '../../replicas/status.ts';
-import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
-import { readStartStates } from '../../vm-actions/startStates.ts';
+import { type NamedVm } from '../../store/register/entry.ts';
+import { pollReplicas } from '../../store/voters.ts';
 import { acceptLoss } from '../../vmware/acceptLoss.ts';
-import { keptVms } from '../../vmware/hosts/keptVms.ts';
 import { adminHere } from './admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './backup/context.ts';
 import { knownVms, stateLines } from './startStates.ts';

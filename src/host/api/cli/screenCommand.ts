@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { showScreen } from '../../linux/libvirt/screen/showScreen.ts';
+import { showScreen } from '../../adapters/linux/libvirt/screen/showScreen.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Runner } from '../../ports/runner.ts';
 import type { Terminal } from './context.ts';

@@ -3,9 +3,9 @@ import type { Command } from 'commander';
 import { MinimeError } from '../../../contract/errors.ts';
 import { reportText, stepTitle, verdictOf } from '../../../contract/host-api/selfTest.ts';
 import { printable } from '../../../contract/printable.ts';
+import { readResult, type SelfTestResult } from '../../cluster/run-files/selfTest.ts';
 import type { Host } from '../../host.ts';
 import type { Runner } from '../../ports/runner.ts';
-import { readResult, type SelfTestResult } from '../../run-files/selfTest.ts';
 import type { Terminal } from './context.ts';
 import { exitCodes } from './exitCodes.ts';
 import { untilStopped } from './untilStopped.ts';
@@ -23,7 +23,7 @@ export function addSelfTestCommand(program: Command, { host, runner, terminal, f
   const tell = (line: string): void => void terminal.error.write(`Self-test: ${printable(line)}\n`);
   const test = async (): Promise<SelfTestResult> => {
     // It loads all of backups, which no other command here waits for.
-    const { runSelfTest } = await import('../../self-test/runSelfTest.ts');
+    const { runSelfTest } = await import('../../actions/self-test/runSelfTest.ts');
     // The agent passes on its high priority.
     setPriority(0);
     // The test goes on if the admin's connection is lost.

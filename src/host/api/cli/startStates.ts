@@ -1,13 +1,13 @@
 import { lossInWords } from '../../../contract/vm/replicas.ts';
 import { type StartState, type StartStates, stateInWords } from '../../../contract/vm/startStates.ts';
 import { quoted } from '../../adapters/vmware/ssh/shell.ts';
-import type { NamedVm } from '../../copies/entry.ts';
-import { knownCopies } from '../../copies/store.ts';
-import { lastSeenVms } from '../../copies/vmLists.ts';
+import { keptVms } from '../../cluster/vmware-access/keptVms.ts';
 import { utcTime } from '../../copies/words.ts';
 import type { Host } from '../../host.ts';
 import { replicaSettings } from '../../replicas/settings.ts';
-import { keptVms } from '../../vmware/hosts/keptVms.ts';
+import type { NamedVm } from '../../store/register/entry.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
+import { lastSeenVms } from '../../wanted/vmLists.ts';
 
 /** Returns every VM that this host has heard of, since no host may have the one that is asked for any more. */
 export async function knownVms(host: Host): Promise<NamedVm[]> {

@@ -1,7 +1,7 @@
 import type { ClusterSection } from '../../../contract/cluster/clusterState.ts';
 import { titleWithHost } from '../../../health/problems/titles.ts';
 import { count } from '../../../util/words.ts';
-import type { Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../agent/health/readHealth.ts';
 import { vmsOfSelf } from '../monitoring/observed.ts';
 /** A short summary for people. Programs use --json. */
 export function statusText(judged: Judged): string {

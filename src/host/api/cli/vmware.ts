@@ -5,19 +5,17 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { moveOrderSchema } from '../../../contract/host-api/kvmMove.ts';
 import { type VmwareAction, vmwareCalls } from '../../../contract/host-api/vmwareCalls.ts';
 import { vmwareFailoverCalls } from '../../../contract/host-api/vmwareFailoverCalls.ts';
-import { nodeNameOf } from '../../host.ts';
-import { actOnVmware } from '../../vmware/actions.ts';
-import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
-import { type KeptVm, keptVms } from '../../vmware/hosts/keptVms.ts';
+import { type KeptVm, keptVms } from '../../cluster/vmware-access/keptVms.ts';
 import {
   keeperHome,
   knownHost,
   kvmMoves,
   mustKeepVmware,
   vmwareSettings,
-} from '../../vmware/hosts/settings.ts';
-import { KeptFiles, keeperDisk } from '../../vmware/keptFiles.ts';
-import { orderMoves } from '../../vmware/moves/orders.ts';
+} from '../../cluster/vmware-access/settings.ts';
+import { nodeNameOf } from '../../host.ts';
+import { actOnVmware } from '../../vmware/actions.ts';
+import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
 import {
   chooseKvm,
   confirmOff,
@@ -27,7 +25,9 @@ import {
   planStop,
   protect,
   vmsDown,
-} from '../../vmware/recovery/admin.ts';
+} from '../../vmware/failover/admin.ts';
+import { KeptFiles, keeperDisk } from '../../vmware/keptFiles.ts';
+import { orderMoves } from '../../vmware/moves/orders.ts';
 import { readVmwareSection } from '../sections/vmware.ts';
 import { adminHere } from './admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption, toNumber } from './backup/context.ts';

@@ -1,8 +1,8 @@
 import { inSentences } from '../../../contract/finding.ts';
 import { printableLine } from '../../../contract/printable.ts';
 import { vcenterWarnings } from '../../../planner/vmware/vcenter.ts';
+import { withHost } from '../../cluster/vmware-access/reach.ts';
 import type { Host } from '../../host.ts';
-import { withHost } from '../../vmware/hosts/reach.ts';
 
 /** Lines for an admin who has protected these hosts. It asks them itself, since this host need not be the keeper. */
 export async function protectWarnings(host: Host, names: readonly string[]): Promise<string> {

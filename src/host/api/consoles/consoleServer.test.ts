@@ -21,7 +21,7 @@ import {
   sectionNames,
   sectionSchemas,
 } from '../../../contract/host-api/hostState.ts';
-import { noEngine } from '../../linux/pacemaker/compose.ts';
+import { noEngine } from '../../adapters/linux/pacemaker/compose.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { serve } from './consoleServer.ts';
 

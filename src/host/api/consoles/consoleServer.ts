@@ -10,6 +10,21 @@ import {
   SERVE_PREAMBLE,
 } from '../../../contract/host-api/hostProtocol.ts';
 import { limits } from '../../../contract/limits.ts';
+import { beginDrill } from '../../actions/drill/begin.ts';
+import { confirmFence, fenceTest } from '../../actions/drill/fenceTest.ts';
+import { rehearse } from '../../actions/drill/rehearse.ts';
+import { beginMaintenance, bringVmsHome, endMaintenance } from '../../actions/migration/calls.ts';
+import { startSelfTest } from '../../actions/self-test/calls.ts';
+import { changeSnapshot } from '../../actions/vms/changeSnapshot.ts';
+import { migrateVm } from '../../actions/vms/migrate.ts';
+import { powerVms } from '../../actions/vms/power.ts';
+import { readNeeds } from '../../actions/vms/readNeeds.ts';
+import { discardOldDisks, startReplica } from '../../actions/vms/replicaActions.ts';
+import { offerStart, startVmOn } from '../../actions/vms/startOn.ts';
+import { readStartStates } from '../../actions/vms/startStates.ts';
+import { stopCopy } from '../../actions/vms/stopCopy.ts';
+import { migrationTargets } from '../../actions/vms/targets.ts';
+import { verifyManifest } from '../../adapters/linux/machine/verify.ts';
 import {
   addBackupDisk,
   listBackupDisks,
@@ -19,41 +34,24 @@ import {
 import { askForBackup, mustBeTaken } from '../../backup/schedule/requests.ts';
 import { setBackupSettings } from '../../backup/schedule/settings.ts';
 import { forgetVault, setUpVault, spareDisks } from '../../backup/schedule/vaultSetUp.ts';
-import { decideCopy, previewCopyDecision } from '../../copy-actions/decideCopy.ts';
-import { beginDrill } from '../../drill/begin.ts';
-import { confirmFence, fenceTest } from '../../drill/fenceTest.ts';
-import { rehearse } from '../../drill/rehearse.ts';
-import { getRecord } from '../../history/store.ts';
+import { getRecord } from '../../cluster/history/store.ts';
+import { loadHistory } from '../../cluster/load/loadLog.ts';
+import { sendTest } from '../../cluster/notify/send.ts';
+import { setNotifications } from '../../cluster/notify/settings.ts';
+import { acknowledge, withdrawAcknowledgement } from '../../cluster/policy/acknowledged.ts';
+import { setPolicy } from '../../cluster/policy/policy.ts';
+import { askToCancel } from '../../cluster/run-files/selfTest.ts';
+import { addVirtualIp, moveVirtualIp, removeVirtualIp } from '../../cluster/virtual-ips/virtualIps.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { verifyManifest } from '../../linux/machine/verify.ts';
-import { loadHistory } from '../../load/loadLog.ts';
-import { beginMaintenance, bringVmsHome, endMaintenance } from '../../migration/calls.ts';
-import { sendTest } from '../../notify/send.ts';
-import { setNotifications } from '../../notify/settings.ts';
-import { acknowledge, withdrawAcknowledgement } from '../../policy/acknowledged.ts';
-import { setPolicy } from '../../policy/policy.ts';
+import { roundTrip } from '../../protection/sync/roundTrip.ts';
+import { sync } from '../../protection/sync/sync.ts';
 import { checkTrial } from '../../protection/trials/check.ts';
 import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
-import { askToCancel } from '../../run-files/selfTest.ts';
-import { startSelfTest } from '../../self-test/calls.ts';
-import { roundTrip } from '../../sync/roundTrip.ts';
-import { sync } from '../../sync/sync.ts';
 import { boundedConnection } from '../../util/boundedConnection.ts';
 import { WholeMessageWriter } from '../../util/wholeMessageWriter.ts';
-import { addVirtualIp, moveVirtualIp, removeVirtualIp } from '../../virtual-ips/virtualIps.ts';
-import { changeSnapshot } from '../../vm-actions/changeSnapshot.ts';
-import { migrateVm } from '../../vm-actions/migrate.ts';
-import { powerVms } from '../../vm-actions/power.ts';
-import { readNeeds } from '../../vm-actions/readNeeds.ts';
-import { discardOldDisks, startReplica } from '../../vm-actions/replicaActions.ts';
-import { offerStart, startVmOn } from '../../vm-actions/startOn.ts';
-import { readStartStates } from '../../vm-actions/startStates.ts';
-import { stopCopy } from '../../vm-actions/stopCopy.ts';
-import { migrationTargets } from '../../vm-actions/targets.ts';
 import { acceptLoss } from '../../vmware/acceptLoss.ts';
 import { actOnVmware } from '../../vmware/actions.ts';
 import { addVmwareHost, askForProbe, removeVmwareHost, setNetworks, vmwareKey } from '../../vmware/admin.ts';
-import { orderMoves } from '../../vmware/moves/orders.ts';
 import {
   beginEsxiDrill,
   chooseKvm,
@@ -63,7 +61,9 @@ import {
   protect,
   rehearseEsxi,
   testBoard,
-} from '../../vmware/recovery/admin.ts';
+} from '../../vmware/failover/admin.ts';
+import { orderMoves } from '../../vmware/moves/orders.ts';
+import { decideCopy, previewCopyDecision } from '../copy-actions/decideCopy.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { type Handler, logIfUnsent, registerCall } from '../register.ts';
 import { checkMembership, proveMembership } from './membership.ts';

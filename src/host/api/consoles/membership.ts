@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import { seal, unseal } from '../../cluster/quorum-disk/signed.ts';
 import { configOf, type Host } from '../../host.ts';
-import { seal, unseal } from '../../quorum-disk/signed.ts';
 
 /**
  * Proves only this host's own name, so it cannot be used to answer for another host. Rejects if there is no

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Pause } from '../../../contract/vm/vm.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
-import { notePaused } from '../../sync/paused.ts';
+import { notePaused } from '../../protection/sync/paused.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { plainSpec } from '../../testing/fakeHypervisor.ts';
 import { VmsReader } from '../sections/vms.ts';
@@ -50,7 +50,7 @@ it('reports which VM was paused again, and which cannot be resumed', async () =>
 
 it('records one event while VMs are paused, and none for VMs that an admin paused', async () => {
   const events = async (): Promise<string[]> => {
-    const { readJournal } = await import('../../history/journal.ts');
+    const { readJournal } = await import('../../cluster/history/journal.ts');
     return (await readJournal(fake.host)).events.map(
       ({ text, until }) => `${text}${until === undefined ? '' : ' over'}`,
     );

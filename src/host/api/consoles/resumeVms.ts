@@ -1,6 +1,6 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { powerVms } from '../../actions/vms/power.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { powerVms } from '../../vm-actions/power.ts';
 
 /** Resumes paused VMs. Rejects if some could not be resumed, with the reason for each. */
 export async function resumeVms(

@@ -2,7 +2,7 @@ import type { VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isUnplugged } from '../../../contract/backups/backupStatus.ts';
 import type { HostStatus } from '../../../contract/host-api/hostState.ts';
 import { troublesOf } from '../../../health/judge.ts';
-import type { Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../agent/health/readHealth.ts';
 import { expositionOf, type Gauge, type Labels, type Sample } from './exposition.ts';
 import { hasOtherHosts, monitoredSections, observedVms, vmsOfSelf } from './observed.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Finding } from '../../../contract/finding.ts';
-import type { Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../agent/health/readHealth.ts';
 import { alertRules } from './alertRules.ts';
 import { metricsOf } from './metrics.ts';
 import { pluginDetails, pluginLine, verdictOf } from './pluginOutput.ts';

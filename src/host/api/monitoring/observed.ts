@@ -1,6 +1,6 @@
 import type { HostStatus, SectionName } from '../../../contract/host-api/hostState.ts';
 import type { SiteVm } from '../../../health/coverage/siteVms.ts';
-import type { Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../agent/health/readHealth.ts';
 
 /** Those that have a series of `minime_section_up`. */
 export const monitoredSections = [

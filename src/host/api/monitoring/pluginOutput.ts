@@ -4,7 +4,7 @@ import { printable } from '../../../contract/printable.ts';
 import { troublesOf } from '../../../health/judge.ts';
 import { titleWithHost } from '../../../health/problems/titles.ts';
 import { count } from '../../../util/words.ts';
-import type { Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../agent/health/readHealth.ts';
 import { hasOtherHosts, observedVms, vmsOfSelf } from './observed.ts';
 import type { pluginCodes } from './pluginCodes.ts';
 

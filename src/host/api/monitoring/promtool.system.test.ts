@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { Judged } from '../../health/readHealth.ts';
+import type { Judged } from '../../agent/health/readHealth.ts';
 import { alertRules } from './alertRules.ts';
 import { metricsOf } from './metrics.ts';
 import { alone, backupOf, type Monitored, statusWith, vmNamed } from './testing/statuses.ts';

@@ -5,8 +5,8 @@ import { sharedFileSystems } from '../../../contract/host-api/sharedFileSystems.
 import { readStored } from '../../../contract/stored/stored.ts';
 import type { AtomicSteps } from '../../../files/replaceFile.ts';
 import { minuteMs } from '../../../util/units.ts';
+import { readHealth } from '../../agent/health/readHealth.ts';
 import { PeriodicLoop } from '../../agent/periodicLoop.ts';
-import { readHealth } from '../../health/readHealth.ts';
 import { configOf, type Host } from '../../host.ts';
 import { diskSteps, writeAtomically } from '../../util/atomicFile.ts';
 import { open, rm } from '../../util/files.ts';

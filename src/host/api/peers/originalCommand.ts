@@ -3,10 +3,10 @@ import { pipeline } from 'node:stream/promises';
 import { diskOfCommand } from '../../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { receiverCommand } from '../../../contract/vm/replicas.ts';
+import { onlyMigration } from '../../adapters/linux/libvirt/migration/migrationGate.ts';
 import { holdsBackupDisk } from '../../backup/targets/cluster-disk/holdsDisk.ts';
+import { expectedFrom, takeExpected } from '../../cluster/run-files/expectedVms.ts';
 import type { Host } from '../../host.ts';
-import { onlyMigration } from '../../linux/libvirt/migration/migrationGate.ts';
-import { expectedFrom, takeExpected } from '../../run-files/expectedVms.ts';
 
 /**
  * The exact command that libvirt sends to an SSH server with `proxy=native` for `qemu:///system` (seen with

@@ -5,10 +5,10 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
 import type { HostConfig } from '../../../contract/host-api/manifest.ts';
-import { SshPeers } from '../../linux/ssh/peers.ts';
-import { openProcess } from '../../linux/ssh/ssh.ts';
+import { SshPeers } from '../../adapters/linux/ssh/peers.ts';
+import { openProcess } from '../../adapters/linux/ssh/ssh.ts';
+import { survey } from '../../cluster/survey/survey.ts';
 import { type Clock, systemClock } from '../../ports/clock.ts';
-import { survey } from '../../survey/survey.ts';
 import { changedSource, type SourceChanges } from '../../testing/changedSource.ts';
 
 const older: SourceChanges = {

@@ -2,8 +2,8 @@ import { noBackups } from '../../../contract/backups/backup.ts';
 import { type BackupsSection } from '../../../contract/backups/backupStatus.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
+import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { configIfGood, type Host } from '../../host.ts';
-import { readBackupStatus } from '../../run-files/backupStatus.ts';
 
 const nothing = { repositories: [], vms: [], tasks: [], problems: [] };
 

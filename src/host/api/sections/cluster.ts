@@ -3,10 +3,10 @@ import { type Heard, heartbeatSchema } from '../../../contract/cluster/heartbeat
 import type { Finding } from '../../../contract/finding.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { firstOf } from '../../../util/words.ts';
-import { missingVms } from '../../copies/vmLists.ts';
+import { readFolderLocks } from '../../cluster/run-files/folderLocks.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
-import { readFolderLocks } from '../../run-files/folderLocks.ts';
+import { missingVms } from '../../wanted/vmLists.ts';
 import { clusterProblems } from './clusterProblems.ts';
 
 export async function readCluster(host: Host): Promise<ClusterSection> {

@@ -1,8 +1,14 @@
 import type { Vm } from '../../../contract/host-api/hostState.ts';
 import type { KeeperView, VmwareVmView } from '../../../contract/host-api/vmwareSection.ts';
 import type { CopyEntry, CopyLabel } from '../../../contract/vm/copies.ts';
-import { type CopyRecord, headsOf, outdatedSince, standingOf, vmwareCopyId } from '../../copies/entry.ts';
 import { generationText } from '../../copies/words.ts';
+import {
+  type CopyRecord,
+  headsOf,
+  outdatedSince,
+  standingOf,
+  vmwareCopyId,
+} from '../../store/register/entry.ts';
 
 /** Marks the copies in a host's status that are not the VM. Pure. */
 

@@ -1,9 +1,9 @@
 import { detailsOf, summaryOf } from '../../../contract/cluster/failover.ts';
 import type { HistorySection } from '../../../contract/host-api/hostState.ts';
-import { readJournal } from '../../history/journal.ts';
-import { listRecords } from '../../history/store.ts';
+import { readJournal } from '../../cluster/history/journal.ts';
+import { listRecords } from '../../cluster/history/store.ts';
+import { readActivity } from '../../cluster/run-files/activity.ts';
 import type { Host } from '../../host.ts';
-import { readActivity } from '../../run-files/activity.ts';
 
 /** Number of failovers pushed with details. Hosts push this whole section with each change. */
 const mostDetailed = 6;

@@ -3,17 +3,17 @@ import type { Finding } from '../../../contract/finding.ts';
 import type { PolicySection } from '../../../contract/host-api/hostState.ts';
 import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
 import { policyProblems } from '../../../planner/rules/policyProblems.ts';
-import { agentProblems } from '../../health/agentProblems.ts';
+import { agentProblems } from '../../agent/health/agentProblems.ts';
+import { viewNotifications } from '../../cluster/notify/settings.ts';
+import { acknowledgedProblems, readAcknowledged } from '../../cluster/policy/acknowledged.ts';
+import { fencingNeverTestedWarning } from '../../cluster/policy/fencingWarning.ts';
+import { fencedSince, readFenceTested, readMaintenance } from '../../cluster/policy/notes.ts';
+import { readPolicyInForce } from '../../cluster/policy/policy.ts';
+import { timeoutProblems } from '../../cluster/policy/timeouts.ts';
+import { vmwareSettings } from '../../cluster/vmware-access/settings.ts';
+import { alarmedHosts } from '../../failover/shared/alarm.ts';
 import { configIfGood, type Host } from '../../host.ts';
-import { viewNotifications } from '../../notify/settings.ts';
-import { acknowledgedProblems, readAcknowledged } from '../../policy/acknowledged.ts';
-import { fencingNeverTestedWarning } from '../../policy/fencingWarning.ts';
-import { fencedSince, readFenceTested, readMaintenance } from '../../policy/notes.ts';
-import { readPolicyInForce } from '../../policy/policy.ts';
-import { timeoutProblems } from '../../policy/timeouts.ts';
-import { alarmedHosts } from '../../recovery/alarm.ts';
 import { isAgentDown } from '../../vmware/agentDown.ts';
-import { vmwareSettings } from '../../vmware/hosts/settings.ts';
 
 /**
  * `nameOf` returns the name of a VM by UUID, or the UUID if this host does not know the VM. Rejects with

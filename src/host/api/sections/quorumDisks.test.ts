@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { sync } from '../../sync/sync.ts';
+import { sync } from '../../protection/sync/sync.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { routeFiles, watchFolder } from '../../util/files.ts';
 import { nofollowFiles } from '../../util/unfollowing.ts';

@@ -1,6 +1,6 @@
 import type { TrialsSection } from '../../../contract/vm/trial.ts';
+import { readTrials } from '../../cluster/run-files/trials.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { readTrials } from '../../run-files/trials.ts';
 
 export const readTrialsSection = async (host: Host): Promise<TrialsSection> => ({
   host: await nodeNameOf(host),

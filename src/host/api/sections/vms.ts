@@ -1,13 +1,13 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Vm, VmsSection } from '../../../contract/host-api/hostState.ts';
 import type { VmStorage } from '../../../contract/host-api/storage.ts';
-import { kvmCopyId } from '../../copies/entry.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
-import { knownCopies } from '../../copies/store.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { judgePortability, type PortabilityView } from '../../protection/portability/findings.ts';
 import type { PortabilityReader } from '../../protection/portability/reader.ts';
+import { kvmCopyId } from '../../store/register/entry.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
 import { describeSource, sharing } from '../../util/sharedPaths.ts';
 import { labelledVm } from './copyLabels.ts';
 import { StorageReader } from './storage.ts';

@@ -2,11 +2,11 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { VmwareSection } from '../../../contract/host-api/vmwareSection.ts';
 import { noVmware, type VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
-import { knownCopies } from '../../copies/store.ts';
+import { readStandbyProblems, readVmwareStatus } from '../../cluster/run-files/vmwareStatus.ts';
+import { kvmMoves, vmwareSettings } from '../../cluster/vmware-access/settings.ts';
 import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
-import { readStandbyProblems, readVmwareStatus } from '../../run-files/vmwareStatus.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
 import { agentDown, isAgentDown } from '../../vmware/agentDown.ts';
-import { kvmMoves, vmwareSettings } from '../../vmware/hosts/settings.ts';
 import { moveProblems } from '../../vmware/moves/problems.ts';
 import { labelledKeeper } from './copyLabels.ts';
 

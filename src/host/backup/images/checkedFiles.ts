@@ -1,7 +1,7 @@
 import type { BigIntStats } from 'node:fs';
 import { type FileHandle, readdir, readlink, stat } from 'node:fs/promises';
 import { MinimeError } from '../../../contract/errors.ts';
-import { openUnnamed } from '../../linux/runner/unnamedFile.ts';
+import { openUnnamed } from '../../adapters/linux/runner/unnamedFile.ts';
 import { readIfExists } from '../../util/filesIfThere.ts';
 import { openRegular } from '../../util/unfollowing.ts';
 import type { DiskImage } from './image.ts';

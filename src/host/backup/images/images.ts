@@ -1,6 +1,6 @@
 import type { XmlElement } from '../../../util/xml.ts';
-import type { FitOptions, Fitted } from '../../linux/libvirt/fit/fit.ts';
-import type { LibvirtObjects } from '../../linux/libvirt/objects/objects.ts';
+import type { FitOptions, Fitted } from '../../adapters/linux/libvirt/fit/fit.ts';
+import type { LibvirtObjects } from '../../adapters/linux/libvirt/objects/objects.ts';
 import type { VmContent } from '../../ports/hypervisor.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { ownPath } from '../../util/ownPath.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { ChildRunner } from '../../linux/runner/childRunner.ts';
+import { ChildRunner } from '../../adapters/linux/runner/childRunner.ts';
 import { openImage } from './qemuImage.ts';
 
 /** Opens an image with a QEMU that a shell starts after `before`, which is after the header was checked. */

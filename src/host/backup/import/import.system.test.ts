@@ -16,7 +16,7 @@ import {
   sampleVmx,
   withoutFirmware,
 } from '../../../vmware/testing/sampleVmx.ts';
-import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
+import { parseDomain } from '../../adapters/linux/libvirt/definitions/domainXml.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { images, mib, signal } from '../testing/sampleRepository.ts';
 import { makeUefiDisk, readUefiFile } from '../testing/uefiDisk.ts';

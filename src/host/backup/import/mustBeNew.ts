@@ -1,14 +1,14 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import { kvmCopyId, type NamedVm, vmxOfCopy } from '../../copies/entry.ts';
+import { withCopyMark } from '../../adapters/linux/libvirt/definitions/copyMark.ts';
 import { locateCopies } from '../../copies/locate.ts';
-import { readEntry } from '../../copies/majority.ts';
 import { withOrder } from '../../copies/order.ts';
 import { leftWithHostNotes, mustAllBeOff, silentVmwareNotes } from '../../copies/replaceable.ts';
-import { lastSeenVms } from '../../copies/vmLists.ts';
 import type { Host } from '../../host.ts';
 import { nodeNameOf } from '../../host.ts';
-import { withCopyMark } from '../../linux/libvirt/definitions/copyMark.ts';
+import { kvmCopyId, type NamedVm, vmxOfCopy } from '../../store/register/entry.ts';
+import { readEntry } from '../../store/register/register.ts';
+import { lastSeenVms } from '../../wanted/vmLists.ts';
 import { restoreConflict } from '../restore/diskFiles.ts';
 
 const sameUuid = (uuid: string, where: string): MinimeError =>

@@ -3,12 +3,12 @@ import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/erro
 import { type HostSurvey } from '../../../contract/host-api/survey.ts';
 import { fromSurveys } from '../../../planner/fromSurveys.ts';
 import { plan } from '../../../planner/plan.ts';
+import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
+import { survey } from '../../cluster/survey/survey.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { policyForFailover } from '../../policy/policyInForce.ts';
 import { ordinaryMemory, type VmRecord } from '../../ports/hypervisor.ts';
 import { type LocalDiskFile } from '../../replicas/records.ts';
-import { onlineMembers } from '../../survey/members.ts';
-import { survey } from '../../survey/survey.ts';
 import { bytesOnDisk, noRoomForReplica } from '../targets/replica/replicaFiles.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';

@@ -3,14 +3,14 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { shortestVmwareIntervalS } from '../../../contract/vm/replicas.ts';
 import { hasPassed } from '../../../contract/vmware/probe.ts';
 import { domainName } from '../../../vmware/domain.ts';
-import { vmwareCopyId } from '../../copies/entry.ts';
+import { type KeptVm } from '../../cluster/vmware-access/keptVms.ts';
+import { reach } from '../../cluster/vmware-access/reach.ts';
 import { mustBeTheVm } from '../../copies/gate.ts';
 import { type Host } from '../../host.ts';
 import { signedVmwareDefinition } from '../../replicas/definition.ts';
 import { generationIn } from '../../replicas/generation.ts';
 import { type PassBase } from '../../replicas/records.ts';
-import { type KeptVm } from '../../vmware/hosts/keptVms.ts';
-import { reach } from '../../vmware/hosts/reach.ts';
+import { vmwareCopyId } from '../../store/register/entry.ts';
 import { snapshotOf } from '../sources/vmware/snapshot.ts';
 import { type FrozenVm, type PassSource } from './pass.ts';
 

@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MinimeError } from '../../../contract/errors.ts';
-import { kvmCopyId } from '../../copies/entry.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
 import { definitionDigest, signedDefinition } from '../../replicas/definition.ts';
 import { generationToSend } from '../../replicas/generation.ts';
 import { mustBeReplicable, overlayOf } from '../../replicas/localDisks.ts';
 import { type LocalDiskFile, type PassBase } from '../../replicas/records.ts';
+import { kvmCopyId } from '../../store/register/entry.ts';
 import { stat } from '../../util/files.ts';
 import { type Images } from '../images/images.ts';
 import { changeDefinition } from '../restore/kvm/definition.ts';

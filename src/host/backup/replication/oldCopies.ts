@@ -2,12 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { dayMs } from '../../../util/units.ts';
-import { kvmCopyId, type NamedVm, standingOf } from '../../copies/entry.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
 import { locateCopies } from '../../copies/locate.ts';
-import { readEntry } from '../../copies/majority.ts';
 import { removeOutdated } from '../../copies/removeOutdated.ts';
 import { saveDefinition } from '../../copies/saveDefinition.ts';
-import { noteEvent } from '../../history/note.ts';
 import { nodeNameOf } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { signedDefinition } from '../../replicas/definition.ts';
@@ -23,6 +21,8 @@ import {
   oldDisks,
   replicaSources,
 } from '../../replicas/records.ts';
+import { kvmCopyId, type NamedVm, standingOf } from '../../store/register/entry.ts';
+import { readEntry } from '../../store/register/register.ts';
 import { stamped } from '../targets/replica/proof.ts';
 import {
   deleteReplica,

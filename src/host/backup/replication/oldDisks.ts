@@ -1,10 +1,7 @@
 import { posix } from 'node:path';
 import type { BackupWorkParams } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { kvmCopyId } from '../../copies/entry.ts';
 import { locateCopies } from '../../copies/locate.ts';
-import { pollReplicas } from '../../copies/poll.ts';
-import { knownCopies } from '../../copies/store.ts';
 import type { Host } from '../../host.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
 import {
@@ -15,6 +12,9 @@ import {
   replicaSources,
 } from '../../replicas/records.ts';
 import { isReplicated } from '../../replicas/settings.ts';
+import { kvmCopyId } from '../../store/register/entry.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
+import { pollReplicas } from '../../store/voters.ts';
 import {
   deleteReplica,
   hasFile,

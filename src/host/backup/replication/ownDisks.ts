@@ -2,13 +2,13 @@ import { posix } from 'node:path';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { withTimeout } from '../../../util/time.ts';
-import { kvmCopyId } from '../../copies/entry.ts';
-import { knownCopies } from '../../copies/store.ts';
 import { utcTime } from '../../copies/words.ts';
 import { nodeNameOf } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
 import { type LocalDiskFile, replicaSources } from '../../replicas/records.ts';
+import { kvmCopyId } from '../../store/register/entry.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
 import { hasFileOnItsDisk } from '../targets/replica/replicaFiles.ts';
 import type { Replicating } from './ports.ts';
 

@@ -1,12 +1,12 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import { aborted } from '../../../util/time.ts';
 import { dayMs, minuteMs } from '../../../util/units.ts';
-import { type NamedVm } from '../../copies/entry.ts';
-import { noteEvent } from '../../history/note.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { type Clock } from '../../ports/clock.ts';
 import { definitionDigest } from '../../replicas/definition.ts';
 import { type PassBase } from '../../replicas/records.ts';
+import { type NamedVm } from '../../store/register/entry.ts';
 import { type DiskSnapshot, type DiskView } from '../sources/source.ts';
 import { noPass } from '../targets/replica/incomingPass.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';

@@ -1,16 +1,16 @@
 import { type BackupWorkParams } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { headsOf, kvmCopyId, type NamedVm, standingOf } from '../../copies/entry.ts';
+import { pathOf } from '../../adapters/linux/libvirt/definitions/disk.ts';
+import { parseDomain } from '../../adapters/linux/libvirt/definitions/domainXml.ts';
 import { mustBeTheVm, resumeOnKvm } from '../../copies/gate.ts';
-import { readEntry } from '../../copies/majority.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { pathOf } from '../../linux/libvirt/definitions/disk.ts';
-import { parseDomain } from '../../linux/libvirt/definitions/domainXml.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { openDefinition } from '../../replicas/definition.ts';
 import { overlayOf } from '../../replicas/localDisks.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
 import { heldReplicas, replicaSources } from '../../replicas/records.ts';
+import { headsOf, kvmCopyId, type NamedVm, standingOf } from '../../store/register/entry.ts';
+import { readEntry } from '../../store/register/register.ts';
 import { withOnlyItsState } from '../targets/replica/fitReplica.ts';
 import { mustBeProved } from '../targets/replica/proof.ts';
 import {

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import type { BackupWorkParams } from '../../../contract/backups/backupWork.ts';
-import { movedDiskOfTest } from '../../linux/self-test/linuxSelfTests.ts';
+import { movedDiskOfTest } from '../../adapters/linux/self-test/linuxSelfTests.ts';
 import { testDiskBytes, testVmOf } from '../../ports/selfTests.ts';
 import { mkdir } from '../../util/files.ts';
 import { hashesOf } from '../images/blocks.ts';

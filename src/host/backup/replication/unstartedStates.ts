@@ -2,14 +2,14 @@ import type { ErrorInfo } from '../../../contract/errors.ts';
 import type { CopyEntry } from '../../../contract/vm/copies.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { minuteMs } from '../../../util/units.ts';
-import { kvmCopyId } from '../../copies/entry.ts';
-import { pollReplicas } from '../../copies/poll.ts';
-import { downButWanted } from '../../copies/wantedDown.ts';
+import { hasFlag } from '../../cluster/run-files/flags.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
 import { replicaSources } from '../../replicas/records.ts';
 import { earlierReplicaIsKept } from '../../replicas/status.ts';
-import { hasFlag } from '../../run-files/flags.ts';
+import { kvmCopyId } from '../../store/register/entry.ts';
+import { pollReplicas } from '../../store/voters.ts';
+import { downButWanted } from '../../wanted/wantedDown.ts';
 import type { Replicating } from './ports.ts';
 
 /**

@@ -1,10 +1,10 @@
 import type { WorkProgress } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { type DiskFile, diskFilesOf } from '../../cluster/vmware-access/diskFiles.ts';
+import { lockOf, makeCloneFolder, ownFolder } from '../../cluster/vmware-access/ownThings.ts';
+import { type Reached, withHost } from '../../cluster/vmware-access/reach.ts';
 import type { Host } from '../../host.ts';
 import type { DiskReader } from '../../ports/vmware.ts';
-import { type DiskFile, diskFilesOf } from '../../vmware/hosts/diskFiles.ts';
-import { lockOf, makeCloneFolder, ownFolder } from '../../vmware/hosts/ownThings.ts';
-import { type Reached, withHost } from '../../vmware/hosts/reach.ts';
 import { blockBytes, blockCount } from '../images/blocks.ts';
 import { isChanged, type JobTarget } from '../images/jobs/job.ts';
 import { type TransferOptions, transfer } from '../images/jobs/transfer.ts';

@@ -1,6 +1,6 @@
 import { datastoreOf } from '../../../contract/vmware/vmwareState.ts';
+import { readVmwareStatus } from '../../cluster/run-files/vmwareStatus.ts';
 import { clusterHosts, type Host } from '../../host.ts';
-import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
 import type { Capacity } from './admission.ts';
 
 /** Asks no other host. */

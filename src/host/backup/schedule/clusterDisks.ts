@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { formatDiskPlace, type SharedDisk } from '../../../contract/backups/backupDisk.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { HostCallParams } from '../../../contract/host-api/hostProtocol.ts';
-import { noteEvent } from '../../history/note.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
 import { clusterHosts, configOf, type Host, nodeNameOf } from '../../host.ts';
 import { mustHaveQuorum } from '../../ports/mustHaveQuorum.ts';
 import {

@@ -3,9 +3,13 @@ import { isVaultJob } from '../../../contract/backups/backup.ts';
 import { folderOfPlace } from '../../../contract/backups/backupDisk.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { coalesce } from '../../../util/queue.ts';
+import {
+  type BackupStatus,
+  backupStatusFile,
+  tasksOfPreviousAgent,
+} from '../../cluster/run-files/backupStatus.ts';
+import type { StatusFile } from '../../cluster/run-files/statusFile.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { type BackupStatus, backupStatusFile, tasksOfPreviousAgent } from '../../run-files/backupStatus.ts';
-import type { StatusFile } from '../../run-files/statusFile.ts';
 import { admission, type Capacity } from './admission.ts';
 import { readCapacity } from './capacity.ts';
 import { DeletedVms } from './deletedVms.ts';

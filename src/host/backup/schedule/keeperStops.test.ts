@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { aborted } from '../../../util/time.ts';
-import { readBackupStatus } from '../../run-files/backupStatus.ts';
+import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { BackupKeeper } from './keeper.ts';
 import { askForBackup } from './requests.ts';

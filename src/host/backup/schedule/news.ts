@@ -1,10 +1,10 @@
 import type { VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { count, firstOf } from '../../../util/words.ts';
-import { noteEvent, noteOutage } from '../../history/note.ts';
+import { noteEvent, noteOutage } from '../../cluster/history/note.ts';
+import { backupsFailingMessage, backupsGoodMessage } from '../../cluster/notify/message.ts';
+import { notifyInBackground } from '../../cluster/notify/send.ts';
 import type { Host } from '../../host.ts';
-import { backupsFailingMessage, backupsGoodMessage } from '../../notify/message.ts';
-import { notifyInBackground } from '../../notify/send.ts';
 import type { BackupMemory } from './memory.ts';
 import { concernsOf } from './problems.ts';
 

@@ -1,11 +1,11 @@
 import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
-import { isOutdatedOnKvm } from '../../copies/entry.ts';
-import { knownCopies } from '../../copies/store.ts';
+import { movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
+import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
+import { type KeptVm, keptVms } from '../../cluster/vmware-access/keptVms.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { movedOrNone } from '../../quorum-disk/movedVms.ts';
-import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { type KeptVm, keptVms } from '../../vmware/hosts/keptVms.ts';
+import { isOutdatedOnKvm } from '../../store/register/entry.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
 import type { BackedUpVm } from './due.ts';
 
 export interface OwnVm extends BackedUpVm {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { type BackupSettings, backupSettingsSchema, noBackups } from '../../../contract/backups/backup.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { isSamePlace, mustHaveNoJobs } from '../../../provision/unused.ts';
-import { noteEvent } from '../../history/note.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
 import type { Host } from '../../host.ts';
 import { Revisions } from '../../util/revisions.ts';
 import { nextText } from '../../util/storedFile.ts';

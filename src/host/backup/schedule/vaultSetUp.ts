@@ -8,7 +8,7 @@ import { vaultScheme } from '../../../contract/backups/vault.ts';
 import { type SpareDisk, type VaultPlan, type WantedVault } from '../../../contract/backups/vaultWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { count } from '../../../util/words.ts';
-import { noteEvent } from '../../history/note.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
 import { type Host } from '../../host.ts';
 import { mustHaveQuorum } from '../../ports/mustHaveQuorum.ts';
 import { listDisks } from '../targets/cluster-disk/prepareDisk.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
 import { keysForHosts, newSheetKey } from '../../../vault/keys.ts';
-import { readBackupStatus } from '../../run-files/backupStatus.ts';
+import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { nameAt } from '../targets/repository/folder/folderDraft.ts';
 import { saveVault } from '../targets/vault/settings.ts';

@@ -3,8 +3,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { noteStarting } from '../../cluster/run-files/starting.ts';
 import { configOf } from '../../host.ts';
-import { noteStarting } from '../../run-files/starting.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { mustNotDelayFailover } from './guards.ts';
 

@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
+import { startingVms } from '../../cluster/run-files/starting.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { startingVms } from '../../run-files/starting.ts';
 
 /** A repository on dead storage must not keep the job open, and with it the old blocks of the guest. */
 const stalledMs = 120_000;

@@ -2,7 +2,7 @@ import { realpath } from 'node:fs/promises';
 import { type RepositoryView } from '../../../contract/backups/backupStatus.ts';
 import { parsePlace } from '../../../contract/backups/repositoryPlace.ts';
 import type { SameDisk } from '../../../contract/backups/sameDisk.ts';
-import type { Below } from '../../linux/machine/physicalDisks.ts';
+import type { Below } from '../../adapters/linux/machine/physicalDisks.ts';
 import { mountOf } from '../../util/proc.ts';
 import type { Storage } from './openRepository.ts';
 

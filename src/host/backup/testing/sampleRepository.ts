@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { ChildRunner } from '../../linux/runner/childRunner.ts';
+import { ChildRunner } from '../../adapters/linux/runner/childRunner.ts';
 import { systemClock } from '../../ports/clock.ts';
 import type { VmContent } from '../../ports/hypervisor.ts';
 import { qemuImages } from '../images/images.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { build } from 'esbuild';
-import { openProcess, type Transport } from '../../linux/ssh/ssh.ts';
+import { openProcess, type Transport } from '../../adapters/linux/ssh/ssh.ts';
 import { failuresOf } from '../targets/remote/failures.ts';
 import { repositoryCalls } from '../targets/remote/protocol.ts';
 import { openRemote } from '../targets/remote/remoteRepository.ts';

@@ -1,6 +1,6 @@
+import { PhysicalDisks } from '../../adapters/linux/machine/physicalDisks.ts';
+import { type OpenTransport, openProcess, type Transport } from '../../adapters/linux/ssh/ssh.ts';
 import type { Host } from '../../host.ts';
-import { PhysicalDisks } from '../../linux/machine/physicalDisks.ts';
-import { type OpenTransport, openProcess, type Transport } from '../../linux/ssh/ssh.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { qemuImages } from '../images/images.ts';
 import { threads } from '../images/jobs/threads.ts';

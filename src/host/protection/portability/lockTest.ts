@@ -1,9 +1,9 @@
 import type { FolderLocks } from '../../../contract/cluster/storageLocks.ts';
 import { localFileSystems } from '../../../contract/host-api/sharedFileSystems.ts';
+import { folderLocksFile, readFolderLocks } from '../../cluster/run-files/folderLocks.ts';
+import { StatusFile } from '../../cluster/run-files/statusFile.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
 import { configOf, type Host } from '../../host.ts';
-import { folderLocksFile, readFolderLocks } from '../../run-files/folderLocks.ts';
-import { StatusFile } from '../../run-files/statusFile.ts';
-import { onlineMembers } from '../../survey/members.ts';
 import { mountedAs, mountOf } from '../../util/proc.ts';
 
 const answerMs = 15_000;

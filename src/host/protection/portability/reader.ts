@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
+import { readFolderLocks } from '../../cluster/run-files/folderLocks.ts';
 import { configIfGood, type Host, nodeNameOf } from '../../host.ts';
 import { replicaTroubles } from '../../replicas/status.ts';
-import { readFolderLocks } from '../../run-files/folderLocks.ts';
 import type { PortabilityView } from './findings.ts';
 import { composeFacts, type PeerFacts, parseFacts } from './peerFacts.ts';
 import { foldersOnNetwork } from './sharedFolders.ts';

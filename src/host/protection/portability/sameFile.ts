@@ -1,10 +1,10 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { PassedDevice } from '../../../contract/vm/passedDevice.ts';
 import type { Trial } from '../../../contract/vm/trial.ts';
+import { remedyFor } from '../../adapters/linux/libvirt/devices/sameDisk.ts';
+import { readTrials } from '../../cluster/run-files/trials.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { remedyFor } from '../../linux/libvirt/devices/sameDisk.ts';
-import { readTrials } from '../../run-files/trials.ts';
-import { onlineMembers } from '../../survey/members.ts';
 import { mountedAs } from '../../util/proc.ts';
 
 const answerMs = 10_000;

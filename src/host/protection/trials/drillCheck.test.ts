@@ -2,10 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { encodeDefinition } from '../../quorum-disk/format.ts';
-import { activityWriter } from '../../run-files/activity.ts';
-import { setFlag } from '../../run-files/flags.ts';
-import { readTrials } from '../../run-files/trials.ts';
+import { encodeDefinition } from '../../cluster/quorum-disk/format.ts';
+import { activityWriter } from '../../cluster/run-files/activity.ts';
+import { setFlag } from '../../cluster/run-files/flags.ts';
+import { readTrials } from '../../cluster/run-files/trials.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { drillCheck } from './drillCheck.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { KeptTrial } from '../../run-files/trials.ts';
+import type { KeptTrial } from '../../cluster/run-files/trials.ts';
 import { dropOutdatedTrials, dueTrials, type TrialCandidate } from './due.ts';
 
 const hour = 3600_000;

@@ -1,5 +1,5 @@
 import { hourMs } from '../../../util/units.ts';
-import type { KeptTrial } from '../../run-files/trials.ts';
+import type { KeptTrial } from '../../cluster/run-files/trials.ts';
 
 /** A VM of another host that a failover could start here. */
 export interface TrialCandidate {

@@ -1,10 +1,10 @@
 import type { DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
 import { withTimeout } from '../../../util/time.ts';
+import { fingerprint } from '../../cluster/quorum-disk/format.ts';
+import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
+import { readRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
+import { DefinitionStore } from '../../cluster/quorum-disk/store.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { fingerprint } from '../../quorum-disk/format.ts';
-import { diskOf } from '../../quorum-disk/ownDisk.ts';
-import { readRunRecord } from '../../quorum-disk/runRecord.ts';
-import { DefinitionStore } from '../../quorum-disk/store.ts';
 
 const diskMs = 10_000;
 

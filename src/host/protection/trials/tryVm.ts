@@ -1,8 +1,8 @@
+import { type Definition, fingerprint } from '../../cluster/quorum-disk/format.ts';
+import type { KeptTrial } from '../../cluster/run-files/trials.ts';
 import type { Host } from '../../host.ts';
 import type { TrialResult } from '../../ports/hypervisor.ts';
-import { type Definition, fingerprint } from '../../quorum-disk/format.ts';
 import { isReplicated, replicaSettings } from '../../replicas/settings.ts';
-import type { KeptTrial } from '../../run-files/trials.ts';
 import { isSameFile } from '../portability/sameFile.ts';
 import { unlessUrgent, urgentWork } from './urgentWork.ts';
 

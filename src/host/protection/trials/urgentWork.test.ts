@@ -2,11 +2,11 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { activityWriter } from '../../cluster/run-files/activity.ts';
+import { expectVm } from '../../cluster/run-files/expectedVms.ts';
+import { setFlag } from '../../cluster/run-files/flags.ts';
+import { noteStarting } from '../../cluster/run-files/starting.ts';
 import type { Host } from '../../host.ts';
-import { activityWriter } from '../../run-files/activity.ts';
-import { expectVm } from '../../run-files/expectedVms.ts';
-import { setFlag } from '../../run-files/flags.ts';
-import { noteStarting } from '../../run-files/starting.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { unlessUrgent, urgentWork } from './urgentWork.ts';
 

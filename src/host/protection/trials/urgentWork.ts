@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { coalesce } from '../../../util/queue.ts';
+import { readActivity } from '../../cluster/run-files/activity.ts';
+import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
+import { expectsVm } from '../../cluster/run-files/expectedVms.ts';
+import { hasFlag } from '../../cluster/run-files/flags.ts';
+import { readMoves } from '../../cluster/run-files/moves.ts';
+import { startingVms } from '../../cluster/run-files/starting.ts';
 import type { Host } from '../../host.ts';
-import { readActivity } from '../../run-files/activity.ts';
-import { readBackupStatus } from '../../run-files/backupStatus.ts';
-import { expectsVm } from '../../run-files/expectedVms.ts';
-import { hasFlag } from '../../run-files/flags.ts';
-import { readMoves } from '../../run-files/moves.ts';
-import { startingVms } from '../../run-files/starting.ts';
 import { mkdir, stat, watchFolder } from '../../util/files.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { pause } from '../../../util/time.ts';
+import { notifyInBackground } from '../../cluster/notify/send.ts';
+import { kvmMoves } from '../../cluster/vmware-access/settings.ts';
 import type { Host } from '../../host.ts';
-import { notifyInBackground } from '../../notify/send.ts';
-import { kvmMoves } from '../hosts/settings.ts';
 
 /** One phase of one move. */
 const isSamePhase = (one: KvmMove, other: KvmMove): boolean =>

@@ -1,7 +1,7 @@
 import { isInTransit, type KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { KeeperView } from '../../../contract/host-api/vmwareSection.ts';
-import type { CopyRecord } from '../../copies/entry.ts';
 import type { Host } from '../../host.ts';
+import type { CopyRecord } from '../../store/register/entry.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { advance, dropMove, Lane, Lanes, type Work } from './advance.ts';
 import { compareOldFiles } from './comparing.ts';

@@ -1,11 +1,11 @@
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { BackStep, KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { Sighting } from '../../../contract/vm/copies.ts';
+import { withHost } from '../../cluster/vmware-access/reach.ts';
+import { recordRestart } from '../../cluster/vmware-access/restarts.ts';
 import { locateCopies } from '../../copies/locate.ts';
-import { readEntry } from '../../copies/majority.ts';
 import { leftWithHost } from '../../copies/replaceable.ts';
-import { withHost } from '../hosts/reach.ts';
-import { recordRestart } from '../hosts/restarts.ts';
+import { readEntry } from '../../store/register/register.ts';
 import { registered, shutdownMs } from '../power.ts';
 import { advance, dropMove, tell } from './advance.ts';
 import type { Step } from './copying.ts';

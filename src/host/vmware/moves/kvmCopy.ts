@@ -2,13 +2,13 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import type { PowerAction } from '../../../contract/vm/vmPower.ts';
-import { kvmCopyId, standingOf } from '../../copies/entry.ts';
+import { powerVms } from '../../actions/vms/power.ts';
 import { autostartOnKvm } from '../../copies/gate.ts';
-import { readEntry } from '../../copies/majority.ts';
 import { removeOutdated } from '../../copies/removeOutdated.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
-import { powerVms } from '../../vm-actions/power.ts';
+import { kvmCopyId, standingOf } from '../../store/register/entry.ts';
+import { readEntry } from '../../store/register/register.ts';
 import { advance } from './advance.ts';
 import { successorOf } from './record.ts';
 

@@ -7,13 +7,13 @@ import {
   type MoveOrder,
   type MovePhase,
 } from '../../../contract/host-api/kvmMove.ts';
-import { noteEvent } from '../../history/note.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
+import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
+import { keptVms } from '../../cluster/vmware-access/keptVms.ts';
+import { mustHaveProved } from '../../cluster/vmware-access/reach.ts';
+import { dropRestarts, pendingRestarts } from '../../cluster/vmware-access/restarts.ts';
+import { knownHost, kvmMoves, mustKeepVmware, vmwareSettings } from '../../cluster/vmware-access/settings.ts';
 import { clusterHosts, type Host } from '../../host.ts';
-import { policyForFailover } from '../../policy/policyInForce.ts';
-import { keptVms } from '../hosts/keptVms.ts';
-import { mustHaveProved } from '../hosts/reach.ts';
-import { dropRestarts, pendingRestarts } from '../hosts/restarts.ts';
-import { knownHost, kvmMoves, mustKeepVmware, vmwareSettings } from '../hosts/settings.ts';
 import { tell } from './advance.ts';
 import {
   mustBeBootableRepository,

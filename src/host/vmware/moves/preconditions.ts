@@ -3,19 +3,19 @@ import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
 import { readBackupSettings } from '../../backup/schedule/settings.ts';
-import { standingOf, vmwareCopyId } from '../../copies/entry.ts';
+import { readVmwareStatus } from '../../cluster/run-files/vmwareStatus.ts';
+import { diskFilesOf } from '../../cluster/vmware-access/diskFiles.ts';
+import { lastStateOf } from '../../cluster/vmware-access/lastState.ts';
+import { withHost } from '../../cluster/vmware-access/reach.ts';
+import { vmwareSettings } from '../../cluster/vmware-access/settings.ts';
 import { mustAcceptVms, mustBeTheVm } from '../../copies/gate.ts';
 import { type Located, locateCopies } from '../../copies/locate.ts';
-import { readEntry } from '../../copies/majority.ts';
 import { mustHaveNoOrder } from '../../copies/order.ts';
 import { leftWithHost } from '../../copies/replaceable.ts';
-import { mayRunThere } from '../../copies/words.ts';
 import { clusterHosts, type Host } from '../../host.ts';
-import { readVmwareStatus } from '../../run-files/vmwareStatus.ts';
-import { diskFilesOf } from '../hosts/diskFiles.ts';
-import { lastStateOf } from '../hosts/lastState.ts';
-import { withHost } from '../hosts/reach.ts';
-import { vmwareSettings } from '../hosts/settings.ts';
+import { standingOf, vmwareCopyId } from '../../store/register/entry.ts';
+import { readEntry } from '../../store/register/register.ts';
+import { mayRunThere } from '../../store/voters.ts';
 import { isKvmCopy, vmxToSwitch } from './record.ts';
 
 /* Checked when an order is given, and again before the VM is shut down, which may be hours later. */

@@ -1,12 +1,12 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { Copy, CopyEntry, Sighting } from '../../../contract/vm/copies.ts';
-import { kvmCopyId, standingOf, vmwareCopyId, vmxOfCopy } from '../../copies/entry.ts';
 import { locateCopies } from '../../copies/locate.ts';
-import { readEntry } from '../../copies/majority.ts';
 import { withOrder } from '../../copies/order.ts';
 import { mustAllBeOff } from '../../copies/replaceable.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
+import { kvmCopyId, standingOf, vmwareCopyId, vmxOfCopy } from '../../store/register/entry.ts';
+import { readEntry } from '../../store/register/register.ts';
 
 /* How a move reads and writes the record of copies. The restore on its target makes the copy on KVM the VM. */
 

@@ -1,7 +1,7 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
+import { kvmMoves } from '../../cluster/vmware-access/settings.ts';
 import type { Host } from '../../host.ts';
-import { kvmMoves } from '../hosts/settings.ts';
 import { advance, tell } from './advance.ts';
 import type { Step } from './copying.ts';
 import { repositoryOf } from './preconditions.ts';

@@ -3,10 +3,16 @@ import type { MovePhase } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { pause } from '../../../util/time.ts';
 import { minuteMs } from '../../../util/units.ts';
-import { hasAutostart, takeAutostart } from '../hosts/autostart.ts';
-import { ownSnapshots } from '../hosts/ownThings.ts';
-import { type Reached, stateOnce, type VmwareRef, vmIn, withHost } from '../hosts/reach.ts';
-import { recordRestart } from '../hosts/restarts.ts';
+import { hasAutostart, takeAutostart } from '../../cluster/vmware-access/autostart.ts';
+import { ownSnapshots } from '../../cluster/vmware-access/ownThings.ts';
+import {
+  type Reached,
+  stateOnce,
+  type VmwareRef,
+  vmIn,
+  withHost,
+} from '../../cluster/vmware-access/reach.ts';
+import { recordRestart } from '../../cluster/vmware-access/restarts.ts';
 import { isWantedByFailover } from '../keeperState.ts';
 import { becomesOff, shutdownMs } from '../power.ts';
 import { advance, tell } from './advance.ts';

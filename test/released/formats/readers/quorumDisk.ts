@@ -1,17 +1,17 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
+import { holderSchema } from '../../../../src/host/adapters/linux/quorum-disk/holder.ts';
+import { foreignOwner } from '../../../../src/host/adapters/linux/quorum-disk/owner.ts';
+import { FileHomeDisk } from '../../../../src/host/cluster/quorum-disk/fileHomeDisk.ts';
+import { decodeDefinition } from '../../../../src/host/cluster/quorum-disk/format.ts';
+import { type DiskKey } from '../../../../src/host/cluster/quorum-disk/signedFile.ts';
+import { readLastSync } from '../../../../src/host/cluster/quorum-disk/syncMark.ts';
+import { readLastState } from '../../../../src/host/cluster/vmware-access/lastState.ts';
 import { configOf } from '../../../../src/host/host.ts';
-import { holderSchema } from '../../../../src/host/linux/quorum-disk/holder.ts';
-import { foreignOwner } from '../../../../src/host/linux/quorum-disk/owner.ts';
-import { FileHomeDisk } from '../../../../src/host/quorum-disk/fileHomeDisk.ts';
-import { decodeDefinition } from '../../../../src/host/quorum-disk/format.ts';
-import { type DiskKey } from '../../../../src/host/quorum-disk/signedFile.ts';
-import { readLastSync } from '../../../../src/host/quorum-disk/syncMark.ts';
-import { readLastState } from '../../../../src/host/vmware/hosts/lastState.ts';
+import { Journal } from '../../../../src/host/vmware/failover/journal.ts';
+import { toStored } from '../../../../src/host/vmware/failover/state.ts';
 import { KeptFiles } from '../../../../src/host/vmware/keptFiles.ts';
-import { Journal } from '../../../../src/host/vmware/recovery/journal.ts';
-import { toStored } from '../../../../src/host/vmware/recovery/state.ts';
 import { bySchema, type Json, linesOf, type Reader, type Sample, whole } from '../sample.ts';
 
 /** `up`: the way from the file to the folder that its reader is given. */

@@ -1,4 +1,4 @@
-import { documentsIn } from '../../../../src/host/linux/pacemaker/documents.ts';
+import { documentsIn } from '../../../../src/host/adapters/linux/pacemaker/documents.ts';
 import { child, parseXml, type XmlElement } from '../../../../src/util/xml.ts';
 import { endedFailover } from '../../../lab/failover/ended.ts';
 import { openBareLab } from '../../../support/openLab.ts';

@@ -5,9 +5,9 @@ import { setDiskFault, setStartFault } from '../../../../src/embedded/breakage.t
 import { uuidOf } from '../../../../src/embedded/description.ts';
 import { repository, type VmwareSite, vmFolder } from '../../../../src/embedded/testing/vmwareSite.ts';
 import { jobFor } from '../../../../src/host/api/monitoring/testing/statuses.ts';
-import { setNotifications } from '../../../../src/host/notify/settings.ts';
-import { acknowledge } from '../../../../src/host/policy/acknowledged.ts';
-import { setPolicy } from '../../../../src/host/policy/policy.ts';
+import { setNotifications } from '../../../../src/host/cluster/notify/settings.ts';
+import { acknowledge } from '../../../../src/host/cluster/policy/acknowledged.ts';
+import { setPolicy } from '../../../../src/host/cluster/policy/policy.ts';
 import { type Files, filesIn, type Recording } from '../../formats/recording.ts';
 import { SiteRecorder, vmcl } from './siteRecorder.ts';
 

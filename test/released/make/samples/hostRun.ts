@@ -1,7 +1,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
+import { Snapshots } from '../../../../src/host/adapters/linux/libvirt/snapshots/snapshots.ts';
 import type { Manifest } from '../../../../src/host/backup/targets/repository/points/manifest.ts';
-import { Snapshots } from '../../../../src/host/linux/libvirt/snapshots/snapshots.ts';
 import { Lab } from '../../../lab/lab.ts';
 import { sharedMountPoint as shared } from '../../../lab/names.ts';
 import { repository, VmwareLab } from '../../../lab/vmware/vmwareLab.ts';

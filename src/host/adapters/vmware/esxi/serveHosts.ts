@@ -1,7 +1,7 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import { settle } from '../../../../util/time.ts';
-import { ChildRunner } from '../../../linux/runner/childRunner.ts';
+import { ChildRunner } from '../../linux/runner/childRunner.ts';
 import { callOn } from '../wire/forwarding.ts';
 import type { FromHosts, Request, ToHosts } from './calls.ts';
 import { type Esxi, esxiHost } from './esxiHost.ts';

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { ownPrefix, type VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
-import { ecdsaKeyFrom } from '../../../linux/ssh/ecdsaKey.ts';
 import type { VmwareLogin } from '../../../ports/vmware.ts';
+import { ecdsaKeyFrom } from '../../linux/ssh/ecdsaKey.ts';
 
 export interface Account {
   user: string;

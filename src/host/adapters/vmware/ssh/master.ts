@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import type { MinimeError } from '../../../../contract/errors.ts';
 import type { VmwareAddress } from '../../../../contract/vmware/vmwareAddress.ts';
 import { timeLimit } from '../../../../util/timeLimit.ts';
-import { toolEnvironment } from '../../../linux/runner/startTool.ts';
-import { explainedByFips } from '../../../linux/ssh/fips.ts';
-import { sshCommand } from '../../../linux/ssh/ssh.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
+import { toolEnvironment } from '../../linux/runner/startTool.ts';
+import { explainedByFips } from '../../linux/ssh/fips.ts';
+import { sshCommand } from '../../linux/ssh/ssh.ts';
 import { addAgain, failure, tooSlow } from '../wire/failures.ts';
 
 const loginMs = 30_000;

@@ -14,7 +14,7 @@ import {
   planBackupDisk,
   removeBackupDisk,
 } from '../../../backup/schedule/clusterDisks.ts';
-import { allTold } from '../../../history/note.ts';
+import { allTold } from '../../../cluster/history/note.ts';
 import { adminHere } from '../admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './context.ts';
 import { leaveRepository, placeInSettings } from './leaveRepository.ts';

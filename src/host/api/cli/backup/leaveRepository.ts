@@ -4,7 +4,7 @@ import {
   mustBeWithoutJobs,
   readBackupSettings,
 } from '../../../backup/schedule/settings.ts';
-import { allTold } from '../../../history/note.ts';
+import { allTold } from '../../../cluster/history/note.ts';
 import type { Host } from '../../../host.ts';
 import { mustHaveQuorum } from '../../../ports/mustHaveQuorum.ts';
 import { adminHere } from '../admin.ts';

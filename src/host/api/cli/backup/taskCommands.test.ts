@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { beforeEach, expect, it } from 'vitest';
 import type { BackupTask } from '../../../../contract/backups/backupStatus.ts';
 import { Tasks, type TaskWork } from '../../../backup/schedule/tasks.ts';
-import { backupStatusFile } from '../../../run-files/backupStatus.ts';
+import { backupStatusFile } from '../../../cluster/run-files/backupStatus.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { runVmcl } from '../run.ts';

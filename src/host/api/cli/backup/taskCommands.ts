@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import type { BackupTask } from '../../../../contract/backups/backupStatus.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { readBackupStatus } from '../../../run-files/backupStatus.ts';
+import { readBackupStatus } from '../../../cluster/run-files/backupStatus.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from './context.ts';
 
 /** A task ends its tools first, which may wait for storage. */

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
 import { type VaultRetention, vaultNameOf } from '../../../../contract/backups/vault.ts';
-import { bucketPolicy } from '../../../../util/bucketPolicy.ts';
+import { bucketPolicy } from '../../../../vault/setup/bucketPolicy.ts';
 import {
   answer,
   type BackupContext,

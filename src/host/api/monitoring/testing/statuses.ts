@@ -4,8 +4,8 @@ import type { HostStatus, Sections, Vm } from '../../../../contract/host-api/hos
 import { noVmware } from '../../../../contract/vmware/vmwareSettings.ts';
 import { judge, stateOf } from '../../../../health/judge.ts';
 import { GiB, hourMs } from '../../../../util/units.ts';
-import type { Judged } from '../../../health/readHealth.ts';
-import { noEngine } from '../../../linux/pacemaker/compose.ts';
+import { noEngine } from '../../../adapters/linux/pacemaker/compose.ts';
+import type { Judged } from '../../../agent/health/readHealth.ts';
 
 export type Monitored = Omit<Sections, 'load' | 'history' | 'trials'>;
 

@@ -13,11 +13,11 @@ import {
   writeXml,
   type XmlElement,
 } from '../../../../util/xml.ts';
+import { endBackupJob } from '../../../adapters/linux/libvirt/backupJob.ts';
+import { type Disk, disksIn, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
+import { withDocuments } from '../../../adapters/linux/libvirt/virshDocuments.ts';
 import { type Host } from '../../../host.ts';
-import { endBackupJob } from '../../../linux/libvirt/backupJob.ts';
-import { type Disk, disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
-import { Virsh } from '../../../linux/libvirt/virsh.ts';
-import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
 import { type Runner } from '../../../ports/runner.ts';
 import { overlayOf } from '../../../replicas/localDisks.ts';
 import { type LocalDiskFile } from '../../../replicas/records.ts';

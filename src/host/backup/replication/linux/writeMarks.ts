@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { minuteMs } from '../../../../util/units.ts';
+import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import { type Host } from '../../../host.ts';
-import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import { type VmRecord } from '../../../ports/hypervisor.ts';
 import { localDisksOf } from '../../../replicas/localDisks.ts';
 import { type Replication, type WriteMark } from '../ports.ts';

@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
-import { type Virsh } from '../../../linux/libvirt/virsh.ts';
+import { disksIn } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { type Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import { type LocalDiskFile } from '../../../replicas/records.ts';
 import { isMissing } from '../../../util/filesIfThere.ts';
 import { hasExternalData } from '../../images/checkedFiles.ts';

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { noLibguestfs } from '../../../../contract/backups/pointFiles.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
-import { CleanupProcess } from '../../../linux/runner/cleanupProcess.ts';
+import { CleanupProcess } from '../../../adapters/linux/runner/cleanupProcess.ts';
 import type { Runner, RunOptions } from '../../../ports/runner.ts';
 import { bytesOf } from './byteNames.ts';
 import { failed } from './guestfishWords.ts';

@@ -1,6 +1,6 @@
 import type { Volume } from '../../../../contract/backups/pointFiles.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { lacksKvm } from '../../../linux/machine/kvm.ts';
+import { lacksKvm } from '../../../adapters/linux/machine/kvm.ts';
 import type { Machine } from '../../../ports/machine.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { serveDisk } from '../../images/nbd/server.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
+import { parseDomain } from '../../../adapters/linux/libvirt/definitions/domainXml.ts';
 import { domain } from '../../testing/domain.ts';
 import { changeDefinition } from './definition.ts';
 

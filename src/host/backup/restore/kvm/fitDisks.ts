@@ -1,6 +1,6 @@
 import { isOtherStorage, type LeftOut, leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { change, children, element, withAttributes, without, type XmlElement } from '../../../../util/xml.ts';
-import { type Disk, disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
+import { type Disk, disksIn, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 
 export interface DiskSituation {
   /** Targets of the disks that get new files. */

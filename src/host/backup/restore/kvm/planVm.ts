@@ -1,7 +1,7 @@
 import { inClearText } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { child, writeXml } from '../../../../util/xml.ts';
-import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
+import { disksIn, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import { stat } from '../../../util/files.ts';
 import type { Images } from '../../images/images.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';

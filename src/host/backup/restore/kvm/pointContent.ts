@@ -1,7 +1,7 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { type PassedDevice, passedDeviceSchema } from '../../../../contract/vm/passedDevice.ts';
-import { type Disk, disksIn } from '../../../linux/libvirt/definitions/disk.ts';
-import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
+import { type Disk, disksIn } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { parseDomain } from '../../../adapters/linux/libvirt/definitions/domainXml.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
 import { parseJson } from '../../../util/json.ts';
 import { libvirtFiles } from '../../sources/libvirt/definition.ts';

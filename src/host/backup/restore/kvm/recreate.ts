@@ -1,9 +1,9 @@
 import { isSameObject, type LibvirtObject, type OfferedObject } from '../../../../contract/backups/site.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { attribute, change, without, writeXml } from '../../../../util/xml.ts';
-import { reasonOf } from '../../../linux/libvirt/failures.ts';
-import { harmless, offered, type StoredObject } from '../../../linux/libvirt/objects/harmless.ts';
-import { filtersIn } from '../../../linux/libvirt/objects/objects.ts';
+import { reasonOf } from '../../../adapters/linux/libvirt/failures.ts';
+import { harmless, offered, type StoredObject } from '../../../adapters/linux/libvirt/objects/harmless.ts';
+import { filtersIn } from '../../../adapters/linux/libvirt/objects/objects.ts';
 import { type Source } from '../../targets/repository/images/readChecked.ts';
 import { objectsOf, siteFiles } from '../../targets/repository/points/siteFiles.ts';
 

@@ -1,12 +1,12 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { attribute, change, without, writeXml, type XmlElement } from '../../../../util/xml.ts';
+import { reasonOf } from '../../../adapters/linux/libvirt/failures.ts';
+import { definedVm, undefineTrial } from '../../../adapters/linux/libvirt/trial/mark.ts';
+import { obstacleOf } from '../../../adapters/linux/libvirt/trial/obstacleOf.ts';
+import { type Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
+import { withDocuments } from '../../../adapters/linux/libvirt/virshDocuments.ts';
+import { CleanupProcess } from '../../../adapters/linux/runner/cleanupProcess.ts';
 import { type Host } from '../../../host.ts';
-import { reasonOf } from '../../../linux/libvirt/failures.ts';
-import { definedVm, undefineTrial } from '../../../linux/libvirt/trial/mark.ts';
-import { obstacleOf } from '../../../linux/libvirt/trial/obstacleOf.ts';
-import { type Virsh } from '../../../linux/libvirt/virsh.ts';
-import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
-import { CleanupProcess } from '../../../linux/runner/cleanupProcess.ts';
 import { type Images } from '../../images/images.ts';
 import { type Source } from '../../targets/repository/images/readChecked.ts';
 import { objectsOf } from '../../targets/repository/points/siteFiles.ts';

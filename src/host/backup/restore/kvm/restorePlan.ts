@@ -1,8 +1,8 @@
 import { dirname, join } from 'node:path';
 import type { DiskFormat } from '../../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { disksIn } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import type { Host } from '../../../host.ts';
-import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
 import type { VmRecord } from '../../../ports/hypervisor.ts';
 import { readdir } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';

@@ -10,7 +10,7 @@ import {
   type XmlElement,
 } from '../../../../util/xml.ts';
 import { onlyNumbersSlots } from '../../../../vmware/cards.ts';
-import { takesInterface } from '../../../linux/libvirt/definitions/domainDevices.ts';
+import { takesInterface } from '../../../adapters/linux/libvirt/definitions/domainDevices.ts';
 
 /** What a new VM gets instead of a device of the original: undefined for nothing. `what`: for the admin. */
 interface Rule {

@@ -1,5 +1,5 @@
+import { disksIn, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import type { Host } from '../../../host.ts';
-import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
 
 /** Those disk files of a VM that no other VM here has. One on any host may have a shareable disk. */
 export async function unshared(

@@ -3,12 +3,12 @@ import { attribute, change, child, writeXml, type XmlElement } from '../../../..
 import { domainOf, targetsOf } from '../../../../vmware/domain.ts';
 import { type Machine, machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
-import { type NamedVm } from '../../../copies/entry.ts';
+import { type FitOptions } from '../../../adapters/linux/libvirt/fit/fit.ts';
+import { libvirtPaths } from '../../../adapters/linux/libvirt/paths.ts';
+import { networksOf } from '../../../cluster/vmware-access/settings.ts';
 import type { Host } from '../../../host.ts';
-import { type FitOptions } from '../../../linux/libvirt/fit/fit.ts';
-import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
 import type { VmContent } from '../../../ports/hypervisor.ts';
-import { networksOf } from '../../../vmware/hosts/settings.ts';
+import { type NamedVm } from '../../../store/register/entry.ts';
 import { type Image } from '../../images/image.ts';
 import { type Images } from '../../images/images.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';

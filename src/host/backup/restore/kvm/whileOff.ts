@@ -1,11 +1,11 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
+import { explained } from '../../../adapters/linux/libvirt/explained.ts';
+import { noteFailedStart } from '../../../cluster/run-files/failedStarts.ts';
+import { mustKeepPledge } from '../../../cluster/survey/pledges.ts';
 import { mustAcceptVms, startOnKvm } from '../../../copies/gate.ts';
 import type { HeldOrder } from '../../../copies/order.ts';
 import type { Host } from '../../../host.ts';
-import { explained } from '../../../linux/libvirt/explained.ts';
-import { noteFailedStart } from '../../../run-files/failedStarts.ts';
-import { mustKeepPledge } from '../../../survey/pledges.ts';
 import type { Images } from '../../images/images.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { type Copy } from '../../../../contract/vm/copies.ts';
 import { type Datastore } from '../../../../contract/vmware/vmwareState.ts';
-import { vmwareCopyId } from '../../../copies/entry.ts';
-import { type Reached } from '../../../vmware/hosts/reach.ts';
+import { type Reached } from '../../../cluster/vmware-access/reach.ts';
+import { vmwareCopyId } from '../../../store/register/entry.ts';
 
 export const fileStemOf = (name: string): string =>
   name.replace(/[^\w.-]+/g, '_').replace(/^(minime-|[.-])/, '_$1');

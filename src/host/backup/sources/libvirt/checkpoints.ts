@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { bitmapsIn } from '../../../linux/libvirt/snapshots/changeSnapshots.ts';
-import type { Virsh } from '../../../linux/libvirt/virsh.ts';
-import { withDocuments } from '../../../linux/libvirt/virshDocuments.ts';
+import { bitmapsIn } from '../../../adapters/linux/libvirt/snapshots/changeSnapshots.ts';
+import type { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
+import { withDocuments } from '../../../adapters/linux/libvirt/virshDocuments.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { checkpointXml, type VmDisk } from './jobXml.ts';
 

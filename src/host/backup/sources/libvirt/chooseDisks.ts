@@ -1,6 +1,6 @@
 import type { LeftOut } from '../../../../contract/backups/leftOut.ts';
 import { attribute, child } from '../../../../util/xml.ts';
-import type { Disk } from '../../../linux/libvirt/definitions/disk.ts';
+import type { Disk } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import { excludedDisk, noDisks } from '../leftOut.ts';
 import type { SourceDisk } from '../source.ts';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { disksFromPoints } from '../../../../contract/backups/pointPlace.ts';
-import { kvmCopyId } from '../../../copies/entry.ts';
-import { parseDomain } from '../../../linux/libvirt/definitions/domainXml.ts';
+import { parseDomain } from '../../../adapters/linux/libvirt/definitions/domainXml.ts';
 import type { Hypervisor, VmContent } from '../../../ports/hypervisor.ts';
+import { kvmCopyId } from '../../../store/register/entry.ts';
 import type { BackupSource, PointFile } from '../source.ts';
 
 /** The files of a definition of the kind `libvirt`. `devices`: what those are that it names by their place on the host. `attached`: the disks as the running VM had them. */

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
-import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
-import { Virsh } from '../../../linux/libvirt/virsh.ts';
-import { ChildRunner } from '../../../linux/runner/childRunner.ts';
+import { disksIn } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
+import { ChildRunner } from '../../../adapters/linux/runner/childRunner.ts';
 import { sharedUnderLocks } from './directDisks.ts';
 
 /** Opens the disk as libvirt does for `<shareable/>`. Resolves with what stops the VM. */

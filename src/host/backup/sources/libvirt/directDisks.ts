@@ -1,9 +1,9 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { settle } from '../../../../util/time.ts';
-import { type Disk, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
-import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
-import { secretValue } from '../../../linux/libvirt/trial/disks/secrets.ts';
-import type { Virsh } from '../../../linux/libvirt/virsh.ts';
+import { type Disk, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { findVolume } from '../../../adapters/linux/libvirt/definitions/volumes.ts';
+import { secretValue } from '../../../adapters/linux/libvirt/trial/disks/secrets.ts';
+import type { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { HandedFiles } from '../../images/checkedFiles.ts';
 import { type Served, serve } from '../../images/qemuImage.ts';

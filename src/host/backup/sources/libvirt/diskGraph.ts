@@ -1,7 +1,12 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { attribute, child, children, type XmlElement } from '../../../../util/xml.ts';
-import { type Disk, encryptionOf, formatOf, sourceOf } from '../../../linux/libvirt/definitions/disk.ts';
-import { imageOf } from '../../../linux/libvirt/trial/disks/networkDisk.ts';
+import {
+  type Disk,
+  encryptionOf,
+  formatOf,
+  sourceOf,
+} from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { imageOf } from '../../../adapters/linux/libvirt/trial/disks/networkDisk.ts';
 import type { VmSource } from '../../../ports/hypervisor.ts';
 
 /** What only libvirt knows. */

@@ -1,9 +1,9 @@
 import { statfs } from 'node:fs/promises';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { backupJobOf } from '../../../adapters/linux/libvirt/backupJob.ts';
+import { libvirtPaths } from '../../../adapters/linux/libvirt/paths.ts';
+import type { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import type { Host } from '../../../host.ts';
-import { backupJobOf } from '../../../linux/libvirt/backupJob.ts';
-import { libvirtPaths } from '../../../linux/libvirt/paths.ts';
-import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
 

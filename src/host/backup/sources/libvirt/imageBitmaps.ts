@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
-import { type NamedVm } from '../../../copies/entry.ts';
+import { disksIn, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { findVolume } from '../../../adapters/linux/libvirt/definitions/volumes.ts';
+import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import { type Host } from '../../../host.ts';
-import { disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
-import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
-import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import { type Runner } from '../../../ports/runner.ts';
+import { type NamedVm } from '../../../store/register/entry.ts';
 import { parseJson } from '../../../util/json.ts';
 import { mustNotDelayFailover } from '../guards.ts';
 import { type DiskSnapshot, type SnapshotOptions } from '../source.ts';

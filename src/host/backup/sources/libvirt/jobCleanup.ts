@@ -1,4 +1,4 @@
-import { CleanupProcess } from '../../../linux/runner/cleanupProcess.ts';
+import { CleanupProcess } from '../../../adapters/linux/runner/cleanupProcess.ts';
 
 /** Written to the process if libvirt has begun the job, or never will. */
 export const settled = 'settled';

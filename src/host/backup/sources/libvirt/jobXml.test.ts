@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { disksIn } from '../../../linux/libvirt/definitions/disk.ts';
+import { disksIn } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import { domain } from '../../testing/domain.ts';
 import { backupXml, checkpointXml, jobDiskOf, withSameImage } from './jobXml.ts';
 

@@ -1,5 +1,5 @@
 import { attribute, child, element, writeXml, type XmlElement } from '../../../../util/xml.ts';
-import { type Disk, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
+import { type Disk, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 
 /** A disk in a backup job. */
 export interface VmDisk {

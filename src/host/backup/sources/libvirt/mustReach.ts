@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { giveTo, isDenied } from '../../../linux/libvirt/qemuUser.ts';
-import type { Owner } from '../../../linux/libvirt/state-files/stateFiles.ts';
+import { giveTo, isDenied } from '../../../adapters/linux/libvirt/qemuUser.ts';
+import type { Owner } from '../../../adapters/linux/libvirt/state-files/stateFiles.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { withExplainedErrors } from '../../targets/repository/trouble.ts';
 

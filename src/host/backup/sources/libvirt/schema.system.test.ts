@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { diskOptions } from '../../../linux/libvirt/definitions/disk.ts';
-import { Schema } from '../../../linux/libvirt/needs/testing/schema.ts';
+import { diskOptions } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { Schema } from '../../../adapters/linux/libvirt/needs/testing/schema.ts';
 import { isKnownDevice } from '../../restore/kvm/separateCopy.ts';
 import { sourceTypes } from './chooseDisks.ts';
 import { storageDevices } from './otherStorage.ts';

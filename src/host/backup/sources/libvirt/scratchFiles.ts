@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { backupMark } from '../../../linux/libvirt/backupJob.ts';
+import { backupMark } from '../../../adapters/linux/libvirt/backupJob.ts';
 import { rm } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
 

@@ -1,8 +1,8 @@
 import { MinimeError } from '../../../../contract/errors.ts';
+import { backupJobOf, backupMark, endBackupJob } from '../../../adapters/linux/libvirt/backupJob.ts';
+import { ColdBackupMark } from '../../../adapters/linux/libvirt/coldBackup.ts';
+import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import type { Host } from '../../../host.ts';
-import { backupJobOf, backupMark, endBackupJob } from '../../../linux/libvirt/backupJob.ts';
-import { ColdBackupMark } from '../../../linux/libvirt/coldBackup.ts';
-import { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
 
 /**

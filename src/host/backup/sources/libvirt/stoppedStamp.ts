@@ -1,10 +1,10 @@
 import { realpath, statfs } from 'node:fs/promises';
 import { z } from 'zod';
 import { withTimeout } from '../../../../util/time.ts';
+import type { Disk } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { findVolume } from '../../../adapters/linux/libvirt/definitions/volumes.ts';
+import type { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import type { Host } from '../../../host.ts';
-import type { Disk } from '../../../linux/libvirt/definitions/disk.ts';
-import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
-import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { FileState } from '../../../ports/diskFiles.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { parseJson } from '../../../util/json.ts';

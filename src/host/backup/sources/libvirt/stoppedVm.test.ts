@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { Virsh } from '../../../linux/libvirt/virsh.ts';
+import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { uuid } from '../../testing/sampleRepository.ts';

@@ -1,12 +1,12 @@
 import { open as openFile, readFile, stat } from 'node:fs/promises';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
+import { ColdBackupMark } from '../../../adapters/linux/libvirt/coldBackup.ts';
+import { type Disk, disksIn, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
+import { findVolume } from '../../../adapters/linux/libvirt/definitions/volumes.ts';
+import type { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import { mustBeOff } from '../../../copies/replaceable.ts';
 import type { Host } from '../../../host.ts';
-import { ColdBackupMark } from '../../../linux/libvirt/coldBackup.ts';
-import { type Disk, disksIn, pathOf } from '../../../linux/libvirt/definitions/disk.ts';
-import { findVolume } from '../../../linux/libvirt/definitions/volumes.ts';
-import type { Virsh } from '../../../linux/libvirt/virsh.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
 import type { DiskSnapshot, SnapshotOptions } from '../source.ts';

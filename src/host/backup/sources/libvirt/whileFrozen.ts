@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { type ErrorInfo, toErrorInfo } from '../../../../contract/errors.ts';
 import { settle } from '../../../../util/time.ts';
-import { reasonOf } from '../../../linux/libvirt/failures.ts';
-import type { Virsh } from '../../../linux/libvirt/virsh.ts';
-import { CleanupProcess, type Outcome } from '../../../linux/runner/cleanupProcess.ts';
+import { reasonOf } from '../../../adapters/linux/libvirt/failures.ts';
+import type { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
+import { CleanupProcess, type Outcome } from '../../../adapters/linux/runner/cleanupProcess.ts';
 import type { Hypervisor } from '../../../ports/hypervisor.ts';
 import { parseJson } from '../../../util/json.ts';
 

@@ -1,8 +1,8 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareDisk, VmwareState, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
-import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
-import { ownName, ownSnapshots, removeClones } from '../../../vmware/hosts/ownThings.ts';
-import { type Reached, stateOnce, type VmwareRef, vmIn } from '../../../vmware/hosts/reach.ts';
+import { mustStillBeKeeper } from '../../../cluster/vmware-access/keeperRole.ts';
+import { ownName, ownSnapshots, removeClones } from '../../../cluster/vmware-access/ownThings.ts';
+import { type Reached, stateOnce, type VmwareRef, vmIn } from '../../../cluster/vmware-access/reach.ts';
 import { withStamp } from './tracking.ts';
 
 /** The disks of a VM at one moment. */

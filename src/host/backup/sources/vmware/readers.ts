@@ -7,10 +7,10 @@ import {
   type VmwareVm,
 } from '../../../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../../../util/queue.ts';
+import { makeCloneFolder, ownFolder } from '../../../cluster/vmware-access/ownThings.ts';
+import type { Reached } from '../../../cluster/vmware-access/reach.ts';
+import { mustHaveRoom } from '../../../cluster/vmware-access/room.ts';
 import type { DiskReader } from '../../../ports/vmware.ts';
-import { makeCloneFolder, ownFolder } from '../../../vmware/hosts/ownThings.ts';
-import type { Reached } from '../../../vmware/hosts/reach.ts';
-import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
 
 export interface OpenDisk {
   reader: DiskReader;

@@ -1,5 +1,5 @@
 import type { Datastore } from '../../../../contract/vmware/vmwareState.ts';
-import { mustHaveRoom, reserveOf } from '../../../vmware/hosts/room.ts';
+import { mustHaveRoom, reserveOf } from '../../../cluster/vmware-access/room.ts';
 
 /** Time to notice a shortage, to close the disks, and to begin the removal of the snapshot. */
 const reactionMs = 10_000;

@@ -1,11 +1,11 @@
 import type { LeftOut } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { datastoreOf, type VmwareDisk } from '../../../../contract/vmware/vmwareState.ts';
+import { mustStillBeKeeper } from '../../../cluster/vmware-access/keeperRole.ts';
+import { obstacleOf, whyLeftOut } from '../../../cluster/vmware-access/obstacles.ts';
+import { mustHaveProved, type Reached, type VmwareRef, vmIn } from '../../../cluster/vmware-access/reach.ts';
+import { mustHaveRoom } from '../../../cluster/vmware-access/room.ts';
 import type { Area } from '../../../ports/vmware.ts';
-import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
-import { obstacleOf, whyLeftOut } from '../../../vmware/hosts/obstacles.ts';
-import { mustHaveProved, type Reached, type VmwareRef, vmIn } from '../../../vmware/hosts/reach.ts';
-import { mustHaveRoom } from '../../../vmware/hosts/room.ts';
 import { blockBytes } from '../../images/blocks.ts';
 import { sweep } from '../../images/deadBuffers.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';

@@ -1,8 +1,8 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { hasPassed } from '../../../../contract/vmware/probe.ts';
 import type { VmwareDisk, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import type { Reached } from '../../../cluster/vmware-access/reach.ts';
 import type { Area } from '../../../ports/vmware.ts';
-import type { Reached } from '../../../vmware/hosts/reach.ts';
 import { diskStamp, stampPrefix } from '../diskStamp.ts';
 import { joined } from './areas.ts';
 

@@ -6,8 +6,8 @@ import { identityIn } from '../../../../vmware/diskIdentity.ts';
 import { domainName, domainOf } from '../../../../vmware/domain.ts';
 import { machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
-import type { Reached } from '../../../vmware/hosts/reach.ts';
-import { networksOf } from '../../../vmware/hosts/settings.ts';
+import type { Reached } from '../../../cluster/vmware-access/reach.ts';
+import { networksOf } from '../../../cluster/vmware-access/settings.ts';
 import { libvirtFiles } from '../libvirt/definition.ts';
 import type { Definition, PointFile } from '../source.ts';
 

@@ -1,9 +1,9 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { domainName } from '../../../../vmware/domain.ts';
-import { vmwareCopyId } from '../../../copies/entry.ts';
+import { keptVms } from '../../../cluster/vmware-access/keptVms.ts';
+import { reach } from '../../../cluster/vmware-access/reach.ts';
 import type { Host } from '../../../host.ts';
-import { keptVms } from '../../../vmware/hosts/keptVms.ts';
-import { reach } from '../../../vmware/hosts/reach.ts';
+import { vmwareCopyId } from '../../../store/register/entry.ts';
 import type { BackupSource, Definition, SourceVm } from '../source.ts';
 import { snapshotOf } from './snapshot.ts';
 

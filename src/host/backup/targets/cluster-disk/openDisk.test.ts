@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { BackupDisk } from '../../../../contract/backups/backupDisk.ts';
-import type { Transport } from '../../../linux/ssh/ssh.ts';
+import type { Transport } from '../../../adapters/linux/ssh/ssh.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { images } from '../../testing/sampleRepository.ts';
 import { serveRepository } from '../remote/serveRepository.ts';

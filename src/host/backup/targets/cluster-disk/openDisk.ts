@@ -4,14 +4,14 @@ import {
   serveDiskCommand,
 } from '../../../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import type { Host } from '../../../host.ts';
 import {
   forDiskData,
   type OpenTransport,
   openProcess,
   routesToPeer,
   sshToPeer,
-} from '../../../linux/ssh/ssh.ts';
+} from '../../../adapters/linux/ssh/ssh.ts';
+import type { Host } from '../../../host.ts';
 import type { Images } from '../../images/images.ts';
 import type { Failures } from '../remote/failures.ts';
 import { keepOpen } from '../remote/keepOpen.ts';

@@ -1,8 +1,8 @@
 import { formatMachinePlace, type MachinePlace } from '../../../../contract/backups/machinePlace.ts';
 import { fipsHostKey, isEd25519 } from '../../../../provision/fips.ts';
 import { leaveMachine, prepareMachine } from '../../../../provision/prepareMachine.ts';
+import { isFipsMode } from '../../../adapters/linux/ssh/fips.ts';
 import type { Host } from '../../../host.ts';
-import { isFipsMode } from '../../../linux/ssh/fips.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { signingKeys } from '../repository/key.ts';
 import { asAdmin } from './adminLogin.ts';

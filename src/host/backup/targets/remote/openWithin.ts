@@ -1,4 +1,4 @@
-import type { Transport } from '../../../linux/ssh/ssh.ts';
+import type { Transport } from '../../../adapters/linux/ssh/ssh.ts';
 import type { Repository } from '../repository/repository.ts';
 import type { Failures } from './failures.ts';
 import { type Calls, repositoryCalls } from './protocol.ts';

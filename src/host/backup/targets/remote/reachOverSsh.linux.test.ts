@@ -6,7 +6,7 @@ import { PassThrough } from 'node:stream';
 import { beforeEach, expect, it } from 'vitest';
 import type { MachinePlace } from '../../../../contract/backups/machinePlace.ts';
 import { toErrorInfo } from '../../../../contract/errors.ts';
-import type { OpenTransport } from '../../../linux/ssh/ssh.ts';
+import type { OpenTransport } from '../../../adapters/linux/ssh/ssh.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import type { Repository } from '../repository/repository.ts';
 import { reachOverSsh } from './reachOverSsh.ts';

@@ -6,9 +6,9 @@ import {
   type MachinePlace,
   shownPlace,
 } from '../../../../contract/backups/machinePlace.ts';
+import { explainedByFips } from '../../../adapters/linux/ssh/fips.ts';
+import { forDiskData, type OpenTransport, openProcess, sshCommand } from '../../../adapters/linux/ssh/ssh.ts';
 import type { Host } from '../../../host.ts';
-import { explainedByFips } from '../../../linux/ssh/fips.ts';
-import { forDiskData, type OpenTransport, openProcess, sshCommand } from '../../../linux/ssh/ssh.ts';
 import { writeAtomically } from '../../../util/atomicFile.ts';
 import { mkdir, rm } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';

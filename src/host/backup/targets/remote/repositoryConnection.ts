@@ -6,8 +6,8 @@ import {
 } from 'vscode-jsonrpc/node';
 import type { z } from 'zod';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { skipToPreamble } from '../../../linux/ssh/preamble.ts';
-import type { Transport } from '../../../linux/ssh/ssh.ts';
+import { skipToPreamble } from '../../../adapters/linux/ssh/preamble.ts';
+import type { Transport } from '../../../adapters/linux/ssh/ssh.ts';
 import { boundedConnection } from '../../../util/boundedConnection.ts';
 import type { Failures } from './failures.ts';
 import {

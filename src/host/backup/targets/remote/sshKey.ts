@@ -1,7 +1,7 @@
 import { createHmac, createPrivateKey, getFips } from 'node:crypto';
 import { formatMachinePlace, type MachinePlace } from '../../../../contract/backups/machinePlace.ts';
-import { ecdsaKeyFrom, type SshKey } from '../../../linux/ssh/ecdsaKey.ts';
-import { isFipsMode } from '../../../linux/ssh/fips.ts';
+import { ecdsaKeyFrom, type SshKey } from '../../../adapters/linux/ssh/ecdsaKey.ts';
+import { isFipsMode } from '../../../adapters/linux/ssh/fips.ts';
 
 /** The bytes that precede the 32 bytes of an Ed25519 key in PKCS#8 (RFC 8410). */
 const pkcs8Head = Buffer.from('302e020100300506032b657004220420', 'hex');

@@ -3,6 +3,9 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { hostPaths } from '../../../../contract/hostPaths.ts';
 import { datastoreOf, type VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../../../util/units.ts';
+import { mustStillBeKeeper } from '../../../cluster/vmware-access/keeperRole.ts';
+import { type Reached, withHost } from '../../../cluster/vmware-access/reach.ts';
+import { reserveOf } from '../../../cluster/vmware-access/room.ts';
 import { type Host, nodeNameOf } from '../../../host.ts';
 import {
   datastoresForReplicas,
@@ -14,9 +17,6 @@ import { type Held, type HeldDisk, type ImageStamp } from '../../../replicas/rec
 import { isGivenUp, replicaSettings } from '../../../replicas/settings.ts';
 import { mkdir } from '../../../util/files.ts';
 import { namesIn } from '../../../util/filesIfThere.ts';
-import { mustStillBeKeeper } from '../../../vmware/hosts/keeperRole.ts';
-import { type Reached, withHost } from '../../../vmware/hosts/reach.ts';
-import { reserveOf } from '../../../vmware/hosts/room.ts';
 import { type Image } from '../../images/image.ts';
 import { type Images } from '../../images/images.ts';
 import { FlatImage } from './flatImage.ts';

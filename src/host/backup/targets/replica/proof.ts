@@ -1,6 +1,6 @@
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
-import { noteEvent } from '../../../history/note.ts';
-import { notifyInBackground } from '../../../notify/send.ts';
+import { noteEvent } from '../../../cluster/history/note.ts';
+import { notifyInBackground } from '../../../cluster/notify/send.ts';
 import { type Held, type HeldDisk, type ImageStamp } from '../../../replicas/records.ts';
 import { emptyLog } from './replicaFiles.ts';
 import type { ReplicaStore } from './store.ts';

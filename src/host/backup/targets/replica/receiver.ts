@@ -2,9 +2,6 @@ import { setMaxListeners } from 'node:events';
 import { type ErrorInfo, MinimeError } from '../../../../contract/errors.ts';
 import { type CopyEntry } from '../../../../contract/vm/copies.ts';
 import { minuteMs } from '../../../../util/units.ts';
-import { vmxOfCopy } from '../../../copies/entry.ts';
-import { readEntry } from '../../../copies/majority.ts';
-import { knownCopies } from '../../../copies/store.ts';
 import { nodeNameOf } from '../../../host.ts';
 import { definitionDigest } from '../../../replicas/definition.ts';
 import { generationIn } from '../../../replicas/generation.ts';
@@ -18,6 +15,9 @@ import {
   type PassBase,
 } from '../../../replicas/records.ts';
 import { getsPasses, replicaSettings } from '../../../replicas/settings.ts';
+import { vmxOfCopy } from '../../../store/register/entry.ts';
+import { knownCopies } from '../../../store/register/entryFiles.ts';
+import { readEntry } from '../../../store/register/register.ts';
 import { encodeKnown } from '../remote/jobBytes.ts';
 import { done, type Handlers, serveCalls } from '../remote/serveCalls.ts';
 import { giveBack } from '../remote/spareMemory.ts';

@@ -3,7 +3,6 @@ import { dirname, posix } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { localFiles } from '../../../../files/localFiles.ts';
 import { MiB } from '../../../../util/units.ts';
-import { type NamedVm } from '../../../copies/entry.ts';
 import { type Host, nodeNameOf } from '../../../host.ts';
 import { mustBeMounted } from '../../../replicas/mountPoints.ts';
 import {
@@ -15,6 +14,7 @@ import {
   type Moment,
   type OldDisks,
 } from '../../../replicas/records.ts';
+import { type NamedVm } from '../../../store/register/entry.ts';
 import { diskSteps } from '../../../util/atomicFile.ts';
 import { mkdir, rename, rm, stat } from '../../../util/files.ts';
 import { isMissing } from '../../../util/filesIfThere.ts';

@@ -1,7 +1,6 @@
 import { dirname } from 'node:path';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { domainName } from '../../../../vmware/domain.ts';
-import { type NamedVm } from '../../../copies/entry.ts';
 import { type Host, nodeNameOf } from '../../../host.ts';
 import { replicaInUse } from '../../../replicas/locks.ts';
 import { mountPointsOf, mustBeMounted } from '../../../replicas/mountPoints.ts';
@@ -13,6 +12,7 @@ import {
   oldDisks,
   replicaSources,
 } from '../../../replicas/records.ts';
+import { type NamedVm } from '../../../store/register/entry.ts';
 import { diskSteps } from '../../../util/atomicFile.ts';
 import { type Image } from '../../images/image.ts';
 import { readStamp, writeStamp } from './localStamps.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import { readClusterKey } from '../../../adapters/linux/hostConfig.ts';
 import type { Host } from '../../../host.ts';
-import { readClusterKey } from '../../../linux/hostConfig.ts';
 import { writeAtomically } from '../../../util/atomicFile.ts';
 import { mkdir } from '../../../util/files.ts';
 import { readIfExists } from '../../../util/filesIfThere.ts';

@@ -3,7 +3,7 @@ import type { PointSummary } from '../../../../contract/backups/backupStatus.ts'
 import type { RepositorySurvey } from '../../../../contract/backups/backupWork.ts';
 import { timeOf, widest } from '../../../../contract/backups/retention.ts';
 import { dayMs, hourMs } from '../../../../util/units.ts';
-import { offered } from '../../../linux/libvirt/objects/harmless.ts';
+import { offered } from '../../../adapters/linux/libvirt/objects/harmless.ts';
 import type { SigningKeys } from './key.ts';
 import { type Point, parentsOf, readPoint } from './points/points.ts';
 import { objectsOf, sitesOf } from './points/siteFiles.ts';

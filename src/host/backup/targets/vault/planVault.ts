@@ -10,9 +10,9 @@ import { type VaultPlan, type WantedVault } from '../../../../contract/backups/v
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { certificatesIn } from '../../../../network/certificates.ts';
 import { hourMs } from '../../../../util/units.ts';
-import { vaultModeTexts } from '../../../../util/vaultPlanText.ts';
 import { sealsFolder } from '../../../../vault/names.ts';
 import { type ObjectStore } from '../../../../vault/objectStore.ts';
+import { vaultModeTexts } from '../../../../vault/setup/vaultPlanText.ts';
 import { vmsIn } from './catalog/catalog.ts';
 import { isExposed, lockDate, pointsIn, provenIn, type Seals } from './catalog/chains.ts';
 import { cachedCatalog } from './catalog/knownSeals.ts';

@@ -4,8 +4,8 @@ import { type VaultKeys, vaultScheme } from '../../../../contract/backups/vault.
 import { MinimeError } from '../../../../contract/errors.ts';
 import { NewerError, readStored } from '../../../../contract/stored/stored.ts';
 import { type ObjectStore } from '../../../../vault/objectStore.ts';
+import { seal, unseal } from '../../../cluster/notify/seal.ts';
 import type { Host } from '../../../host.ts';
-import { seal, unseal } from '../../../notify/seal.ts';
 import { parseJson } from '../../../util/json.ts';
 import { SharedDocument } from '../../../util/sharedDocument.ts';
 import { nextText } from '../../../util/storedFile.ts';

@@ -2,7 +2,7 @@ import { Button, FormGroup } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import { usbAddress, usbDisksOf } from '../../../../contract/backups/vault.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
-import { bucketPolicy } from '../../../../util/bucketPolicy.ts';
+import { bucketPolicy } from '../../../../vault/setup/bucketPolicy.ts';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';

@@ -1,7 +1,7 @@
 import { Alert, Button, FormGroup } from '@patternfly/react-core';
 import { useId } from 'react';
 import { type VaultPlan } from '../../../../contract/backups/vaultWork.ts';
-import { vaultPlanText } from '../../../../util/vaultPlanText.ts';
+import { vaultPlanText } from '../../../../vault/setup/vaultPlanText.ts';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { LongTextField } from '../../../components/fields/LongTextField.tsx';
 import { NumberField } from '../../../components/fields/NumberField.tsx';

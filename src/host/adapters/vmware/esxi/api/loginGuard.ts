@@ -1,9 +1,9 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
-import { withFileLock } from '../../../../linux/runner/fileLock.ts';
 import type { Runner } from '../../../../ports/runner.ts';
 import { writeUntilReboot } from '../../../../util/atomicFile.ts';
 import { rm } from '../../../../util/files.ts';
 import { readIfExists } from '../../../../util/filesIfThere.ts';
+import { withFileLock } from '../../../linux/runner/fileLock.ts';
 import { addAgain, failure, tooSlow } from '../../wire/failures.ts';
 import { isFault } from './soap.ts';
 

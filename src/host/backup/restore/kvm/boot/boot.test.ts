@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { domainOf } from '../../../../../vmware/domain.ts';
 import { sampleMachine } from '../../../../../vmware/testing/sampleVmx.ts';
-import { parseDomain } from '../../../../linux/libvirt/definitions/domainXml.ts';
+import { parseDomain } from '../../../../adapters/linux/libvirt/definitions/domainXml.ts';
 import { domain } from '../../../testing/domain.ts';
 import { emulatedDomain, isolatedDomain, needsKvm } from './isolatedDomain.ts';
 import { asEmulated, hasLoginPrompt, verdictOf } from './verdict.ts';

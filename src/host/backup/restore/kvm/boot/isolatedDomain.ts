@@ -9,7 +9,7 @@ import {
   type XmlElement,
 } from '../../../../../util/xml.ts';
 import { onlyNumbersSlots } from '../../../../../vmware/cards.ts';
-import { withoutKvm } from '../../../../linux/libvirt/fit/machine.ts';
+import { withoutKvm } from '../../../../adapters/linux/libvirt/fit/machine.ts';
 import { asCopy, storedDomain } from '../definition.ts';
 
 /**

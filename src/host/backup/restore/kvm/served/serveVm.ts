@@ -1,6 +1,6 @@
 import { isDiskPlace } from '../../../../../contract/backups/backupDisk.ts';
 import { toErrorInfo } from '../../../../../contract/errors.ts';
-import { openProcess } from '../../../../linux/ssh/ssh.ts';
+import { openProcess } from '../../../../adapters/linux/ssh/ssh.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import { type Client, type Disk, serveClient } from '../../../images/nbd/server.ts';
 import { findSource, missing } from '../../../targets/findPoints.ts';

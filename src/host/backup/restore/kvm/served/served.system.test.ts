@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, open, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { parseDomain } from '../../../../linux/libvirt/definitions/domainXml.ts';
+import { parseDomain } from '../../../../adapters/linux/libvirt/definitions/domainXml.ts';
 import { FakeHost } from '../../../../testing/fakeHost.ts';
 import { plainSpec } from '../../../../testing/fakeHypervisor.ts';
 import { NbdClient } from '../../../images/nbd/client.ts';

@@ -1,7 +1,7 @@
 import { chmod, mkdir, stat, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
-import { libvirtPaths } from '../../../../linux/libvirt/paths.ts';
+import { libvirtPaths } from '../../../../adapters/linux/libvirt/paths.ts';
 import type { Runner } from '../../../../ports/runner.ts';
 import { writeAtomically } from '../../../../util/atomicFile.ts';
 import { readIfExists } from '../../../../util/filesIfThere.ts';

@@ -1,7 +1,10 @@
 import { type z } from 'zod';
 import { timeOf } from '../../../../../contract/backups/retention.ts';
 import { mostObjects, type SiteRecord, siteRecordSchema } from '../../../../../contract/backups/site.ts';
-import { type StoredObject, storedObjectSchema } from '../../../../linux/libvirt/objects/harmless.ts';
+import {
+  type StoredObject,
+  storedObjectSchema,
+} from '../../../../adapters/linux/libvirt/objects/harmless.ts';
 import { parseJson } from '../../../../util/json.ts';
 import { isLost } from '../trouble.ts';
 import { type Point, pointFiles, readPointFile } from './points.ts';

@@ -2,7 +2,7 @@ import pLimit from 'p-limit';
 import pMap from 'p-map';
 import { allSucceed, oneAtATime } from '../../../../../util/queue.ts';
 import { agreedTime, type ObjectStore } from '../../../../../vault/objectStore.ts';
-import { type Transport } from '../../../../linux/ssh/ssh.ts';
+import { type Transport } from '../../../../adapters/linux/ssh/ssh.ts';
 import { type Clock } from '../../../../ports/clock.ts';
 import { type Range, split } from '../../../images/blocks.ts';
 import { type Failures } from '../../remote/failures.ts';

@@ -1,0 +1,41 @@
+import { minuteMs } from '../../../util/units.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
+import type { Host } from '../../host.ts';
+import { earlierReplicaIsKept, readSending, type SendingStatus } from '../../replicas/status.ts';
+
+const lookEveryMs = 1000;
+/** These take about a minute. The stop of a VM ends the pass that was under way, so one failure says nothing. */
+const mostFailures = 6;
+/** A pass shows no progress while its receiver applies a large log, or while a move that was cut off is undone. */
+const stalledMs = 5 * minuteMs;
+
+/**
+ * Waits until the replicas have all that this host's VMs wrote before they stopped, for as long as that makes progress,
+ * but not beyond `end` by `clock.elapsed`. Returns the hosts whose replicas lack nothing, by the UUIDs of the VMs.
+ */
+export async function untilLastPasses(host: Host, end: number): Promise<Record<string, string>> {
+  const { clock, engine } = host;
+  const stoppedAt = clock.now();
+  const isWhole = ({ at = 0 }: SendingStatus): boolean => at >= stoppedAt;
+  let progress = { mark: '', at: clock.elapsed() };
+  const failedBefore = new Map<string, number>();
+  for (; ; await clock.sleep(lookEveryMs)) {
+    const now = clock.elapsed();
+    const all = (await readSending(host)).filter(({ from }) => from === undefined);
+    const behind = all.filter(
+      (each) => !isWhole(each) && each.error?.message !== earlierReplicaIsKept.message,
+    );
+    const mark = JSON.stringify(behind.map(({ sent, copying }) => [sent, copying?.share]));
+    if (mark !== progress.mark) progress = { mark, at: now };
+    // Without its engine, this host cannot record its shutdown, so no other would start the VMs.
+    const online = behind.length === 0 ? [] : await onlineMembers(engine).catch((): string[] => []);
+    const awaited = behind.filter(({ uuid, peer, copying, failures = 0 }) => {
+      const before = Math.min(failedBefore.get(uuid) ?? failures, failures);
+      failedBefore.set(uuid, before);
+      const hasPeer = online.some((name) => name === peer || name === copying?.to);
+      return hasPeer && failures - before < mostFailures;
+    });
+    if (awaited.length === 0 || now >= end || now - progress.at > stalledMs)
+      return Object.fromEntries(all.filter(isWhole).map(({ uuid, peer = '' }) => [uuid, peer]));
+  }
+}

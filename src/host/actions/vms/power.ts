@@ -1,0 +1,234 @@
+import type { ErrorInfo } from '../../../contract/errors.ts';
+import { isAlone } from '../../../contract/host-api/manifest.ts';
+import { isOff, isStuck, pauseRemedy, pauseText } from '../../../contract/vm/vm.ts';
+import { isDone, type PowerAction, type VmResult } from '../../../contract/vm/vmPower.ts';
+import { firstOf } from '../../../util/words.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
+import { notifyInBackground } from '../../cluster/notify/send.ts';
+import { movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
+import { ownDisk } from '../../cluster/quorum-disk/ownDisk.ts';
+import { trustedRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
+import { resumeOnKvm } from '../../copies/gate.ts';
+import { dropStartWish } from '../../copies/order.ts';
+import { configOf, type Host, nodeNameOf } from '../../host.ts';
+import type { VmRecord } from '../../ports/hypervisor.ts';
+import { noteOwnVms, type Synced } from '../../protection/sync/ownList.ts';
+import { notePaused } from '../../protection/sync/paused.ts';
+import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
+import { noteRunning } from '../../protection/sync/run-record/noteRunning.ts';
+import { sendOwnList } from '../../protection/sync/sendOwnList.ts';
+import { waitUntilStopped } from '../migration/shutdown.ts';
+import { circumstancesOf } from './circumstances.ts';
+import { each, type Problems } from './each.ts';
+import { notHere, obstacleTo } from './obstacles.ts';
+import { start } from './start.ts';
+import { doneWords } from './words.ts';
+
+const atOnce = 8;
+
+export interface PowerRequest {
+  uuids: readonly string[];
+  action: PowerAction;
+  by?: string | undefined;
+}
+
+/**
+ * Carries out an admin's action on VMs of this host. Resolves with the result for each. Skips VMs that are
+ * already in that state. `signal` is aborted when the caller gives up: a request that arrives late must not
+ * switch off VMs that were started since.
+ */
+export async function powerVms(
+  host: Host,
+  { uuids, action, by }: PowerRequest,
+  signal: AbortSignal,
+): Promise<VmResult[]> {
+  const circumstances = await circumstancesOf(host, action === 'start' ? uuids : undefined);
+  const known = new Map((await host.hypervisor.vms()).map((vm) => [vm.uuid, vm]));
+  signal.throwIfAborted();
+  const problems: Problems = new Map();
+  const due: VmRecord[] = [];
+  for (const uuid of new Set(uuids)) {
+    const vm = known.get(uuid);
+    if (vm !== undefined && isDone(action, vm)) continue;
+    const obstacle =
+      vm === undefined ? notHere(uuid, circumstances.self) : obstacleTo(action, vm, circumstances);
+    if (obstacle !== undefined) problems.set(uuid, obstacle);
+    else if (vm !== undefined) due.push(vm);
+  }
+  for (const [uuid, problem] of await carryOut(host, action, due, signal)) problems.set(uuid, problem);
+  const done = due.filter(({ uuid }) => !problems.has(uuid));
+  if (action === 'start' && done.length > 0) await keepRunning(host, done);
+  if (action === 'shut-down' || action === 'force-off') await keepOff(host, done);
+  await noteAction(host, action, due, problems, by);
+  return uuids.map((uuid) => {
+    const problem = problems.get(uuid);
+    return problem === undefined ? { uuid } : { uuid, problem };
+  });
+}
+
+async function carryOut(
+  host: Host,
+  action: PowerAction,
+  vms: readonly VmRecord[],
+  signal: AbortSignal,
+): Promise<Problems> {
+  const { hypervisor } = host;
+  switch (action) {
+    case 'start':
+      return await start(host, vms);
+    case 'shut-down':
+      return await shutDown(host, vms, signal);
+    case 'reboot': {
+      const problems = await each(vms, vms.length, ({ uuid }) => hypervisor.reboot(uuid, guestMs));
+      for (const { uuid, name } of vms)
+        if (problems.get(uuid)?.kind === 'timeout') problems.set(uuid, ignored(name, 'reboot'));
+      return problems;
+    }
+    case 'pause':
+      return await each(vms, atOnce, ({ uuid }) => hypervisor.pause(uuid));
+    case 'resume':
+      return await resume(host, vms);
+    case 'force-off':
+      return await each(vms, atOnce, ({ uuid }) => hypervisor.destroy(uuid));
+  }
+}
+
+/**
+ * Records at once what runs here now. The next sync would do so too, but it waits while VMs are starting. If this host
+ * died before, no other one would start the new VMs.
+ */
+async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<void> {
+  let isRecorded = false;
+  try {
+    await host.exclusively('sync', async () => {
+      const all = await host.hypervisor.vms();
+      let synced: Synced = { all };
+      try {
+        const disk = await ownDisk(host);
+        if (disk === undefined) return;
+        await noteRunning(host, disk, all);
+        isRecorded = true;
+        synced = { all, recorded: (await trustedRunRecord(disk))?.vms, moved: await movedOrNone(disk) };
+      } finally {
+        await noteOwnVms(host, synced);
+      }
+    });
+  } catch (error) {
+    host.log.warn({ error }, 'cannot record that VMs are to run; the next sync does');
+  }
+  const sent = await sendOwnList(host).catch((error: unknown) =>
+    host.log.info({ error }, 'cannot send the list of VMs; the agent does'),
+  );
+  const config = await configOf(host);
+  const self = config.nodeName;
+  if (isRecorded || isAlone(config) || [...(sent?.keys() ?? [])].some((name) => name !== self)) return;
+  notifyInBackground(host, {
+    kind: 'vms-down',
+    title: `No other host knows that ${self} has started ${firstOf(
+      started.map(({ name }) => name),
+      100,
+    )}.`,
+    lines: [
+      `${self} reaches neither its quorum disk nor another member. If it fails or is fenced before it does, no failover restarts these VMs.`,
+    ],
+  });
+}
+
+/**
+ * Records at once that these VMs should stay off. The next sync would do so too, but if this host died
+ * before, another one would start them. Also, if the hypervisor had to kill the process of a VM, it reports a
+ * crash, and a VM that crashed is started again.
+ */
+async function keepOff(host: Host, vms: readonly VmRecord[]): Promise<void> {
+  if (vms.length === 0) return;
+  try {
+    for (const { uuid } of vms) await leaveOff(host, uuid);
+    for (const vm of vms) await dropStartWish(host, vm);
+    if ((await ownDisk(host)) !== undefined) return;
+  } catch (error) {
+    // If a sync hangs, we do not wait for it again with each VM.
+    host.log.warn({ error }, 'cannot record that VMs are to stay off; the next sync does');
+  }
+  const config = await host.config();
+  if (config === undefined || isAlone(config)) return;
+  // The lists of VMs only ever add to a run record: an old one must not keep a VM down.
+  const names = firstOf(
+    vms.map(({ name }) => name),
+    100,
+  );
+  const text = `${config.nodeName} cannot save that it has stopped ${names}. Until its quorum disk works, a failover or boot would undo that.`;
+  await noteEvent(host, { kind: 'vm-power', severity: 'warning', text, host: config.nodeName });
+}
+
+/** Records in the cluster's history what an admin did to VMs, and what failed. */
+async function noteAction(
+  host: Host,
+  action: PowerAction,
+  vms: readonly VmRecord[],
+  problems: Problems,
+  by: string | undefined,
+): Promise<void> {
+  const self = await nodeNameOf(host);
+  const done = vms.filter(({ uuid }) => !problems.has(uuid)).map(({ name }) => name);
+  const failed = vms.filter(({ uuid }) => problems.has(uuid));
+  const named = (names: readonly string[]): string =>
+    names.length === 1 ? (names[0] ?? '') : `${names.length} VMs`;
+  const who = { host: self, ...(by === undefined ? {} : { by }) };
+  if (done.length > 0) {
+    const text = `${named(done)} ${doneWords[action]} on ${self}.`;
+    const details = done.length === 1 ? {} : { details: done };
+    await noteEvent(host, { kind: 'vm-power', severity: 'info', text, ...details, ...who });
+  }
+  if (failed.length > 0) {
+    const text = `${named(failed.map(({ name }) => name))} not ${doneWords[action]} on ${self}.`;
+    const details = failed.map(({ uuid, name }) => `${name}: ${problems.get(uuid)?.message ?? ''}`);
+    await noteEvent(host, { kind: 'vm-power', severity: 'warning', text, details, ...who });
+  }
+}
+
+/** If its storage still fails, a guest writes within this time, and is paused again. */
+const proofMs = 1500;
+
+/** Resumes paused VMs, and checks that they keep running. */
+async function resume(host: Host, vms: readonly VmRecord[]): Promise<Problems> {
+  const problems = await each(vms, atOnce, ({ uuid }) => resumeOnKvm(host, uuid));
+  const resumed = vms.filter(({ uuid }) => !problems.has(uuid));
+  if (resumed.length === 0) return problems;
+  await host.clock.sleep(proofMs);
+  const after = new Map((await host.hypervisor.vms()).map((vm) => [vm.uuid, vm.pause]));
+  for (const { uuid, name } of resumed) {
+    const pause = after.get(uuid);
+    if (pause === undefined || !isStuck(pause)) continue;
+    problems.set(uuid, {
+      kind: 'storage',
+      message: `${name} was paused again: ${pauseText[pause.reason]}.`,
+      remedy: pauseRemedy[pause.reason],
+    });
+  }
+  await notePaused(host);
+  return problems;
+}
+
+/** A guest that has not shut down or rebooted by then has most likely ignored the request. */
+const guestMs = 90_000;
+
+/** Asks guests to shut down, and waits until they have. */
+async function shutDown(host: Host, vms: readonly VmRecord[], signal: AbortSignal): Promise<Problems> {
+  const problems = await each(vms, atOnce, ({ uuid }) => host.hypervisor.shutdown(uuid));
+  const asked = vms.filter(({ uuid }) => !problems.has(uuid));
+  await waitUntilStopped(host, asked, host.clock.elapsed() + guestMs, signal);
+  const after = new Map((await host.hypervisor.vms()).map((vm) => [vm.uuid, vm.state]));
+  for (const { uuid, name } of asked) {
+    const state = after.get(uuid);
+    if (state !== undefined && !isOff(state)) problems.set(uuid, ignored(name, 'shut down'));
+  }
+  return problems;
+}
+
+/** The error for a guest that does not do what it was asked to do. */
+const ignored = (name: string, what: 'shut down' | 'reboot'): ErrorInfo => ({
+  kind: 'timeout',
+  message: `${name} was asked to ${what} and has not done so within ${guestMs / 1000} s.`,
+  cause: 'Its guest ignores the request, or takes longer. It may still follow it.',
+  remedy: 'Wait, or use Force off. What the guest has not written to its disks is then lost.',
+});

@@ -1,0 +1,21 @@
+import { retryPauseMs } from '../../shared/retry.ts';
+import type { RoundVm } from './roundVm.ts';
+
+const soonMs = 5000;
+
+/** True if the VM is down for now and will be retried, because no one decided that it should stay down. */
+export const isWaiting = ({ phase, retry }: RoundVm): boolean => phase === 'down' && retry !== undefined;
+
+/**
+ * Schedules the next try of a VM that is down. `now` is monotonic time. Pass `soon` if what the VM waits for
+ * is already in progress.
+ */
+export function tryLater(vm: RoundVm, now: number, soon = false): void {
+  const since = vm.retry?.since ?? now;
+  if (soon) {
+    vm.retry = { since, at: now + soonMs };
+    return;
+  }
+  const failed = vm.excluded.length > 0 || vm.mayComeUpOn !== undefined;
+  vm.retry = { since, at: now + retryPauseMs(failed ? 'start' : 'plan', now - since) };
+}

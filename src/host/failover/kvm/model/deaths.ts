@@ -1,0 +1,84 @@
+import type { FailoverRecord, HostDeath, StartAttempt } from '../../../../contract/cluster/failover.ts';
+import type { HostLoss } from '../../../../contract/host-api/survey.ts';
+import type { JournalEvent } from '../../../cluster/quorum-disk/journalEvents.ts';
+import type { RoundVm } from './roundVm.ts';
+
+/**
+ * A VM can bring down its host, e.g. through a passed-through device, a driver or nested virtualisation.
+ * Restarted again and again, the VM would bring down one host after the other. So once this many hosts have
+ * died just after they began to start it, the VM stays down until an admin starts it.
+ */
+const atMost = 2;
+/** A host's death is blamed on a VM only if the other hosts notice it within this time of the VM's start. */
+const suspectMs = 60_000;
+/** Hosts that are lost within this time of each other had a common cause, such as power or a switch. */
+const togetherMs = 10_000;
+/**
+ * Deaths older than this no longer count: the VM gets another chance at the next failure, or when its host
+ * boots.
+ */
+const rememberedMs = 24 * 3600_000;
+
+/** What earlier records say about the starts of one VM. */
+export interface PastStarts {
+  attempts: readonly StartAttempt[];
+  deaths: readonly HostDeath[];
+  ends: readonly number[];
+  forgivenAt?: number;
+}
+
+/**
+ * Returns the past starts of each VM by uuid, from the newest record that has starts or deaths for that VM.
+ * `records` must be sorted newest first.
+ */
+export function pastStarts(records: readonly FailoverRecord[]): Map<string, PastStarts> {
+  const past = new Map<string, PastStarts>();
+  for (const { vms } of records) {
+    for (const { uuid, attempts, deaths = [], ends = [], forgivenAt } of vms) {
+      if (past.has(uuid) || attempts.length + deaths.length === 0) continue;
+      past.set(uuid, { attempts, deaths, ends, ...(forgivenAt === undefined ? {} : { forgivenAt }) });
+    }
+  }
+  return past;
+}
+
+/**
+ * Returns the hosts that died just after they began to start this VM: the deaths that are already known, and
+ * new ones from `losses`, which has all hosts that are lost now. Leaves out deaths that are too old, or from
+ * before an admin asked to try the VM again. `now` is in Unix milliseconds.
+ */
+export function deathsOf(
+  vm: Pick<RoundVm, 'attempts' | 'deaths' | 'forgivenAt'>,
+  past: PastStarts | undefined,
+  losses: ReadonlyMap<string, HostLoss>,
+  now: number,
+): HostDeath[] {
+  const deaths = new Map<string, HostDeath>();
+  const add = (death: HostDeath): void => void deaths.set(`${death.host} ${death.at}`, death);
+  for (const death of [...(past?.deaths ?? []), ...(vm.deaths ?? [])]) add(death);
+  for (const { host, startedAt, outcome } of [...(past?.attempts ?? []), ...vm.attempts]) {
+    // A host that left cleanly, for a reboot or because its engine was stopped, was not fenced and did not
+    // die.
+    const loss = losses.get(host);
+    const at = loss?.state === 'fenced' ? lostAt(loss) : undefined;
+    if (at === undefined || outcome === 'failed' || at < startedAt || at - startedAt > suspectMs) continue;
+    const alone = [...losses].every(
+      ([other, loss]) => other === host || Math.abs((lostAt(loss) ?? 0) - at) > togetherMs,
+    );
+    if (alone) add({ host, at: Math.floor(at) });
+  }
+  const since = Math.max(now - rememberedMs, vm.forgivenAt ?? 0, past?.forgivenAt ?? 0);
+  return [...deaths.values()].filter(({ at }) => at > since);
+}
+
+/** When a host was lost. If this host has booted since then, it only knows the time of the fencing. */
+const lostAt = (loss: HostLoss | undefined): number | undefined => loss?.detectedAt ?? loss?.fencedAt;
+
+/**
+ * Returns the journal entries for these deaths. The next owner needs the entries: once these hosts are back,
+ * it can no longer find out that they died.
+ */
+export const diedOf = (uuid: string, deaths: readonly HostDeath[]): JournalEvent[] =>
+  deaths.map(({ host, at }) => ({ what: 'host-died', uuid, host, diedAt: at }));
+
+export const bringsHostsDown = ({ deaths = [] }: Pick<RoundVm, 'deaths'>): boolean => deaths.length >= atMost;

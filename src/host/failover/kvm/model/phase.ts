@@ -1,0 +1,37 @@
+import type { Log } from '../../../host.ts';
+import { changePhase, type Transitions } from '../../shared/phase.ts';
+import type { Phase, RoundVm } from './roundVm.ts';
+
+/** The phases to which a survey can lead for a VM that this failover has not started yet. */
+const found = ['running', 'elsewhere', 'shut-down', 'planned'] as const;
+/**
+ * The phases of a VM that was found to run nowhere: it gets a host, unless it has no definition that can be
+ * trusted.
+ */
+const freed = ['to-plan', 'refused'] as const;
+/**
+ * The phases that a VM can return to if the host that it ran on has failed too. That host's quorum disk then
+ * says anew where the VM stands.
+ */
+const readAgain = ['to-check', 'to-plan', 'refused', 'not-wanted', 'handed'] as const;
+
+/**
+ * The phases that may follow each phase; `Phase` says what they mean. The only way to `starting` leads
+ * through `planned`, so no VM starts without a survey and a plan.
+ */
+const next: Transitions<Phase> = {
+  'to-check': [...found, ...freed, 'down'],
+  'to-plan': [...found, 'to-check', 'down'],
+  planned: ['starting', ...found, ...freed, 'to-check', 'down'],
+  starting: ['running', 'planned', ...freed, 'to-check', 'down'],
+  running: readAgain,
+  elsewhere: readAgain,
+  handed: readAgain,
+  'shut-down': freed,
+  down: [...found, 'to-plan', 'to-check', 'not-wanted'],
+  refused: ['to-plan', 'to-check', 'not-wanted'],
+  'not-wanted': ['to-plan', 'to-check', 'down'],
+};
+
+export const setPhase = (log: Log, vm: RoundVm, to: Phase, why: string): void =>
+  changePhase(next, log, vm, to, why);

@@ -1,0 +1,188 @@
+import type { Drill } from '../../../../contract/cluster/drill.ts';
+import { type FailoverRecord, nextStamp } from '../../../../contract/cluster/failover.ts';
+import type { Heard } from '../../../../contract/cluster/heartbeats.ts';
+import type { Plan } from '../../../../contract/cluster/plan.ts';
+import type { Policy } from '../../../../contract/cluster/policy.ts';
+import type { Finding } from '../../../../contract/finding.ts';
+import type { HostLoss } from '../../../../contract/host-api/survey.ts';
+import { Wakeup } from '../../../util/wakeup.ts';
+import { RecordSender } from '../../shared/recordSender.ts';
+import { isWaiting } from './again.ts';
+import type { PastStarts } from './deaths.ts';
+import type { FailoverWorld } from './deps.ts';
+import { Notes } from './notes.ts';
+import { recordOf } from './recordOf.ts';
+import type { RoundVm } from './roundVm.ts';
+
+/**
+ * The state of a round, which is one failover or rejoin as this owner knows it. Everything that works on the
+ * round shares this object. Times are Unix milliseconds, unless they are said to be monotonic.
+ */
+export interface RoundState {
+  readonly world: FailoverWorld;
+  readonly kind: FailoverRecord['kind'];
+  /** True if the host starts its own VMs on itself. */
+  readonly atHome: boolean;
+  policy: Policy;
+  /** Writes the journals, and has the round's id and quorum disks. */
+  readonly notes: Notes;
+  /** Wakes the round's loop after a change. */
+  readonly bell: Wakeup;
+  readonly owners: FailoverRecord['owners'];
+  readonly begunAt: number;
+  /** When this owner began to work on the round, in monotonic time. */
+  readonly joinedAt: number;
+  mountedAt: number;
+  plannedAt?: number;
+  endedAt?: number;
+  /** What is known about the loss of each home of this round, by the home's name. */
+  readonly losses: Map<string, HostLoss>;
+  vms: RoundVm[];
+  /**
+   * A controller for each start in progress, by the VM's uuid. Abort it once the host that was asked to start
+   * the VM is known to be dead.
+   */
+  readonly starts: Map<string, AbortController>;
+  plan?: Plan;
+  drill?: Drill;
+  /** The record as the previous owner last sent it. */
+  readonly earlier?: FailoverRecord;
+  /** The stamp of the last record that this owner made. */
+  stamp?: number;
+  /** All problems so far, for the record. */
+  readonly findings: Map<string, Finding>;
+  /** Problems that exist now. */
+  readonly problems: Map<string, Finding>;
+  /** The members of the cluster, including this host, but without the failed hosts. */
+  members: string[];
+  /**
+   * Failed hosts that are members again but do not have their quorum disks yet. They are asked what runs
+   * there, and get no VMs.
+   */
+  back: string[];
+  /** All other hosts that are not members. */
+  absent: string[];
+  /** The heartbeats on storage and cables, as they were when the list of members was last read. */
+  heard: readonly Heard[];
+  /** Members that answered neither a call nor a question through the cluster engine. */
+  readonly mute: Set<string>;
+  /** How many milliseconds each host's clock was ahead of ours when that host last answered. */
+  ahead: ReadonlyMap<string, number>;
+  /** What earlier records say about starts, by VM. */
+  past: ReadonlyMap<string, PastStarts>;
+  /** When all members were last asked what runs there, in monotonic time, and which of them answered. */
+  surveyed?: { at: number; hosts: ReadonlySet<string> };
+  /** Set while `Round.run` is in progress. What the round still plans after that is not announced. */
+  runs?: true;
+  /** Set once another round or another host continues this round's work. Nothing is announced any more. */
+  isOver?: true;
+  /**
+   * Set while the round waits for members to start their own VMs. It announces no VMs then, since those
+   * members may be about to start some of the same VMs.
+   */
+  yields?: true;
+  /** When we last checked what became of the VMs after the round had ended, in monotonic time. */
+  lookedAt?: number;
+  /**
+   * Set if this round only serves an admin's request to start VMs after the failover had ended. The admins
+   * are not notified of such a round as a new failover.
+   */
+  byAdmin?: true;
+  readonly sender: RecordSender;
+}
+
+/** How a round begins or continues. */
+export interface Beginning
+  extends Pick<RoundState, 'kind' | 'atHome' | 'policy' | 'owners' | 'begunAt' | 'mountedAt' | 'earlier'> {
+  /** Id of the failover to continue. Undefined for a new one. */
+  id?: string;
+}
+
+/** Returns the state of a round before anything is known about the failed hosts and their VMs. */
+export function newRoundState(world: FailoverWorld, { id, ...beginning }: Beginning): RoundState {
+  const state: RoundState = {
+    ...beginning,
+    world,
+    notes: new Notes(id ?? world.newId(), world, {
+      onProblem: (finding) => report(state, finding),
+      onSolved: (finding) => clear(state, finding),
+    }),
+    bell: new Wakeup(),
+    joinedAt: world.clock.elapsed(),
+    losses: new Map(),
+    vms: [],
+    starts: new Map(),
+    findings: new Map(),
+    problems: new Map(),
+    members: [],
+    back: [],
+    absent: [],
+    heard: [],
+    mute: new Set(),
+    ahead: new Map(),
+    past: new Map(),
+    sender: new RecordSender({
+      self: world.self,
+      clock: world.clock,
+      peers: world.peers,
+      members: () => state.members.filter((host) => host !== world.self),
+      save: (record) => world.saveRecord(record),
+    }),
+  };
+  return state;
+}
+
+const keyOf = ({ id, host, subject }: Finding): string => [id, host, subject].join(' ');
+
+/** Notes a problem, both as current and for the record. Only its first report is logged. */
+export function report(state: RoundState, finding: Finding): void {
+  const key = keyOf(finding);
+  if (!state.findings.has(key)) state.world.log.warn({ finding }, finding.title);
+  state.findings.set(key, finding);
+  state.problems.set(key, finding);
+}
+
+/** Marks a problem as solved. The record still shows that it existed. */
+export function clear(state: RoundState, finding: Finding): void {
+  state.problems.delete(keyOf(finding));
+}
+
+/** What to add to a monotonic time to get Unix milliseconds. */
+export const unixOffset = ({ world: { clock } }: RoundState): number => clock.now() - clock.elapsed();
+
+/** Returns the record of the round as it stands now. Each call gives the record a higher stamp. */
+export function recordNow(state: RoundState): FailoverRecord {
+  state.stamp = nextStamp(state.world.clock.now(), state.stamp ?? state.earlier?.stamp);
+  const record = recordOf({
+    ...state,
+    unixOffset: unixOffset(state),
+    id: state.notes.id,
+    clusterId: state.world.clusterId,
+    failed: [...state.losses.keys()],
+    findings: [...state.findings.values()],
+  });
+  return { ...record, stamp: state.stamp };
+}
+
+/**
+ * Call this after each change. It saves the record, sends it to the other members, and wakes whatever waits
+ * for a change.
+ */
+export function changed(state: RoundState): void {
+  state.sender.update(recordNow(state));
+  state.bell.ring();
+}
+
+export const isHeldBack = ({ phase, heldBack }: RoundVm): boolean => phase === 'down' && heldBack === true;
+
+/**
+ * True if the VM should run and does not. At home, this includes a VM whose definition cannot be used, since
+ * no other host will start it.
+ */
+export const isDown = ({ atHome }: Pick<RoundState, 'atHome'>, vm: RoundVm): boolean =>
+  isWaiting(vm) || isHeldBack(vm) || (atHome && vm.phase === 'refused');
+
+/** Adds reasons to the VM, each only once. */
+export function explain(vm: RoundVm, ...reasons: string[]): void {
+  for (const reason of reasons) if (!vm.reasons.includes(reason)) vm.reasons.push(reason);
+}

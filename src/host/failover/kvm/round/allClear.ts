@@ -1,0 +1,56 @@
+import { leftOffMessage, type Message } from '../../../cluster/notify/message.ts';
+import { onlineMembers } from '../../../cluster/survey/members.ts';
+import { survey } from '../../../cluster/survey/survey.ts';
+import type { NamedVm } from '../../../store/register/entry.ts';
+import type { FailoverWorld } from '../model/deps.ts';
+
+type World = Pick<FailoverWorld, 'peers' | 'clock' | 'engine'>;
+
+/**
+ * Returns those of these VMs that no host reports as running. It asks all members, and then the `homes` that
+ * are not members, since a host runs VMs without its engine too. An engine that does not answer counts as
+ * having no members: the end of an alarm must be reported even then.
+ */
+export async function notSeenRunning(
+  world: World,
+  vms: readonly NamedVm[],
+  homes: readonly string[],
+): Promise<NamedVm[]> {
+  const members = vms.length === 0 ? [] : await onlineMembers(world.engine).catch((): string[] => []);
+  const outside = homes.filter((home) => !members.includes(home));
+  return await notRunningOn(world, outside, await notRunningOn(world, members, vms), new Set(outside));
+}
+
+/**
+ * Returns the VMs that none of these hosts reports as running. The `hurried` hosts are asked only once,
+ * because they are probably dead.
+ */
+async function notRunningOn(
+  { peers, clock }: World,
+  hosts: readonly string[],
+  vms: readonly NamedVm[],
+  hurried?: ReadonlySet<string>,
+): Promise<NamedVm[]> {
+  if (vms.length === 0) return [];
+  const { surveys } = await survey(peers, clock, hosts, hurried && { hurried });
+  const running = new Set(surveys.flatMap((each) => each.running.map(({ uuid }) => uuid)));
+  return vms.filter(({ uuid }) => !running.has(uuid));
+}
+
+/**
+ * Notifies the admins that the alarm of `homes` has ended. An alarm also ends when a VM is left off, restored
+ * or removed. So the message that `allRun` makes is sent only if each VM that was `reported` as down is seen
+ * running; otherwise the message names the VMs that are off. `allRun` gets the UUIDs of the VMs that are seen
+ * running.
+ */
+export async function notifyEndOfAlarm(
+  world: World & Pick<FailoverWorld, 'notify'>,
+  homes: readonly string[],
+  reported: readonly NamedVm[],
+  allRun: (running: ReadonlySet<string>) => Message,
+): Promise<void> {
+  const unseen = await notSeenRunning(world, reported, homes);
+  const message = allRun(new Set(reported.filter((vm) => !unseen.includes(vm)).map(({ uuid }) => uuid)));
+  const off = new Set(unseen.map(({ name }) => name));
+  world.notify(off.size === 0 ? message : leftOffMessage(homes, [...off], message));
+}

@@ -1,0 +1,110 @@
+import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
+import type { Policy } from '../../../../contract/cluster/policy.ts';
+import type { Finding } from '../../../../contract/finding.ts';
+import { drillOf } from '../../../cluster/history/drillMark.ts';
+import type { JournalState } from '../../../cluster/quorum-disk/replay.ts';
+import type { Handover } from '../hand-over/handover.ts';
+import { pastStarts } from '../model/deaths.ts';
+import type { FailoverWorld } from '../model/deps.ts';
+import { lastKnownHosts } from '../model/lastKnown.ts';
+import { newRoundState, type RoundState, report } from '../model/roundState.ts';
+import type { HomeWatch, ReadyHome } from '../read/homes.ts';
+import type { ReadOptions } from '../read/readHome.ts';
+import { closeEnded, knownRecord, type ReadReady } from './closeRecord.ts';
+import { isByRequest, isIdle, readReady, toContinue } from './join.ts';
+
+export interface RoundOptions {
+  world: FailoverWorld;
+  kind: FailoverRecord['kind'];
+  policy: Policy;
+  policyProblems: readonly Finding[];
+  signal: AbortSignal;
+  handover: Handover;
+  /** Reports homes that arrive later. Undefined if none can. */
+  watch?: HomeWatch;
+  readOptions: (home: ReadyHome) => ReadOptions;
+  /** True if another process of this host handled this failure while we waited for its lock. */
+  wasHandledHere?: (ended: JournalState) => boolean;
+  show: () => Promise<void>;
+  /** Called before the record is written; otherwise the UI would show the failover as interrupted. */
+  onBegin: (state: RoundState) => Promise<void>;
+  /** Called once, as soon as nothing is left to start. */
+  onSettled?: () => Promise<void>;
+}
+
+/** What a round begins with. */
+interface Begun {
+  state: RoundState;
+  /** Disks with VMs that need something done. */
+  due: readonly ReadReady[];
+  /** True if this host was the last owner already and only its process restarted. */
+  isContinued: boolean;
+}
+
+/**
+ * Reads the quorum disks, and makes the state of a new or continued failover. `begun` is undefined if no disk
+ * can be read, or if none has a VM that needs anything done.
+ */
+export async function beginRound(
+  options: RoundOptions,
+  homes: readonly ReadyHome[],
+): Promise<{ begun?: Begun; unreadable: Finding[] }> {
+  const { world, policy, policyProblems, watch, wasHandledHere = () => false } = options;
+  const unreadable: Finding[] = [];
+  const records = await world.records();
+  const lastKnown = lastKnownHosts(records);
+  const readOptions = (home: ReadyHome): ReadOptions => ({ ...options.readOptions(home), lastKnown });
+  const read = await readReady(homes, readOptions, (home, finding) => {
+    unreadable.push(finding);
+    watch?.again(home);
+  });
+  for (const { contents } of read) await closeEnded(world, contents.journal);
+  const wished = await world.pendingRetries();
+  const due = read.filter((one) => !isIdle(one, { policy, wasHandledHere, requestedByAdmin: wished }));
+  for (const { home } of read) if (!due.some((one) => one.home === home)) watch?.done(home);
+  if (due.length === 0) return { unreadable };
+  const begun = await newOrContinued(options, due);
+  const { state } = begun;
+  if (due.every((one) => isByRequest(one, policy, wished))) state.byAdmin = true;
+  for (const finding of [...policyProblems, ...unreadable]) report(state, finding);
+  state.past = pastStarts(records);
+  return { begun, unreadable };
+}
+
+/** Makes the round's state. If an earlier owner has begun this failover, it continues under the same id. */
+async function newOrContinued(
+  { world, kind, policy }: RoundOptions,
+  due: readonly ReadReady[],
+): Promise<Begun> {
+  const journal = toContinue(due, kind);
+  const now = world.clock.now();
+  const stored = journal === undefined ? undefined : await knownRecord(world, journal.id);
+  const owners = previousOwners(journal?.owners, stored?.owners);
+  const isContinued = owners.at(-1)?.host === world.self;
+  const state = newRoundState(world, {
+    kind: journal?.kind ?? kind,
+    atHome: kind === 'rejoin',
+    policy,
+    ...(journal === undefined ? {} : { id: journal.id }),
+    ...(stored === undefined ? {} : { earlier: stored }),
+    owners: isContinued ? owners : [...owners, { host: world.self, from: now }],
+    begunAt: journal?.begunAt ?? now,
+    // This is when the first owner mounted the disk. If that is not known, the beginning of the failover
+    // stands in for it, although that was later.
+    mountedAt: stored?.times.mounted ?? journal?.begunAt ?? now,
+  });
+  const failed = due.map(({ home }) => home.disk.home);
+  // The previous owner may have ended the drill, then lost the disk before it journaled the end.
+  const drill = stored?.drill ?? (await drillOf(world.engine, failed, now));
+  if (drill !== undefined && state.kind === 'failover') state.drill = drill;
+  return { state, due, isContinued };
+}
+
+/**
+ * Returns the longer list of owners, since either may be incomplete. The journal lacks owners that could not
+ * write to it. The record (`told`) lacks owners that died before they sent it.
+ */
+const previousOwners = (
+  journaled: FailoverRecord['owners'] = [],
+  told: FailoverRecord['owners'] = [],
+): FailoverRecord['owners'] => (told.length > journaled.length ? told : journaled);

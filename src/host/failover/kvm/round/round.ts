@@ -1,0 +1,334 @@
+import type { Finding } from '../../../../contract/finding.ts';
+import { pause } from '../../../../util/time.ts';
+import { begunMessage } from '../../../cluster/notify/message.ts';
+import type { HomeDisk } from '../../../cluster/quorum-disk/homeDisk.ts';
+import { isWaiting } from '../model/again.ts';
+import { pastStarts } from '../model/deaths.ts';
+import { vmsDown } from '../model/problems.ts';
+import { isDown, type RoundState, recordNow, report, unixOffset } from '../model/roundState.ts';
+import { homesToHandOver, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
+import { announce, withdraw } from '../plan/announce.ts';
+import { unplan } from '../plan/apply.ts';
+import { isAgeing, isFresh, refresh } from '../plan/freshness.ts';
+import { dropGoneDisks } from '../plan/goneDisks.ts';
+import { mayLeaveHome } from '../plan/place.ts';
+import { isPlanningDue, planNow, refreshMembers } from '../plan/planning.ts';
+import type { ReadyHome } from '../read/homes.ts';
+import { Agents } from '../start/agents.ts';
+import { withoutHeard } from '../start/heardElsewhere.ts';
+import { launch } from '../start/launch.ts';
+import { LockWatch } from '../start/locks.ts';
+import { nextStarts, openTiers } from '../start/schedule.ts';
+import { beginRound, type RoundOptions } from './beginRound.ts';
+import { closeOrphans, type ReadReady } from './closeRecord.ts';
+import { join, readReady } from './join.ts';
+import { isRecordElsewhere, replanLost } from './losses.ts';
+import { RoundEnd } from './roundEnd.ts';
+import { RoundLock } from './roundLock.ts';
+import { Tasks } from './tasks.ts';
+import { tryAgain } from './tryAgain.ts';
+import { hasAdminRequest, takeAdminRequests } from './wishes.ts';
+
+/** The longest pause between two passes of a round. A change wakes the round earlier. */
+const tickMs = 1000;
+const pollEveryMs = 2000;
+/** How long a round goes without the cluster lock while members start their own VMs. */
+const restMs = 2000;
+
+/**
+ * One failover or rejoin, from its beginning until it ends or is stopped. `run` repeats one pass: it looks
+ * for homes that arrived or left and for lost hosts, takes the cluster lock if it needs it, and begins the
+ * tasks that are due: planning, starts and handovers. After the end, the caller runs the round again whenever
+ * `isDue` finds that a VM can be retried.
+ */
+export class Round {
+  readonly #options: RoundOptions;
+  readonly #state: RoundState;
+  readonly #tasks: Tasks;
+  readonly #agents = new Agents();
+  readonly #locks = new LockWatch();
+  /**
+   * Hosts that were silent and have not answered since. Surveys do not ask them again with a longer timeout.
+   */
+  readonly #timedOutHosts = new Set<string>();
+  /** True while `planNow` or `refresh` is in progress. Only one of them runs at a time. */
+  #planning = false;
+  /** The run of `#joinArrived` that is in progress, if any. */
+  #takingIn: Promise<void> | undefined;
+  #polledAt = Number.NEGATIVE_INFINITY;
+  /** True if another host failed while VMs were being retried: its VMs come first. */
+  yieldsToNewFailure = false;
+  /**
+   * The quorum disks for which this round has given way to a new failure. It does so only once per disk: if a
+   * disk cannot be read, the round must not give way to it for ever.
+   */
+  readonly #gaveWayTo = new Set<HomeDisk>();
+  /** True if `run` was stopped or gave way before everything was done. */
+  #cutShort = false;
+  /** True while the round waits, without the cluster lock, for members to start their own VMs. */
+  #resting = false;
+  /** True if other owners may be placing VMs on the same hosts, so that this round needs the cluster lock. */
+  #contested = false;
+  readonly #clusterLock: RoundLock;
+  readonly #end: RoundEnd;
+
+  private constructor(options: RoundOptions, state: RoundState) {
+    this.#options = options;
+    this.#state = state;
+    this.#tasks = new Tasks(state);
+    const { signal, show, onSettled } = options;
+    this.#clusterLock = new RoundLock({
+      state,
+      signal,
+      show,
+      onTrouble: (error) => this.#tasks.failed(error),
+    });
+    this.#end = new RoundEnd({
+      state,
+      silent: this.#timedOutHosts,
+      releaseLock: () => this.#clusterLock.giveBack(),
+      ...(onSettled === undefined ? {} : { onSettled }),
+    });
+  }
+
+  /**
+   * Reads the quorum disks of these homes, and begins or continues their failover. No VM starts before `run`.
+   * `round` is undefined if none of the disks can be read, or if none has a VM that needs anything done.
+   */
+  static async begin(
+    options: RoundOptions,
+    homes: readonly ReadyHome[],
+  ): Promise<{ round?: Round; unreadable: Finding[] }> {
+    const { world } = options;
+    const { begun, unreadable } = await beginRound(options, homes);
+    if (begun === undefined) return { unreadable };
+    const { state, due, isContinued } = begun;
+    const round = new Round(options, state);
+    await refreshMembers(state).catch((error: unknown) => round.#tasks.failed(error));
+    await options.onBegin(state);
+    for (const { home } of due) await closeOrphans(world, home.disk.home, state.notes.id, state.members);
+    await round.#join(due);
+    const record = recordNow(state);
+    // The admins are not notified again if the failover only continues after this host's process restarted.
+    if (record.kind === 'failover' && !isContinued && state.byAdmin !== true)
+      world.notify(begunMessage(record));
+    return { round, unreadable };
+  }
+
+  /** Call this when another round continues with the VMs of this one. */
+  async replaced(): Promise<void> {
+    await withdraw(this.#state);
+  }
+
+  get disks(): ReadonlySet<HomeDisk> {
+    return new Set(this.#state.notes.disks.values());
+  }
+
+  /**
+   * True if the failover has ended, but some VMs are down and should run, or are not handed over yet to the
+   * hosts they run on. Call `run` again once `isDue` resolves with true.
+   */
+  get isOpen(): boolean {
+    const { notes, vms } = this.#state;
+    return notes.disks.size > 0 && (this.#cutShort || vms.some((vm) => this.#isLeft(vm)));
+  }
+
+  /** True if an admin has a request for VMs that this round has given up. Never rejects. */
+  async hasAdminRequest(): Promise<boolean> {
+    return this.#state.notes.disks.size > 0 && (await hasAdminRequest(this.#state));
+  }
+
+  /** True if this round must still start the VM or hand it over. */
+  isResponsibleFor(uuid: string): boolean {
+    return this.#state.vms.some((vm) => vm.uuid === uuid && this.#isLeft(vm));
+  }
+
+  #isLeft(vm: RoundVm): boolean {
+    return isDown(this.#state, vm) || homesToHandOver(vm).length > 0;
+  }
+
+  /** Number of VMs that run, whether this round started them or found them running. */
+  get running(): number {
+    return this.#state.vms.filter(runsSomewhere).length;
+  }
+
+  /** VMs that are down for now, for the UI. */
+  get down(): Finding[] {
+    return vmsDown(this.#state.vms.filter(isWaiting), unixOffset(this.#state));
+  }
+
+  /** True if something can be started now. Never rejects. */
+  async isDue(): Promise<boolean> {
+    try {
+      return this.#cutShort || (await tryAgain(this.#state));
+    } catch (error) {
+      this.#tasks.failed(error);
+      return false;
+    }
+  }
+
+  /**
+   * Works on the VMs until nothing more can be done now. True if the round has ended, at least for now, or
+   * gives way to a new failure. False if it was stopped, or if another host continues its record. The work
+   * that is left on this host must then begin anew.
+   */
+  async run(): Promise<boolean> {
+    const { signal, world } = this.#options;
+    this.#end.reopen();
+    // Old plans are withdrawn: since the last run ended, nothing was announced, and other owners may have
+    // planned.
+    const check = { since: world.clock.elapsed(), patientMs: 0 };
+    for (const vm of this.#state.vms) if (vm.phase === 'planned') unplan(this.#state.world.log, vm, check);
+    this.yieldsToNewFailure = false;
+    this.#cutShort = true;
+    this.#state.runs = true;
+    try {
+      while (!signal.aborted) {
+        await this.#poll();
+        if (this.yieldsToNewFailure) return true;
+        // Other hosts continue if all quorum disks have moved away, or if the disk of the first home has,
+        // whose holder owns the record.
+        if (this.#state.notes.disks.size === 0 || isRecordElsewhere(this.#state)) break;
+        if (!this.#resting && !(await this.#lock())) break;
+        this.#startTasks();
+        await this.#options.show();
+        if (await this.#end.isOver(this.#tasks.size > 0)) {
+          this.#cutShort = false;
+          return true;
+        }
+        await pause(world.clock, tickMs, { signal, woken: this.#state.bell.wait() });
+      }
+      await this.#tasks.finish();
+      return false;
+    } finally {
+      delete this.#state.runs;
+      await announce(this.#state).catch((error: unknown) => this.#tasks.failed(error));
+      await this.#clusterLock.giveBack();
+    }
+  }
+
+  async #join(read: readonly ReadReady[]): Promise<void> {
+    await join(this.#state, read);
+    await takeAdminRequests(this.#state);
+    for (const { home } of read) this.#options.watch?.done(home);
+  }
+
+  /**
+   * Takes the cluster lock if the round needs it. A failover does until nothing is left to start. A rejoin
+   * needs it only once a VM may go to another host. False if the round was stopped while it waited.
+   */
+  async #lock(): Promise<boolean> {
+    const { atHome, vms, world } = this.#state;
+    if (this.#end.isSettled) return true;
+    const now = world.clock.elapsed();
+    const leaves = (vm: RoundVm): boolean =>
+      mayLeaveHome(vm, now) || (vm.chosen !== undefined && vm.chosen !== world.self);
+    this.#contested ||= !atHome || vms.some(leaves);
+    return !this.#contested || (await this.#clusterLock.take());
+  }
+
+  /** Handles homes that arrived or left, and hosts that were lost. */
+  async #poll(): Promise<void> {
+    const { world } = this.#options;
+    if (world.clock.elapsed() - this.#polledAt < pollEveryMs) return;
+    this.#polledAt = world.clock.elapsed();
+    try {
+      await dropGoneDisks(this.#state);
+      await this.#addNewHomes();
+      await refreshMembers(this.#state);
+      if (await replanLost(this.#state, this.#options.handover)) this.#end.reopen();
+    } catch (error) {
+      this.#tasks.failed(error);
+    }
+  }
+
+  /** Adds the homes that have arrived. Concurrent callers share one run. */
+  #addNewHomes(): Promise<void> {
+    this.#takingIn ??= this.#joinArrived().finally(() => {
+      this.#takingIn = undefined;
+    });
+    return this.#takingIn;
+  }
+
+  async #joinArrived(): Promise<void> {
+    const { watch } = this.#options;
+    if (watch === undefined || this.#end.isSettled) return;
+    const arrived = await watch.poll();
+    // A host that fails now does not join a failover that has ended, or that another host continues by now.
+    if (this.#state.endedAt !== undefined) {
+      this.yieldsToNewFailure ||= arrived.some(({ disk }) => !this.#gaveWayTo.has(disk));
+      for (const { disk } of arrived) this.#gaveWayTo.add(disk);
+      return;
+    }
+    await dropGoneDisks(this.#state);
+    if (!isRecordElsewhere(this.#state)) await this.addHomes(arrived);
+  }
+
+  /**
+   * Takes care of the VMs of these homes from now on. A home that this round already handles may be passed
+   * again, to add VMs.
+   */
+  async addHomes(homes: readonly ReadyHome[]): Promise<void> {
+    const { readOptions, world } = this.#options;
+    const read = await readReady(homes, readOptions, (_home, finding) => report(this.#state, finding));
+    if (read.length === 0) return;
+    this.#state.past = pastStarts(await world.records());
+    await this.#join(read);
+  }
+
+  /**
+   * Begins the work that is due, without waiting for it: planning, starts, handovers, and polls of guest
+   * agents and disk locks. VMs start only while the last survey is fresh.
+   */
+  #startTasks(): void {
+    const { vms, policy, world } = this.#state;
+    const { signal } = this.#options;
+    if (!this.#planning && isPlanningDue(this.#state)) {
+      this.#planning = true;
+      this.#tasks.add(
+        planNow(this.#state, this.#timedOutHosts, () => this.#addNewHomes())
+          .then((planned) => (planned === 'later' ? this.#rest() : undefined))
+          .catch(async (error: unknown) => {
+            this.#tasks.failed(error);
+            await pause(world.clock, tickMs, { signal });
+          })
+          .finally(() => {
+            this.#planning = false;
+          }),
+      );
+    }
+    const open = openTiers(vms, policy, this.#agents, world.clock.elapsed());
+    const due = nextStarts(vms, open, policy.failover.startsPerHost);
+    if (due.length > 0 && !isFresh(this.#state)) this.#askAgain(due);
+    else {
+      for (const vm of withoutHeard(this.#state, due))
+        this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
+      // The hosts are asked early, while the current starts are in progress, so that the next starts need not
+      // wait for the answers.
+      const next = vms.filter(({ phase }) => phase === 'planned');
+      if (next.length > 0 && isAgeing(this.#state)) this.#askAgain(next);
+    }
+    this.#options.handover.offer(this.#state);
+    for (const asked of [this.#agents.ask(this.#state, open, signal), this.#locks.poll(this.#state, signal)])
+      if (asked !== undefined) this.#tasks.add(asked);
+  }
+
+  /** Releases the cluster lock for a while: members may need it to start their own VMs. */
+  async #rest(): Promise<void> {
+    this.#resting = true;
+    await this.#clusterLock.giveBack();
+    await pause(this.#options.world.clock, restMs, { signal: this.#options.signal });
+    this.#resting = false;
+  }
+
+  /** Renews the survey for these planned VMs, unless the hosts are being asked already. */
+  #askAgain(due: readonly RoundVm[]): void {
+    if (this.#planning) return;
+    this.#planning = true;
+    this.#tasks.add(
+      refresh(this.#state, due).finally(() => {
+        this.#planning = false;
+      }),
+    );
+  }
+}

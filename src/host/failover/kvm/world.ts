@@ -1,0 +1,163 @@
+import { randomUUID } from 'node:crypto';
+import { getRecord, listRecords, storeRecord } from '../../cluster/history/store.ts';
+import type { Message } from '../../cluster/notify/message.ts';
+import { notify } from '../../cluster/notify/send.ts';
+import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
+import { judgeDefinitions, judgeRecord, readDiskNote } from '../../cluster/quorum-disk/diskNote.ts';
+import { FileHomeDisk } from '../../cluster/quorum-disk/fileHomeDisk.ts';
+import { gone, type HomeDisk, withTimeLimit } from '../../cluster/quorum-disk/homeDisk.ts';
+import { movedLock } from '../../cluster/quorum-disk/movedVms.ts';
+import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
+import { type ActivityKind, activityWriter } from '../../cluster/run-files/activity.ts';
+import { announcer } from '../../cluster/run-files/announced.ts';
+import { hasFlag } from '../../cluster/run-files/flags.ts';
+import { pendingRetries, takeRetries } from '../../cluster/run-files/retries.ts';
+import { fatesOf } from '../../cluster/survey/fates.ts';
+import { surveyThroughEngine } from '../../cluster/survey/throughEngine.ts';
+import { configOf, type Host } from '../../host.ts';
+import { updateNoteAfterFailover } from '../../protection/sync/noteDisk.ts';
+import { kvmCopyId, standingOf } from '../../store/register/entry.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
+import { missingVms } from '../../wanted/vmLists.ts';
+import { endAlarm } from '../shared/alarm.ts';
+import type { FailoverWorld } from './model/deps.ts';
+import { withoutOutdated } from './read/outdated.ts';
+import { withUnsaved } from './read/unsaved.ts';
+
+/** A quorum disk that takes longer than this to answer is treated as failed. */
+const diskMs = 10_000;
+const turnWaitS = 2;
+
+/** Connects a failover to a real host. `ownDisk` returns this host's own disk, which the rejoin uses. */
+export async function worldOf(
+  host: Host,
+  kind: ActivityKind,
+): Promise<FailoverWorld & { ownDisk(): Promise<HomeDisk | undefined> }> {
+  const { nodeName, clusterId } = await configOf(host);
+  const key = await host.clusterKey();
+  // Callers compare disks by identity, so each disk keeps its object for as long as it stays mounted.
+  const known = new Map<string, HomeDisk>();
+  const mounted = async (): Promise<HomeDisk[]> => {
+    const disks = await host.quorumDisks.mounted();
+    const homes = new Set(disks.map(({ home }) => home));
+    for (const home of known.keys()) if (!homes.has(home)) known.delete(home);
+    return disks.map(({ home, folder }) => {
+      const disk = known.get(home) ?? diskAt(host, { folder, home, clusterId, key }, home === nodeName);
+      known.set(home, disk);
+      return disk;
+    });
+  };
+  return {
+    self: nodeName,
+    clusterId,
+    clock: host.clock,
+    engine: host.engine,
+    peers: host.peers,
+    heartbeats: host.heartbeats,
+    fates: await fatesOf(host),
+    awayDisks: async () => (await mounted()).filter(({ home }) => home !== nodeName),
+    ownDisk: async () => (await mounted()).find(({ home }) => home === nodeName),
+    isMounted: async (disk) => (await mounted()).includes(disk),
+    noteDisk: async ({ home }) => {
+      try {
+        await updateNoteAfterFailover(host, home);
+      } catch (error) {
+        host.log.warn({ error, home }, 'cannot record in the cluster what is on the quorum disk');
+      }
+    },
+    missingVms: () => missingVms(host),
+    // A flag that cannot be read counts as not set. That affects only notifications, and no start.
+    endAlarm: async (home) =>
+      home === nodeName && (await hasFlag(host, 'alarm-unshared').catch(() => false))
+        ? undefined
+        : await endAlarm(host, home),
+    isOutdated: async (uuid, mark) =>
+      standingOf((await knownCopies(host)).get(uuid), kvmCopyId(mark)) === 'outdated',
+    policy: () => policyForFailover(host),
+    saveRecord: async (record) => {
+      try {
+        await storeRecord(host, record);
+      } catch (error) {
+        host.log.error({ error, id: record.id }, 'cannot save the record of a failover');
+      }
+    },
+    // `getRecord` rejects if this host lacks the record, which is normal. An unreadable record counts as
+    // missing too: callers only use it to continue or complete the history.
+    storedRecord: (id) => getRecord(host.paths, id).catch(() => undefined),
+    records: () => listRecords(host.paths).catch(() => []),
+    takeRetries: (uuids) => takeRetries(host, uuids).catch(() => new Map<string, string>()),
+    // If the requests cannot be listed, they stay in their folder, where a later call finds them.
+    pendingRetries: () => pendingRetries(host).catch(() => []),
+    takeTurn: () =>
+      new Promise((resolve, reject) => {
+        // The lock is held until the caller calls `done`.
+        const planning = (): Promise<void> => new Promise((done) => resolve(done));
+        host.exclusively('planning', planning, turnWaitS).catch(reject);
+      }),
+    surveyThroughEngine: (others, question) => surveyThroughEngine(host, others, question),
+    announce: announcer(host, kind),
+    show: activityWriter(host, kind),
+    ...notifier(host),
+    newId: () => randomUUID(),
+    log: host.log,
+  };
+}
+
+/**
+ * Returns a quorum disk as failovers and rejoins see it: with a time limit, checked against the cluster's
+ * note about it, and without outdated copies. Every access checks first that the disk is still mounted, so
+ * that nothing is written into an empty mount point.
+ *
+ * `own` is true for this host's own disk. The sync also writes that disk's list of moved VMs, so a handover
+ * takes the sync's lock there.
+ */
+function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
+  const disk = new FileHomeDisk(key);
+  const mounted = async (): Promise<void> => {
+    const disks = await host.quorumDisks.mounted();
+    if (!disks.some(({ home }) => home === key.home)) throw gone(key.home);
+  };
+  const publish = async (): Promise<void> => await host.quorumDisks.publish?.(key.home);
+  const note = () => readDiskNote(host.engine, key.home);
+  const guarded: HomeDisk = {
+    home: disk.home,
+    definitions: () => mounted().then(async () => judgeDefinitions(await disk.definitions(), await note())),
+    runRecord: () => mounted().then(async () => judgeRecord(await disk.runRecord(), await note())),
+    moved: () => mounted().then(() => disk.moved()),
+    guests: () => mounted().then(() => disk.guests()),
+    lastSync: () => mounted().then(() => disk.lastSync()),
+    journal: () => mounted().then(() => disk.journal()),
+    append: (line) =>
+      mounted()
+        .then(() => disk.append(line))
+        .then(publish),
+    beginJournal: (lines) =>
+      mounted()
+        .then(() => disk.beginJournal(lines))
+        .then(publish),
+    handOver: (vm) => mounted().then(() => disk.handOver(vm)),
+  };
+  const patient = withTimeLimit(
+    host.clock,
+    diskMs,
+    withoutOutdated(host, own ? guarded : withUnsaved(host, guarded)),
+  );
+  // For other hosts' disks, the list of moved VMs has a lock of its own: a host that records where a VM moved
+  // must not wait for a failover, which may wait for an admin.
+  const lock = own ? 'sync' : movedLock(key.home);
+  return { ...patient, handOver: (vm) => host.exclusively(lock, () => patient.handOver(vm)) };
+}
+
+/** Sends the messages of a failover, each as soon as it is created. */
+function notifier(host: Host): Pick<FailoverWorld, 'notify' | 'notified'> {
+  const underWay = new Set<Promise<void>>();
+  return {
+    notify: (message: Message) => {
+      const sending = notify(host, message).finally(() => underWay.delete(sending));
+      underWay.add(sending);
+    },
+    notified: async () => {
+      await Promise.all(underWay);
+    },
+  };
+}

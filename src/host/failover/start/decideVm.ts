@@ -1,0 +1,44 @@
+import type { DispatchCallParams, DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
+import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
+import { trustedRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
+import { recheckOnly, requestRetry } from '../../cluster/run-files/retries.ts';
+import type { Host } from '../../host.ts';
+import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
+import { lastSeenVms, listAsOff, readVmList } from '../../wanted/vmLists.ts';
+
+/** The VMs with this name or UUID that should run, according to the quorum disks that are mounted here. */
+export async function wantedVms(
+  host: Host,
+  { vm }: DispatchCallParams<'vm.wanted'>,
+): Promise<DispatchCallResult<'vm.wanted'>> {
+  const vms: DispatchCallResult<'vm.wanted'>['vms'] = [];
+  for (const { home } of await host.quorumDisks.mounted()) {
+    const disk = await diskOf(host, home);
+    const record = disk === undefined ? undefined : await trustedRunRecord(disk);
+    const unsaved = (await readVmList(host, home)).flatMap((listed) => listed.unsaved ?? []);
+    for (const { uuid, name } of [...(record?.vms ?? []), ...unsaved])
+      if (name === vm || uuid === vm.toLowerCase()) vms.push({ uuid, name, home });
+  }
+  return { vms };
+}
+
+/**
+ * Records an admin's decision about a VM that should run and is down. Takes effect on the host that has
+ * mounted the quorum disk with that VM.
+ */
+export async function decideVm(
+  host: Host,
+  { uuid, what }: DispatchCallParams<'vm.decide'>,
+): Promise<DispatchCallResult<'vm.decide'>> {
+  const known = what === 'leave-off' ? await leaveOff(host, uuid) : await isWanted(host, uuid);
+  // `leaveOff` changes only the lists of hosts whose quorum disks are mounted here. The host that had the VM
+  // last may be another one.
+  const last = what === 'leave-off' ? (await lastSeenVms(host)).get(uuid) : undefined;
+  if (last !== undefined) await listAsOff(host, last.host, uuid);
+  // If the VM is left off, the process that tries to start it sees that at once.
+  if (known) await requestRetry(host, what === 'leave-off' ? recheckOnly : uuid);
+  return { known };
+}
+
+const isWanted = async (host: Host, uuid: string): Promise<boolean> =>
+  (await wantedVms(host, { vm: uuid })).vms.some((vm) => vm.uuid === uuid);

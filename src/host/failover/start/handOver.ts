@@ -1,0 +1,132 @@
+import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import type { DispatchCallParams } from '../../../contract/host-api/dispatchProtocol.ts';
+import type { CopyEntry } from '../../../contract/vm/copies.ts';
+import { isOff } from '../../../contract/vm/vm.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { type Fate, fateSeenHere, fatesOf, runsNothing } from '../../cluster/survey/fates.ts';
+import { locateCopies } from '../../copies/locate.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { readSending } from '../../replicas/status.ts';
+import { type NamedVm, vmxOfCopy } from '../../store/register/entry.ts';
+import { readEntry } from '../../store/register/register.ts';
+
+/*
+ * No image lock reaches another host's local disks. So a replica or old disks may become the VM only if the
+ * host that has the VM is off, or gives the VM up. This file checks that, and answers for the host that gives
+ * it up.
+ */
+
+/**
+ * Why the VM may be taken from its host. `fate` is set if that host is confirmed to run nothing. Otherwise
+ * the admin must see the `warning`.
+ */
+export interface Released {
+  fate?: Fate;
+  warning?: string;
+}
+
+/**
+ * Rejects unless the host `from` is confirmed to run nothing, or has left the cluster. A failover checks this
+ * before it takes a replica.
+ */
+export async function mustBeLost(host: Host, { name }: NamedVm, from: string): Promise<Released> {
+  if ((await clusterHosts(host))?.hosts.includes(from) === false)
+    return {
+      warning: `${from} has left the cluster with ${name}, which may still run there. Make sure that it is off, and stays off: otherwise it runs twice.`,
+    };
+  const fate = await (await fatesOf(host)).of(from, { record: (await fateSeenHere(host, from)).record });
+  if (runsNothing(fate)) return { fate };
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${from} has newer data of ${name}, and is not confirmed to be off.`,
+    remedy: `Start it on ${from}. If that host does not answer, switch it off. If it is off and cannot be fenced, run "vmcl confirm-off ${from}".`,
+  });
+}
+
+/**
+ * Rejects unless the VM's host is lost, as in `mustBeLost`, or is alive and hands the VM over. An admin's
+ * start checks this instead of `mustBeLost`.
+ *
+ * A call without `mark` is a preview, and changes nothing. With `mark`, the host really gives the VM up. The
+ * record of copies must then already name the copy with that mark as the next one, so that the old copy
+ * cannot start again.
+ */
+export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string): Promise<Released> {
+  const { uuid, name } = entry;
+  const { id = '', host: from = '' } = entry.current?.copy ?? {};
+  // We refuse if the current copy is on VMware, or on another host than the record of copies names.
+  const elsewhere =
+    vmxOfCopy(id) === undefined
+      ? (await locateCopies(host, uuid)).copies.find((copy) => copy.id === id && copy.host !== from)?.host
+      : from;
+  if (elsewhere !== undefined)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${name} is on ${elsewhere} now, and its replica may be from before that.`,
+      remedy: 'Start it there. If that is an older export, undefine it, and try again.',
+    });
+  if (from === (await nodeNameOf(host))) return await giveUp(host, { uuid, mark });
+  return await mustBeLost(host, entry, from).catch(async (notLost: unknown) => {
+    if ((await host.engine.lossOf(from)).state !== 'member') throw notLost;
+    return await host.peers
+      .call(from, 'replica.handOver', { uuid, mark }, { timeoutMs: 2 * minuteMs })
+      .catch((error: unknown) => {
+        throw ['unreachable', 'unsupported'].includes(toErrorInfo(error).kind) ? notLost : error;
+      });
+  });
+}
+
+/**
+ * Answers another host that asks this one to give up a VM. A real hand-over takes the lock of the VM's
+ * starts, so that a start which has already passed `copies/gate.ts` ends first.
+ */
+export const handOver = (
+  host: Host,
+  asked: DispatchCallParams<'replica.handOver'>,
+): Promise<{ warning: string }> =>
+  asked.mark === undefined
+    ? giveUp(host, asked)
+    : host.exclusively(`start-${asked.uuid}`, () => giveUp(host, asked));
+
+/**
+ * Gives up this host's copy of a VM for the copy with `mark`, or only says what that would do if there is no
+ * `mark`. A running VM is forced off only if this host has itself found its disks to be faulty. Otherwise the
+ * call rejects while the VM runs.
+ */
+async function giveUp(
+  host: Host,
+  { uuid, mark }: DispatchCallParams<'replica.handOver'>,
+): Promise<{ warning: string }> {
+  const self = await nodeNameOf(host);
+  const entry = await readEntry(host, { uuid, name: 'the VM' });
+  const name = entry?.name ?? uuid;
+  if (mark !== undefined && entry?.order?.next?.id !== mark)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${self} keeps ${name}, because the record of copies names no successor.`,
+      remedy: 'Look at "vmcl copies list", and try again.',
+    });
+  const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
+  const { diskFault } = (await readSending(host)).find((each) => each.uuid === uuid) ?? {};
+  const runs = (vm !== undefined && !isOff(vm.state)) || (await host.hypervisor.processes()).includes(uuid);
+  if (runs && diskFault === undefined)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${name} runs on ${self}, with newer data.`,
+      remedy: 'Migrate it, which loses nothing. If its disks there are damaged, force it off first.',
+    });
+  if (runs && mark !== undefined)
+    await host.hypervisor.destroy(uuid).catch((error: unknown) => {
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `${self} cannot stop ${name}, so it would run twice.`,
+        cause: toErrorInfo(error).message,
+        remedy: `Storage that hangs can keep a process from ending. Move the other VMs away, and fence ${self}.`,
+      });
+    });
+  if (vm === undefined) return { warning: `${self} no longer has ${name}.` };
+  const reason = diskFault?.message ?? `${self} still has its newest disks.`;
+  return {
+    warning: `${reason} ${self} ${runs ? `forces ${name} off, and gives it` : `gives ${name}`} up. What is left of its disks there is kept for a week.`,
+  };
+}

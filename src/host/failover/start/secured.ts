@@ -1,0 +1,102 @@
+import { toErrorInfo } from '../../../contract/errors.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import type { DispatchCallParams, DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
+import { isOff } from '../../../contract/vm/vm.ts';
+import { coalesce } from '../../../util/queue.ts';
+import { trustedRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
+import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
+import { DefinitionStore } from '../../cluster/quorum-disk/store.ts';
+import { hasFlag } from '../../cluster/run-files/flags.ts';
+import type { Host } from '../../host.ts';
+import type { VmRecord } from '../../ports/hypervisor.ts';
+import { addWanted } from '../../protection/sync/run-record/changeWanted.ts';
+import { sync } from '../../protection/sync/sync.ts';
+import { isOutdatedOnKvm } from '../../store/register/entry.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
+import { noteHome } from './noteHome.ts';
+
+type Answer = DispatchCallResult<'vm.secured'>;
+
+/** The result of one sync and one query of the hypervisor, for all VMs. */
+interface Look {
+  home: string;
+  problems: readonly Finding[];
+  /** The host's own quorum disk. Undefined if it is not mounted here. */
+  disk: DiskKey | undefined;
+  vms: readonly VmRecord[];
+  /** UUIDs of the VMs that should run, according to the host's run record. */
+  wanted: ReadonlySet<string>;
+}
+
+/** A failover asks about each of its VMs, but one sync covers them all, so calls share it. */
+const looks = new WeakMap<Host, () => Promise<Look | undefined>>();
+
+function lookOf(host: Host): () => Promise<Look | undefined> {
+  const known = looks.get(host) ?? coalesce(() => look(host));
+  looks.set(host, known);
+  return known;
+}
+
+/** Undefined if this host belongs to no cluster. */
+async function look(host: Host): Promise<Look | undefined> {
+  const config = await host.config();
+  if (config === undefined) return undefined;
+  const { nodeName: home, clusterId } = config;
+  const { problems } = await sync(host);
+  await host.quorumDisks.publish?.(home);
+  const disk = (await host.quorumDisks.mounted()).find((each) => each.home === home);
+  const vms = await host.hypervisor.vms();
+  const key = await host.clusterKey();
+  const signed = disk && { folder: disk.folder, home, clusterId, key };
+  const record = signed && (await trustedRunRecord(signed));
+  return { home, problems, disk: signed, vms, wanted: new Set(record?.vms.map((vm) => vm.uuid)) };
+}
+
+/**
+ * Syncs, then checks whether this host can be made responsible for a VM. For that, its own quorum disk must
+ * have the current definition and must record that the VM should run, and to which host it belongs.
+ *
+ * | in the run record | the VM is | result |
+ * |---|---|---|
+ * | yes | | secured |
+ * | no | off, because its owner shut it down or the caller does not want it to run | secured |
+ * | no | off for another reason: it crashed right after it arrived | added to the record, then secured |
+ * | no | running | not yet: the disk could not be written |
+ * | no | on a host that is shutting down | not secured: nothing is added to the record any more |
+ */
+export async function secured(
+  host: Host,
+  { uuid, wanted: should, home: belongsTo }: DispatchCallParams<'vm.secured'>,
+): Promise<Answer> {
+  const no = (reason: string): Answer => ({ secured: false, reason });
+  try {
+    const found = await lookOf(host)();
+    if (found === undefined) return no('This host belongs to no cluster.');
+    const { home, problems, disk, vms, wanted } = found;
+    if (disk === undefined) return no(`The quorum disk of ${home} is not mounted there.`);
+    const vm = vms.find((each) => each.uuid === uuid);
+    if (vm === undefined) return no(`${home} does not have this VM.`);
+    if (isOutdatedOnKvm(await knownCopies(host), vm))
+      return no(`${home} has only an outdated copy of this VM.`);
+    const verdict = await new DefinitionStore(disk).readIfThere(uuid);
+    if (verdict === undefined) return no(`The quorum disk of ${home} does not have this VM yet.`);
+    if (verdict.state !== 'good') return no(verdict.cause);
+    if (!wanted.has(uuid)) {
+      const notYet = `The run record of ${home} does not have this VM yet.`;
+      if (await hasFlag(host, 'shutting-down')) return no(`${home} is shutting down.`);
+      if (!isOff(vm.state)) return no(notYet);
+      const { memory, vcpus } = vm.spec;
+      const add = should && vm.off !== 'by-will' ? [{ uuid, name: vm.name, memory, vcpus }] : [];
+      if (add.length > 0 && !(await addWanted(host, add))) return no(notYet);
+    }
+    if (belongsTo !== undefined) await noteHome(host, { uuid, home: belongsTo });
+    const failed = problems.find(({ severity }) => severity === 'error');
+    // A booting VM keeps writing to its NVRAM, so its hash may have changed again. A sync without errors is
+    // recent enough.
+    if (failed === undefined || verdict.definition.hash === vm.definitionHash) return { secured: true };
+    return no(failed.title);
+  } catch (error) {
+    // The disk is missing or full: a reason to retry later, not a defect.
+    return no(toErrorInfo(error).message);
+  }
+}

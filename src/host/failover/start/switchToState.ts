@@ -1,0 +1,68 @@
+import { MinimeError } from '../../../contract/errors.ts';
+import type { CopyEntry } from '../../../contract/vm/copies.ts';
+import { lossInWords, notAcceptedWords } from '../../../contract/vm/replicas.ts';
+import { withCopyMark } from '../../adapters/linux/libvirt/definitions/copyMark.ts';
+import { withOrder } from '../../copies/order.ts';
+import { saveOutdatedHere } from '../../copies/saveDefinition.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { wantHere } from '../../protection/sync/run-record/wantHere.ts';
+import { openDefinition } from '../../replicas/definition.ts';
+import { kvmCopyId } from '../../store/register/entry.ts';
+
+/**
+ * A state of a VM on this host's own disks: a replica, or the old disks from before a failover. Both methods
+ * get the `mark` of the copy that this state becomes.
+ */
+interface LocalState {
+  /** The cause of the order in the record of copies, such as "failover". */
+  cause: string;
+  /** The signed definition that belongs to the disks. */
+  definition: string | undefined;
+  /** How many seconds of writes a start from this state loses at most. */
+  lossS: number;
+  /**
+   * Rejects unless the present copy is off afterwards. By the time of this call, the record of copies no
+   * longer lets that copy start, so it stays off.
+   */
+  release(mark: string): Promise<unknown>;
+  /** Gives the images the paths of the VM's disks. */
+  place(mark: string): Promise<unknown>;
+}
+
+/**
+ * Makes a state on this host's disks the VM, defines it and enters it in the run record. It does not start
+ * the VM. The caller must hold `replicaLock`.
+ */
+export async function switchToState(host: Host, entry: CopyEntry, state: LocalState): Promise<void> {
+  const { uuid, name, current } = entry;
+  const self = await nodeNameOf(host);
+  const definition = await openDefinition(host, uuid, state.definition);
+  const { content } = definition;
+  await withOrder(host, { uuid, name, generation: current?.id }, state.cause, async ({ mark, switchTo }) => {
+    const make = async (): Promise<void> => {
+      if (current?.copy.host === self) {
+        // The present copy is here and has the same paths, so its disks must be set aside first. As old
+        // disks, they remain a state to start from.
+        await state.release(mark);
+        await host.backupWork.do('set-aside', { vm: uuid });
+        await state.place(mark);
+      } else {
+        // The images are placed first, so that no VM is stopped for images that turn out to be unusable.
+        await state.place(mark);
+        await state.release(mark);
+      }
+      await saveOutdatedHere(host, entry);
+      await host.hypervisor.define(uuid, { ...content, xml: withCopyMark(content.xml, mark) });
+    };
+    await switchTo({ to: { id: kvmCopyId(mark), host: self }, toStart: true, lostS: state.lossS, make });
+    await wantHere(host, definition);
+  });
+}
+
+/** The error for a start that would lose more than was accepted. `what` is the subject: "Its replica". */
+export const notAccepted = (what: string, lossS: number, { current }: CopyEntry): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${what} would lose up to ${lossInWords(lossS)}, ${notAcceptedWords}.`,
+    remedy: `Bring ${current?.copy.host} back, or accept that loss.`,
+  });

@@ -1,0 +1,112 @@
+import { MinimeError } from '../../../contract/errors.ts';
+import type { CopyEntry } from '../../../contract/vm/copies.ts';
+import { parseDomain } from '../../adapters/linux/libvirt/definitions/domainXml.ts';
+import { type Definition } from '../../cluster/quorum-disk/format.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { usesReplica } from '../../protection/portability/findings.ts';
+import { PortabilityReader } from '../../protection/portability/reader.ts';
+import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
+import { judgeReplica } from '../../replicas/loss.ts';
+import { canStart, type Held, heldReplicas, oldDisks } from '../../replicas/records.ts';
+import { isReplicated } from '../../replicas/settings.ts';
+import { type NamedVm } from '../../store/register/entry.ts';
+import { readEntry } from '../../store/register/register.ts';
+import { mustBeLost, mustBeReleased } from './handOver.ts';
+import { notAccepted, switchToState } from './switchToState.ts';
+
+/**
+ * Makes this host's replica the VM, defines it here and enters it in the run record. Resolves with the
+ * seconds of writes that this loses at most. Only an admin's request has `acceptedS`: the loss that the admin
+ * has agreed to, which may be beyond the limit.
+ */
+export function takeReplica(
+  host: Host,
+  { uuid, name }: NamedVm,
+  acceptedS?: number,
+): Promise<number | undefined> {
+  const isOrdered = acceptedS !== undefined;
+  return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
+    if (isOrdered || (await heldReplicas.read(host, uuid))?.taken !== undefined)
+      await host.backupWork.do('settle-replica', { vm: uuid });
+    // Each read of the entry asks the cluster engine, which is slow just after a fencing. So the checks below
+    // share this read.
+    const found = await readEntry(host, { uuid, name });
+    const current = found?.current;
+    const hasChoice = isOrdered && (await heldReplicas.read(host, uuid)) !== undefined;
+    // The VM may be this host's already, and then there is nothing to take unless an admin chooses a replica
+    // that is still here. Either the answer to an earlier start was lost, or the VM was restored here. A
+    // restore is no loss of a replica, so it has no `lostS`.
+    if (current?.copy.host === (await nodeNameOf(host)) && !hasChoice) return current.lostS;
+    const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, isOrdered);
+    if (obstacle !== undefined && lossS > (acceptedS ?? -1)) throw notAccepted('Its replica', lossS, entry);
+    await switchToState(
+      host,
+      { ...entry, name },
+      {
+        cause: 'failover',
+        definition: held.definition,
+        lossS,
+        release: (mark) =>
+          isOrdered ? mustBeReleased(host, entry, mark) : mustBeLost(host, held, held.from),
+        place: (mark) => host.backupWork.do('place-replica', { vm: uuid, mark, isMove: false }),
+      },
+    );
+    return lossS;
+  });
+}
+
+interface StartableReplica {
+  entry: CopyEntry;
+  held: Held;
+  lossS: number;
+  /** Why the replica starts only at an admin's request. Undefined if a failover may start it. */
+  obstacle: string | undefined;
+  warning: string | undefined;
+}
+
+/** Says what an admin's request to start the replica would do, and rejects if it would be refused. */
+export const previewReplica = async (host: Host, vm: NamedVm): Promise<StartableReplica> =>
+  mustBeStartable(host, vm, await readEntry(host, vm), true);
+
+/**
+ * Rejects unless the replica could start. `isOrdering` is true for an admin's request: then the host of the
+ * VM may be alive, and the replica may be of an earlier generation.
+ */
+async function mustBeStartable(
+  host: Host,
+  vm: NamedVm,
+  entry: CopyEntry | undefined,
+  isOrdering: boolean,
+): Promise<StartableReplica> {
+  const [held, old] = await Promise.all([heldReplicas.read(host, vm.uuid), oldDisks.read(host, vm.uuid)]);
+  const refused = (why: string): MinimeError =>
+    new MinimeError({
+      kind: 'conflict',
+      message: `${vm.name} cannot start from a replica on this host: ${why.replace(' there', '')}.`,
+      remedy: `Bring its host back, or start it from ${old === undefined ? '' : 'its old disks here or '}a backup. "vmcl replica states" lists all that it can start from.`,
+    });
+  if (held === undefined) throw refused('it has none');
+  if (held.vmware !== undefined)
+    throw refused('it is from ESXi, so only the host that looks after VMware starts it');
+  if (entry?.current === undefined) throw refused('the record of copies does not know it');
+  if (entry.rivals.length > 0) throw refused('two of its copies claim to be the VM');
+  const { fate, warning } = canStart(held)
+    ? await (isOrdering ? mustBeReleased(host, entry) : mustBeLost(host, held, held.from))
+    : {};
+  const {
+    earlierLossS,
+    lossS = isOrdering ? earlierLossS : undefined,
+    obstacle,
+  } = await judgeReplica(host, held, fate);
+  if (lossS === undefined) throw refused(obstacle ?? '');
+  const undone = earlierLossS !== undefined && `This undoes the last ${entry.current.cause} of ${vm.name}.`;
+  return { entry, held, lossS, obstacle, warning: [warning, undone].filter(Boolean).join(' ') || undefined };
+}
+
+/**
+ * True if the VM is replicated and has local disks. A file at the path of its disk here is then not the VM's,
+ * so it must start from a replica. The run record usually says this; the check is for a start without one.
+ */
+export const needsReplica = async (host: Host, { uuid, content }: Definition): Promise<boolean> =>
+  (await isReplicated(host, uuid)) &&
+  usesReplica({ uuid, spec: parseDomain(content.xml) }, await new PortabilityReader(host).view());

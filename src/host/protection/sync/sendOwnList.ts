@@ -1,0 +1,84 @@
+import type { VmList } from '../../../contract/host-api/vmList.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+import { poll } from '../../store/voters.ts';
+import { hearsEachChange } from '../../util/hearsEachChange.ts';
+import { listedHosts, storedVmList } from '../../wanted/vmLists.ts';
+/** The version of this host's list of VMs that a member has received. */
+export interface SentList {
+  /** All VMs of the list, as JSON. */
+  whole: string;
+  /** The same JSON without the starts and stops that the run record has. A change of this is sent at once. */
+  urgent: string;
+  /** The UUIDs of the VMs that should run. */
+  wanted: ReadonlySet<string>;
+  /** When the list was sent, by `clock.elapsed`. */
+  at: number;
+}
+
+/**
+ * In a large cluster, most members do not hear of each VM that stops. They get a series of stops together,
+ * with the first sync after their list has become this old.
+ */
+const seriesMs = 60_000;
+
+/**
+ * Caches the summary of a list. The agent calls `sendOwnList` after each change of the engine's state, and
+ * the list is then mostly the same object as before.
+ */
+const summaries = new WeakMap<VmList, Omit<SentList, 'at'>>();
+
+function summaryOf(list: VmList): Omit<SentList, 'at'> {
+  const summary = summaries.get(list) ?? {
+    whole: JSON.stringify(list.vms),
+    urgent: JSON.stringify(
+      list.vms.map(({ wanted: _wanted, needs: _needs, since, ...vm }) => [vm, since > 0]),
+    ),
+    wanted: new Set(list.vms.flatMap(({ uuid, wanted }) => (wanted ? uuid : []))),
+  };
+  summaries.set(list, summary);
+  return summary;
+}
+
+/**
+ * Sends this host's list of VMs to the members that need it, and resolves with the version that each member
+ * has now. `sent` is the result of the last call. If it is left out, every member gets the list.
+ */
+export async function sendOwnList(
+  host: Host,
+  sent?: ReadonlyMap<string, SentList>,
+): Promise<Map<string, SentList>> {
+  const self = await nodeNameOf(host);
+  const list = await storedVmList(host, self);
+  // We send nothing rather than an empty list, which would replace what the others know from before this host
+  // was deployed again.
+  if (list === undefined) return new Map();
+  const now: SentList = { ...summaryOf(list), at: host.clock.elapsed() };
+  const { answers } = await poll(host, 'members', async (other, members) => {
+    if (other === self) return now;
+    const has = sent?.get(other);
+    if (has?.whole === now.whole) return has;
+    // A VM that has become wanted is reported to every member at once, because any of them may be the last
+    // one that can name the VMs that are down.
+    const canWait =
+      !hearsEachChange(other, members) && [...now.wanted].every((uuid) => has?.wanted.has(uuid));
+    if (canWait && has?.urgent === now.urgent && now.at - has.at < seriesMs) return has;
+    const absent = sent === undefined || has !== undefined ? [] : await listsOfAbsent(host);
+    await host.peers.call(other, 'host.vms', { ...list, absent }, { timeoutMs: 5000 });
+    return now;
+  });
+  return answers;
+}
+
+/**
+ * Returns the lists that this host keeps of hosts that are down or have left. They are passed on to a member
+ * that may be new, because those hosts cannot send it their own.
+ */
+async function listsOfAbsent(host: Host): Promise<(VmList & { host: string })[]> {
+  // If the engine does not answer, all lists are passed on. A member takes only those newer than its own.
+  const members = await onlineMembers(host.engine).catch((): string[] => []);
+  const absent = (await listedHosts(host)).filter((name) => !members.includes(name));
+  return await Promise.all(
+    absent.map(async (name) => ({ host: name, vms: [], stamp: 0, ...(await storedVmList(host, name)) })),
+  );
+}

@@ -1,0 +1,327 @@
+import { randomUUID } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { MinimeError } from '../../../contract/errors.ts';
+import { DISPATCH_PROTOCOL } from '../../../contract/host-api/dispatchProtocol.ts';
+import { isSameJson } from '../../../contract/stored/unknownFields.ts';
+import { type Ballot, ballotSchema } from '../../../contract/vm/copies.ts';
+import { notMounted } from '../../adapters/linux/quorum-disk/diskErrors.ts';
+import { checkWritable, claimDisk } from '../../adapters/linux/quorum-disk/diskFiles.ts';
+import { runRecordFile } from '../../cluster/quorum-disk/runRecord.ts';
+import { markSynced, readLastSync } from '../../cluster/quorum-disk/syncMark.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
+import { configOf, type ExclusiveWork, type Host, nodeNameOf } from '../../host.ts';
+import { type FolderMounts, type QuorumDisks } from '../../ports/quorumDisks.ts';
+import { writeAtomically, writeUntilReboot } from '../../util/atomicFile.ts';
+import { mkdir, readFile, rm, stat } from '../../util/files.ts';
+import { isMissing, namesIn, readJsonIfExists } from '../../util/filesIfThere.ts';
+import { hasMissedPartner } from '../partner.ts';
+import { noBallot } from '../register/entry.ts';
+import { isMajority, type Poll, poll } from '../voters.ts';
+import { answering, copyOn, fetchCopies, fileFrom } from './fetchMirrors.ts';
+import {
+  type DiskContent,
+  isLaterContent,
+  mostAtOnce,
+  nameOfContent,
+  signDiskCopy,
+  storedDiskFile,
+} from './mirrorFiles.ts';
+import { keepUnsentRecord, unsentRecord } from './unsentRecords.ts';
+
+/**
+ * What the holder has last sent of a quorum disk, kept in a file beside the working folder. `told` lists the
+ * members that have stored it.
+ */
+const sentSchema = z.object({
+  ballot: ballotSchema,
+  number: z.number(),
+  files: z.record(z.string(), z.string()),
+  syncedAt: z.number().nullable(),
+  told: z.array(z.string()),
+});
+
+/** The folder in memory in which the holder keeps the files of the quorum disk of `home`. */
+export const workingFolder = ({ paths }: Pick<Host, 'paths'>, home: string): string =>
+  join(paths.run, 'disks', home);
+
+/**
+ * Copied quorum disks, for a cluster without shared storage. The holder works in memory, and a change counts
+ * once a majority of the hosts has stored it in their mirrors.
+ */
+class CopiedDisks implements QuorumDisks {
+  readonly folderOf: QuorumDisks['folderOf'];
+  readonly mounted: QuorumDisks['mounted'];
+  readonly usage: QuorumDisks['usage'];
+  readonly #host: Host;
+  readonly #mounts: FolderMounts;
+
+  constructor(host: Host, mounts: FolderMounts) {
+    this.#host = host;
+    this.#mounts = mounts;
+    this.folderOf = (home) => mounts.folderOf(home);
+    this.mounted = () => mounts.mounted();
+    this.usage = (home) => mounts.usage(home);
+  }
+
+  mount(home: string): Promise<void> {
+    return this.#alone(home, async () => {
+      if (await this.#isMounted(home)) return;
+      const host = this.#host;
+      const folder = workingFolder(host, home);
+      const { clusterId, nodeName } = await configOf(host);
+      const { ballot, content, voters } = await this.#takeOver(home);
+      const { files = {}, syncedAt = null } = content ?? {};
+      await rm(folder, { recursive: true, force: true });
+      await mkdir(folder, { recursive: true, mode: 0o700 });
+      for (const [path, name] of Object.entries(files)) {
+        // A file that is damaged in every mirror is written empty, and is then reported like a damaged file
+        // on any other quorum disk.
+        const bytes =
+          (await storedDiskFile(host, home, name)) ?? (await fileFrom(host, voters, home, name)) ?? '';
+        await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
+        await writeAtomically(join(folder, path), bytes);
+      }
+      const later = content && (await unsentRecord(host, home, content));
+      if (later !== undefined) await writeAtomically(join(folder, runRecordFile), later);
+      if (syncedAt !== null) await markSynced(folder, syncedAt);
+      await claimDisk(
+        folder,
+        { format: 1, clusterId, home },
+        { format: 1, node: nodeName, mmpHostname: nodeName, mountedAt: host.clock.now() },
+      );
+      // Only a minority may have had this content, and nobody may act on what the next holder could miss. So
+      // a majority must store it before the disk is attached.
+      await this.#send(home, { ballot, number: 0, files, syncedAt, told: [] });
+      await this.#mounts.attach(home, folder);
+    });
+  }
+
+  async unmount(home: string): Promise<void> {
+    await this.publish(home).catch((error: unknown) =>
+      this.#host.log.warn({ error, home }, 'cannot pass on the last changes of a quorum disk'),
+    );
+    await this.#alone(home, async () => {
+      await this.#mounts.detach(home);
+      await rm(workingFolder(this.#host, home), { recursive: true, force: true });
+    });
+  }
+
+  async canUse(): Promise<boolean> {
+    const asked = await poll(this.#host, 'members', (other) =>
+      this.#host.peers.call(other, 'hello', { protocol: DISPATCH_PROTOCOL }, answering),
+    );
+    return isMajority(asked) && !(await hasMissedPartner(this.#host, asked));
+  }
+
+  async check(home: string): Promise<void> {
+    if (!(await this.#isMounted(home))) throw notMounted(home);
+    await checkWritable(this.folderOf(home));
+  }
+
+  async publish(home: string): Promise<void> {
+    const lastSent = async (): Promise<z.infer<typeof sentSchema> | undefined> =>
+      (await this.#isMounted(home))
+        ? await readJsonIfExists(`${workingFolder(this.#host, home)}.json`, sentSchema)
+        : undefined;
+    await this.#alone(home, async () => {
+      const last = await lastSent();
+      if (last !== undefined) await this.#send(home, last);
+    });
+  }
+
+  fetchMissed(leaving?: string): Promise<void> {
+    return fetchCopies(this.#host, leaving);
+  }
+
+  /**
+   * Has a majority refuse all earlier holders. Resolves with the new ballot, the hosts that have voted, and
+   * the latest content in their mirrors.
+   */
+  async #takeOver(
+    home: string,
+  ): Promise<{ ballot: Ballot; content: DiskContent | undefined; voters: string[] }> {
+    const host = this.#host;
+    // Our own mirror gives only a first guess of the epoch. If that is too low, the answers correct it.
+    let { epoch } =
+      (await copyOn(host, await nodeNameOf(host), home).catch(() => undefined))?.promised ?? noBallot;
+    for (let tries = 1; ; tries++) {
+      // An absent host may know ballots that no voter does, and would refuse this holder when it returns. So
+      // the epoch is at least the present time, which outranks those ballots. A wrong clock loses only that
+      // advantage.
+      const ballot = { epoch: Math.max(epoch + 1, Math.floor(host.clock.now())), writer: randomUUID() };
+      const asked = await poll(host, 'members', (other) => copyOn(host, other, home, ballot));
+      if (isMajority(asked) && (await hasMissedPartner(host, asked))) throw mayBeOld(home, asked);
+      const copies = [...asked.answers.values()];
+      epoch = Math.max(ballot.epoch, ...copies.map((copy) => copy?.promised.epoch ?? 0));
+      if (isMajority(asked) && copies.every((copy) => copy?.promised.writer === ballot.writer))
+        return {
+          ballot,
+          voters: [...asked.answers.keys()],
+          content: copies
+            .map((copy) => copy?.content)
+            .reduce((latest, each) => (isLaterContent(each, latest) ? each : latest), undefined),
+        };
+      if (tries === 5) throw noMajorityFor(home, asked);
+      // A host that has just booted is a member before it answers calls.
+      if (!isMajority(asked)) await host.clock.sleep(2000);
+    }
+  }
+
+  /**
+   * Sends the working folder to the mirrors of the members, unless all of them have this content already.
+   * Rejects with `storage` unless a majority has stored it.
+   */
+  async #send(home: string, { told, ...last }: z.infer<typeof sentSchema>): Promise<void> {
+    const host = this.#host;
+    const folder = workingFolder(host, home);
+    const byPath = await filesBelow(folder);
+    const byName = new Map([...byPath.values()].map(({ name, bytes }) => [name, bytes]));
+    const now = {
+      ...last,
+      files: Object.fromEntries([...byPath].map(([path, { name }]) => [path, name])),
+      syncedAt: await readLastSync(folder),
+    };
+    if (
+      isSameJson(now, last) &&
+      told.length > 0 &&
+      (await onlineMembers(host.engine)).every((name) => told.includes(name))
+    )
+      return;
+    const content = { ...now, number: last.number + 1 };
+    const note = (hosts: string[]): Promise<void> =>
+      writeUntilReboot(`${folder}.json`, JSON.stringify({ ...content, told: hosts }));
+    const signed = await signDiskCopy(host, { format: 1, home, promised: last.ballot, content });
+    const known = new Set(Object.values(last.files));
+    const sendTo = async (other: string): Promise<void> => {
+      let wanted = [...byName.keys()].filter((name) => !known.has(name));
+      for (let calls = 0; calls <= byName.size; calls++) {
+        const { isOutvoted, lacking } = await host.peers.call(
+          other,
+          'diskCopy.store',
+          { home, signed, files: firstBatch(wanted.flatMap((name) => byName.get(name) ?? [])) },
+          answering,
+        );
+        if (isOutvoted) break;
+        if (lacking.length === 0) return;
+        wanted = lacking;
+      }
+      throw new MinimeError({
+        kind: 'conflict',
+        message: `By what ${other} knows, another host has taken it over. If that lasts, reboot the host that has it mounted.`,
+      });
+    };
+    // The number is noted before sending, so that it is never used twice, even if this process ends now.
+    await note([]);
+    const asked = await poll(host, 'members', sendTo);
+    if (isMajority(asked)) return await note([...asked.answers.keys()]);
+    const record = byPath.get(runRecordFile)?.bytes.toString();
+    // Only a mount sends with the number 0. A mount that fails has nothing new, and must not replace the
+    // unsent run record that the last mount left.
+    if (record !== undefined && last.number > 0 && home === (await nodeNameOf(host)))
+      await keepUnsentRecord(host, home, { ...content, signed: record }, asked);
+    throw noMajorityFor(home, asked);
+  }
+
+  async #isMounted(home: string): Promise<boolean> {
+    return (await this.mounted()).some((disk) => disk.home === home);
+  }
+
+  #alone(home: string, work: () => Promise<void>): Promise<void> {
+    return this.#host.exclusively(`mount-${home}.sending`, work, 40);
+  }
+}
+
+/** Returns as many of the first files as fit into one call, but at least one, in base64. */
+function firstBatch(all: readonly Buffer[]): string[] {
+  const batch: string[] = [];
+  let size = 0;
+  for (const bytes of all) {
+    size += bytes.length;
+    if (size > mostAtOnce && batch.length > 0) break;
+    batch.push(bytes.toString('base64'));
+  }
+  return batch;
+}
+
+/**
+ * Reads the files of a working folder by path, each with the hash that names it in a mirror. Leaves out files
+ * that are being written, `monitor`, which only tests the disk, and `holder` and `synced`, which each mount
+ * makes anew.
+ */
+async function filesBelow(
+  folder: string,
+  below = '',
+  found = new Map<string, { name: string; bytes: Buffer }>(),
+): Promise<typeof found> {
+  for (const entry of (await namesIn(join(folder, below))).sort()) {
+    const path = below + entry;
+    if (/^\.|\.new$/.test(entry) || ['tmp', 'monitor', 'holder', 'synced'].includes(path)) continue;
+    try {
+      if ((await stat(join(folder, path))).isDirectory()) await filesBelow(folder, `${path}/`, found);
+      else
+        found.set(
+          path,
+          await readFile(join(folder, path)).then((bytes) => ({ bytes, name: nameOfContent(bytes) })),
+        );
+    } catch (error) {
+      if (!isMissing(error)) throw error;
+    }
+  }
+  return found;
+}
+
+/**
+ * Refuses a mount on one of two hosts that has missed its partner. What this host wrote would replace what
+ * the partner knows.
+ */
+const mayBeOld = (home: string, { silent }: Poll<unknown>): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `The definitions of ${home} may be old here: this host has not fetched them since it joined, and the other one is silent.`,
+    cause: `Bring it back. If it is off for good, run "vmcl confirm-off ${[...silent.keys()].join()}".`,
+  });
+
+const noMajorityFor = (home: string, { silent }: Poll<unknown>): MinimeError =>
+  new MinimeError({
+    kind: 'storage',
+    message: `The definitions of ${home} cannot be saved on a majority of the hosts.`,
+    cause: [...silent]
+      .map(([name, why]) => (why.startsWith(name) ? why : `${name}: ${why}`))
+      .sort()
+      .join(' '),
+    remedy: 'Check that the hosts can call each other ("vmcl peers"), and that their system disks have room.',
+  });
+
+/** Whoever changes a quorum disk holds one of these locks, or publishes by itself, as the journals do. */
+const changesDisks = (what: ExclusiveWork): boolean =>
+  what === 'sync' || what === 'guests' || what.startsWith('moved-');
+
+/**
+ * Gives a host copied quorum disks. It also wraps the host's locks, so that work which may have changed a
+ * disk publishes the change when it ends.
+ */
+export function useCopiedDisks(host: Host, mounts: FolderMounts): void {
+  const disks = new CopiedDisks(host, mounts);
+  const exclusively = host.exclusively.bind(host);
+  // A failure here is only logged: the next sync tries again, and reports it.
+  const publishAll = async (): Promise<void> => {
+    await Promise.all(
+      (await disks.mounted()).map(({ home }) =>
+        disks
+          .publish(home)
+          .catch((error: unknown) =>
+            host.log.warn({ error, home }, 'cannot pass on the changes of a quorum disk'),
+          ),
+      ),
+    );
+  };
+  host.quorumDisks = disks;
+  host.exclusively = async (what, work, waitS) => {
+    try {
+      return await exclusively(what, work, waitS);
+    } finally {
+      if (changesDisks(what)) await publishAll();
+    }
+  };
+}

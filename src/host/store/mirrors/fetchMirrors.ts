@@ -1,0 +1,127 @@
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { GiB } from '../../../util/units.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { noBallot } from '../register/entry.ts';
+import {
+  type DiskCopy,
+  isLaterContent,
+  mostAtOnce,
+  nameOfContent,
+  openDiskCopy,
+  signDiskCopy,
+  storeDiskCopy,
+} from './mirrorFiles.ts';
+
+/**
+ * The time limit of a call to a mirror. A member that has just died must not hold up a failover's journal,
+ * which waits 10 s.
+ */
+export const answering = { timeoutMs: 8000 };
+
+/** A host fetches at most this many bytes of one quorum disk, which lies in its holder's memory. */
+const mostBytes = GiB;
+
+/**
+ * Returns the list of the mirror that `other` has of a quorum disk. From then on, that host refuses ballots
+ * lower than `promised`.
+ */
+export async function copyOn(
+  host: Host,
+  other: string,
+  home: string,
+  promised = noBallot,
+): Promise<DiskCopy | undefined> {
+  const { signed } = await host.peers.call(
+    other,
+    'diskCopy.store',
+    { home, signed: await signDiskCopy(host, { format: 1, home, promised }), files: [] },
+    answering,
+  );
+  return await openDiskCopy(host, home, signed);
+}
+
+/** Fetches a file of a quorum disk from the first of these hosts that has it undamaged. */
+export async function fileFrom(
+  host: Host,
+  others: readonly string[],
+  home: string,
+  name: string,
+): Promise<Buffer | undefined> {
+  for (const other of others) {
+    const { file = '' } = await host.peers.call(other, 'diskCopy.file', { home, name }, answering);
+    const bytes = Buffer.from(file, 'base64');
+    if (nameOfContent(bytes) === name) return bytes;
+  }
+  return undefined;
+}
+
+/**
+ * Brings this host's mirrors up to date. A host that joins may soon be the only voter that is left, after a
+ * failure or a removal, so it does not wait for the holders to send. Tries every disk except that of
+ * `leaving` and those that are mounted here, and then rejects with the causes of all failures.
+ */
+export async function fetchCopies(host: Host, leaving?: string): Promise<void> {
+  const self = await nodeNameOf(host);
+  const { hosts = [] } = (await clusterHosts(host)) ?? {};
+  // One of two hosts also fetches while its engine is stopped.
+  const state = hosts.length === 2 ? undefined : await host.engine.state();
+  const voters = state?.members.flatMap(({ name, online }) => (online ? name : [])) ?? hosts;
+  const held = (await host.quorumDisks.mounted()).map(({ home }) => home);
+  const errors: ErrorInfo[] = [];
+  for (const home of hosts.filter((name) => name !== leaving && !held.includes(name))) {
+    const holder = state?.quorumDisks.find((disk) => disk.home === home)?.mountedOn ?? undefined;
+    for (const source of holder === undefined ? voters : [holder])
+      if (source !== self)
+        await fetchCopy(host, source, home).catch((error: unknown) => errors.push(toErrorInfo(error)));
+  }
+  const [first] = errors;
+  if (first === undefined) return;
+  const [, ...causes] = new Set(errors.flatMap(({ message, cause }) => (cause ? [message, cause] : message)));
+  throw new MinimeError({ ...first, cause: causes.join(' ') });
+}
+
+async function fetchCopy(host: Host, source: string, home: string): Promise<void> {
+  for (let tries = 1; !(await tryFetch(host, source, home)); tries++) {
+    if (tries === 5)
+      throw new MinimeError({
+        kind: 'busy',
+        message: `${source} does not give a whole copy of the quorum disk of ${home}.`,
+        cause: 'The disk keeps changing, or that copy is damaged.',
+      });
+    await host.clock.sleep(200);
+  }
+}
+
+/**
+ * Fetches the mirror of `source` if it is later than this host's. False if the disk was written or taken over
+ * meanwhile, or a file is damaged there.
+ */
+async function tryFetch(host: Host, source: string, home: string): Promise<boolean> {
+  const self = await nodeNameOf(host);
+  const [theirs, own] = await Promise.all([copyOn(host, source, home), copyOn(host, self, home)]);
+  if (theirs === undefined || !isLaterContent(theirs.content, own?.content)) return true;
+  const signed = await signDiskCopy(host, theirs);
+  let stored = await storeDiskCopy(host, { home, signed, files: [] });
+  const { lacking } = stored;
+  const files: string[] = [];
+  let fetchedBytes = 0;
+  let storedBytes = 0;
+  for (const name of lacking) {
+    const bytes = await fileFrom(host, [source], home, name);
+    fetchedBytes += bytes?.length ?? 0;
+    if (fetchedBytes > mostBytes)
+      throw new MinimeError({
+        kind: 'storage',
+        message: `The quorum disk of ${home} has more than ${mostBytes / GiB} GiB on ${source}.`,
+        remedy: 'Delete what does not belong on it.',
+      });
+    if (bytes !== undefined) files.push(bytes.toString('base64'));
+    // The files are stored in batches: when enough bytes have come, after the last file, or when one is
+    // missing.
+    if (bytes !== undefined && fetchedBytes - storedBytes < mostAtOnce && name !== lacking.at(-1)) continue;
+    stored = await storeDiskCopy(host, { home, signed, files: files.splice(0) });
+    storedBytes = fetchedBytes;
+    if (bytes === undefined) break;
+  }
+  return !stored.isOutvoted && stored.lacking.length === 0;
+}

@@ -1,0 +1,182 @@
+import { createHash } from 'node:crypto';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { nodeNameSchema } from '../../../contract/deployment/deployment.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import {
+  type DispatchCallParams,
+  type DispatchCallResult,
+} from '../../../contract/host-api/dispatchProtocol.ts';
+import { keptDisksFolder } from '../../../contract/hostPaths.ts';
+import { NewerError, readStored } from '../../../contract/stored/stored.ts';
+import { ballotSchema } from '../../../contract/vm/copies.ts';
+import { MiB } from '../../../util/units.ts';
+import { seal, unseal } from '../../cluster/quorum-disk/signed.ts';
+import { clusterHosts, configOf, type Host } from '../../host.ts';
+import { writeAtomically } from '../../util/atomicFile.ts';
+import { mkdir, readFile, rename, rm } from '../../util/files.ts';
+import { namesIn, readIfExists } from '../../util/filesIfThere.ts';
+import { isHigher, noBallot } from '../register/entry.ts';
+
+/*
+ * This host's mirror of each copied quorum disk, in a cluster without shared storage. A mirror is a folder
+ * with a signed list of the disk's files, and each file under its SHA-256.
+ */
+
+const diskPath = z
+  .string()
+  .max(500)
+  .regex(/^[^./\0\\][^/\0\\]*(\/[^./\0\\][^/\0\\]*)*$/);
+
+const copySchema = z.object({
+  format: z.literal(1),
+  home: nodeNameSchema,
+  /** A holder with a lower ballot is refused. */
+  promised: ballotSchema,
+  /**
+   * The state of the disk. `ballot` is that of the mount which wrote it, and `number` counts the changes
+   * since that mount. `files` has the SHA-256 of each file, by path.
+   */
+  content: z
+    .object({
+      ballot: ballotSchema,
+      number: z.number().int(),
+      files: z.record(diskPath, z.hash('sha256')),
+      syncedAt: z.number().nullable(),
+    })
+    .optional(),
+});
+export type DiskCopy = z.infer<typeof copySchema>;
+export type DiskContent = NonNullable<DiskCopy['content']>;
+
+/** True if `one` is later than `other`: by its number within one mount, and otherwise by its ballot. */
+export const isLaterContent = (one: DiskContent | undefined, other: DiskContent | undefined): boolean =>
+  one !== undefined &&
+  (other === undefined ||
+    (one.ballot.writer === other.ballot.writer
+      ? one.number > other.number
+      : isHigher(one.ballot, other.ballot)));
+
+/** One call stores at most this many bytes of files, unless a single file is larger. */
+export const mostAtOnce = 2 * MiB;
+
+export const nameOfContent = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
+
+export const diskCopiesFolder = async (host: Host): Promise<string> =>
+  join(host.paths.state, 'disk-copies', encodeURIComponent((await configOf(host)).clusterId));
+
+const folderOf = async (host: Host, home: string): Promise<string> =>
+  join(await diskCopiesFolder(host), home);
+const listName = 'list.json';
+
+export const signDiskCopy = async (host: Host, copy: DiskCopy): Promise<string> =>
+  seal('disk-copy', copy, await host.clusterKey());
+
+/**
+ * Checks the signature of a mirror's list, and parses it. Undefined if the list is missing, damaged or that
+ * of another disk. Rejects with `NewerError` if it needs a newer release.
+ */
+export async function openDiskCopy(host: Host, home: string, signed = ''): Promise<DiskCopy | undefined> {
+  const opened = unseal('disk-copy', signed, await host.clusterKey());
+  const found = opened.state === 'good' ? readStored(opened.body, copySchema) : opened;
+  if (found.state === 'newer') throw new NewerError(`The copy of the quorum disk of ${home}`, found.cause);
+  return found.state === 'good' && found.value.home === home ? found.value : undefined;
+}
+
+/**
+ * Stores a holder's ballot and any content in this host's mirror, unless the mirror has promised a higher
+ * ballot. The list changes only once all files of the content are here. Until then, `lacking` names the files
+ * to send.
+ */
+export async function storeDiskCopy(
+  host: Host,
+  { home, signed, files }: DispatchCallParams<'diskCopy.store'>,
+): Promise<DispatchCallResult<'diskCopy.store'>> {
+  const sent = await openDiskCopy(host, home, signed);
+  if (sent === undefined || (await clusterHosts(host))?.hosts.includes(home) !== true)
+    throw new MinimeError({
+      kind: 'not-permitted',
+      message: `That is no copy of a quorum disk of this cluster.`,
+    });
+  const folder = await folderOf(host, home);
+  const store = async (): Promise<DispatchCallResult<'diskCopy.store'>> => {
+    const text = await readIfExists(join(folder, listName));
+    const own = await openDiskCopy(host, home, text);
+    if (isHigher(own?.promised ?? noBallot, sent.promised))
+      return { isOutvoted: true, lacking: [], signed: text };
+    const content = isLaterContent(sent.content, own?.content) ? sent.content : own?.content;
+    const needed = new Set(Object.values(content?.files ?? {}));
+    await mkdir(folder, { recursive: true, mode: 0o700 });
+    for (const bytes of files.map((file) => Buffer.from(file, 'base64')))
+      if (needed.has(nameOfContent(bytes))) await writeAtomically(join(folder, nameOfContent(bytes)), bytes);
+    const there = new Set(await namesIn(folder));
+    const lacking = sent.content === undefined ? [] : [...needed].filter((name) => !there.has(name));
+    if (lacking.length > 0) return { isOutvoted: false, lacking };
+    const next = await signDiskCopy(host, { ...sent, content });
+    if (next !== text) await writeAtomically(join(folder, listName), next);
+    for (const name of there)
+      if (name !== listName && !needed.has(name)) await rm(join(folder, name), { force: true });
+    return { isOutvoted: false, lacking, signed: sent.content === undefined ? next : undefined };
+  };
+  return await host.exclusively(`mount-${home}.copy`, store, 10);
+}
+
+/**
+ * Reads a file of this host's mirror. Undefined if it is missing, unreadable or damaged. A damaged file is
+ * deleted, so that the holder sends it again.
+ */
+export async function storedDiskFile(host: Host, home: string, name: string): Promise<Buffer | undefined> {
+  const path = join(await folderOf(host, home), name);
+  const bytes = await readFile(path).catch(() => undefined);
+  if (bytes === undefined || nameOfContent(bytes) === name) return bytes;
+  await rm(path, { force: true });
+  return undefined;
+}
+
+/**
+ * Deletes this host's mirror of the quorum disk of a removed host, because the next host of that name must
+ * not get its VMs. With `keepsFiles`, the files are first saved in a plain folder for an admin. Safe to
+ * repeat.
+ */
+export async function forgetDiskCopy(host: Host, home: string, keepsFiles: boolean): Promise<void> {
+  if (!nodeNameSchema.safeParse(home).success || (await clusterHosts(host))?.hosts.includes(home) !== false)
+    throw new MinimeError({ kind: 'conflict', message: `${home} has not been removed from this cluster.` });
+  const folder = await folderOf(host, home);
+  if (keepsFiles) await keepFiles(host, home, folder);
+  await rm(folder, { recursive: true, force: true });
+}
+
+/**
+ * Saves the files of a mirror under their paths on the quorum disk. A file that is damaged, or whose path was
+ * lost with the list, may still be the only trace of a VM, so it goes to `unchecked`. `missing.txt` names the
+ * files that were not found.
+ */
+async function keepFiles(host: Host, home: string, folder: string): Promise<void> {
+  // A file that cannot be read is not lost: it is moved to `unchecked` below.
+  const read = (name: string): Promise<Buffer | undefined> =>
+    readFile(join(folder, name)).catch(() => undefined);
+  const placeFor = async (...path: string[]): Promise<string> => {
+    const kept = join(host.paths.state, keptDisksFolder, home, ...path);
+    await mkdir(dirname(kept), { recursive: true, mode: 0o700 });
+    return kept;
+  };
+  const copy = await openDiskCopy(host, home, (await read(listName))?.toString());
+  const files = new Map(Object.entries(copy?.content?.files ?? {}));
+  const missing = new Map(files);
+  for (const name of await namesIn(folder)) {
+    if (name === listName && copy !== undefined) continue;
+    const bytes = await read(name);
+    const actual = bytes && nameOfContent(bytes);
+    const paths = [...missing].flatMap(([path, hash]) => (hash === actual ? path : []));
+    if (bytes === undefined || paths.length === 0)
+      await rename(join(folder, name), await placeFor('unchecked', name));
+    else for (const path of paths) await writeAtomically(await placeFor(path), bytes);
+    for (const path of paths) missing.delete(path);
+  }
+  // An earlier host of this name may have left files and a list here too.
+  const list = join(host.paths.state, keptDisksFolder, home, 'missing.txt');
+  const earlier = (await readIfExists(list))?.split('\n').filter((path) => path && !files.has(path)) ?? [];
+  const lost = [...earlier, ...missing.keys()];
+  if (lost.length === 0) await rm(list, { force: true });
+  else await writeAtomically(await placeFor('missing.txt'), `${lost.join('\n')}\n`);
+}

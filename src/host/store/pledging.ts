@@ -1,0 +1,133 @@
+import { nextStamp } from '../../contract/cluster/failover.ts';
+import { type Beat } from '../../contract/cluster/heartbeats.ts';
+import { startingVms } from '../cluster/run-files/starting.ts';
+import { onlineMembers } from '../cluster/survey/members.ts';
+import { hadQuorumPath, needsPledges, storedPledge, storePledge } from '../cluster/survey/pledges.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { writeUntilReboot } from '../util/atomicFile.ts';
+import { readIfExists } from '../util/filesIfThere.ts';
+import { poll } from './voters.ts';
+
+/*
+ * A pledge tells the other hosts whether SBD would reset this host if it lost quorum. This file sends pledges
+ * and withdraws them; `cluster/survey/pledges.ts` stores them.
+ */
+
+/** Sends the pledge that `now` returns to the hosts. Resolves with the hosts that have stored it. */
+function tell(
+  host: Host,
+  whom: 'members' | 'living',
+  now: () => Promise<Omit<Beat, 'at'>>,
+): Promise<string[]> {
+  return host.exclusively('mount-.pledging', async () => {
+    const self = await nodeNameOf(host);
+    const pledge = {
+      ...(await now()),
+      at: nextStamp(host.clock.now(), (await storedPledge(host, self))?.at),
+    };
+    const { answers } = await poll(
+      host,
+      whom,
+      async (other) => (await host.peers.call(other, 'host.pledge', pledge, { timeoutMs: 5000 })).at,
+    );
+    const latest = Math.max(...answers.values());
+    // A host has a later pledge of ours: our clock was set back, and our own file is gone. We store that
+    // time, so that our next pledge is later still.
+    if (latest > pledge.at) await storePledge(host, self, { ...pledge, at: latest });
+    return [...answers].flatMap(([other, at]) => (at === pledge.at ? other : []));
+  });
+}
+
+/** Returns 1 if any VM runs or is being started on this host, and otherwise 0. */
+const runningVms = async (host: Host): Promise<number> =>
+  Number(
+    (await startingVms(host)).some(({ endedAt }) => endedAt === undefined) ||
+      (await host.hypervisor.processes()).length > 0,
+  );
+
+/**
+ * Withdraws this host's pledge before Pacemaker stops. Resolves once a majority has stored that, so that any
+ * later majority knows it, or once no VM runs here.
+ */
+export async function withdrawPledge(host: Host): Promise<void> {
+  if (!needsPledges(await host.config())) return;
+  const { hosts = [] } = (await clusterHosts(host)) ?? {};
+  for (; (await runningVms(host)) > 0; await host.clock.sleep(1000)) {
+    // A failure counts as if no host had been told, so the loop tries again.
+    const told = await tell(host, 'living', async () => ({ canBeFenced: false, vms: 1 })).catch(() => []);
+    if (2 * told.length > hosts.length) return;
+    host.log.warn(
+      {},
+      'Pacemaker keeps running until the other hosts can be told that it stops, or no VM runs here',
+    );
+  }
+}
+
+/**
+ * Keeps the other hosts up to date in a cluster without shared storage, above all a host that has just
+ * joined. It sends this host's pledge, and publishes the quorum disks that are mounted here when the members
+ * change.
+ */
+export class DiskCopiesWatch {
+  readonly #host: Host;
+  /** The pledge and the members as JSON, if all those members have stored that pledge. Otherwise empty. */
+  #told = '';
+  #members = '';
+
+  /** `host` may answer from its last known state. */
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  async look(): Promise<void> {
+    const { engine, quorumDisks } = this.#host;
+    const pledges = needsPledges(await this.#host.config());
+    if (!pledges && quorumDisks.publish === undefined) return;
+    // If the engine does not answer, the list is empty. Its next answer is then a change of members, so
+    // everything is sent again.
+    const members = await onlineMembers(engine).catch((): string[] => []);
+    if (pledges) await this.#pledge(members);
+    if (members.join() !== this.#members)
+      for (const { home } of await quorumDisks.mounted()) await quorumDisks.publish?.(home);
+    this.#members = members.join();
+  }
+
+  async #pledge(members: readonly string[]): Promise<void> {
+    let pledge = await this.#state();
+    if (JSON.stringify([pledge, members]) === this.#told) return;
+    const told = await tell(this.#host, 'members', async () => {
+      pledge = await this.#state();
+      return pledge;
+    });
+    this.#told =
+      told.length > 1 && members.every((name) => told.includes(name))
+        ? JSON.stringify([pledge, members])
+        : '';
+  }
+
+  /**
+   * Returns what this host can pledge now. SBD spares a host that has never had quorum, so the host pledges
+   * only once it has had quorum in this run of SBD. A host that loses quorum after that is reset, so its
+   * pledge stays.
+   */
+  async #state(): Promise<Omit<Beat, 'at'> & { run?: string | undefined }> {
+    const host = this.#host;
+    const path = hadQuorumPath(host);
+    const run = await host.heartbeats.fencedRun?.();
+    if (run !== undefined && run !== (await readIfExists(path))) {
+      // If the engine does not answer, this host pledges nothing, which is the safe side.
+      const state = await host.engine.state({ fresh: true }).catch(() => undefined);
+      if (
+        state?.quorate !== true ||
+        !state.members.some(
+          ({ name, pacemaker }) => name === state.localNode && pacemaker?.state === 'online',
+        )
+      )
+        return { canBeFenced: false, vms: await runningVms(host) };
+      await writeUntilReboot(path, run);
+    }
+    return run === undefined
+      ? { canBeFenced: false, vms: await runningVms(host) }
+      : { canBeFenced: true, vms: 1, run };
+  }
+}

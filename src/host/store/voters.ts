@@ -1,0 +1,91 @@
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import { type ReplicasSection } from '../../contract/vm/replicas.ts';
+import { mayRunVms } from '../cluster/survey/fates.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+
+/** The answers of the Linux hosts to one question. */
+export interface Poll<T> {
+  answers: Map<string, T>;
+  /**
+   * Why each of the other hosts gave no answer. A host whose release does not know the call, such as one
+   * without the record of copies, is in neither map.
+   */
+  silent: Map<string, string>;
+  /** The hosts that the engine counts as online. Empty without quorum, and in a cluster of one host. */
+  members: string[];
+}
+
+/**
+ * Which hosts a poll asks. The choice matters because a call to a dead host takes seconds.
+ *
+ * `members` asks only the members while there is quorum, and all hosts otherwise. `living` asks the members
+ * and every other host that is not confirmed to run nothing, since a host can answer without its engine.
+ */
+type Whom = 'members' | 'living';
+
+/**
+ * Asks the hosts in parallel, including this one. Hosts that are skipped count as silent. With `living`,
+ * `off` lists the silent hosts that are confirmed to run nothing.
+ */
+export async function poll<T>(
+  host: Host,
+  whom: Whom,
+  ask: (name: string, members: readonly string[]) => Promise<T>,
+): Promise<Poll<T> & { off: string[] }> {
+  const self = await nodeNameOf(host);
+  const { hosts = [self] } = (await clusterHosts(host)) ?? {};
+  const state = hosts.length === 1 ? undefined : await host.engine.state().catch(() => undefined);
+  const members =
+    state?.quorate === true ? state.members.filter(({ online }) => online).map(({ name }) => name) : [];
+  const absent = hosts.filter((name) => name !== self && !members.includes(name));
+  const living = whom === 'living' ? await mayRunVms(host, absent) : absent;
+  const off = absent.filter((name) => !living.includes(name));
+  const skipped = whom === 'members' && members.length > 0 ? absent : off;
+  const answers = new Map<string, T>();
+  const silent = new Map(skipped.map((name) => [name, `${name} is not online.`]));
+  const askOne = async (name: string): Promise<void> => {
+    try {
+      answers.set(name, await ask(name, members));
+    } catch (error) {
+      const { kind, message } = toErrorInfo(error);
+      if (kind !== 'unsupported') silent.set(name, message);
+    }
+  };
+  await Promise.all(hosts.filter((name) => !silent.has(name)).map(askOne));
+  return { answers, silent, members, off };
+}
+
+/**
+ * True if the `counted` hosts speak for the cluster: they are a majority, or all members of a partition with
+ * quorum. Corosync gives quorum to fewer than a majority only if one of two hosts has seen the other go, or
+ * on an admin's word.
+ */
+export function isMajority(
+  { answers, silent, members }: Poll<unknown>,
+  counted: readonly string[] = [...answers.keys()],
+): boolean {
+  if (2 * counted.length > answers.size + silent.size) return true;
+  const voters = members.filter((name) => answers.has(name) || silent.has(name));
+  return voters.length > 0 && voters.every((name) => counted.includes(name));
+}
+
+/** Returns the silent hosts that are not confirmed to run nothing. */
+export const unconfirmed = ({ silent, off }: Poll<unknown> & { off: string[] }): string[] =>
+  [...silent.keys()].filter((name) => !off.includes(name)).sort();
+
+export const pollReplicas = (host: Host): Promise<Poll<ReplicasSection>> =>
+  poll(host, 'members', (other) => host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }));
+
+/** The error for a silent host that is not confirmed to run nothing, and may therefore run the VM. */
+export const mayRunThere = (
+  name: string,
+  host: string,
+  cause: string | undefined,
+  consequence = 'nothing was changed',
+): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `The VM ${name} may run on ${host}, which gives no answer, so ${consequence}.`,
+    cause,
+    remedy: `Bring ${host} back. Or switch it off, and confirm that in Minime.`,
+  });

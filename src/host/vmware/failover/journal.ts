@@ -1,0 +1,164 @@
+import { nextStamp } from '../../../contract/cluster/failover.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import { oneAtATime, type Queue } from '../../../util/queue.ts';
+import { pause, withTimeout } from '../../../util/time.ts';
+import { makeFolder } from '../../cluster/quorum-disk/room.ts';
+import { type DiskKey, readSigned, writeSigned } from '../../cluster/quorum-disk/signedFile.ts';
+import { localCopy, localCopyFolder } from '../../cluster/vmware-access/lastState.ts';
+import type { Host } from '../../host.ts';
+import { findingOf } from '../../util/findingOf.ts';
+import {
+  emptyState,
+  type FailoverState,
+  fromStored,
+  type StoredState,
+  storedStateSchema,
+  toStored,
+} from './state.ts';
+
+/** No host's folder can have this name. */
+export const journalFile = '_failover.json';
+
+/** A copy is some seconds old, so any of these hosts may have been told to start a VM since, also one that was being shut down. */
+export const asCopy = (state: StoredState, names: string[]): StoredState => ({
+  ...state,
+  unheard: names,
+  stopping: [],
+});
+
+async function writeTo(disk: DiskKey, state: StoredState): Promise<void> {
+  await makeFolder(disk.folder);
+  await writeSigned(disk, journalFile, 'vmware', storedStateSchema, state);
+}
+
+/** A slow system disk must not hold up the starts, which wait for the journal. */
+const copyMs = 1000;
+
+/** The keeper and the standby of one agent both write the copy. */
+const copyQueues = new WeakMap<Host, Queue>();
+/** Of the last copy by a keeper that still acts. The standby may have read the disk before that. */
+const keptStamps = new WeakMap<Host, number>();
+
+export function writeJournalCopy(host: Host, state: StoredState): Promise<void> {
+  const inTurn = copyQueues.get(host) ?? oneAtATime();
+  copyQueues.set(host, inTurn);
+  return inTurn(async () => {
+    if ((state.stamp ?? 0) >= (keptStamps.get(host) ?? 0)) await writeTo(await localCopy(host), state);
+  });
+}
+
+/** The state on the quorum disk. */
+export class Journal {
+  readonly failover: FailoverState;
+  problem: Finding | undefined;
+  /** True if no earlier state was found. */
+  isNew = false;
+  readonly #host: Host;
+  readonly #disk: DiskKey;
+  readonly #inTurn = oneAtATime();
+  #saved: string;
+  /** The `.vmx` of the VMs that were wanted at the last write. Empty if the local copy may lack them. */
+  #wanted = new Set<string>();
+  #stamp: number | undefined;
+  #next: Promise<boolean> | undefined;
+  #isClosed = false;
+
+  private constructor(host: Host, disk: DiskKey, { stamp, ...failover }: FailoverState) {
+    this.#stamp = stamp;
+    this.#host = host;
+    this.#disk = disk;
+    this.failover = failover;
+    this.#saved = JSON.stringify(toStored(failover));
+  }
+
+  /**
+   * `inherited`: a copy that is newer than the file. Without one, a file that is not trusted begins anew, from the last
+   * states of the hosts with these `names`.
+   */
+  static async open(
+    host: Host,
+    disk: DiskKey,
+    names: string[],
+    inherited: StoredState | undefined,
+  ): Promise<Journal> {
+    const found = await readSigned(disk, journalFile, 'vmware', storedStateSchema);
+    if ('cause' in found) host.log.error({ cause: found.cause }, 'cannot use the journal of the ESXi hosts');
+    const stored = inherited ?? (found.state === 'good' ? found.value : undefined);
+    const unheard = found.state === 'missing' ? undefined : names;
+    const journal = new Journal(
+      host,
+      disk,
+      stored === undefined ? { ...emptyState(), unheard } : fromStored(stored),
+    );
+    keptStamps.delete(host);
+    if (inherited !== undefined) journal.#saved = '';
+    journal.isNew = stored === undefined;
+    return journal;
+  }
+
+  /** False if the state as it is now did not get there in time. Never rejects. */
+  save(): Promise<boolean> {
+    this.#next ??= withTimeout(
+      this.#inTurn(() => this.#write()),
+      5000,
+      { clock: this.#host.clock },
+    ).then(
+      () => {
+        this.problem = undefined;
+        return !this.#isClosed;
+      },
+      (error: unknown) => {
+        this.problem = findingOf(error, { id: 'vmware-journal-not-saved', severity: 'error' });
+        this.problem = {
+          ...this.problem,
+          cause: this.problem.title,
+          title: 'Minime cannot save which VMs of ESXi hosts should run.',
+        };
+        return false;
+      },
+    );
+    return this.#next;
+  }
+
+  /** Nothing is written once this has resolved. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#inTurn(async () => keptStamps.delete(this.#host));
+  }
+
+  async #write(): Promise<void> {
+    // Those who ask in the same moment share one write.
+    await Promise.resolve();
+    this.#next = undefined;
+    const text = JSON.stringify(toStored(this.failover));
+    if (text === this.#saved || this.#isClosed) return;
+    this.#stamp = nextStamp(this.#host.clock.now(), this.#stamp);
+    const state = { ...(JSON.parse(text) as StoredState), stamp: this.#stamp };
+    try {
+      await writeTo(this.#disk, state);
+      await this.#host.quorumDisks.publish?.(this.#disk.home);
+    } catch (error) {
+      await this.#keepCopy(state);
+      throw error;
+    }
+    this.#saved = text;
+    // The disk may fail before any host has fetched its copy, and nothing else says that such a VM should run.
+    const wanted = state.hosts.flatMap((host) => host.wanted.map(({ vmx }) => vmx));
+    const names = state.hosts.map(({ name }) => name);
+    const hasNews = wanted.some((vmx) => !this.#wanted.has(vmx));
+    this.#wanted = new Set(wanted);
+    if (hasNews && this.#disk.folder !== localCopyFolder(this.#host))
+      await pause(this.#host.clock, copyMs, { woken: this.#keepCopy(asCopy(state, names)) });
+  }
+
+  /** The next keeper takes the newest copy, and so learns of VMs that were started meanwhile. */
+  async #keepCopy(state: StoredState): Promise<void> {
+    keptStamps.set(this.#host, state.stamp ?? 0);
+    try {
+      await writeJournalCopy(this.#host, state);
+    } catch (error) {
+      this.#wanted.clear();
+      this.#host.log.warn({ error }, 'cannot keep a copy of the state of the VMware hosts');
+    }
+  }
+}
