@@ -26,6 +26,7 @@ test.each([
 
 test.each([
   ['hosts/A.tsx', 'cluster.view.alone || point.ofVmware || known.workstation', 3],
+  ['vms/rows/a.ts', 'known.workstation', 1],
   ['vmware/hosts/A.tsx', 'known?.workstation', 0],
 ])('the screen %s with %j has %i problems', (path, source, problems) => {
   expect(refusedPatterns(`src/ui/features/${path}`, source)).toHaveLength(problems);

@@ -67,9 +67,9 @@ const rules: readonly Rule[] = [
     why: 'ask src/health/site/abilities.ts, or the row, for what it can do',
   },
   {
-    files: /^src\/ui\/(?!features\/(vmware|vms\/rows)\/)/,
+    files: /^src\/ui\/(?!features\/vmware\/)/,
     refused: /\bknown\??\.workstation\b/g,
-    why: 'only the rows, and the dialogs that set VMware hosts up, may tell Workstation from ESXi',
+    why: 'only src/health, and the dialogs that set VMware hosts up, may tell Workstation from ESXi',
   },
   { files: plainFolders, refused: /\.\.\.\{/g, why: 'write the properties out in place of ...{ a, b }' },
   {

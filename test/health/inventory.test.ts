@@ -8,7 +8,7 @@ import { selectClusters } from '../../src/health/site/clusters.ts';
 import { planFailures } from '../../src/host/agent/health/planFailures.ts';
 import { orderMoves } from '../../src/host/vmware/moves/orders.ts';
 import { selectInventory } from '../../src/ui/features/vms/rows/inventory.ts';
-import { blockerOf } from '../../src/ui/features/vms/rows/inventoryVm.ts';
+import { blockerOf } from '../../src/ui/features/vms/rows/shownVm.ts';
 
 /* What the list of VMs makes of the reports of embedded hosts. */
 

@@ -1,6 +1,9 @@
 import type { BackupsSection } from '../../contract/backups/backupStatus.ts';
 import { isChosen } from '../../contract/backups/chosenVms.ts';
-import { isActive, isStuck } from '../../contract/vm/vm.ts';
+import { isOutdated } from '../../contract/vm/copies.ts';
+import type { InventoryVm } from '../inventory/inventoryVm.ts';
+import { kvmVm } from '../inventory/kvmVm.ts';
+import { selectVmwareVms, type VmOnVmware } from '../inventory/vmwareVms.ts';
 import {
   type BackupRow,
   type ClusterBackups,
@@ -12,8 +15,8 @@ import { selectClusters } from '../site/clusters.ts';
 import type { HostIdentity } from '../site/hosts.ts';
 import { memoize, memoizeEach } from '../site/memoize.ts';
 import type { SiteState } from '../site/state.ts';
-import { isUntried, responsibleInstance, selectVmRows, type VmRow, vmRowsOf } from '../site/vms.ts';
-import { type ClusterVmware, selectVmware } from '../site/vmware.ts';
+import { selectVmRows, type VmRow, vmRowsOf } from '../site/vms.ts';
+
 /**
  * | | |
  * |---|---|
@@ -34,16 +37,8 @@ export type Coverage =
   | 'excluded'
   | 'unknown';
 
-/** A VM of any platform. */
-export interface SiteVm {
-  uuid: string;
-  name: string;
-  /** The Linux host that has it, or that looks after its VMware host. */
-  reporter: string;
-  /** Undefined if that is not known: it may well run. */
-  isRunning: boolean | undefined;
-  /** True if it runs, or would but for a fault. False if an admin has stopped or paused it. */
-  isWanted: boolean;
+/** What monitoring reports of a VM, and whether backups cover it. */
+export interface SiteVm extends Pick<InventoryVm, 'uuid' | 'name' | 'reporter' | 'isRunning' | 'isWanted'> {
   /** Only for an active VM on KVM, in a cluster of several hosts. False before its first trial. */
   isProtected?: boolean;
   coverage: Coverage;
@@ -51,15 +46,12 @@ export interface SiteVm {
   why?: string | undefined;
 }
 
-/** `on`: the hosts that have it and report now. */
-type Found = Omit<SiteVm, 'coverage'> & { on: readonly HostIdentity[] };
-
 /** By cluster key, and under '' for hosts without a cluster: each VM that exists, once. */
 export const selectSiteVms = memoize(
   [
     selectClusters,
     selectVmRows,
-    selectVmware,
+    selectVmwareVms,
     selectBackups,
     (state: SiteState) => state.sections.backups,
   ] as const,
@@ -67,7 +59,7 @@ export const selectSiteVms = memoize(
     const inputs = [...clusters, { key: '', view: { members: [] } }].map(
       ({ key, view }): [string, Parameters<typeof vmsOfCluster>] => [
         key,
-        [vmRowsOf(rows, key || null), view.members.length > 1, vmware[key], backups[key], sections],
+        [vmRowsOf(rows, key || null), view.members.length > 1, vmware.get(key), backups[key], sections],
       ],
     );
     return Object.fromEntries(vmsOfEach(new Map(inputs)));
@@ -79,52 +71,23 @@ const vmsOfEach = memoizeEach(vmsOfCluster);
 function vmsOfCluster(
   rows: readonly VmRow[],
   hasOtherHosts: boolean,
-  vmware: ClusterVmware | undefined,
+  vmware: readonly VmOnVmware[] | undefined,
   backups: ClusterBackups | undefined,
   sections: Record<string, BackupsSection>,
 ): SiteVm[] {
-  const found = new Map(rows.map((row) => [row.uuid, onKvm(row, hasOtherHosts)]));
-  for (const vm of onVmware(vmware))
-    if (!found.has(vm.uuid) || (vm.isWanted && found.get(vm.uuid)?.isRunning !== true))
-      found.set(vm.uuid, vm);
+  const found = new Map(rows.map((row) => [row.uuid, kvmVm(row)]));
+  for (const vm of vmware ?? []) {
+    // An outdated copy is not the VM, and an invalid VM has a finding of its own.
+    if (isOutdated(vm) || !vm.vmware.valid) continue;
+    const uuid = vm.uuid || vm.vmware.vmx;
+    if (!found.has(uuid) || (vm.isWanted && found.get(uuid)?.isRunning !== true)) found.set(uuid, vm);
+  }
   const cover = coverageBy(backups, sections);
-  return [...found.values()].map(({ on, ...vm }) => Object.assign(vm, cover(vm, on)));
-}
-
-function onKvm(row: VmRow, hasOtherHosts: boolean): Found {
-  const { uuid, name, state, live, left, instances } = row;
-  const { host, vm } = responsibleInstance(row);
-  const isKnown = live && state !== 'unknown';
-  return {
-    uuid,
-    name,
-    reporter: (left?.holder ?? host).name,
-    isRunning: isKnown ? state === 'running' : undefined,
-    isWanted: state === 'running' || state === 'crashed' || (vm.pause !== undefined && isStuck(vm.pause)),
-    ...(hasOtherHosts && isActive(state) ? { isProtected: row.protected && !isUntried(row) } : {}),
-    on: instances.map((one) => one.host).filter(({ freshness }) => freshness === 'live'),
-  };
-}
-
-/** A VM that is halted by a question, or has lost its storage, is on and does not run. An invalid one has a finding. */
-function onVmware(site: ClusterVmware | undefined): Found[] {
-  if (site === undefined) return [];
-  const { keeper, from, vms } = site;
-  return vms
-    .filter(({ valid }) => valid)
-    .map(({ uuid, vmx, name, power, needs, findings, host }) => {
-      const isHalted =
-        findings.some(({ id }) => id === 'vmware-vm-asks') ||
-        host.state?.datastores.some(({ id, accessible }) => !accessible && needs?.datastores.includes(id));
-      return {
-        uuid: uuid || vmx,
-        name,
-        reporter: (keeper ?? from).name,
-        on: keeper === null ? [] : [keeper],
-        isRunning: host.live ? power === 'on' && !isHalted : undefined,
-        isWanted: host.live && power === 'on',
-      };
-    });
+  return [...found].map(([uuid, { name, reporter, isRunning, isWanted, isProtected, liveHosts }]) => {
+    const vm: Omit<SiteVm, 'coverage'> = { uuid, name, reporter, isRunning, isWanted };
+    if (hasOtherHosts && isProtected !== undefined) vm.isProtected = isProtected;
+    return Object.assign(vm, cover(vm, liveHosts));
+  });
 }
 
 function coverageBy(backups: ClusterBackups | undefined, sections: Record<string, BackupsSection>) {
@@ -132,7 +95,10 @@ function coverageBy(backups: ClusterBackups | undefined, sections: Record<string
   const rows = new Map<string, BackupRow[]>();
   for (const row of backups?.rows ?? [])
     if (row.host.freshness === 'live') rows.set(row.uuid, [...(rows.get(row.uuid) ?? []), row]);
-  return (vm: { uuid: string; name: string }, on: Found['on']): Pick<SiteVm, 'coverage' | 'why'> => {
+  return (
+    vm: Pick<SiteVm, 'uuid' | 'name'>,
+    on: readonly HostIdentity[],
+  ): Pick<SiteVm, 'coverage' | 'why'> => {
     if (backups === undefined || on.length === 0) return { coverage: 'unknown' };
     if (!jobs.some(({ vms }) => isChosen(vms, vm)))
       return { coverage: jobs.some(({ vms }) => vms.kind === 'all') ? 'excluded' : 'no-job' };

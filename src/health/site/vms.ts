@@ -207,6 +207,15 @@ export const selectVmRows = memoize([selectListedVmRows] as const, (rows): VmRow
 export const isUntried = (row: VmRow): boolean =>
   row.protected && row.tried.length === 0 && row.untried.length > 0;
 
+export const isOnSingleHost = ({ shown }: VmRow): boolean => shown.vm.protection.alone === true;
+
+export const lacksReplica = ({ live, left, shown: { vm } }: VmRow): boolean =>
+  live &&
+  left === null &&
+  vm.copy === undefined &&
+  vm.protection.replicated !== true &&
+  vm.protection.findings.some(({ id }) => id === 'vm-disk-local');
+
 /** Rows of one cluster. With null: of the hosts without a cluster. */
 export function vmRowsOf(rows: VmRow[], key: string | null): VmRow[] {
   return rows.filter((row) => row.clusterKey === key);

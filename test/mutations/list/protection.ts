@@ -60,7 +60,7 @@ export const protection: Mutation[] = [
   {
     name: 'protected-untried',
     promise: 'Monitoring does not call a VM protected before its first trial.',
-    file: 'src/health/coverage/siteVms.ts',
+    file: 'src/health/inventory/kvmVm.ts',
     from: '!isUntried(row)',
     to: 'true',
     caughtBy: {

@@ -1,11 +1,10 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import { type Cluster } from '../../../health/site/clusters.ts';
-import { type VmRow } from '../../../health/site/vms.ts';
+import { lacksReplica, type VmRow } from '../../../health/site/vms.ts';
 import { Status } from '../../components/status/Status.tsx';
 import { ReplicateDialog } from './ReplicateDialog.tsx';
 import { texts } from './texts.ts';
-import { lacksReplica } from './useReplicas.ts';
 
 /** Replicates those of these VMs that need it. */
 export function ReplicaOffer({ cluster, rows }: { cluster: Cluster; rows: readonly VmRow[] }) {

@@ -7,7 +7,7 @@ import {
   type SentReplica,
 } from '../../../contract/vm/replicas.ts';
 import { type Cluster } from '../../../health/site/clusters.ts';
-import { type VmRow } from '../../../health/site/vms.ts';
+import { lacksReplica, type VmRow } from '../../../health/site/vms.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
@@ -18,7 +18,7 @@ import { useCall } from '../../store/ConsoleContext.tsx';
 import { ReplicateDialog } from './ReplicateDialog.tsx';
 import { StartFromReplica } from './StartFromReplica.tsx';
 import { texts } from './texts.ts';
-import { lacksReplica, useReplicas } from './useReplicas.ts';
+import { useReplicas } from './useReplicas.ts';
 
 /** On the page of a VM that has local disks. */
 export function ReplicaPanel({ cluster, row }: { cluster: Cluster; row: VmRow }) {

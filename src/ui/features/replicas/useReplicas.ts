@@ -1,6 +1,5 @@
 import { type ReplicasSection } from '../../../contract/vm/replicas.ts';
 import { selectClusters } from '../../../health/site/clusters.ts';
-import { type VmRow } from '../../../health/site/vms.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 
 /** What the hosts of a cluster that are in touch say of replicas. */
@@ -11,10 +10,3 @@ export function useReplicas(clusterKey: string): ReplicasSection[] {
     cluster?.hosts.flatMap(({ host }) => (host?.freshness === 'live' ? (sections[host.id] ?? []) : [])) ?? []
   );
 }
-
-export const lacksReplica = ({ live, left, shown: { vm } }: VmRow): boolean =>
-  live &&
-  left === null &&
-  vm.copy === undefined &&
-  vm.protection.replicated !== true &&
-  vm.protection.findings.some(({ id }) => id === 'vm-disk-local');

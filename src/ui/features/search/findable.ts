@@ -9,7 +9,7 @@ import { tabsOf } from '../../routes/site.ts';
 import { texts as routeTexts } from '../../routes/texts.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
 import { selectInventory, vmRoute } from '../vms/rows/inventory.ts';
-import { type InventoryVm } from '../vms/rows/inventoryVm.ts';
+import { type ShownVm } from '../vms/rows/shownVm.ts';
 import { texts } from './texts.ts';
 
 interface ChosenHost {
@@ -69,7 +69,7 @@ const entry = (
 ): Findable => ({ id: `${group} ${name} ${detail} ${alias[0] ?? ''}`, group, name, detail, alias, choice });
 
 /** A VM whose host is in no cluster has no page. */
-function vmOf(row: InventoryVm): Findable[] {
+function vmOf(row: ShownVm): Findable[] {
   const { clusterKey, key, uuid, name, runningOn, home } = row;
   if (clusterKey === '') return [];
   const where = runningOn.length === 0 ? words.off(home) : runningOn.map((host) => host.name).join(', ');

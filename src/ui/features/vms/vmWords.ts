@@ -2,7 +2,7 @@ import type { Vm } from '../../../contract/host-api/hostState.ts';
 import { isActive, isStuck, type Pause, pauseText, type VmState } from '../../../contract/vm/vm.ts';
 import type { StrandedVm } from '../../../health/site/leftVms.ts';
 import type { SyncState } from '../../../health/site/vmObstacles.ts';
-import type { VmRow } from '../../../health/site/vms.ts';
+import { isOnSingleHost, type VmRow } from '../../../health/site/vms.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import { copyStatus } from '../copies/copyStatus.ts';
 import { trialStatus } from './details/trialWords.ts';
@@ -82,8 +82,6 @@ function leftStatus({ told }: StrandedVm): VmStatus {
         : { tone: 'error', word: texts.down, because: told.reasons[0] };
   }
 }
-
-export const isOnSingleHost = ({ shown }: VmRow): boolean => shown.vm.protection.alone === true;
 
 /** Whether the VM could start on another host. It counts as protected only if a connected host confirms that. */
 export function protectionStatus(row: VmRow): VmStatus {

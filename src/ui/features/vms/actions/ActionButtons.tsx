@@ -2,12 +2,12 @@ import { Button } from '@patternfly/react-core';
 import { useSettled } from '../../../components/useSettled.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { offeredActions } from './targets.ts';
 import { actionLabel, useAct } from './VmActions.tsx';
 
 /** Actions on one VM, as buttons in its details. */
-export function ActionButtons({ row }: { row: InventoryVm }) {
+export function ActionButtons({ row }: { row: ShownVm }) {
   const act = useAct();
   const doing = useConsole(selectVmActions);
   const offered = act === null ? [] : offeredActions([row], doing);

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/actions.ts';
 import { offeredActions } from './targets.ts';
 import { actionLabel, useAct } from './VmActions.tsx';
@@ -14,7 +14,7 @@ const words = texts.menu;
  * Menu entries for some VMs. If an action suits only some of them, its entry says how many. They stay as they
  * were when the menu was opened: an entry must not move while the admin clicks on it.
  */
-export function ActionItems({ rows: now }: { rows: readonly InventoryVm[] }) {
+export function ActionItems({ rows: now }: { rows: readonly ShownVm[] }) {
   const act = useAct();
   const doing = useConsole(selectVmActions);
   const [rows] = useState(now);

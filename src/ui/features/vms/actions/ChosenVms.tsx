@@ -1,5 +1,5 @@
 import { ActionMenu } from '../../../components/ActionMenu.tsx';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 
 import { texts } from '../texts/actions.ts';
 import { ActionItems } from './ActionItems.tsx';
@@ -10,7 +10,7 @@ const words = texts.menu;
  * Actions on all selected VMs. Always visible: if it appeared with the first tick, the list would jump under
  * the pointer.
  */
-export function ChosenVms({ rows }: { rows: readonly InventoryVm[] }) {
+export function ChosenVms({ rows }: { rows: readonly ShownVm[] }) {
   const { length } = rows;
   const text = length === 0 ? words.title : words.titleOf(length);
   return (

@@ -5,7 +5,7 @@ import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/actions.ts';
 
 const words = texts.results;
@@ -13,7 +13,7 @@ const words = texts.results;
 /**
  * Migrations of these VMs that were started in this console, with their progress. The admin can cancel them.
  */
-export function Migrations({ rows }: { rows: readonly InventoryVm[] }) {
+export function Migrations({ rows }: { rows: readonly ShownVm[] }) {
   const operations = useConsole((state) => state.operations);
   const uuids = new Set(rows.map(({ uuid }) => uuid));
   return operations

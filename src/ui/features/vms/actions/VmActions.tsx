@@ -1,6 +1,7 @@
 import { createContext, type ReactNode, useContext, useMemo, useState } from 'react';
 import { type CallInput } from '../../../../contract/console-api/consoleApi.ts';
 import { actionWords } from '../../../../contract/vm/vmPower.ts';
+import { type VmAction } from '../../../../health/inventory/inventoryVm.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { ActionDialog } from '../../../components/dialogs/ActionDialog.tsx';
@@ -16,7 +17,7 @@ import { ReplicaDialog } from '../../vmware/failover/ReplicaDialog.tsx';
 import { ToKvmDialog } from '../../vmware/failover/ToKvmDialog.tsx';
 import { MoveDialog } from '../../vmware/moves/MoveDialog.tsx';
 import { restartsForTracking } from '../rows/vmwareRows.ts';
-import { texts, type VmAction } from '../texts/actions.ts';
+import { texts } from '../texts/actions.ts';
 import { MigrateDialog } from './MigrateDialog.tsx';
 import { StartOnDialog } from './StartOnDialog.tsx';
 import { StartVmsDialog } from './StartVmsDialog.tsx';

@@ -2,12 +2,12 @@ import { Dropdown, DropdownGroup } from '@patternfly/react-core';
 import { useEffect, useRef, useState } from 'react';
 import { useOtherCopies } from '../../../store/useOtherCopies.ts';
 import { CopyMenuGroups } from '../../copies/OtherCopies.tsx';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/actions.ts';
 import { ActionItems } from './ActionItems.tsx';
 
 interface VmMenuProps {
-  row: InventoryVm;
+  row: ShownVm;
   /** The button of the row that opened it. */
   button: HTMLButtonElement;
   close: () => void;

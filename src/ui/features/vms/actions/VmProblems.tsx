@@ -7,7 +7,7 @@ import { useAction } from '../../../components/useAction.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectVmActions } from '../../../store/selectors/vmActions.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/actions.ts';
 import { offeredActions } from './targets.ts';
 import { useAct } from './VmActions.tsx';
@@ -20,7 +20,7 @@ const mostShown = 3;
 const kinds: readonly Operation['kind'][] = ['vm-power', 'vm-migration', 'vm-snapshot'];
 
 /** Actions on these VMs that failed, until an admin dismisses them. */
-export function VmProblems({ rows }: { rows: readonly InventoryVm[] }) {
+export function VmProblems({ rows }: { rows: readonly ShownVm[] }) {
   const operations = useConsole((state) => state.operations);
   const byUuid = new Map(rows.map((row) => [row.uuid, row]));
   return operations
@@ -30,7 +30,7 @@ export function VmProblems({ rows }: { rows: readonly InventoryVm[] }) {
 
 interface FailedOperationProps {
   operation: Operation;
-  byUuid: ReadonlyMap<string, InventoryVm>;
+  byUuid: ReadonlyMap<string, ShownVm>;
 }
 
 function FailedOperation({ operation, byUuid }: FailedOperationProps) {
@@ -67,7 +67,7 @@ function FailedOperation({ operation, byUuid }: FailedOperationProps) {
   );
 }
 
-function Problem({ row, error }: { row: InventoryVm; error: NonNullable<Operation['error']> }) {
+function Problem({ row, error }: { row: ShownVm; error: NonNullable<Operation['error']> }) {
   const act = useAct();
   const doing = useConsole(selectVmActions);
   const force = offeredActions([row], doing).find(({ action }) => action === 'force-off');

@@ -1,7 +1,7 @@
 import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
+import { type Ability, type VmAction } from '../../../../health/inventory/inventoryVm.ts';
 import { type SiteDialogProps } from '../../../components/dialogs/dialogProps.ts';
-import { type Ability, type InventoryVm } from '../rows/inventoryVm.ts';
-import type { VmAction } from '../texts/actions.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 
 /** In the order of a menu: the most destructive action comes last. */
 const vmActions: readonly VmAction[] = [
@@ -33,7 +33,7 @@ export interface OfferedAction {
   action: VmAction;
   /** The VMs to which the action applies. */
   targets: Target[];
-  rows: InventoryVm[];
+  rows: ShownVm[];
   /** Set if it applies to none. */
   whyNot: string | undefined;
 }
@@ -44,7 +44,7 @@ type Doing = ReadonlyMap<string, PowerAction>;
  * The actions that are possible on these VMs now. Leaves out actions that apply to none of them. `doing`: what
  * admins are doing to VMs already, by uuid.
  */
-export function offeredActions(all: readonly InventoryVm[], doing: Doing): OfferedAction[] {
+export function offeredActions(all: readonly ShownVm[], doing: Doing): OfferedAction[] {
   return vmActions.flatMap((action) => {
     // Their dialogs are about one VM.
     if (all.length > 1 && (action === 'replicate' || action === 'kvm-fallback')) return [];

@@ -1,10 +1,10 @@
 import { Status } from '../../../components/status/Status.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../../replicas/texts.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 
 /** Whether another host could start the VM. Only this part is drawn again when its replica ages. */
-export function Protection({ row, hasWord = true }: { row: InventoryVm; hasWord?: boolean }) {
+export function Protection({ row, hasWord = true }: { row: ShownVm; hasWord?: boolean }) {
   const { protection, uuid, live, reporterId } = row;
   const sent = useConsole((state) =>
     state.sections.replicas[reporterId]?.sent.find((each) => each.uuid === uuid),

@@ -1,5 +1,5 @@
 import { storageAt } from '../../../../contract/host-api/storage.ts';
-import type { VmInstance, VmRow } from '../../../../health/site/vms.ts';
+import { isOnSingleHost, type VmInstance, VmRow } from '../../../../health/site/vms.ts';
 import { type EsxiVm } from '../../../../health/site/vmware.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
@@ -11,16 +11,16 @@ import { useOtherCopies } from '../../../store/useOtherCopies.ts';
 import { CopyLines } from '../../copies/OtherCopies.tsx';
 import { ActionButtons } from '../actions/ActionButtons.tsx';
 import { VmHardware } from '../hardware/VmHardware.tsx';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/page.ts';
 import { texts as states } from '../texts/states.ts';
-import { isOnSingleHost, startsBy, syncTone } from '../vmWords.ts';
+import { startsBy, syncTone } from '../vmWords.ts';
 import { VmTrials } from './VmTrials.tsx';
 
 const words = texts.details;
 
 /** `isOnPage`: the page of the VM has panels for some of this. */
-export function VmDetails({ row, isOnPage = false }: { row: InventoryVm; isOnPage?: boolean }) {
+export function VmDetails({ row, isOnPage = false }: { row: ShownVm; isOnPage?: boolean }) {
   const copies = useOtherCopies(row.clusterKey, row.uuid);
   return (
     <div className="mm-vm-details">

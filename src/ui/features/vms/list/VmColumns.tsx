@@ -3,12 +3,12 @@ import { useState } from 'react';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts, type VmColumn } from '../texts/list.ts';
 import { hideableColumns } from './vmList.ts';
 
 /** The columns that have something to say about these VMs. */
-export function usefulColumns(rows: readonly InventoryVm[], hasBackups: boolean): VmColumn[] {
+export function usefulColumns(rows: readonly ShownVm[], hasBackups: boolean): VmColumn[] {
   const hasQuorumDisks = rows.some(({ sync }) => sync !== undefined);
   const isMixed = rows.some(({ platform }) => platform !== 'KVM');
   const useful: Partial<Record<VmColumn, boolean>> = {

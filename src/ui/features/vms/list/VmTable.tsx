@@ -2,7 +2,7 @@ import { Table, TableContext, TableVariant, Th, Thead, Tr } from '@patternfly/re
 import { useVirtualizer } from '@tanstack/react-virtual';
 import { memo, useCallback, useRef, useState } from 'react';
 import { VmMenu } from '../actions/VmMenu.tsx';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts, type VmColumn, vmColumns } from '../texts/list.ts';
 import { assignSlots } from './rowSlots.ts';
 import type { Chosen } from './useChosen.ts';
@@ -14,7 +14,7 @@ import { hideableColumns, type VmSort } from './vmList.ts';
 const ROW_HEIGHT = 38;
 
 interface VmTableProps {
-  rows: InventoryVm[];
+  rows: ShownVm[];
   sort: VmSort;
   onSort: (sort: VmSort) => void;
   label: string;
@@ -44,8 +44,8 @@ export function VmTable({ rows, sort, onSort, label, chosen, columns }: VmTableP
       return next;
     });
   }, []);
-  const [menu, setMenu] = useState<{ row: InventoryVm; button: HTMLButtonElement } | null>(null);
-  const onMenu = useCallback((row: InventoryVm, button: HTMLButtonElement) => setMenu({ row, button }), []);
+  const [menu, setMenu] = useState<{ row: ShownVm; button: HTMLButtonElement } | null>(null);
+  const onMenu = useCallback((row: ShownVm, button: HTMLButtonElement) => setMenu({ row, button }), []);
   const items = virtualizer.getVirtualItems();
   const slots = useRef<ReadonlyMap<string, number>>(new Map());
   slots.current = assignSlots(

@@ -18,7 +18,7 @@ import { CopyLines } from '../../copies/OtherCopies.tsx';
 import { Protection } from '../details/Protection.tsx';
 import { VmDetails } from '../details/VmDetails.tsx';
 import { statusDuring, vmRoute } from '../rows/inventory.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts as actions } from '../texts/actions.ts';
 import { texts } from '../texts/list.ts';
 import { texts as states } from '../texts/states.ts';
@@ -28,7 +28,7 @@ import { syncTone } from '../vmWords.ts';
 const { columns, row: words } = texts;
 
 interface VmTableRowProps {
-  row: InventoryVm;
+  row: ShownVm;
   index: number;
   observe: (element: HTMLElement | null) => void;
   onShown: (element: HTMLElement) => void;
@@ -36,7 +36,7 @@ interface VmTableRowProps {
   onToggle: (key: string) => void;
   isChosen: boolean;
   onChoose: (keys: readonly string[], isChosen: boolean) => void;
-  onMenu: (row: InventoryVm, button: HTMLButtonElement) => void;
+  onMenu: (row: ShownVm, button: HTMLButtonElement) => void;
 }
 
 /** One VM: a line, with its details below when it is open. */

@@ -1,9 +1,9 @@
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'react';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 
 export interface Chosen {
   /** The visible rows that are selected: no action applies to a VM that a filter hides. */
-  rows: InventoryVm[];
+  rows: ShownVm[];
   keys: ReadonlySet<string>;
   choose: (keys: readonly string[], isChosen: boolean) => void;
   /** True if all visible rows are selected. */
@@ -12,7 +12,7 @@ export interface Chosen {
 }
 
 /** Keeps track of the selected rows of a list. */
-export function useChosen(shown: readonly InventoryVm[]): Chosen {
+export function useChosen(shown: readonly ShownVm[]): Chosen {
   const [keys, setKeys] = useState<ReadonlySet<string>>(new Set());
   const choose = useCallback((changed: readonly string[], isChosen: boolean) => {
     setKeys((before) => {

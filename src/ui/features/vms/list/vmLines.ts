@@ -1,6 +1,6 @@
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
 import { type BackupRow } from '../../../../health/site/backups.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/list.ts';
 import { texts as states } from '../texts/states.ts';
 import { cpuOf } from './vmList.ts';
@@ -9,7 +9,7 @@ const isoTime = (at: number | undefined): string => (at === undefined ? '' : new
 
 /** The VMs as rows of a table, headings first. */
 export const vmLines = (
-  rows: readonly InventoryVm[],
+  rows: readonly ShownVm[],
   loads: Record<string, LoadSection>,
   backups: ReadonlyMap<string, BackupRow>,
 ): string[][] => [

@@ -1,7 +1,7 @@
 import type { VmBackup } from '../../../../contract/backups/backupStatus.ts';
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
 import type { SyncState } from '../../../../health/site/vmObstacles.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { type VmColumn, type VmView, vmColumns } from '../texts/list.ts';
 
 /** The list would be useless without the first three columns. */
@@ -13,10 +13,9 @@ export interface VmSort {
 }
 
 type Loads = Record<string, LoadSection>;
-export type MeasuredVm = Pick<InventoryVm, 'reporterId' | 'uuid' | 'cpuPercent' | 'live' | 'state'>;
+export type MeasuredVm = Pick<ShownVm, 'reporterId' | 'uuid' | 'cpuPercent' | 'live' | 'state'>;
 
-export const inView = ({ views }: InventoryVm, view: VmView): boolean =>
-  view === 'all' || views[view] === true;
+export const inView = ({ views }: ShownVm, view: VmView): boolean => view === 'all' || views[view] === true;
 
 /** CPU use of a VM in percent of one core. Null if it is not known. */
 export const cpuOf = (
@@ -38,15 +37,15 @@ const syncRank: Record<SyncState, number> = {
 const words = new Intl.Collator('en', { numeric: true, sensitivity: 'base' });
 
 type LastBackups = ReadonlyMap<string, Pick<VmBackup, 'last'>>;
-type Compare = (a: InventoryVm, b: InventoryVm) => number;
+type Compare = (a: ShownVm, b: ShownVm) => number;
 
 /** Returns a sorted copy. Equal rows are sorted by name, so that the list does not jump. */
 export function sortRows(
-  rows: InventoryVm[],
+  rows: ShownVm[],
   sort: VmSort,
   loads: Loads,
   backups: LastBackups = new Map(),
-): InventoryVm[] {
+): ShownVm[] {
   const byName = comparisonByName(rows);
   const compare = sort.column === 'name' ? byName : comparison(sort.column, loads, backups);
   const sign = sort.direction === 'asc' ? 1 : -1;
@@ -60,7 +59,7 @@ let places: ReadonlyMap<string, number> = new Map();
  * Remembers the order of names: comparing strings is slow, lists are sorted again whenever any VM changes,
  * and names hardly ever change.
  */
-function comparisonByName(rows: readonly InventoryVm[]): Compare {
+function comparisonByName(rows: readonly ShownVm[]): Compare {
   if (rows.some(({ name }) => !places.has(name))) {
     const ordered = [...new Set(rows.map(({ name }) => name))].toSorted((a, b) => words.compare(a, b));
     places = new Map(ordered.map((name, place) => [name, place]));

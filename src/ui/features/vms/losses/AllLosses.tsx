@@ -1,5 +1,6 @@
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
+import { isTwin } from '../../../../health/inventory/inventoryVm.ts';
 import { selectBackups } from '../../../../health/site/backups.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { Fact, FactDetail } from '../../../components/layout/Fact.tsx';
@@ -9,7 +10,7 @@ import { useNow } from '../../../components/time/clock.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { useInventory, vmRoute } from '../rows/inventory.ts';
-import { awaitsAdmin, blockerOf, type InventoryVm, isTwin, planFor } from '../rows/inventoryVm.ts';
+import { awaitsAdmin, blockerOf, planFor, type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -28,7 +29,7 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
   const now = useNow(60_000);
   if (id === null || rows.length === 0) return null;
   const plans = new Map(readiness?.hosts.flatMap(({ plan }) => plan?.vms.map((vm) => [vm.uuid, vm]) ?? []));
-  const sum = (what: string, all: InventoryVm[], isGood: (row: InventoryVm) => boolean | undefined) => {
+  const sum = (what: string, all: ShownVm[], isGood: (row: ShownVm) => boolean | undefined) => {
     const bad = all.filter((row) => isTwin(row) || !isGood(row));
     return (
       <>
@@ -47,7 +48,7 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
       </>
     );
   };
-  const restarts = (row: InventoryVm): boolean =>
+  const restarts = (row: ShownVm): boolean =>
     row.failsOver &&
     blockerOf(row, cluster, readiness?.problems) === undefined &&
     planFor(row, plans.get(row.uuid))?.outcome !== 'stays-down';

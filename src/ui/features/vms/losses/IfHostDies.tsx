@@ -21,13 +21,13 @@ import { ProtectDialog } from '../../vmware/failover/ProtectDialog.tsx';
 import { offeredActions } from '../actions/targets.ts';
 import { actionLabel, useAct } from '../actions/VmActions.tsx';
 import { Protection } from '../details/Protection.tsx';
-import { awaitsAdmin, blockerOf, type InventoryVm, planFor } from '../rows/inventoryVm.ts';
+import { awaitsAdmin, blockerOf, planFor, type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
 
 /** Where the VM restarts, when, and with what loss. */
-export function IfHostDies({ cluster, row }: { cluster: Cluster; row: InventoryVm }) {
+export function IfHostDies({ cluster, row }: { cluster: Cluster; row: ShownVm }) {
   const call = useCall();
   const act = useAct();
   const { key } = cluster;

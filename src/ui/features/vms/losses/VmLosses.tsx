@@ -25,14 +25,14 @@ import { usePoints } from '../../backups/points/usePoints.ts';
 import { RepositoryDialog } from '../../backups/RepositoryDialog.tsx';
 import { VaultDialog } from '../../backups/vaults/VaultDialog.tsx';
 import { useStored } from '../../backups/vms/useStored.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/page.ts';
 import { IfHostDies } from './IfHostDies.tsx';
 
 const words = texts.losses;
 
 /** What the loss of its host, its storage or the site would cost, each with the button that lessens it. */
-export function VmLosses({ cluster, row }: { cluster: Cluster; row: InventoryVm }) {
+export function VmLosses({ cluster, row }: { cluster: Cluster; row: ShownVm }) {
   const vms = useBackupVms(cluster);
   const backups = useConsole(selectBackups)[cluster.key];
   const { rows, copies, survivesStorageUntil } =

@@ -15,7 +15,7 @@ import { eventStatus } from '../../history/eventWords.ts';
 import { titleOf } from '../../history/failoverWords.ts';
 import { outcomeTone } from '../../history/record/recordVms.ts';
 import { texts as recordTexts } from '../../history/record/texts.ts';
-import { type InventoryVm } from '../rows/inventoryVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/page.ts';
 import { type StoryEntry, vmStory } from './vmStory.ts';
 
@@ -24,7 +24,7 @@ const words = texts.history;
 const SHOWN = 20;
 
 /** What happened to the VM: failovers, and events that name it. */
-export function VmHistory({ cluster, row }: { cluster: Cluster; row: InventoryVm }) {
+export function VmHistory({ cluster, row }: { cluster: Cluster; row: ShownVm }) {
   const events = useConsole(selectEvents)[cluster.key];
   const { records, error } = useFailoverRecords(cluster);
   const { uuid, name } = row;

@@ -1,3 +1,4 @@
+import { isTwin } from '../../../../health/inventory/inventoryVm.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { type VmRow } from '../../../../health/site/vms.ts';
 import { formatBytes } from '../../../../util/words.ts';
@@ -19,7 +20,6 @@ import { VmDetails } from '../details/VmDetails.tsx';
 import { VmLosses } from '../losses/VmLosses.tsx';
 import { VmNeeds } from '../needs/VmNeeds.tsx';
 import { statusDuring, useVm } from '../rows/inventory.ts';
-import { isTwin } from '../rows/inventoryVm.ts';
 import { SnapshotsPanel } from '../snapshots/SnapshotsPanel.tsx';
 import { texts } from '../texts/page.ts';
 import { VmCpu } from '../VmCpu.tsx';

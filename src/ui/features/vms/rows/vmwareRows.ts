@@ -1,96 +1,67 @@
 import { isOutdated } from '../../../../contract/vm/copies.ts';
 import { isWithinLimit } from '../../../../contract/vm/replicas.ts';
+import { type VmAction } from '../../../../health/inventory/inventoryVm.ts';
+import { type VmOnVmware } from '../../../../health/inventory/vmwareVms.ts';
 import { type Incident, type IncidentVm } from '../../../../health/problems/incidents.ts';
-import {
-  type ClusterVmware,
-  type EsxiVm,
-  platformOf,
-  runsNow,
-  siteHostOf,
-} from '../../../../health/site/vmware.ts';
+import { type ClusterVmware, type EsxiVm, runsNow, siteHostOf } from '../../../../health/site/vmware.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { copyStatus } from '../../copies/copyStatus.ts';
-import { mayHaveReplica, type VmPlaces, vmPlaces } from '../../vmware/failover/vmPlaces.ts';
+import { type VmPlaces, vmPlaces } from '../../vmware/failover/vmPlaces.ts';
 import { whyNotMovable } from '../../vmware/moves/movable.ts';
 import { places as words } from '../../vmware/texts/failover.ts';
-import { type VmAction } from '../texts/actions.ts';
 import { texts } from '../texts/states.ts';
 import { type VmStatus, vmStatus } from '../vmWords.ts';
-import { type Ability, type InventoryVm } from './inventoryVm.ts';
-
-const states = { on: 'running', off: 'shut-off', suspended: 'suspended' } as const;
+import { type ShownVm } from './shownVm.ts';
 
 /** The names of the Linux hosts that are online, and "NAME ADDRESS" of all. */
 type Linux = [online: string[], machines: string[]];
 
 export function vmwareRows(
-  clusterKey: string,
+  rows: readonly VmOnVmware[] | undefined,
   site: ClusterVmware | undefined,
   incidents: readonly Incident[],
   ...linux: Linux
-): InventoryVm[] {
-  if (site === undefined) return [];
-  const linkTo = (name: string) => ({
-    name,
-    href: routeHref({ screen: 'vmware-host', key: clusterKey, name }),
-  });
+): ShownVm[] {
+  if (rows === undefined || site === undefined) return [];
   const failed = new Map(incidents.flatMap(({ vms }) => vms.map((vm) => [vm.uuid, vm])));
   const all = site.hosts.map(siteHostOf);
   // Most VMs of a host need the same, and this runs at each poll.
   const known = new Map<string, VmPlaces>();
-  return site.listed.map((vm) => {
-    const { name, host, valid, copy, memory, vcpus, findings } = vm;
-    const { live, staleSince } = host;
-    const uuid = valid ? vm.uuid : (vm.lastUuid ?? '');
-    const state = valid ? states[vm.power] : 'unknown';
+  return rows.map((row) => {
+    const { uuid, clusterKey, state, live, copy, vmware: vm } = row;
+    const { host } = vm;
     const needs = JSON.stringify([host.name, vm.needs, vm.networks, vm.replica]);
     const places = known.get(needs) ?? vmPlaces(vm, all);
     known.set(needs, places);
     const protection = protectionOf(vm, site, places, linux);
     const down = runsNow(vm) ? undefined : downStatus(failed.get(uuid));
-    const { cores = 0, mhz = 0 } = host.state?.cpu ?? {};
+    const linkToHost = () => routeHref({ screen: 'vmware-host', key: clusterKey, name: host.name });
     return {
-      key: `${host.name} ${vm.vmx}`,
-      uuid,
-      name,
-      clusterKey,
-      state,
-      live,
-      staleSince,
-      memory,
-      vcpus,
-      copy,
-      findings,
+      ...row,
+      runningOn: state === 'running' && down === undefined ? [{ name: host.name, href: linkToHost() }] : [],
+      status: copy === undefined ? (down ?? statusOf(row)) : copyStatus(copy, runsNow(vm)),
       protection,
-      platform: platformOf(host),
-      home: host.name,
-      awaySince: null,
-      runningOn: state === 'running' && down === undefined ? [linkTo(host.name)] : [],
-      status: copy === undefined ? (down ?? statusOf(vm)) : copyStatus(copy, runsNow(vm)),
       failsOver: live && protection.tone !== 'warning',
       leavesPlatform: places.hosts.length === 0,
-      isReplicated: vm.replica !== undefined,
       awaitsAdmin: host.known.board === undefined && (vm.replica !== undefined || places.hosts.length === 0),
       views: {
         running: runsNow(vm) && !isOutdated(vm),
         down: down !== undefined && down.tone !== 'off',
         unprotected: protection.tone === 'warning' && down === undefined,
       },
-      ability: (action) => abilityOf(vm, site, action),
-      hasScreens: false,
-      reporterId: site.keeper?.id ?? '',
-      cpuPercent: runsNow(vm) && mhz > 0 ? Math.round((100 * vm.cpuMhz * cores) / mhz) : undefined,
-      vmware: vm,
+      ability: (action) => {
+        const ability = row.ability(action);
+        return ability && { ...ability, whyNot: whyNot(vm, site, action) };
+      },
     };
   });
 }
 
-function statusOf({ valid, host, power, findings }: EsxiVm): VmStatus {
+function statusOf({ state, live, findings, vmware }: VmOnVmware): VmStatus {
   const because = findings.find(({ severity }) => severity !== 'info')?.title;
-  if (!valid) return { tone: 'warning', word: texts.invalid, because };
-  const state = states[power];
-  return host.live ? { ...vmStatus({ state }), because } : { tone: 'unknown', word: texts.was(state) };
+  if (!vmware.valid) return { tone: 'warning', word: texts.invalid, because };
+  return live ? { ...vmStatus({ state }), because } : { tone: 'unknown', word: texts.was(state) };
 }
 
 function downStatus(told: IncidentVm | undefined): VmStatus | undefined {
@@ -136,27 +107,10 @@ function protectionOf(
     : { because: words.point(momentWord(at, Date.now())), ...onKvm(kvm.to, 'info') };
 }
 
-function abilityOf(vm: EsxiVm, site: ClusterVmware, action: VmAction): Ability | undefined {
-  const { live, known, name } = vm.host;
-  const isOn = vm.power === 'on';
-  const offered: Partial<Record<VmAction, boolean | undefined>> = {
-    start: live && !isOn,
-    'shut-down': live && isOn,
-    'force-off': live && isOn,
-    'track-changes': live && !vm.tracksChanges && vm.power !== 'suspended' && known.workstation === undefined,
-    'move-to-kvm': live,
-    // These two also while its host is down, when they are needed most.
-    'kvm-fallback': known.protected && vm.replica === undefined,
-    replicate: action === 'replicate' && mayHaveReplica(vm, site),
-  };
-  if (!vm.valid || vm.copy !== undefined || !offered[action]) return undefined;
+function whyNot(vm: EsxiVm, site: ClusterVmware, action: VmAction): string | undefined {
+  if (action === 'move-to-kvm') return whyNotMovable(vm, site.moves);
   const shutsDown = action === 'shut-down' || (action === 'track-changes' && restartsForTracking(vm));
-  const lack = shutsDown && !vm.hasTools ? texts.needsTools : undefined;
-  return {
-    node: name,
-    onVmware: true,
-    whyNot: action === 'move-to-kvm' ? whyNotMovable(vm, site.moves) : lack,
-  };
+  return shutsDown && !vm.hasTools ? texts.needsTools : undefined;
 }
 
 export const restartsForTracking = ({ host, power }: EsxiVm): boolean =>

@@ -1,4 +1,5 @@
 import { actionWords, type PowerAction } from '../../../../contract/vm/vmPower.ts';
+import type { VmAction } from '../../../../health/inventory/inventoryVm.ts';
 import { count } from '../../../../util/words.ts';
 
 const actions: Readonly<Record<VmAction, string>> = {
@@ -114,12 +115,3 @@ const results = {
 };
 
 export const texts = { actions, menu, confirm, hosts, migrate, start, startVms, results };
-
-export type VmAction =
-  | PowerAction
-  | 'migrate'
-  | 'start-on'
-  | 'replicate'
-  | 'track-changes'
-  | 'move-to-kvm'
-  | 'kvm-fallback';

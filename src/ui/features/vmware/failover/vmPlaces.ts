@@ -1,6 +1,5 @@
 import type { EsxiVm } from '../../../../health/site/vmware.ts';
-import { type ClusterVmware, siteHostOf } from '../../../../health/site/vmware.ts';
-import { localStoreOf, placesOf, type SiteHost } from '../../../../planner/vmware/places.ts';
+import { placesOf, type SiteHost } from '../../../../planner/vmware/places.ts';
 import { places as words } from '../texts/failover.ts';
 
 export interface VmPlaces {
@@ -28,8 +27,3 @@ export function vmPlaces(vm: EsxiVm, all: readonly SiteHost[]): VmPlaces {
     ),
   };
 }
-
-export const mayHaveReplica = (vm: EsxiVm, { hosts }: Pick<ClusterVmware, 'hosts'>): boolean =>
-  vm.replica !== undefined ||
-  (vm.host.known.workstation === undefined &&
-    localStoreOf(vm, hosts.filter((host) => host !== vm.host).map(siteHostOf)) !== undefined);
