@@ -85,11 +85,11 @@ export function useNewRepository({ cluster, backups, isRecovery = false, install
     job: hasJob ? job.fields : undefined,
     problems,
     submit,
-    rename(to: string) {
+    rename: (to: string) => {
       setName(to);
       setProblems({});
     },
-    changePlace(part: Partial<PlaceForm>) {
+    changePlace: (part: Partial<PlaceForm>) => {
       place.change(part);
       setProblems({});
     },

@@ -86,11 +86,11 @@ export function useRestoreForm(subject: RestoreSubject) {
     read: readRestore({ ...values, ...otherHost.chosen }, of),
     setProblems,
     setStart,
-    setKind(to: RestoreForm['kind']) {
+    setKind: (to: RestoreForm['kind']) => {
       select(to);
       setProblems({});
     },
-    change(part: Partial<typeof fields>) {
+    change: (part: Partial<typeof fields>) => {
       setFields((now) => ({ ...now, ...part }));
       setProblems({});
     },

@@ -1,4 +1,4 @@
-import { actionWords, type PowerAction } from '../../../../contract/vm/vmPower.ts';
+import { actionWords } from '../../../../contract/vm/vmPower.ts';
 import type { VmAction } from '../../../../health/inventory/inventoryVm.ts';
 import { count } from '../../../../util/words.ts';
 
