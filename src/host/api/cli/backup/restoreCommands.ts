@@ -4,7 +4,7 @@ import { type DiskFormat, diskFormats } from '../../../../contract/backups/backu
 import { MinimeError } from '../../../../contract/errors.ts';
 import { testBoot } from '../../../backup/restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../../../backup/restore/kvm/finishRestore.ts';
-import type { Replacement } from '../../../backup/restore/kvm/replace.ts';
+import type { Replacement } from '../../../backup/restore/kvm/replace/replacement.ts';
 import { type RestoreTo, restore } from '../../../backup/restore/kvm/restore.ts';
 import type { Restored } from '../../../backup/restore/kvm/restorePlan.ts';
 import { trialStart } from '../../../backup/restore/kvm/trialStart.ts';

@@ -13,7 +13,8 @@ import { type DiskFile, fileExists, noFolder, restoreConflict, restoreFiles } fr
 import { restoredDefinition } from './planVm.ts';
 import { type Recreate, recreateObjects } from './recreate.ts';
 import { mustBeAccepted } from './refusal.ts';
-import { planReplacement, type Replacement, type ReplacementOptions } from './replace.ts';
+import type { Replacement, ReplacementOptions } from './replace/replacement.ts';
+import { planReplacement } from './replace.ts';
 import {
   describe,
   folderOf,
