@@ -23,3 +23,12 @@ const isSame = (one: StartAttempt, other: StartAttempt): boolean =>
   one.host === other.host &&
   one.startedAt <= (other.endedAt ?? Infinity) &&
   other.startedAt <= (one.endedAt ?? Infinity);
+
+/** Returns the hosts on which one of these starts failed or hung, each with the reason. */
+export const excludedBy = (attempts: readonly StartAttempt[]): { host: string; reason: string }[] =>
+  attempts
+    .filter(({ outcome }) => outcome === 'failed' || outcome === 'hung')
+    .map(({ host, outcome, reason }) => ({ host, reason: exclusionText(outcome ?? 'failed', reason) }));
+
+export const exclusionText = (outcome: string, reason: string | undefined): string =>
+  `its start there ${outcome === 'hung' ? 'was given up' : 'failed'}${reason === undefined ? '' : ` (${reason.replace(/\.$/, '')})`}`;

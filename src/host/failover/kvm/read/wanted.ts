@@ -6,8 +6,10 @@ import type { HomeDefinition } from '../../../cluster/quorum-disk/homeDisk.ts';
 import { awayOnly, type MovedVm } from '../../../cluster/quorum-disk/movedVms.ts';
 import type { JournaledVm, JournalState } from '../../../cluster/quorum-disk/replay.ts';
 import type { FoundRecord } from '../../../cluster/quorum-disk/runRecord.ts';
-import { mergeAttempts } from '../model/attempts.ts';
-import type { Phase, RoundVm } from '../model/roundVm.ts';
+import { excludedBy } from '../model/attempts.ts';
+import type { RoundVm } from '../model/roundVm.ts';
+import { type DatedDraft, type Draft, merge } from './drafts.ts';
+import { firstPhase } from './firstPhase.ts';
 
 /** The contents of a quorum disk, and what else decides which of its VMs are wanted. */
 export interface HomeView {
@@ -55,90 +57,122 @@ export interface ReadHomes {
  */
 export function readHomes(views: readonly HomeView[], policy: Policy): ReadHomes {
   const findings = views.flatMap(findingsOf);
-  const byUuid = new Map<string, { vm: Draft; savedAt: number }>();
-  for (const view of views) {
-    for (const { savedAt, ...draft } of draftsOf(view)) {
-      const known = byUuid.get(draft.uuid);
-      if (known === undefined) byUuid.set(draft.uuid, { vm: draft, savedAt });
-      else byUuid.set(draft.uuid, merge(known, { vm: draft, savedAt }));
-    }
+  const byUuid = new Map<string, DatedDraft>();
+  for (const draft of views.flatMap(draftsOf)) {
+    const known = byUuid.get(draft.vm.uuid);
+    byUuid.set(draft.vm.uuid, known === undefined ? draft : merge(known, draft));
   }
   const drafts = [...byUuid.values()].map(({ vm }) => vm);
   const vms = restartOrder(policy, drafts).map(({ vm, tier }) => ({ ...vm, tier }));
   return { vms, findings };
 }
 
-type Draft = Omit<RoundVm, 'tier'>;
+/** What the files of one quorum disk have about one VM. */
+interface Entries {
+  uuid: string;
+  definition: HomeDefinition | undefined;
+  /** What the VM needs. Undefined unless the VM is wanted. */
+  figures: WantedVm | undefined;
+  journaled: JournaledVm | undefined;
+  /** The target of a migration that had not finished. */
+  leavingTo: string | undefined;
+}
 
-/** Returns what one disk says about each of its VMs. `savedAt` is when the VM's definition was saved. */
-function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
+/** Returns what one disk says about each of its VMs. */
+function draftsOf(view: HomeView): DatedDraft[] {
   const definitions = new Map(view.definitions.map((each) => [each.uuid, each]));
   const wanted = wantedIn(view);
   const leaving = new Map(
     view.moved.filter(({ state }) => state === 'leaving').map(({ uuid, to }) => [uuid, to]),
   );
   const uuids = new Set([...wanted.keys(), ...definitions.keys(), ...(view.journal?.vms.keys() ?? [])]);
-  const drafts: (Draft & { savedAt: number })[] = [];
-  for (const uuid of uuids) {
-    const journaled = view.journal?.vms.get(uuid);
-    const definition = definitions.get(uuid);
-    const figures = wanted.get(uuid);
-    if (definition === undefined && figures === undefined && hasOnlyDeaths(journaled)) continue;
-    const good = definition?.state === 'good' ? definition : undefined;
-    // Not every event of a journal has the name.
-    const { name = uuid } = figures ?? good ?? view.moved.find((vm) => vm.uuid === uuid) ?? journaled ?? {};
-    const planned = view.journal?.planned.get(uuid);
-    const belongsTo = view.guests.get(uuid);
-    const base: Draft & { savedAt: number } = {
-      uuid,
-      name,
-      homes: [view.home],
-      figures: figures ?? { uuid, name, memory: good?.memory ?? 0, vcpus: good?.vcpus ?? 1 },
-      phase: 'not-wanted',
-      attempts: journaled?.attempts.map((attempt) => ({ ...attempt })) ?? [],
-      excluded: excludedBy(journaled?.attempts ?? []),
-      reasons: [],
-      handed: new Set(),
-      savedAt: good?.savedAt ?? 0,
-      ...(planned === undefined ? {} : { planned }),
-      ...(belongsTo === undefined ? {} : { belongsTo }),
-      ...(journaled === undefined || journaled.deaths.length === 0 ? {} : { deaths: [...journaled.deaths] }),
-      ...(good === undefined ? {} : { definition: good.file }),
-    };
-    const crashedAt = view.crashed?.get(uuid);
-    const judged =
-      figures === undefined && isLeftOff(view, journaled)
-        ? { phase: 'not-wanted' as const, reason: 'It was shut down, removed or taken over since.' }
-        : judge(figures !== undefined, definition, journaled);
-    // A VM that was migrating, or that ran somewhere without a handover, may still run on that host. So it is
-    // looked for there before it is planned.
-    const lastHost = leaving.get(uuid) ?? view.lastKnown?.get(uuid);
-    const mayRun = judged.phase === 'to-plan' && lastHost !== undefined && lastHost !== view.home;
-    const { phase, reason, host, hasRun }: Judgement = mayRun
-      ? { phase: 'to-check', host: lastHost, hasRun: true }
-      : judged;
-    if (phase === undefined) continue;
-    if (phase === 'handed') {
-      base.handed.add(view.home);
-      // Starts without an outcome are dropped. Another owner, which has another disk with this VM, began them
-      // later, and its journal has their outcome.
-      base.attempts = base.attempts.filter(({ outcome }) => outcome !== undefined);
-    }
-    drafts.push({
-      ...base,
-      phase,
-      reasons: reason === undefined ? [] : [reason],
-      ...(host === undefined ? {} : { host }),
-      ...(crashedAt === undefined ? {} : { crashedAt }),
-      ...(hasRun === true ? { hasRun } : {}),
-      ...(mayRun && leaving.has(uuid) ? { migratingTo: lastHost } : {}),
-      ...(phase === 'handed' && journaled?.handedAt !== undefined
-        ? { runningAt: runningAtOf(journaled) ?? journaled.handedAt }
-        : {}),
-    });
-  }
-  return drafts;
+  return [...uuids]
+    .map((uuid) =>
+      draftOf(view, {
+        uuid,
+        definition: definitions.get(uuid),
+        figures: wanted.get(uuid),
+        journaled: view.journal?.vms.get(uuid),
+        leavingTo: leaving.get(uuid),
+      }),
+    )
+    .filter((draft) => draft !== undefined);
 }
+
+/** Returns the VM as it enters the round, or undefined if it is not part of this failover. */
+function draftOf(view: HomeView, entries: Entries): DatedDraft | undefined {
+  const { uuid, definition, figures, journaled, leavingTo } = entries;
+  if (definition === undefined && figures === undefined && hasOnlyDeaths(journaled)) return undefined;
+  const judged = firstPhase({
+    home: view.home,
+    isWanted: figures !== undefined,
+    isLeftOff: figures === undefined && isLeftOff(view, journaled),
+    definition,
+    journaled,
+    leavingTo,
+    lastKnown: view.lastKnown?.get(uuid),
+  });
+  if (judged === undefined) return undefined;
+  const { reason, ...standing } = judged;
+  const vm: Draft = {
+    ...identityOf(view, entries),
+    ...historyOf(view, entries),
+    ...standing,
+    reasons: reason === undefined ? [] : [reason],
+  };
+  return {
+    vm: vm.phase === 'handed' ? handedOver(vm, view.home, journaled) : vm,
+    savedAt: definition?.state === 'good' ? definition.savedAt : 0,
+  };
+}
+
+/** Returns which VM this is, what it needs, and where it belongs. */
+function identityOf(
+  view: HomeView,
+  { uuid, definition, figures, journaled }: Entries,
+): Pick<Draft, 'uuid' | 'name' | 'homes' | 'figures' | 'belongsTo' | 'definition'> {
+  const good = definition?.state === 'good' ? definition : undefined;
+  // Not every event of a journal has the name.
+  const name = (figures ?? good ?? view.moved.find((vm) => vm.uuid === uuid) ?? journaled)?.name ?? uuid;
+  const belongsTo = view.guests.get(uuid);
+  return {
+    uuid,
+    name,
+    homes: [view.home],
+    figures: figures ?? { uuid, name, memory: good?.memory ?? 0, vcpus: good?.vcpus ?? 1 },
+    ...(belongsTo === undefined ? {} : { belongsTo }),
+    ...(good === undefined ? {} : { definition: good.file }),
+  };
+}
+
+/** Returns what has happened to the VM so far: its first plan, its starts, and its crash. */
+function historyOf(
+  view: HomeView,
+  { uuid, journaled }: Entries,
+): Pick<Draft, 'attempts' | 'excluded' | 'handed' | 'planned' | 'deaths' | 'crashedAt'> {
+  const attempts = journaled?.attempts ?? [];
+  const deaths = journaled?.deaths ?? [];
+  const planned = view.journal?.planned.get(uuid);
+  const crashedAt = view.crashed?.get(uuid);
+  return {
+    attempts: attempts.map((attempt) => ({ ...attempt })),
+    excluded: excludedBy(attempts),
+    handed: new Set(),
+    ...(planned === undefined ? {} : { planned }),
+    ...(deaths.length === 0 ? {} : { deaths: [...deaths] }),
+    ...(crashedAt === undefined ? {} : { crashedAt }),
+  };
+}
+
+/** Completes the draft of a VM that a previous owner has handed over from the disk of `home`. */
+const handedOver = (vm: Draft, home: string, journaled: JournaledVm | undefined): Draft => ({
+  ...vm,
+  handed: new Set([home]),
+  // Starts without an outcome are dropped. Another owner, which has another disk with this VM, began them
+  // later, and its journal has their outcome.
+  attempts: vm.attempts.filter(({ outcome }) => outcome !== undefined),
+  ...(journaled?.handedAt === undefined ? {} : { runningAt: runningAtOf(journaled) ?? journaled.handedAt }),
+});
 
 /**
  * True if the journal has nothing about the VM but the deaths of hosts. A journal that was begun again keeps
@@ -146,14 +180,6 @@ function draftsOf(view: HomeView): (Draft & { savedAt: number })[] {
  */
 const hasOnlyDeaths = (vm: JournaledVm | undefined): boolean =>
   vm?.state === 'free' && vm.handedTo === undefined && vm.attempts.length === 0;
-
-interface Judgement {
-  /** Undefined if the VM is not part of this failover. */
-  phase?: Phase;
-  reason?: string;
-  host?: string;
-  hasRun?: true;
-}
 
 /**
  * True if a VM that is not wanted now had stayed down in this failover: an admin has taken it out of the run
@@ -165,32 +191,6 @@ const isLeftOff = ({ record, journal }: HomeView, journaled: JournaledVm | undef
   journal?.kind === 'failover' &&
   journaled?.state === 'free' &&
   journaled.handedTo === undefined;
-
-/**
- * Returns the first phase of a VM. The journal counts before the run record, so a VM that an earlier owner
- * may have started is looked for, and not simply planned again.
- */
-function judge(
-  wanted: boolean,
-  definition: HomeDefinition | undefined,
-  journaled: JournaledVm | undefined,
-): Judgement {
-  if (journaled?.handedTo !== undefined) return { phase: 'handed', host: journaled.handedTo };
-  if (journaled !== undefined && journaled.state !== 'free' && journaled.host !== undefined) {
-    const { host, state } = journaled;
-    return { phase: 'to-check', host, ...(state === 'running' ? { hasRun: true } : {}) };
-  }
-  if (!wanted && journaled === undefined) {
-    if (definition === undefined) return {};
-    return { phase: 'not-wanted', reason: 'It did not run before the failure.' };
-  }
-  if (definition === undefined) {
-    return { phase: 'refused', reason: 'Its definition is not on the quorum disk.' };
-  }
-  if (definition.state === 'good') return { phase: 'to-plan' };
-  const what = definition.state === 'tampered' ? 'cannot be trusted' : 'cannot be read';
-  return { phase: 'refused', reason: `Its definition ${what}. ${definition.cause}` };
-}
 
 /** Returns the VMs of this disk that should run, by uuid. */
 function wantedIn(view: HomeView): Map<string, WantedVm> {
@@ -223,67 +223,8 @@ function wantedIn(view: HomeView): Map<string, WantedVm> {
   return wanted;
 }
 
-const excludedBy = (attempts: RoundVm['attempts']): RoundVm['excluded'] =>
-  attempts
-    .filter(({ outcome }) => outcome === 'failed' || outcome === 'hung')
-    .map(({ host, outcome, reason }) => ({ host, reason: exclusionText(outcome ?? 'failed', reason) }));
-
-export const exclusionText = (outcome: string, reason: string | undefined): string =>
-  `its start there ${outcome === 'hung' ? 'was given up' : 'failed'}${reason === undefined ? '' : ` (${reason.replace(/\.$/, '')})`}`;
-
 const runningAtOf = ({ attempts }: JournaledVm): number | undefined =>
   attempts.findLast(({ outcome }) => outcome === 'running')?.endedAt;
-
-/**
- * Ranks the phases by how much they say about a VM. If a VM is on several disks, the phase with the highest
- * weight wins. `to-check` ranks highest, so a VM that may be running is looked for first.
- */
-const weight: Record<Phase, number> = {
-  'to-check': 6,
-  refused: 3,
-  'to-plan': 5,
-  handed: 2,
-  'not-wanted': 1,
-  planned: 5,
-  starting: 5,
-  running: 5,
-  elsewhere: 5,
-  'shut-down': 5,
-  down: 4,
-};
-
-/**
- * Merges what two disks say about one VM. The phase comes from the disk with the greater `weight`; the
- * definition and the figures come from the disk with the newer definition.
- */
-function merge(
-  one: { vm: Draft; savedAt: number },
-  other: { vm: Draft; savedAt: number },
-): { vm: Draft; savedAt: number } {
-  const heavier = weight[other.vm.phase] > weight[one.vm.phase];
-  const newer = other.savedAt > one.savedAt && other.vm.definition !== undefined;
-  const [lead, rest] = heavier ? [other, one] : [one, other];
-  const source = newer || one.vm.definition === undefined ? other : one;
-  const { definition } = source.vm;
-  const homes = [...new Set([...source.vm.homes, ...one.vm.homes, ...other.vm.homes])];
-  const deaths = [...(lead.vm.deaths ?? []), ...(rest.vm.deaths ?? [])];
-  const belongsTo = lead.vm.belongsTo ?? rest.vm.belongsTo;
-  const attempts = mergeAttempts(lead.vm.attempts, rest.vm.attempts);
-  return {
-    savedAt: source.savedAt,
-    vm: {
-      ...lead.vm,
-      homes,
-      figures: source.vm.figures,
-      attempts,
-      excluded: excludedBy(attempts),
-      handed: new Set([...lead.vm.handed, ...rest.vm.handed]),
-      ...(deaths.length === 0 ? {} : { deaths }),
-      ...(belongsTo === undefined ? {} : { belongsTo }),
-      ...(definition === undefined ? {} : { definition }),
-    },
-  };
-}
 
 function findingsOf({ home, record, definitions, withoutRecord }: HomeView): Finding[] {
   const findings: Finding[] = definitions.flatMap((each) =>

@@ -1,11 +1,11 @@
 import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
 import { tryLater } from '../model/again.ts';
+import { exclusionText } from '../model/attempts.ts';
 import { setPhase } from '../model/phase.ts';
 import { changed, explain, type RoundState, report } from '../model/roundState.ts';
 import { homeOf, type RoundVm } from '../model/roundVm.ts';
 import { mayRunOn } from '../model/why.ts';
 import { forgetGoneDisks, releaseVmsWithoutDisk } from '../plan/goneDisks.ts';
-import { exclusionText } from '../read/wanted.ts';
 import { awaitLock, isLockError } from './locks.ts';
 import { type StartResult, startOn } from './starter.ts';
 
