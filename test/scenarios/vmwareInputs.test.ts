@@ -4,8 +4,8 @@ import { applyUpdate } from '../../src/host/adapters/vmware/esxi/api/inventory.t
 import { noObjects } from '../../src/host/adapters/vmware/esxi/api/properties.ts';
 import { stateOf } from '../../src/host/adapters/vmware/esxi/api/stateOf.ts';
 import { identityNotes, restoredIdentity } from '../../src/host/backup/restore/vmware/restoredIdentity.ts';
+import { usableDatastores } from '../../src/host/cluster/vmware-access/datastores.ts';
 import { obstacleOf } from '../../src/host/cluster/vmware-access/obstacles.ts';
-import { usableDatastores } from '../../src/host/cluster/vmware-access/ownThings.ts';
 import { child, children, parseXml } from '../../src/util/xml.ts';
 import { withIdentity } from '../../src/vmware/diskIdentity.ts';
 import { machineOf } from '../../src/vmware/machine.ts';

@@ -1,14 +1,9 @@
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
+import { removeClones } from '../cluster/vmware-access/cleanUp.ts';
 import { mustStillBeKeeper } from '../cluster/vmware-access/keeperRole.ts';
 import { obstacleOf } from '../cluster/vmware-access/obstacles.ts';
-import {
-  isProbeVm,
-  lockOf,
-  ownName,
-  ownSnapshots,
-  removeClones,
-} from '../cluster/vmware-access/ownThings.ts';
+import { isProbeVm, lockOf, ownName, ownSnapshots } from '../cluster/vmware-access/ownThings.ts';
 import type { Reached } from '../cluster/vmware-access/reach.ts';
 import { mustHaveRoom, reserveOf } from '../cluster/vmware-access/room.ts';
 

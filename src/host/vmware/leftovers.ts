@@ -2,16 +2,9 @@ import { posix } from 'node:path';
 import { type ErrorInfo, toErrorInfo } from '../../contract/errors.ts';
 import type { VmwareState } from '../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../util/units.ts';
+import { ownFolders, removeClones, removeOwn } from '../cluster/vmware-access/cleanUp.ts';
 import { mustStillBeKeeper } from '../cluster/vmware-access/keeperRole.ts';
-import {
-  idOf,
-  isProbeVm,
-  lockOf,
-  ownFolders,
-  ownSnapshots,
-  removeClones,
-  removeOwn,
-} from '../cluster/vmware-access/ownThings.ts';
+import { idOf, isProbeVm, lockOf, ownSnapshots } from '../cluster/vmware-access/ownThings.ts';
 import type { Reached } from '../cluster/vmware-access/reach.ts';
 import { tendReplicaFolders } from '../replicas/onDatastore.ts';
 import { Consolidation } from './consolidation.ts';

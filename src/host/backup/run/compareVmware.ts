@@ -1,7 +1,8 @@
 import type { WorkProgress } from '../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { makeCloneFolder } from '../../cluster/vmware-access/datastores.ts';
 import { type DiskFile, diskFilesOf } from '../../cluster/vmware-access/diskFiles.ts';
-import { lockOf, makeCloneFolder, ownFolder } from '../../cluster/vmware-access/ownThings.ts';
+import { lockOf, ownFolder } from '../../cluster/vmware-access/ownThings.ts';
 import { type Reached, withHost } from '../../cluster/vmware-access/reach.ts';
 import type { Host } from '../../host.ts';
 import type { DiskReader } from '../../ports/vmware.ts';

@@ -1,7 +1,8 @@
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { VmwareDisk, VmwareState, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
+import { removeClones } from '../../../cluster/vmware-access/cleanUp.ts';
 import { mustStillBeKeeper } from '../../../cluster/vmware-access/keeperRole.ts';
-import { ownName, ownSnapshots, removeClones } from '../../../cluster/vmware-access/ownThings.ts';
+import { ownName, ownSnapshots } from '../../../cluster/vmware-access/ownThings.ts';
 import { type Reached, stateOnce, type VmwareRef, vmIn } from '../../../cluster/vmware-access/reach.ts';
 import { withStamp } from './tracking.ts';
 

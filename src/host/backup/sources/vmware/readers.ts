@@ -7,7 +7,8 @@ import {
   type VmwareVm,
 } from '../../../../contract/vmware/vmwareState.ts';
 import { oneAtATime } from '../../../../util/queue.ts';
-import { makeCloneFolder, ownFolder } from '../../../cluster/vmware-access/ownThings.ts';
+import { makeCloneFolder } from '../../../cluster/vmware-access/datastores.ts';
+import { ownFolder } from '../../../cluster/vmware-access/ownThings.ts';
 import type { Reached } from '../../../cluster/vmware-access/reach.ts';
 import { mustHaveRoom } from '../../../cluster/vmware-access/room.ts';
 import type { DiskReader } from '../../../ports/vmware.ts';

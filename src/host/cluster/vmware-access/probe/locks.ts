@@ -1,7 +1,7 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { datastoreOf, type VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
 import type { VmwareHost } from '../../../ports/vmware.ts';
-import { unregisterOwn } from '../ownThings.ts';
+import { unregisterOwn } from '../cleanUp.ts';
 import { withHost } from '../reach.ts';
 import type { ProbeVm } from './probeVm.ts';
 import { wrong } from './reading.ts';

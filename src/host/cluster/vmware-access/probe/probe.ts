@@ -4,7 +4,8 @@ import type { LockProof, ProbeReport } from '../../../../contract/vmware/probe.t
 import type { AutostartEntry, Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import { isOn, parseVmx } from '../../../../vmware/vmx.ts';
 import type { Host } from '../../../host.ts';
-import { lockOf, onFirstDatastore, usableDatastores } from '../ownThings.ts';
+import { onFirstDatastore, usableDatastores } from '../datastores.ts';
+import { lockOf } from '../ownThings.ts';
 import { type Reached, withHost } from '../reach.ts';
 import { BackupProbe } from './backups.ts';
 import { type LockOutcome, probeLocks } from './locks.ts';

@@ -1,6 +1,7 @@
 import type { Datastore, VmwareState, VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
 import { MiB } from '../../../../util/units.ts';
-import { ownFolder, ownName, removeOwn } from '../ownThings.ts';
+import { removeOwn } from '../cleanUp.ts';
+import { ownFolder, ownName } from '../ownThings.ts';
 import { type Reached, stateOnce } from '../reach.ts';
 import { mustHaveRoom } from '../room.ts';
 import { probeDiskBytes, probeStart, probeVmx } from './guest.ts';

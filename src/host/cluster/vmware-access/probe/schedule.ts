@@ -8,7 +8,7 @@ import {
 import type { KnownVmwareHost } from '../../../../contract/vmware/vmwareSettings.ts';
 import { type Datastore, takesFiles, type VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import { minuteMs } from '../../../../util/units.ts';
-import { datastoresInUse, usableDatastores } from '../ownThings.ts';
+import { datastoresInUse, usableDatastores } from '../datastores.ts';
 
 /* Decides what to probe when, and what a new result means for the earlier ones. Pure. */
 
