@@ -36,6 +36,7 @@ export async function failover(host: Host, home: string, { signal }: { signal: A
       await host.exclusively('failover', () => ownFailovers(world, signal, waitingSince), waitS);
       return;
     } catch (error) {
+      // `busy` only says that another process still holds the lock, so the loop waits for it again.
       if (!(error instanceof MinimeError) || error.kind !== 'busy') throw error;
     }
   }

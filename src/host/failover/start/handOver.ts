@@ -45,7 +45,7 @@ export async function mustBeLost(host: Host, { name }: NamedVm, from: string): P
 
 /**
  * Rejects unless the VM's host is lost, as in `mustBeLost`, or is alive and hands the VM over. An admin's
- * start checks this instead of `mustBeLost`.
+ * start checks this instead of `mustBeLost`. The caller must have checked that `entry` has a current copy.
  *
  * A call without `mark` is a preview, and changes nothing. With `mark`, the host really gives the VM up. The
  * record of copies must then already name the copy with that mark as the next one, so that the old copy
@@ -53,7 +53,8 @@ export async function mustBeLost(host: Host, { name }: NamedVm, from: string): P
  */
 export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string): Promise<Released> {
   const { uuid, name } = entry;
-  const { id = '', host: from = '' } = entry.current?.copy ?? {};
+  if (entry.current === undefined) throw new Error(`${name} has no current copy that could be released`);
+  const { id, host: from } = entry.current.copy;
   // We refuse if the current copy is on VMware, or on another host than the record of copies names.
   const elsewhere =
     vmxOfCopy(id) === undefined
@@ -71,6 +72,7 @@ export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string
     return await host.peers
       .call(from, 'replica.handOver', { uuid, mark }, { timeoutMs: 2 * minuteMs })
       .catch((error: unknown) => {
+        // If the host cannot be asked, the first refusal says best what the admin can do.
         throw ['unreachable', 'unsupported'].includes(toErrorInfo(error).kind) ? notLost : error;
       });
   });
@@ -107,7 +109,7 @@ async function giveUp(
       remedy: 'Look at "vmcl copies list", and try again.',
     });
   const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
-  const { diskFault } = (await readSending(host)).find((each) => each.uuid === uuid) ?? {};
+  const diskFault = (await readSending(host)).find((each) => each.uuid === uuid)?.diskFault;
   const runs = (vm !== undefined && !isOff(vm.state)) || (await host.hypervisor.processes()).includes(uuid);
   if (runs && diskFault === undefined)
     throw new MinimeError({

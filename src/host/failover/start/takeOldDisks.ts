@@ -21,8 +21,9 @@ export async function previewOldDisks(
   id: string,
 ): Promise<{ entry: CopyEntry; definition: string; lossS: number; warning: string | undefined }> {
   const [old, entry] = await Promise.all([oldDisks.read(host, vm.uuid), readEntry(host, vm)]);
-  const { state } =
-    old?.sets.find((set) => set.state?.id === id && set.until > 0 && set.takenAs === undefined) ?? {};
+  const state = old?.sets.find(
+    (set) => set.state?.id === id && set.until > 0 && set.takenAs === undefined,
+  )?.state;
   if (state === undefined || entry?.current === undefined)
     throw new MinimeError({
       kind: 'not-found',

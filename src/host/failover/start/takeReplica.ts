@@ -98,7 +98,7 @@ async function mustBeStartable(
     lossS = isOrdering ? earlierLossS : undefined,
     obstacle,
   } = await judgeReplica(host, held, fate);
-  if (lossS === undefined) throw refused(obstacle ?? '');
+  if (lossS === undefined) throw refused(obstacle ?? 'its loss is not known');
   const undone = earlierLossS !== undefined && `This undoes the last ${entry.current.cause} of ${vm.name}.`;
   return { entry, held, lossS, obstacle, warning: [warning, undone].filter(Boolean).join(' ') || undefined };
 }

@@ -5,7 +5,14 @@ import { clearStrays, type HeldVm } from '../../stale-definitions/otherCopies.ts
 import type { FailoverWorld } from '../model/deps.ts';
 import { notHandedOver } from '../model/problems.ts';
 import { changed, clear, type RoundState, report } from '../model/roundState.ts';
-import { homeOf, homesToHandOver, isToStart, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
+import {
+  hasHost,
+  homeOf,
+  homesToHandOver,
+  isToStart,
+  type RoundVm,
+  runsSomewhere,
+} from '../model/roundVm.ts';
 
 /**
  * How long the VM's new host has to confirm that it saved the definition. That host syncs first, and may have
@@ -112,11 +119,11 @@ export class Handover {
     const { state, vm } = item;
     const { signal } = this.#stop;
     if (signal.aborted || !this.#items.has(item)) return;
-    if (homesToHandOver(vm).length === 0) {
+    if (vm.host === undefined || homesToHandOver(vm).length === 0) {
       this.#items.delete(item);
       return;
     }
-    const done = await this.#handOver(item);
+    const done = await this.#handOver(item, vm.host);
     item.tries++;
     if (done || !this.#items.has(item)) {
       this.#items.delete(item);
@@ -138,10 +145,19 @@ export class Handover {
     const [first] = handed;
     if (this.#clearing !== undefined || first === undefined) return;
     this.#handed = [];
-    const held = handed.map(({ vm }): HeldVm => {
-      const { uuid, name, host: holder = '', homes } = vm;
-      return { uuid, name, holder, home: homeOf(vm), homes };
-    });
+    // A VM has no host if its new host has failed since the handover. There is no holder to name then.
+    const held = handed
+      .map(({ vm }) => vm)
+      .filter(hasHost)
+      .map(
+        (vm): HeldVm => ({
+          uuid: vm.uuid,
+          name: vm.name,
+          holder: vm.host,
+          home: homeOf(vm),
+          homes: vm.homes,
+        }),
+      );
     const members = (): readonly string[] => first.state.members;
     this.#clearing = Promise.all([
       clearStrays(this.#world, held, members, this.#stop.signal),
@@ -165,12 +181,11 @@ export class Handover {
   }
 
   /**
-   * Has the new host save the VM's definition, and only then removes the VM from the disks of the failed
+   * Has the new `host` save the VM's definition, and only then removes the VM from the disks of the failed
    * hosts. Returns true if nothing is left to hand over. Never rejects.
    */
-  async #handOver({ state, vm }: Item): Promise<boolean> {
+  async #handOver({ state, vm }: Item, host: string): Promise<boolean> {
     const { peers } = this.#world;
-    const host = vm.host ?? '';
     const homes = homesToHandOver(vm);
     let belongsTo: string;
     try {

@@ -52,7 +52,7 @@ export const fencingUnproved = (home: string, heard: Heard): Finding => ({
   title: `${home} is reported as fenced, but may still run its VMs. They are not restarted elsewhere.`,
   cause:
     heard.state === 'unreadable'
-      ? `Its heartbeat ${placeText(heard)} cannot be read. ${heard.cause ?? ''}`.trim()
+      ? [`Its heartbeat ${placeText(heard)} cannot be read.`, heard.cause].filter(Boolean).join(' ')
       : `By its last heartbeat ${placeText(heard)}, SBD had stopped there, so it takes no poison pill. It may only have lost the storage.`,
   remedy: `Make sure that ${home} is off, then confirm that on the Overview, or with vmcl confirm-off ${home}.`,
 });
@@ -217,7 +217,7 @@ export const vmCrashesRepeatedly = ({ uuid, name: vm }: Named, times: number): F
  * monotonic time to get Unix milliseconds.
  */
 export function vmsDown(vms: readonly RoundVm[], unixOffset: number): Finding[] {
-  const homes = new Set(vms.map(({ homes }) => homes[0] ?? ''));
+  const homes = new Set(vms.map(({ homes }) => homes[0]));
   return [...homes].map((home) => {
     const mine = vms.filter(({ homes }) => homes[0] === home);
     const next = Math.min(...mine.map(({ retry }) => retry?.at ?? Number.POSITIVE_INFINITY));

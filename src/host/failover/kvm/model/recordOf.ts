@@ -44,7 +44,7 @@ export function recordOf(view: RecordView): FailoverRecord {
     return known.length === 0 ? undefined : Math.floor(Math.min(...known));
   };
   // A host that is back no longer counts as lost, but the record must still show the loss.
-  const { times: before, fencing: fencedBefore = {} } = view.earlier ?? {};
+  const before = view.earlier?.times;
   const lost = earliest(losses.map(({ detectedAt }) => detectedAt)) ?? before?.detected;
   // A host that shuts down cleanly releases its disk before it leaves, so the mount can be the first sign of
   // the loss.
@@ -73,7 +73,7 @@ export function recordOf(view: RecordView): FailoverRecord {
       ...(view.endedAt === undefined ? {} : { ended: Math.floor(view.endedAt) }),
     },
     fencing: Object.fromEntries(
-      [...view.losses].map(([host, loss]) => [host, fencingText(loss, fencedBefore[host])]),
+      [...view.losses].map(([host, loss]) => [host, fencingText(loss, view.earlier?.fencing?.[host])]),
     ),
     ...(Object.keys(seen).length === 0 ? {} : { seen }),
     vms: [
@@ -187,6 +187,7 @@ function vmOf(
     name: vm.name,
     home: homeOf(vm),
     tier: vm.tier,
+    // The tier may be gone, since each new try reads the policy again.
     tierName: policy.tiers[vm.tier]?.name ?? '',
     planned: vm.planned,
     attempts: withReportedAttempts(vm, told),

@@ -48,12 +48,20 @@ export interface DiskLock {
   next: number;
 }
 
+/** The names of one or more hosts. */
+export type Homes = [string, ...string[]];
+
+/** Returns the hosts of both lists, each once, in the order in which they first appear. */
+export function unionOf([first, ...others]: Homes, more: readonly string[]): Homes {
+  return [first, ...new Set([...others, ...more].filter((home) => home !== first))];
+}
+
 /** A VM of a failover or rejoin, with everything that the round knows about it. */
 export interface RoundVm {
   uuid: string;
   name: string;
   /** The hosts whose quorum disks have the VM. Its definition is taken from the disk of the first host. */
-  homes: string[];
+  homes: Homes;
   /** The host that the VM belongs to, if that was noted. See `homeOf`. */
   belongsTo?: string;
   /**
@@ -160,6 +168,9 @@ export const hasHung = ({ attempts, phase }: RoundVm): boolean =>
 export const waitsForLock = ({ phase, lock }: RoundVm): boolean =>
   phase === 'planned' && lock?.isHeld === true;
 
+/** True if `host` is set, as it is for every VM that runs or is planned. */
+export const hasHost = (vm: RoundVm): vm is RoundVm & { host: string } => vm.host !== undefined;
+
 export const runsSomewhere = ({ phase }: RoundVm): boolean => phase === 'running' || phase === 'elsewhere';
 
 const isElsewhere = (vm: RoundVm): boolean => runsSomewhere(vm) || vm.phase === 'shut-down';
@@ -172,7 +183,7 @@ const homesWithIt = ({ homes, host, handed }: RoundVm): string[] =>
  * the other hosts got their definitions when the VM was started there.
  */
 export const homeOf = ({ belongsTo, homes }: Pick<RoundVm, 'belongsTo' | 'homes'>): string =>
-  belongsTo ?? homes.at(-1) ?? '';
+  belongsTo ?? homes.at(-1) ?? homes[0];
 
 /**
  * Returns the homes from whose quorum disks the VM must still be handed over: their disks are mounted here,

@@ -107,9 +107,9 @@ export async function apply(
         setPhase(world.log, vm, 'to-plan', `${mayComeUpOn} is confirmed to run nothing`);
         return;
       }
-      const host = vm.host ?? '';
+      const { host } = vm;
       closeOpen(vm, now, undefined, verdict.reason);
-      await notes.write(homes, { what: 'lost', uuid, host, reason: verdict.reason });
+      if (host !== undefined) await notes.write(homes, { what: 'lost', uuid, host, reason: verdict.reason });
       free(world.log, vm, verdict.reason);
       if (open !== undefined) explain(vm, `${verdict.reason} It is planned again.`);
       return;

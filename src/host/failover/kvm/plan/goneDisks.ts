@@ -28,8 +28,8 @@ export async function releaseVmsWithoutDisk(state: RoundState): Promise<void> {
   for (const vm of vms) {
     // A VM that is starting is not released yet: the record must still show how its start ends.
     if (vm.released === true || vm.phase === 'starting') continue;
-    const left = vm.homes.filter((home) => notes.disks.has(home));
-    if (left.length > 0) vm.homes = left;
+    const [first, ...others] = vm.homes.filter((home) => notes.disks.has(home));
+    if (first !== undefined) vm.homes = [first, ...others];
     else {
       release(state, vm);
       isAnyReleased = true;
@@ -40,7 +40,8 @@ export async function releaseVmsWithoutDisk(state: RoundState): Promise<void> {
 }
 
 function release(state: RoundState, vm: RoundVm): void {
-  clear(state, notHandedOver(vm.name, '', vm.host ?? '', ''));
+  // The VM and its new host identify the problem, so its home and its cause are left empty.
+  if (vm.host !== undefined) clear(state, notHandedOver(vm.name, '', vm.host, ''));
   vm.released = true;
   delete vm.retry;
   delete vm.heldBack;

@@ -77,7 +77,7 @@ export function placeByPlan(
 
 /** Describes a VM of the round as the planner needs it. */
 function candidate(vm: RoundVm, failed: readonly string[], trials?: TrialsOfVm): PlanVm {
-  const [home = ''] = vm.homes;
+  const [home] = vm.homes;
   const { memory, vcpus, cpuPercent, unprotected, unfit } = vm.figures;
   return {
     uuid: vm.uuid,

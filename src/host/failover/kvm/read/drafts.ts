@@ -1,5 +1,5 @@
 import { excludedBy, mergeAttempts } from '../model/attempts.ts';
-import type { Phase, RoundVm } from '../model/roundVm.ts';
+import { type Phase, type RoundVm, unionOf } from '../model/roundVm.ts';
 
 /** A VM as the quorum disks describe it, before the policy gives it a tier. */
 export type Draft = Omit<RoundVm, 'tier'>;
@@ -38,7 +38,7 @@ export function merge(one: DatedDraft, other: DatedDraft): DatedDraft {
   const [lead, rest] = heavier ? [other, one] : [one, other];
   const source = newer || one.vm.definition === undefined ? other : one;
   const { definition } = source.vm;
-  const homes = [...new Set([...source.vm.homes, ...one.vm.homes, ...other.vm.homes])];
+  const homes = unionOf(source.vm.homes, [...one.vm.homes, ...other.vm.homes]);
   const deaths = [...(lead.vm.deaths ?? []), ...(rest.vm.deaths ?? [])];
   const belongsTo = lead.vm.belongsTo ?? rest.vm.belongsTo;
   const attempts = mergeAttempts(lead.vm.attempts, rest.vm.attempts);

@@ -218,7 +218,7 @@ export class HomeWatch {
       return { finding: verdict.finding };
     }
     if (old) return { finding: problems.waitingForDisk(disk.home) };
-    const seen = `${known.wasAlive ?? ''} ${witnessText(witnessOf(fate.heard ?? []))}`.trim();
+    const seen = [known.wasAlive, witnessText(witnessOf(fate.heard ?? []))].filter(Boolean).join(' ');
     return { loss: { ...fate.loss, seen } };
   }
 }

@@ -51,6 +51,7 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
     disk.runRecord(),
     disk.moved(),
     // This list only says which hosts the VMs belong to. No VM must stay down because it cannot be read.
+    // Without the list, each VM starts all the same, and counts as belonging to the host of this disk.
     disk.guests().catch(() => new Map<string, string>()),
     disk.lastSync(),
   ]);

@@ -9,7 +9,8 @@ type World = Pick<FailoverWorld, 'peers' | 'clock' | 'engine'>;
 /**
  * Returns those of these VMs that no host reports as running. It asks all members, and then the `homes` that
  * are not members, since a host runs VMs without its engine too. An engine that does not answer counts as
- * having no members: the end of an alarm must be reported even then.
+ * having no members: the end of an alarm must be reported even then. At worst, a VM that runs is then
+ * reported as not running, but never the reverse.
  */
 export async function notSeenRunning(
   world: World,

@@ -10,7 +10,7 @@ import { setPhase } from '../model/phase.ts';
 import { definitionsOutdated, diskUnreadable, notHandedOver } from '../model/problems.ts';
 import { lossText } from '../model/recordOf.ts';
 import { changed, type RoundState, report } from '../model/roundState.ts';
-import { homeOf, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
+import { homeOf, type RoundVm, runsSomewhere, unionOf } from '../model/roundVm.ts';
 import { unplan } from '../plan/apply.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import { type ReadOptions, readHome } from '../read/readHome.ts';
@@ -63,7 +63,7 @@ export function toContinue(
     .find(
       (journal) =>
         journal?.ended === false &&
-        homes.includes(journal.homes[0] ?? '') &&
+        isContinuedHere(journal, homes) &&
         (journal.kind === 'failover' || kind === 'rejoin'),
     );
 }
@@ -166,15 +166,15 @@ function merge(
     for (const home of vm.homes) if (!old.homes.includes(home)) old.homes.push(home);
     for (const home of vm.handed) old.handed.add(home);
     const cameToRun = runsSomewhere(old) || old.phase === 'handed';
-    if (cameToRun && vm.homes.includes(old.host ?? '')) {
+    if (cameToRun && old.host !== undefined && vm.homes.includes(old.host)) {
       setPhase(log, old, vm.phase, `it no longer runs on ${old.host}`);
-      hasStopped(old, vm, up.includes(old.host ?? ''));
+      hasStopped(old, vm, up.includes(old.host));
       continue;
     }
     const idle = old.phase === 'down' || old.phase === 'refused' || old.phase === 'not-wanted';
     if (idle && (vm.phase === 'to-plan' || vm.phase === 'to-check')) {
       setPhase(log, old, vm.phase, `the quorum disk of ${vm.homes[0]} wants it too`);
-      Object.assign(old, { ...vm, homes: [...new Set([...vm.homes, ...old.homes])], reasons: old.reasons });
+      Object.assign(old, { ...vm, homes: unionOf(vm.homes, old.homes), reasons: old.reasons });
     }
   }
   if (fresh.length > 0) {
@@ -198,7 +198,7 @@ function hasStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
     handed,
     attempts: [...attempts, ...vm.attempts],
     excluded: [...excluded, ...vm.excluded],
-    homes: [...new Set([...vm.homes, ...homes])],
+    homes: unionOf(vm.homes, homes),
     reasons: [
       ...reasons,
       isUp ? `It stopped on ${host}.` : `${host} died; it is planned again.`,

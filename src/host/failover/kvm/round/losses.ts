@@ -10,8 +10,8 @@ import { lookForAbsent } from '../plan/planning.ts';
  * has that disk continues the failover's record, so this host needs a new record for the remaining homes.
  */
 export const isRecordElsewhere = ({ losses, notes }: RoundState): boolean => {
-  const [first = ''] = losses.keys();
-  return !notes.disks.has(first) && !notes.hasEndedFor(first);
+  const [first] = losses.keys();
+  return first === undefined || (!notes.disks.has(first) && !notes.hasEndedFor(first));
 };
 
 /**

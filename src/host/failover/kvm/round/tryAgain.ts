@@ -7,7 +7,7 @@ import { diedOf } from '../model/deaths.ts';
 import { setPhase } from '../model/phase.ts';
 import { lossText } from '../model/recordOf.ts';
 import { changed, isDown, type RoundState } from '../model/roundState.ts';
-import { homesToHandOver, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
+import { hasHost, homesToHandOver, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 import { closeOpen } from '../plan/apply.ts';
 import { throughEngine } from '../plan/askSilent.ts';
 import { dropGoneDisks } from '../plan/goneDisks.ts';
@@ -139,15 +139,15 @@ async function askSilentHosts({ world, vms, members, mute }: RoundState, now: nu
  * the members are not asked, so only VMs of dead hosts are found.
  */
 async function missingVms({ world, vms, members }: RoundState, ask: boolean): Promise<RoundVm[]> {
-  const left = vms.filter((vm) => runsSomewhere(vm) && homesToHandOver(vm).length > 0);
-  const hosts = [...new Set(left.flatMap(({ host }) => host ?? []))];
+  const left = vms.filter(hasHost).filter((vm) => runsSomewhere(vm) && homesToHandOver(vm).length > 0);
+  const hosts = [...new Set(left.map(({ host }) => host))];
   const gone = new Set<string>();
   for (const host of hosts) {
     if (!members.includes(host) && runsNothing(await world.fates.of(host))) gone.add(host);
   }
   const asked = ask ? hosts.filter((host) => members.includes(host)) : [];
   const { surveys } = await survey(world.peers, world.clock, asked, { hurried: new Set(asked) });
-  return left.filter(({ uuid, host = '' }) => {
+  return left.filter(({ uuid, host }) => {
     const answer = surveys.find((one) => one.host === host);
     const stopped = answer?.rejoining !== true && answer?.running.some((vm) => vm.uuid === uuid) === false;
     return gone.has(host) || stopped;
@@ -233,14 +233,14 @@ async function isCertain(
  * a VM cannot be started.
  */
 async function reopenJournals({ world, notes, losses, kind, vms }: RoundState): Promise<void> {
-  for (const home of notes.disks.keys()) {
-    const loss = losses.get(home);
+  for (const [home, loss] of losses) {
+    if (!notes.disks.has(home)) continue;
     const begun: JournalEvent = {
       what: 'begun',
       owner: world.self,
       kind,
       homes: [...losses.keys()],
-      loss: loss === undefined ? '' : lossText(loss),
+      loss: lossText(loss),
     };
     const events = vms.filter(({ homes }) => homes.includes(home)).flatMap(whereabouts);
     await notes.begin(home, [begun, ...events]);

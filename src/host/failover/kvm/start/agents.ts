@@ -1,5 +1,6 @@
 import { pause } from '../../../../util/time.ts';
 import type { RoundState } from '../model/roundState.ts';
+import { hasHost } from '../model/roundVm.ts';
 import { agentsToAsk, type TierReadiness } from './schedule.ts';
 
 const everyMs = 2000;
@@ -19,7 +20,7 @@ export class Agents implements TierReadiness {
     open: ReadonlySet<number>,
     signal: AbortSignal,
   ): Promise<void> | undefined {
-    const due = agentsToAsk(vms, policy, open, this);
+    const due = agentsToAsk(vms, policy, open, this).filter(hasHost);
     if (due.length === 0 || this.#asking) return undefined;
     this.#asking = true;
     const askOne = async (uuid: string, host: string): Promise<void> => {
@@ -29,7 +30,7 @@ export class Agents implements TierReadiness {
     };
     // A call that fails counts as no answer. The agent is asked again, and the next tier waits only until the
     // policy's timeout.
-    return Promise.allSettled(due.map((vm) => askOne(vm.uuid, vm.host ?? ''))).then(async () => {
+    return Promise.allSettled(due.map((vm) => askOne(vm.uuid, vm.host))).then(async () => {
       if (due.some(({ uuid }) => !this.answered.has(uuid))) await pause(world.clock, everyMs, { signal });
       this.#asking = false;
     });

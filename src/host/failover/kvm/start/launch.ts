@@ -25,7 +25,7 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   const { world, notes, policy } = state;
   const { host, definition, homes } = vm;
   const [home] = homes;
-  if (host === undefined || definition === undefined || home === undefined) {
+  if (host === undefined || definition === undefined) {
     throw new Error(`${vm.name} was planned without a host or a definition`);
   }
   // A previous owner may have asked this host already. Asking again continues that attempt, and is no new

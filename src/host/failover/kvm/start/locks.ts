@@ -105,10 +105,12 @@ async function lookAt(state: RoundState, due: readonly RoundVm[], signal: AbortS
   for (const vm of due) {
     const { lock } = vm;
     if (lock === undefined || !waitsForLock(vm)) continue;
-    const { locked, leaseS } = answers[firsts.findIndex((first) => isAlike(first, vm))] ?? {};
-    isChanged ||= locked !== true || (leaseS !== undefined && leaseS !== lock.leaseS);
+    const answer = answers[firsts.findIndex((first) => isAlike(first, vm))];
+    const isLocked = answer?.locked === true;
+    const leaseS = answer?.leaseS;
+    isChanged ||= !isLocked || (leaseS !== undefined && leaseS !== lock.leaseS);
     if (leaseS !== undefined) lock.leaseS = leaseS;
-    if (locked === true) keepWaiting(state, vm, lock);
+    if (isLocked) keepWaiting(state, vm, lock);
     else lock.isHeld = false;
     isChanged ||= vm.phase === 'down';
   }
