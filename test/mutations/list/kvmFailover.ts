@@ -129,6 +129,17 @@ export const kvmFailover: Mutation[] = [
     },
   },
   {
+    name: 'cluster-lock-left-behind',
+    promise: 'A failed release of the cluster lock does not keep later failovers waiting.',
+    file: 'src/host/failover/kvm/round/roundLock.ts',
+    from: 'void this.#releaseLater(unlock);',
+    to: '',
+    caughtBy: {
+      file: 'src/host/failover/kvm/owner.test.ts',
+      name: 'releases the cluster lock after the engine has refused that, so that other owners can plan',
+    },
+  },
+  {
     name: 'former-owner',
     promise: 'An owner that has lost the failover starts nothing.',
     file: 'src/host/failover/kvm/start/launch.ts',

@@ -127,3 +127,38 @@ describe('a failover', () => {
     expect(await rig.saved('n1')).toContain(a);
   });
 });
+
+it('releases the cluster lock after the engine has refused that, so that other owners can plan', async () => {
+  const rig = await FailoverRig.start(4, 1);
+  await rig.vm('a', 'n1');
+  await rig.kill('n1');
+  const world = await rig.world('n2');
+  const real = world.engine;
+  let isRefusing = true;
+  world.engine = {
+    state: () => real.state(),
+    lossOf: (host) => real.lossOf(host),
+    documents: (prefix) => real.documents(prefix),
+    createDocument: (name, text) => real.createDocument(name, text),
+    removeDocument: (name, text) =>
+      isRefusing && name === 'failover-lock'
+        ? Promise.reject(new Error('cibadmin timed out'))
+        : real.removeDocument(name, text),
+  };
+  await rig.clock.until(ownFailovers(world, new AbortController().signal));
+  await rig.pass(10_000);
+  expect(rig.documents).toEqual(['failover-lock']);
+  isRefusing = false;
+
+  const b = await rig.vm('b', 'n4');
+  await rig.kill('n4');
+  await rig.moveDisk('n4', 'n3');
+  const stop = new AbortController();
+  const second = ownFailovers(await rig.world('n3'), stop.signal);
+  await rig.pass(120_000);
+  stop.abort();
+  await rig.clock.until(second);
+  expect(rig.mountedOn('n1')).toBe('n2');
+  expect(rig.whereIs(b)).toHaveLength(1);
+  expect(rig.documents).toEqual([]);
+});

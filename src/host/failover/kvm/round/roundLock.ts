@@ -6,6 +6,7 @@ import { clear, type RoundState, report } from '../model/roundState.ts';
 import { takeClusterLock } from './clusterLock.ts';
 
 const retryMs = 1000;
+const longestPauseMs = 30_000;
 
 interface RoundLockOptions {
   state: RoundState;
@@ -63,8 +64,28 @@ export class RoundLock {
   async giveBack(): Promise<void> {
     const unlock = this.#unlock;
     this.#unlock = undefined;
-    await unlock?.().catch((error: unknown) => this.#options.onTrouble(error));
+    await unlock?.().catch((error: unknown) => {
+      this.#options.onTrouble(error);
+      void this.#releaseLater(unlock);
+    });
     this.#endTurn?.();
     this.#endTurn = undefined;
+  }
+
+  /**
+   * Repeats a failed release until it succeeds, also after the round has ended or was stopped. The lock does
+   * not become void while this host keeps the quorum disks, so every other owner would wait for it without
+   * end. `unlock` removes only the text that it was made for, and so spares a lock that was taken since.
+   */
+  async #releaseLater(unlock: () => Promise<void>): Promise<void> {
+    const { clock, log } = this.#options.state.world;
+    for (let pauseMs = retryMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
+      await pause(clock, pauseMs);
+      try {
+        return await unlock();
+      } catch (error) {
+        log.warn({ error }, 'cannot release the cluster lock of failovers; retrying');
+      }
+    }
   }
 }
