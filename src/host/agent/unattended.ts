@@ -12,6 +12,7 @@ import { raiseAlarm } from '../failover/shared/alarm.ts';
 import type { Host } from '../host.ts';
 import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
 import type { NamedVm } from '../store/register/entry.ts';
+import { isUnchecked } from '../store/voters.ts';
 import { missingVms } from '../wanted/vmLists.ts';
 import { cannotLookAfter, unfencedHosts, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 
@@ -55,7 +56,7 @@ export class UnattendedNotifier {
     };
     const { clock, engine, log } = host;
     const missing = async (): ReturnType<typeof missingVms> => {
-      const isBehind = this.#isInService && (await hasFlag(host, 'copies-unchecked'));
+      const isBehind = this.#isInService && (await isUnchecked(host));
       return await missingVms(host, (of) => isBehind && of !== self);
     };
     const world = { clock, engine, log, notify, missingVms: missing };

@@ -20,6 +20,7 @@ import {
 } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
 import { readEntry } from '../store/register/register.ts';
+import { isCurrent } from '../store/voters.ts';
 import { mustBeNoExport } from './exports.ts';
 import { locateCopies } from './locate.ts';
 import { changeOrder, isInProgress, isOrderedHere, mustHaveNoOrder, noteStart } from './order.ts';
@@ -199,7 +200,7 @@ export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: s
   const known = (await knownCopies(host)).get(vm.uuid);
   const isSettled = known?.order === undefined && standingOf(known, vm.copyId) === 'current';
   const entry =
-    isSettled && (await hasFlag(host, 'copies-current'))
+    isSettled && (await isCurrent(host))
       ? known
       : await mustBeTheVm(host, vm, { id: vm.copyId, host: await nodeNameOf(host) }, 'backed up');
   await mustBeNoExport(host, vm.uuid, entry?.current);

@@ -23,10 +23,11 @@ export interface QuorumDisks {
   canUse(home: string): Promise<boolean>;
   /** Rejects unless the disk is mounted, is the right one, and is writable. */
   check(home: string): Promise<void>;
-  /** Only without shared storage. Resolves once a majority of the hosts has all that was written. Rejects with `storage`. */
+  /**
+   * Resolves once a majority of the hosts has all that was written. Only copied quorum disks have this method,
+   * and only `src/host/store` calls it.
+   */
   publish?(home: string): Promise<void>;
-  /** Only without shared storage. Stores here what the holders have written while this host was away. `leaving`: its disk is not needed. */
-  fetchMissed?(leaving?: string): Promise<void>;
 }
 
 /** How a folder in memory becomes a quorum disk that Pacemaker sees. */

@@ -1,5 +1,6 @@
 import { nextStamp } from '../../contract/cluster/failover.ts';
 import { type Beat } from '../../contract/cluster/heartbeats.ts';
+import { minuteMs } from '../../util/units.ts';
 import { startingVms } from '../cluster/run-files/starting.ts';
 import { onlineMembers } from '../cluster/survey/members.ts';
 import { hadQuorumPath, needsPledges, storedPledge, storePledge } from '../cluster/survey/pledges.ts';
@@ -12,6 +13,8 @@ import { poll } from './voters.ts';
  * A pledge tells the other hosts whether SBD would reset this host if it lost quorum. This file sends pledges
  * and withdraws them; `cluster/survey/pledges.ts` stores them.
  */
+
+const publishEveryMs = 2 * minuteMs;
 
 /** Sends the pledge that `now` returns to the hosts. Resolves with the hosts that have stored it. */
 function tell(
@@ -65,14 +68,16 @@ export async function withdrawPledge(host: Host): Promise<void> {
 
 /**
  * Keeps the other hosts up to date in a cluster without shared storage, above all a host that has just
- * joined. It sends this host's pledge, and publishes the quorum disks that are mounted here when the members
- * change.
+ * joined. It sends this host's pledge. It also publishes the quorum disks that are mounted here when the
+ * members change, and every few minutes for a member that could not store an earlier change.
  */
 export class DiskCopiesWatch {
   readonly #host: Host;
   /** The pledge and the members as JSON, if all those members have stored that pledge. Otherwise empty. */
   #told = '';
   #members = '';
+  /** When the disks were last published, by `clock.elapsed`. */
+  #publishedAt = Number.NEGATIVE_INFINITY;
 
   /** `host` may answer from its last known state. */
   constructor(host: Host) {
@@ -87,9 +92,11 @@ export class DiskCopiesWatch {
     // everything is sent again.
     const members = await onlineMembers(engine).catch((): string[] => []);
     if (pledges) await this.#pledge(members);
-    if (members.join() !== this.#members)
-      for (const { home } of await quorumDisks.mounted()) await quorumDisks.publish?.(home);
+    const now = this.#host.clock.elapsed();
+    if (members.join() === this.#members && now - this.#publishedAt < publishEveryMs) return;
+    for (const { home } of await quorumDisks.mounted()) await quorumDisks.publish?.(home);
     this.#members = members.join();
+    this.#publishedAt = now;
   }
 
   async #pledge(members: readonly string[]): Promise<void> {

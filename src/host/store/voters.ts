@@ -1,5 +1,6 @@
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { type ReplicasSection } from '../../contract/vm/replicas.ts';
+import { clearFlag, hasFlag } from '../cluster/run-files/flags.ts';
 import { mayRunVms } from '../cluster/survey/fates.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 
@@ -68,6 +69,31 @@ export function isMajority(
   const voters = members.filter((name) => answers.has(name) || silent.has(name));
   return voters.length > 0 && voters.every((name) => counted.includes(name));
 }
+
+/** The error for a change that too few hosts have stored. The change may take effect all the same. */
+export class UncountedError extends MinimeError {}
+
+/**
+ * True if this host has caught up since its boot, and has stored every change since. It then need not ask the
+ * others about a VM that has no order. `catchUp.ts` has the table of these states.
+ */
+export const isCurrent = (host: Host): Promise<boolean> => hasFlag(host, 'copies-current');
+
+/** True for one of two hosts that may have missed what the other one, its partner, has written alone. */
+export const isUnchecked = (host: Host): Promise<boolean> => hasFlag(host, 'copies-unchecked');
+
+/** Lets one of two hosts go on without having asked its partner, for example on an admin's word. */
+export const goOnUnchecked = (host: Host): Promise<void> => clearFlag(host, 'copies-unchecked');
+
+/**
+ * True if this host has quorum, but has not caught up with its partner, which is silent now. Corosync gives
+ * quorum to two hosts as soon as they have met, and the partner may fail before it was asked.
+ */
+export const hasMissedPartner = async (
+  host: Host,
+  { silent, answers, members }: Poll<unknown>,
+): Promise<boolean> =>
+  members.length > 0 && answers.size === 1 && silent.size === 1 && (await isUnchecked(host));
 
 /** Returns the silent hosts that are not confirmed to run nothing. */
 export const unconfirmed = ({ silent, off }: Poll<unknown> & { off: string[] }): string[] =>

@@ -10,6 +10,7 @@ import { reach } from '../cluster/vmware-access/reach.ts';
 import { pendingRestarts } from '../cluster/vmware-access/restarts.ts';
 import { endAlarm } from '../failover/shared/alarm.ts';
 import type { Host } from '../host.ts';
+import { commitTo } from '../store/homeState.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
 import { rm } from '../util/files.ts';
 import { EsxiFailover } from './failover/failover.ts';
@@ -124,7 +125,10 @@ export class VmwareKeeper {
       this.#prober.forget(name);
       await watch.stop();
       await endAlarm(this.#host, name);
-      await rm(join(this.#disk.folder, name), { recursive: true, force: true });
+      // What is left of a forgotten host harms nobody, and the next commit removes it from the mirrors.
+      await commitTo(this.#host, this.#disk, ({ folder }) =>
+        rm(join(folder, name), { recursive: true, force: true }),
+      ).catch((error: unknown) => this.#host.log.warn({ error }, `cannot remove the files of ${name}`));
     }
   }
 
@@ -138,7 +142,10 @@ export class VmwareKeeper {
         (watch.reached.known !== known && addressOf(watch.reached.known) !== addressOf(known))
       ) {
         await watch?.stop();
-        watch = new HostWatch(await reach(this.#host, known), new KeptFiles(this.#disk, known.name));
+        watch = new HostWatch(
+          await reach(this.#host, known),
+          new KeptFiles(this.#host, this.#disk, known.name),
+        );
         this.#watches.set(known.name, watch);
       }
       watch.reached.known = known;

@@ -53,11 +53,15 @@ async function journalDisk(host: Host): Promise<DiskKey | undefined> {
     : actingDisk(host));
 }
 
-export async function readKeeperState(disk: DiskKey, names: readonly string[]): Promise<KeeperState> {
+export async function readKeeperState(
+  host: Host,
+  disk: DiskKey,
+  names: readonly string[],
+): Promise<KeeperState> {
   const found = await readSigned(disk, journalFile, 'vmware', storedStateSchema);
   const lastStates: KeeperState['lastStates'] = [];
   for (const name of names) {
-    const files = new KeptFiles(disk, name);
+    const files = new KeptFiles(host, disk, name);
     const state = await files.lastState();
     if (state !== undefined) lastStates.push([name, state, [...files.uuids]]);
   }
@@ -83,21 +87,22 @@ export async function answerKeeperState(
   const [acting, names] = await Promise.all([journalDisk(host), hostNames(host)]);
   const disk = acting ?? (await localCopy(host));
   const version = await versionOf(disk, names);
-  const signed = version === known ? undefined : seal('vmware', await readKeeperState(disk, names), disk.key);
+  const signed =
+    version === known ? undefined : seal('vmware', await readKeeperState(host, disk, names), disk.key);
   return {
     isKeeper: acting !== undefined,
     version,
     signed,
-    seen: withSeen === true ? await readSeen(disk, names) : undefined,
+    seen: withSeen === true ? await readSeen(host, disk, names) : undefined,
   };
 }
 
 type Seen = [name: string, at: number][];
 
-async function readSeen(disk: DiskKey, names: readonly string[]): Promise<Seen> {
+async function readSeen(host: Host, disk: DiskKey, names: readonly string[]): Promise<Seen> {
   const seen: Seen = [];
   for (const name of names) {
-    const at = await new KeptFiles(disk, name).lastSeen();
+    const at = await new KeptFiles(host, disk, name).lastSeen();
     if (at !== undefined) seen.push([name, at]);
   }
   return seen;
@@ -106,9 +111,10 @@ async function readSeen(disk: DiskKey, names: readonly string[]): Promise<Seen> 
 /** Keeps the later of two signs of life, of known hosts only. */
 export async function mergeSeen(host: Host, disk: DiskKey, seen: Seen): Promise<void> {
   const names = await hostNames(host);
-  const kept = new Map(await readSeen(disk, names));
+  const kept = new Map(await readSeen(host, disk, names));
   for (const [name, at] of new Map(seen))
-    if (names.includes(name) && at > (kept.get(name) ?? 0)) await new KeptFiles(disk, name).keepSeen(at);
+    if (names.includes(name) && at > (kept.get(name) ?? 0))
+      await new KeptFiles(host, disk, name).keepSeen(at);
 }
 
 function copyIn(signed: string, key: Buffer, names: string[]): KeeperState {
@@ -126,7 +132,7 @@ export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
   const { journal, lastStates } = copyIn(signed, disk.key, names);
   await makeFolder(disk.folder);
   for (const [name, state, uuids] of lastStates)
-    await new KeptFiles(disk, name).keepState(state, new Map(uuids));
+    await new KeptFiles(host, disk, name).keepState(state, new Map(uuids));
   if (journal !== undefined) await writeJournalCopy(host, journal);
   for (const name of await namesIn(disk.folder))
     if (name !== journalFile && !names.includes(name))
@@ -150,26 +156,26 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
   ]);
   const copyOf = async (name: string): Promise<KeeperState[]> => {
     try {
-      if (name === self) return [await readKeeperState(await localCopy(host), names)];
+      if (name === self) return [await readKeeperState(host, await localCopy(host), names)];
       return [copyIn(await signedCopyOf(host, name), disk.key, names)];
     } catch (error) {
       host.log.info({ error }, `cannot get the state of the VMware hosts from ${name}`);
       return [];
     }
   };
-  await readSeen(await localCopy(host), names)
+  await readSeen(host, await localCopy(host), names)
     .then((seen) => mergeSeen(host, disk, seen))
     .catch((error: unknown) =>
       host.log.warn({ error }, 'cannot take over when the VMware hosts last answered'),
     );
-  const own = await readKeeperState(disk, names);
+  const own = await readKeeperState(host, disk, names);
   const copies = await Promise.all(members.filter(({ online }) => online).map(({ name }) => copyOf(name)));
   const [newest] = copies.flat().sort(newestFirst);
   if (newest === undefined) return undefined;
   const isNewer = stampOf(newest) > stampOf(own);
   for (const [name, state, uuids] of newest.lastStates)
     if (isNewer || !own.lastStates.some(([kept]) => kept === name))
-      await new KeptFiles(disk, name)
+      await new KeptFiles(host, disk, name)
         .keepState(state, new Map(uuids))
         .catch((error: unknown) => host.log.error({ error }, `cannot save the last state of ${name}`));
   return isNewer ? newest.journal : undefined;
@@ -189,7 +195,7 @@ async function newestOfMembers(host: Host): Promise<{ signed: string; state: Kee
 export async function renewLocalCopy(host: Host): Promise<void> {
   const newest = await newestOfMembers(host);
   if (newest === undefined) return;
-  const own = await readKeeperState(await localCopy(host), await hostNames(host));
+  const own = await readKeeperState(host, await localCopy(host), await hostNames(host));
   if (newestFirst(newest.state, own) < 0) await keepLocalCopy(host, newest.signed);
 }
 
@@ -206,7 +212,7 @@ export async function isStartedByFailover(host: Host, uuid: string): Promise<boo
 
 /** Names of the VMs that should run on VMware, by this host's copy. */
 export async function lastWantedVms(host: Host): Promise<string[]> {
-  const { journal, lastStates } = await readKeeperState(await localCopy(host), await hostNames(host));
+  const { journal, lastStates } = await readKeeperState(host, await localCopy(host), await hostNames(host));
   const running = lastStates.flatMap(([, { vms }]) =>
     vms.filter((vm) => vm.power === 'on' && !isProbeVm(vm)),
   );
@@ -223,7 +229,11 @@ export async function lastWantedVms(host: Host): Promise<string[]> {
 /** True if the failover of this keeper wants the VM to run, or has yet to find out why it is off. */
 export async function isWantedByFailover(host: Host, vmx: string): Promise<boolean> {
   const disk = await journalDisk(host);
-  const { down = [], ended = [], hosts = [] } = (disk && (await readKeeperState(disk, [])).journal) ?? {};
+  const {
+    down = [],
+    ended = [],
+    hosts = [],
+  } = (disk && (await readKeeperState(host, disk, [])).journal) ?? {};
   return [...down, ...ended.map(({ vm }) => vm), ...hosts.flatMap(({ wanted }) => wanted)].some(
     (vm) => vm.vmx === vmx,
   );

@@ -9,11 +9,17 @@ import { oneAtATime } from '../../util/queue.ts';
 import { isOn, parseVmx } from '../../vmware/vmx.ts';
 import { diskOf } from '../cluster/quorum-disk/ownDisk.ts';
 import { makeFolder } from '../cluster/quorum-disk/room.ts';
-import { type DiskKey, readSigned, writeSigned } from '../cluster/quorum-disk/signedFile.ts';
+import {
+  type DiskKey,
+  readSigned,
+  type WritableDisk,
+  writeSigned,
+} from '../cluster/quorum-disk/signedFile.ts';
 import { keptStateSchema, readLastState, stateFile, uuidsOf } from '../cluster/vmware-access/lastState.ts';
 import { isProbeVm } from '../cluster/vmware-access/ownThings.ts';
 import type { Reached } from '../cluster/vmware-access/reach.ts';
 import type { Host } from '../host.ts';
+import { commitTo } from '../store/homeState.ts';
 import { isOutdatedOnVmware } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
 import { rm } from '../util/files.ts';
@@ -62,6 +68,7 @@ export class KeptFiles {
   readonly unlocked = new Map<string, boolean>();
   /** As in `LastState`. */
   uuids: ReadonlyMap<string, string> = new Map();
+  readonly #host: Host;
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
   #isClosed = false;
@@ -69,7 +76,8 @@ export class KeptFiles {
   /** By UUID. */
   readonly #copied = new Map<string, { version: string; hash: string }>();
 
-  constructor(disk: DiskKey, name: string) {
+  constructor(host: Host, disk: DiskKey, name: string) {
+    this.#host = host;
     this.#disk = { ...disk, folder: join(disk.folder, name) };
   }
 
@@ -86,7 +94,7 @@ export class KeptFiles {
   }
 
   keepSeen(at: number): Promise<void> {
-    return this.#write(seenFile, seenSchema, { format: 1, at });
+    return this.#commit((disk) => this.#write(disk, seenFile, seenSchema, { format: 1, at }));
   }
 
   async vmx(uuid: string): Promise<VmxCopy | undefined> {
@@ -101,23 +109,33 @@ export class KeptFiles {
     this.uuids = uuidsOf(state, uuids);
     const text = withoutLoad(state);
     if (this.#state?.text !== text)
-      await this.#write(stateFile, keptStateSchema, { format: 1, state, uuids: [...this.uuids] });
+      await this.#commit((disk) =>
+        this.#write(disk, stateFile, keptStateSchema, { format: 1, state, uuids: [...this.uuids] }),
+      );
     this.#state = { seen, text };
   }
 
   /** `all`: also those that the host has not reported as changed, and removes the copies of VMs that are gone. */
   async keepVmx(reached: Reached, { vms }: VmwareState, all: boolean): Promise<void> {
     const record = await knownCopies(reached.host);
-    for (const vm of vms) {
-      const isDue = all || this.#copied.get(vm.uuid)?.version !== vm.changeVersion;
-      if (this.#isClosed) return;
-      if (!isDue || !vm.valid || !/^[\da-f-]{36}$/.test(vm.uuid) || isProbeVm(vm)) continue;
+    const isDue = (vm: VmwareVm): boolean =>
+      (all || this.#copied.get(vm.uuid)?.version !== vm.changeVersion) &&
+      vm.valid &&
+      /^[\da-f-]{36}$/.test(vm.uuid) &&
+      !isProbeVm(vm) &&
       // Of two VMs with one UUID, the first that is not outdated.
-      if (vms.find((each) => each.uuid === vm.uuid && !isOutdatedOnVmware(record, each)) === vm)
-        await this.#copy(reached, vm);
-    }
+      vms.find((each) => each.uuid === vm.uuid && !isOutdatedOnVmware(record, each)) === vm;
+    const due = vms.filter(isDue);
+    if (due.length === 0 && !all) return;
+    await this.#commit(async (disk) => {
+      for (const vm of due) if (!this.#isClosed) await this.#copy(reached, disk, vm);
+      if (all) await this.#removeAllBut(vms);
+    });
+  }
+
+  async #removeAllBut(vms: readonly VmwareVm[]): Promise<void> {
     // An invalid VM has no UUID, and its copy may be all that is left of its .vmx.
-    if (!all || vms.some(({ valid }) => !valid)) return;
+    if (vms.some(({ valid }) => !valid)) return;
     const wanted = new Set([stateFile, ...vms.map(({ uuid }) => `${uuid}.json`)]);
     await this.#onDisk(async () => {
       for (const name of await namesIn(this.#disk.folder)) {
@@ -134,7 +152,7 @@ export class KeptFiles {
     await this.#inTurn(async () => undefined);
   }
 
-  async #copy({ host, vmware }: Reached, vm: VmwareVm): Promise<void> {
+  async #copy({ host, vmware }: Reached, disk: WritableDisk, vm: VmwareVm): Promise<void> {
     const before = this.#copied.get(vm.uuid);
     let bytes: Buffer;
     try {
@@ -156,15 +174,19 @@ export class KeptFiles {
         savedAt: host.clock.now(),
         bytes: bytes.toString('base64'),
       };
-      await this.#write(`${vm.uuid}.json`, copySchema, copy);
+      await this.#write(disk, `${vm.uuid}.json`, copySchema, copy);
     }
     this.#copied.set(vm.uuid, { version: vm.changeVersion, hash });
   }
 
-  #write<T>(name: string, schema: z.ZodType<T>, value: T): Promise<void> {
+  async #commit(change: (disk: WritableDisk) => Promise<void>): Promise<void> {
+    if (!this.#isClosed) await commitTo(this.#host, this.#disk, change);
+  }
+
+  #write<T>(disk: WritableDisk, name: string, schema: z.ZodType<T>, value: T): Promise<void> {
     return this.#onDisk(async () => {
-      await makeFolder(this.#disk.folder);
-      await writeSigned(this.#disk, name, 'vmware', schema, value);
+      await makeFolder(disk.folder);
+      await writeSigned(disk, name, 'vmware', schema, value);
     });
   }
 

@@ -71,7 +71,7 @@ export const recordOfCopies: Mutation[] = [
     name: 'outdated-backup',
     promise: 'An outdated copy is not backed up.',
     file: 'src/host/copies/gate.ts',
-    from: "isSettled && (await hasFlag(host, 'copies-current'))",
+    from: 'isSettled && (await isCurrent(host))',
     to: 'true',
     caughtBy: { file: 'src/host/copies/gate.test.ts', name: 'only the copy that is the VM > is backed up' },
   },

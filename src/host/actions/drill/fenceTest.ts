@@ -5,9 +5,9 @@ import type { HostCallResult } from '../../../contract/host-api/hostProtocol.ts'
 import { noteEvent } from '../../cluster/history/note.ts';
 import type { NewEvent } from '../../cluster/history/outages.ts';
 import { noteFenceTest } from '../../cluster/policy/notes.ts';
-import { clearFlag } from '../../cluster/run-files/flags.ts';
 import type { Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
+import { goOnUnchecked } from '../../store/voters.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { memberCalled } from './target.ts';
 
@@ -67,7 +67,7 @@ async function note(host: Host, target: string, method: Fencing['method']): Prom
 /** Records an admin's confirmation that a host is off. Rejects like `confirmFenced`. */
 export async function confirmFence(host: Host, target: string, by?: string): Promise<Record<string, never>> {
   await host.engine.confirmFenced(target);
-  await clearFlag(host, 'copies-unchecked');
+  await goOnUnchecked(host);
   host.log.warn({ target }, "recorded an admin's confirmation that a host is off");
 
   await noteEvent(host, {

@@ -1,7 +1,9 @@
 import type { DispatchCallParams, DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
 import { changeMoved, type MovedVm, movedLock, movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
 import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
+import type { WritableDisk } from '../../cluster/quorum-disk/signedFile.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
+import { commit } from '../../store/homeState.ts';
 
 type Report = DispatchCallParams<'vm.moved'>;
 
@@ -18,15 +20,15 @@ export async function noteMoved(host: Host, report: Report): Promise<DispatchCal
       const disk = await diskOf(host, home);
       return disk !== undefined && (await movedOrNone(disk)).some(({ uuid }) => uuid === report.uuid);
     };
-    const note = async (): Promise<void> => {
-      const disk = await diskOf(host, home);
-      if (disk === undefined) return;
-      await changeMoved(disk, (moved) => moved.map((vm) => updated(vm, home, report)));
+    const note = async (disk: WritableDisk | undefined): Promise<void> => {
+      if (disk !== undefined)
+        await changeMoved(disk, (moved) => moved.map((vm) => updated(vm, home, report)));
     };
     try {
       // Most hosts do not list the VM, and need not wait for a sync to say so.
       if (!(await isListed())) continue;
-      if (home !== report.to) await host.exclusively(home === self ? 'sync' : movedLock(home), note);
+      if (home !== report.to)
+        await commit(host, { home, lock: home === self ? 'sync' : movedLock(home) }, note);
       known ||= home === report.home;
     } catch (error) {
       host.log.warn({ error, home }, 'cannot update the list of moved VMs');

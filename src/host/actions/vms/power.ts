@@ -17,6 +17,7 @@ import { notePaused } from '../../protection/sync/paused.ts';
 import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
 import { noteRunning } from '../../protection/sync/run-record/noteRunning.ts';
 import { sendOwnList } from '../../protection/sync/sendOwnList.ts';
+import { commitTo } from '../../store/homeState.ts';
 import { waitUntilStopped } from '../migration/shutdown.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { each, type Problems } from './each.ts';
@@ -106,7 +107,7 @@ async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<vo
       try {
         const disk = await ownDisk(host);
         if (disk === undefined) return;
-        await noteRunning(host, disk, all);
+        await commitTo(host, disk, (open) => noteRunning(host, open, all));
         isRecorded = true;
         synced = { all, recorded: (await trustedRunRecord(disk))?.vms, moved: await movedOrNone(disk) };
       } finally {
@@ -142,11 +143,16 @@ async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<vo
 async function keepOff(host: Host, vms: readonly VmRecord[]): Promise<void> {
   if (vms.length === 0) return;
   try {
-    for (const { uuid } of vms) await leaveOff(host, uuid);
-    for (const vm of vms) await dropStartWish(host, vm);
+    try {
+      await leaveOff(
+        host,
+        vms.map(({ uuid }) => uuid),
+      );
+    } finally {
+      for (const vm of vms) await dropStartWish(host, vm);
+    }
     if ((await ownDisk(host)) !== undefined) return;
   } catch (error) {
-    // If a sync hangs, we do not wait for it again with each VM.
     host.log.warn({ error }, 'cannot record that VMs are to stay off; the next sync does');
   }
   const config = await host.config();

@@ -20,6 +20,7 @@ import { worldOf } from '../../failover/kvm/world.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { wantVm } from '../../protection/sync/run-record/changeWanted.ts';
 import { isReplicated } from '../../replicas/settings.ts';
+import { UncountedError } from '../../store/voters.ts';
 import { downButWanted } from '../../wanted/wantedDown.ts';
 import { powerVms } from './power.ts';
 import { startFromHere } from './startFromHere.ts';
@@ -96,8 +97,12 @@ export async function startVmOn(
   if (isOurs && !(await downButWanted(host)).some((one) => one.uuid === uuid)) {
     await startFromHere(host, { uuid, name, to });
   } else {
-    const disk = isOurs ? undefined : await diskOf(host, home);
-    if (disk !== undefined) await wantVm(host, disk, definition);
+    if (!isOurs)
+      await wantVm(host, home, definition).catch((error: unknown) => {
+        // The failover here reads this host's own state of the disk, and the admin gets the result of the start.
+        if (!(error instanceof UncountedError)) throw error;
+        host.log.warn({ error, vm: name }, 'cannot record on a majority that a VM should run');
+      });
     const askedAt = Math.floor(host.clock.now());
     await requestRetry(host, uuid, to);
     await host.agent.startVmsOf(home);

@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
 import { keepDocuments } from '../../cluster/policy/keptDocuments.ts';
 import type { Host } from '../../host.ts';
+import { catchUpBeforeRemoval } from '../../store/catchUp.ts';
 import { forgetDiskCopy } from '../../store/mirrors/mirrorFiles.ts';
-import { fetchMissed, noMajority } from '../../store/register/register.ts';
-import { isMajority } from '../../store/voters.ts';
 import { renewLocalCopy } from '../../vmware/keeperState.ts';
 import { exitCodes } from './exitCodes.ts';
 
@@ -29,14 +28,7 @@ export function addRemovalSteps(
     )
     .option('--without <host>', 'only this host leaves: also fetch the copied quorum disks of the others')
     .action(async ({ without }: { without?: string }) => {
-      const asked = await fetchMissed(host);
-      for (const name of asked.silent.keys()) print(name);
-      if (without !== undefined) {
-        // A host that is no member catches up when it joins.
-        if (asked.members.length > 0 && !isMajority(asked))
-          throw noMajority('The record of copies cannot be fetched', asked);
-        await host.quorumDisks.fetchMissed?.(without);
-      }
+      await catchUpBeforeRemoval(host, without, print);
       finish(exitCodes.done);
     });
 

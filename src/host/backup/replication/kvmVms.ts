@@ -4,7 +4,6 @@ import { isSameJson } from '../../../contract/stored/unknownFields.ts';
 import { type ReplicaSettings, type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { minuteMs } from '../../../util/units.ts';
-import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { configOf } from '../../host.ts';
 import { type VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf, overlayOf } from '../../replicas/localDisks.ts';
@@ -14,6 +13,7 @@ import { type LocalDiskFile, type ReplicaSource, replicaSources } from '../../re
 import { wishedPeers } from '../../replicas/status.ts';
 import { kvmCopyId, standingOf } from '../../store/register/entry.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
+import { isCurrent } from '../../store/voters.ts';
 import { isSharedPath } from '../../util/sharedPaths.ts';
 import { DamagedImage } from '../sources/libvirt/imageDamage.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
@@ -79,7 +79,7 @@ export class KvmVms implements ReplicatedVms {
       sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
     const marks = await replication.writeMarks(own);
     const wished = await wishedPeers(host);
-    const isChecked = await hasFlag(host, 'copies-current');
+    const isChecked = await isCurrent(host);
     const sight = async (vm: VmRecord, wish: ReplicaWish): Promise<Sighted> => {
       const { disks, obstacle } = localDisksOf(vm.spec, (path) =>
         isSharedPath(path, { mounts, sharedFolders }),

@@ -11,15 +11,15 @@ import { journalLineText, parseJournal, validText } from './journalText.ts';
 import { changeMoved, type MovedVm, movedOrNone, withMoved } from './movedVms.ts';
 import { makeFolder, withRoom } from './room.ts';
 import { type RunRecord, readRunRecord } from './runRecord.ts';
-import type { DiskKey, Found } from './signedFile.ts';
+import type { Found, WritableDisk } from './signedFile.ts';
 import { DefinitionStore } from './store.ts';
 import { readLastSync } from './syncMark.ts';
 
 /** A mounted quorum disk. Only the process that holds the failover lock of this host writes its journal. */
 export class FileHomeDisk implements HomeDisk {
   readonly home: string;
-  readonly #disk: DiskKey;
-  readonly #store: DefinitionStore;
+  readonly #disk: WritableDisk;
+  readonly #store: DefinitionStore<WritableDisk>;
   readonly #folder: string;
   readonly #path: string;
   /** Number of the next line. Undefined until the journal has been read. */
@@ -29,7 +29,7 @@ export class FileHomeDisk implements HomeDisk {
   /** Lines that wait for their turn. They are written together, since each write waits for the disk. */
   #waiting: { lines: NewLine[]; written: Promise<void> } | undefined;
 
-  constructor(disk: DiskKey) {
+  constructor(disk: WritableDisk) {
     this.home = disk.home;
     this.#disk = disk;
     this.#store = new DefinitionStore(disk);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { namesIn } from '../../util/filesIfThere.ts';
-import { type DiskKey, readSigned, writeSigned } from './signedFile.ts';
+import { type DiskKey, readSigned, type WritableDisk, writeSigned } from './signedFile.ts';
 
 /** A VM that this quorum disk's host has, or is about to get, but that belongs to another one. */
 const guestSchema = z.object({
@@ -34,7 +34,7 @@ export const readGuests = async (disk: DiskKey): Promise<ReadonlyMap<string, str
  * Records that a VM belongs to `home`, and forgets guests that left long ago. Atomic, and writes only if the VM's
  * home changed. The caller must hold the lock `guests` of this quorum disk's host.
  */
-export async function writeGuest(disk: DiskKey, guest: Guest): Promise<void> {
+export async function writeGuest(disk: WritableDisk, guest: Guest): Promise<void> {
   const before = await read(disk);
   const isGuest = guest.home !== disk.home;
   const known = before.find(({ uuid }) => uuid === guest.uuid);

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type DiskKey, type Found, readSigned, writeSigned } from './signedFile.ts';
+import { type DiskKey, type Found, readSigned, type WritableDisk, writeSigned } from './signedFile.ts';
 
 /** A VM of this quorum disk's host that was started or moved elsewhere and has not come home. */
 export const movedVmSchema = z.object({
@@ -48,7 +48,7 @@ export const movedLock = (home: string): `moved-${string}` => `moved-${home}`;
  * the disk, it must hold `movedLock`. Atomic. Writes only if something changed.
  */
 export async function changeMoved(
-  disk: DiskKey,
+  disk: WritableDisk,
   change: (vms: readonly MovedVm[]) => readonly MovedVm[],
 ): Promise<void> {
   const before = await movedOrNone(disk);

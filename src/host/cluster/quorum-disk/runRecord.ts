@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { wantedVmSchema } from '../../../contract/host-api/survey.ts';
-import { type DiskKey, type Found, readSigned, writeSigned } from './signedFile.ts';
+import { type DiskKey, type Found, readSigned, type WritableDisk, writeSigned } from './signedFile.ts';
 
 /**
  * The VMs of a host that should run. A failover starts them elsewhere, and after a reboot the host starts
@@ -37,7 +37,7 @@ export const readRunRecord = (disk: DiskKey): Promise<Found<RunRecord>> =>
   readSigned(disk, runRecordFile, 'run-record', runRecordSchema);
 
 /** Atomic. The caller must hold the sync lock of the home host. */
-export const writeRunRecord = (disk: DiskKey, record: RunRecord): Promise<void> =>
+export const writeRunRecord = (disk: WritableDisk, record: RunRecord): Promise<void> =>
   writeSigned(disk, runRecordFile, 'run-record', runRecordSchema, record);
 
 export async function trustedRunRecord(disk: DiskKey): Promise<RunRecord | undefined> {

@@ -14,6 +14,16 @@ export interface DiskKey {
   home: string;
   clusterId: string;
   key: Buffer;
+  /** Set if the folder is on this host's system disk, and only holds files of the same kind. */
+  isLocal?: true;
+}
+
+/**
+ * A disk that may be written. Only `commit` in `store/homeState.ts` hands one out, so that no change is left
+ * on one host alone without its author knowing.
+ */
+export interface WritableDisk extends DiskKey {
+  isWritable: true;
 }
 
 /** `missing`: there is no file. `tampered`, `unreadable`: there is one, but it is not trusted. */
@@ -67,7 +77,7 @@ async function openSigned(
  * must hold the lock for this file.
  */
 export async function writeSigned<T>(
-  disk: DiskKey,
+  disk: WritableDisk,
   name: string,
   kind: SealedKind,
   schema: z.ZodType<T>,

@@ -8,6 +8,7 @@ import { isMissing, namesIn } from '../../util/filesIfThere.ts';
 import { readBounded, tooBig } from '../../util/readBounded.ts';
 import { type Definition, decodeDefinition, encodeDefinition, type Verdict } from './format.ts';
 import { makeFolder, removedIn, thinRemoved, withRoom } from './room.ts';
+import type { DiskKey, WritableDisk } from './signedFile.ts';
 
 const ending = '.json';
 /**
@@ -16,26 +17,20 @@ const ending = '.json';
  */
 const keepRemoved = 200;
 
-export interface StoreOptions {
-  /** Mount point of a quorum disk. */
-  folder: string;
-  /** Node name of the host whose quorum disk it is. */
-  home: string;
-  clusterId: string;
-  key: Buffer;
+export interface StoreOptions extends DiskKey {
   steps?: AtomicSteps;
 }
 
 export type Stored = { uuid: string } & Verdict;
 
 /** The definitions on one quorum disk. Returns only definitions that provably belong there. */
-export class DefinitionStore {
-  readonly #options: StoreOptions;
+export class DefinitionStore<Disk extends StoreOptions = StoreOptions> {
+  readonly #options: Disk & StoreOptions;
   readonly #definitions: string;
   readonly #temporary: string;
   readonly #removed: string;
 
-  constructor(options: StoreOptions) {
+  constructor(options: Disk) {
     this.#options = options;
     this.#definitions = join(options.folder, 'definitions');
     this.#temporary = join(options.folder, 'tmp');
@@ -46,7 +41,7 @@ export class DefinitionStore {
    * Creates the folders, and deletes half-written files that a crash left. The caller must hold the sync
    * lock.
    */
-  async prepare(): Promise<void> {
+  async prepare(this: DefinitionStore<WritableDisk>): Promise<void> {
     for (const folder of [this.#definitions, this.#temporary]) await makeFolder(folder);
     for (const name of await namesIn(this.#temporary)) await rm(join(this.#temporary, name), { force: true });
   }
@@ -100,7 +95,7 @@ export class DefinitionStore {
   }
 
   /** Atomic: if it rejects, the old definition remains. Rejects with `NewerError` if that is newer. */
-  async write(definition: Definition): Promise<void> {
+  async write(this: DefinitionStore<WritableDisk>, definition: Definition): Promise<void> {
     const { folder, key, steps = diskSteps } = this.#options;
     const temporary = join(this.#temporary, definition.uuid);
     const bytes = encodeDefinition(definition, key, await this.#replaceable(definition.uuid));
@@ -108,7 +103,7 @@ export class DefinitionStore {
   }
 
   /** Moves the definition aside instead of deleting it, and deletes the oldest of those moved aside. */
-  async remove(uuid: string): Promise<void> {
+  async remove(this: DefinitionStore<WritableDisk>, uuid: string): Promise<void> {
     await this.#replaceable(uuid);
     await makeFolder(this.#removed);
     await rename(this.#pathOf(uuid), join(this.#removed, `${uuid}${ending}`));

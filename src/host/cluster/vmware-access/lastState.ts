@@ -37,7 +37,13 @@ export const localCopyFolder = (host: Host): string => join(host.paths.state, 'v
 /** This host's copy of the keeper's files. */
 export async function localCopy(host: Host): Promise<DiskKey> {
   const { clusterId, nodeName } = await configOf(host);
-  return { folder: localCopyFolder(host), home: nodeName, clusterId, key: await host.clusterKey() };
+  return {
+    folder: localCopyFolder(host),
+    home: nodeName,
+    clusterId,
+    key: await host.clusterKey(),
+    isLocal: true,
+  };
 }
 
 /** By this host's copy. Undefined if that cannot be read. */

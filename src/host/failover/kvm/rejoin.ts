@@ -13,7 +13,7 @@ import type { Host } from '../../host.ts';
 import { addWanted } from '../../protection/sync/run-record/changeWanted.ts';
 import { forgetShutdown } from '../../protection/sync/run-record/freeze.ts';
 import { sync } from '../../protection/sync/sync.ts';
-import { catchUp } from '../../store/register/register.ts';
+import { catchUp } from '../../store/catchUp.ts';
 import { downButWanted } from '../../wanted/wantedDown.ts';
 import { clearMoved, forgetStrays } from '../stale-definitions/ownCopies.ts';
 import { Handover } from './hand-over/handover.ts';

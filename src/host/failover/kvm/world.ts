@@ -4,8 +4,7 @@ import type { Message } from '../../cluster/notify/message.ts';
 import { notify } from '../../cluster/notify/send.ts';
 import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
 import { judgeDefinitions, judgeRecord, readDiskNote } from '../../cluster/quorum-disk/diskNote.ts';
-import { FileHomeDisk } from '../../cluster/quorum-disk/fileHomeDisk.ts';
-import { gone, type HomeDisk, withTimeLimit } from '../../cluster/quorum-disk/homeDisk.ts';
+import { type HomeDisk, withTimeLimit } from '../../cluster/quorum-disk/homeDisk.ts';
 import { movedLock } from '../../cluster/quorum-disk/movedVms.ts';
 import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
 import { type ActivityKind, activityWriter } from '../../cluster/run-files/activity.ts';
@@ -16,6 +15,7 @@ import { fatesOf } from '../../cluster/survey/fates.ts';
 import { surveyThroughEngine } from '../../cluster/survey/throughEngine.ts';
 import { configOf, type Host } from '../../host.ts';
 import { updateNoteAfterFailover } from '../../protection/sync/noteDisk.ts';
+import { committingDisk } from '../../store/homeState.ts';
 import { kvmCopyId, standingOf } from '../../store/register/entry.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import { missingVms } from '../../wanted/vmLists.ts';
@@ -105,37 +105,18 @@ export async function worldOf(
 
 /**
  * Returns a quorum disk as failovers and rejoins see it: with a time limit, checked against the cluster's
- * note about it, and without outdated copies. Every access checks first that the disk is still mounted, so
- * that nothing is written into an empty mount point.
+ * note about it, and without outdated copies.
  *
  * `own` is true for this host's own disk. The sync also writes that disk's list of moved VMs, so a handover
  * takes the sync's lock there.
  */
 function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
-  const disk = new FileHomeDisk(key);
-  const mounted = async (): Promise<void> => {
-    const disks = await host.quorumDisks.mounted();
-    if (!disks.some(({ home }) => home === key.home)) throw gone(key.home);
-  };
-  const publish = async (): Promise<void> => await host.quorumDisks.publish?.(key.home);
+  const disk = committingDisk(host, key);
   const note = () => readDiskNote(host.engine, key.home);
   const guarded: HomeDisk = {
-    home: disk.home,
-    definitions: () => mounted().then(async () => judgeDefinitions(await disk.definitions(), await note())),
-    runRecord: () => mounted().then(async () => judgeRecord(await disk.runRecord(), await note())),
-    moved: () => mounted().then(() => disk.moved()),
-    guests: () => mounted().then(() => disk.guests()),
-    lastSync: () => mounted().then(() => disk.lastSync()),
-    journal: () => mounted().then(() => disk.journal()),
-    append: (line) =>
-      mounted()
-        .then(() => disk.append(line))
-        .then(publish),
-    beginJournal: (lines) =>
-      mounted()
-        .then(() => disk.beginJournal(lines))
-        .then(publish),
-    handOver: (vm) => mounted().then(() => disk.handOver(vm)),
+    ...disk,
+    definitions: async () => judgeDefinitions(await disk.definitions(), await note()),
+    runRecord: async () => judgeRecord(await disk.runRecord(), await note()),
   };
   const patient = withTimeLimit(
     host.clock,

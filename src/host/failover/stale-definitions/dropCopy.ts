@@ -1,7 +1,7 @@
-import { ownDisk } from '../../cluster/quorum-disk/ownDisk.ts';
 import { DefinitionStore } from '../../cluster/quorum-disk/store.ts';
 import type { Host } from '../../host.ts';
 import { forgetAutostart } from '../../protection/sync/autostart.ts';
+import { commit } from '../../store/homeState.ts';
 import { isMissing } from '../../util/filesIfThere.ts';
 
 /** Removes a VM from this host and its quorum disk. The caller must hold the sync lock. */
@@ -13,10 +13,8 @@ export async function dropCopy(host: Host, uuid: string): Promise<void> {
 
 /** Not left to the next sync: that one would treat the loss of many definitions at once as a fault. */
 async function removeDefinition(host: Host, uuid: string): Promise<void> {
-  const disk = await ownDisk(host);
-  if (disk === undefined) return;
   try {
-    await new DefinitionStore(disk).remove(uuid);
+    await commit(host, {}, async (disk) => disk && (await new DefinitionStore(disk).remove(uuid)));
   } catch (error) {
     if (isMissing(error)) return;
     // The disk has failed, and the next sync removes it.

@@ -9,6 +9,7 @@ import type { Host } from '../../host.ts';
 import { writeFailure } from '../../protection/sync/findings.ts';
 import { noteLateMoves } from '../../protection/sync/lateMoves.ts';
 import { replicaSources } from '../../replicas/records.ts';
+import { commitTo } from '../../store/homeState.ts';
 import { isRedundant, standingOf } from '../../store/register/entry.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import { decideMoved, type MovedDecision } from './decideMoved.ts';
@@ -59,7 +60,7 @@ export async function clearMoved(host: Host, self: string): Promise<Finding[]> {
       }
     }
     try {
-      await changeMoved(disk, (moved) => afterClearing(moved, what));
+      await commitTo(host, disk, (open) => changeMoved(open, (moved) => afterClearing(moved, what)));
     } catch (error) {
       kept.push(writeFailure(self, 'the list of moved VMs', error as NodeJS.ErrnoException));
     }

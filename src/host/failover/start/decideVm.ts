@@ -30,14 +30,24 @@ export async function decideVm(
   host: Host,
   { uuid, what }: DispatchCallParams<'vm.decide'>,
 ): Promise<DispatchCallResult<'vm.decide'>> {
-  const known = what === 'leave-off' ? await leaveOff(host, uuid) : await isWanted(host, uuid);
-  // `leaveOff` changes only the lists of hosts whose quorum disks are mounted here. The host that had the VM
-  // last may be another one.
-  const last = what === 'leave-off' ? (await lastSeenVms(host)).get(uuid) : undefined;
-  if (last !== undefined) await listAsOff(host, last.host, uuid);
-  // If the VM is left off, the process that tries to start it sees that at once.
-  if (known) await requestRetry(host, what === 'leave-off' ? recheckOnly : uuid);
-  return { known };
+  if (what !== 'leave-off') {
+    const known = await isWanted(host, uuid);
+    if (known) await requestRetry(host, uuid);
+    return { known };
+  }
+  // A decision that does not count yet is on this host's state of the disk, and a failover here obeys it.
+  let known = true;
+  try {
+    known = await leaveOff(host, [uuid]);
+    return { known };
+  } finally {
+    // `leaveOff` changes only the lists of hosts whose quorum disks are mounted here. The host that had the
+    // VM last may be another one.
+    const last = (await lastSeenVms(host)).get(uuid);
+    if (last !== undefined) await listAsOff(host, last.host, uuid);
+    // The process that tries to start the VM then sees the decision at once.
+    if (known) await requestRetry(host, recheckOnly);
+  }
 }
 
 const isWanted = async (host: Host, uuid: string): Promise<boolean> =>

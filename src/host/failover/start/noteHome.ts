@@ -3,6 +3,7 @@ import { readGuests, writeGuest } from '../../cluster/quorum-disk/guests.ts';
 import { ownDisk } from '../../cluster/quorum-disk/ownDisk.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { forgetHome, rememberHome } from '../../protection/sync/guestHome.ts';
+import { commitTo } from '../../store/homeState.ts';
 
 /** How long `noteHomeEarly` waits. A quorum disk that does not answer must not keep VMs from coming here. */
 const earlyMs = 5000;
@@ -20,7 +21,7 @@ export async function noteHome(host: Host, { uuid, home }: { uuid: string; home:
   // We read first, because taking the lock costs a process, and the VM's start has usually noted its home.
   if ((await readGuests(disk)).get(uuid) === (home === disk.home ? undefined : home)) return;
   const guest = { uuid, home, at: Math.floor(host.clock.now()) };
-  await host.exclusively('guests', () => writeGuest(disk, guest));
+  await host.exclusively('guests', () => commitTo(host, disk, (open) => writeGuest(open, guest)));
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { addWanted } from '../../protection/sync/run-record/changeWanted.ts';
 import { sync } from '../../protection/sync/sync.ts';
+import { commit } from '../../store/homeState.ts';
 import { isOutdatedOnKvm } from '../../store/register/entry.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import { noteHome } from './noteHome.ts';
@@ -41,15 +42,12 @@ function lookOf(host: Host): () => Promise<Look | undefined> {
 async function look(host: Host): Promise<Look | undefined> {
   const config = await host.config();
   if (config === undefined) return undefined;
-  const { nodeName: home, clusterId } = config;
   const { problems } = await sync(host);
-  await host.quorumDisks.publish?.(home);
-  const disk = (await host.quorumDisks.mounted()).find((each) => each.home === home);
+  // Nothing is secured by a state of the disk that does not count, and this commit rejects for such a state.
+  const disk = await commit(host, {}, async (own) => own);
   const vms = await host.hypervisor.vms();
-  const key = await host.clusterKey();
-  const signed = disk && { folder: disk.folder, home, clusterId, key };
-  const record = signed && (await trustedRunRecord(signed));
-  return { home, problems, disk: signed, vms, wanted: new Set(record?.vms.map((vm) => vm.uuid)) };
+  const record = disk && (await trustedRunRecord(disk));
+  return { home: config.nodeName, problems, disk, vms, wanted: new Set(record?.vms.map((vm) => vm.uuid)) };
 }
 
 /**

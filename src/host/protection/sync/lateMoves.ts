@@ -5,6 +5,7 @@ import { changeMoved, type MovedVm, movedVmSchema, withMoved } from '../../clust
 import { ownDisk } from '../../cluster/quorum-disk/ownDisk.ts';
 import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
 import type { Host } from '../../host.ts';
+import { commitTo } from '../../store/homeState.ts';
 import { rm } from '../../util/files.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { newerFile, writeStored } from '../../util/storedFile.ts';
@@ -31,8 +32,8 @@ async function writeLate(host: Host, moved: readonly MovedVm[]): Promise<void> {
 
 /**
  * Changes the list of VMs that were moved from this host. VMs can leave while its quorum disk has failed:
- * then the change is kept on this host until the disk is back. If the disk is here but cannot be written, the
- * change is kept too, and the call rejects.
+ * then the change is kept on this host until the disk is back. If the disk is here but the change does not
+ * count, the change is kept too, and the call rejects.
  */
 export async function changeOwnMoved(host: Host, change: Change): Promise<void> {
   await host.exclusively('sync', async () => {
@@ -46,7 +47,7 @@ export async function changeOwnMoved(host: Host, change: Change): Promise<void> 
     }
     try {
       await noteLateMoves(host, disk);
-      await changeMoved(disk, change);
+      await commitTo(host, disk, (open) => changeMoved(open, change));
     } catch (error) {
       await keep();
       throw error;
@@ -58,7 +59,7 @@ export async function changeOwnMoved(host: Host, change: Change): Promise<void> 
 export async function noteLateMoves(host: Host, disk: DiskKey): Promise<void> {
   const late = await readLate(host);
   if (late.length === 0) return;
-  await changeMoved(disk, (moved) => late.reduce(withNewer, moved));
+  await commitTo(host, disk, (open) => changeMoved(open, (moved) => late.reduce(withNewer, moved)));
   await writeLate(host, []);
 }
 

@@ -149,7 +149,7 @@ describe('a good quorum disk never looks old', () => {
 
 it('keeps what an admin decides about a VM while the note is renewed after a failover', async () => {
   let decided: Promise<boolean> | undefined;
-  const decide = (): Promise<boolean> => (decided ??= leaveOff(fake.host, gone));
+  const decide = (): Promise<boolean> => (decided ??= leaveOff(fake.host, [gone]));
   const { engine } = fake.host;
   const documents = engine.documents.bind(engine);
   engine.documents = async (prefix) => {

@@ -14,6 +14,7 @@ import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../../cluster/quorum-disk/store.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
 import type { Host } from '../../host.ts';
+import { commitTo } from '../../store/homeState.ts';
 
 /** Minimum interval between notes: each change of the CIB makes Pacemaker check the whole cluster again. */
 const leastMs = 10 * 60_000;
@@ -96,8 +97,7 @@ async function renewNote(
   if ((await diskOf(host, disk.home)) === undefined) throw gone(disk.home);
   const stamp = Math.max(Math.floor(host.clock.now()), (record.stamp ?? 0) + 1, (note?.stamp ?? 0) + 1);
   // Write to the disk first: the note must not run ahead of it.
-  await writeRunRecord(disk, { ...record, stamp });
-  await host.quorumDisks.publish?.(disk.home);
+  await commitTo(host, disk, (open) => writeRunRecord(open, { ...record, stamp }));
   await writeDiskNote(host.engine, disk.home, { stamp, definitions, running: runningMark(record) });
 }
 

@@ -1,5 +1,5 @@
 import { readGuests, writeGuest } from '../../cluster/quorum-disk/guests.ts';
-import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
+import type { WritableDisk } from '../../cluster/quorum-disk/signedFile.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { rememberedHomes } from './guestHome.ts';
@@ -9,7 +9,7 @@ import { rememberedHomes } from './guestHome.ts';
  * read-only. A guest is a VM that belongs to another host. Call this before the definitions are saved: a host
  * that finds a definition on the disk without a home would take the VM for one of this host.
  */
-export async function noteGuests(host: Host, disk: DiskKey, vms: readonly VmRecord[]): Promise<void> {
+export async function noteGuests(host: Host, disk: WritableDisk, vms: readonly VmRecord[]): Promise<void> {
   const homes = await rememberedHomes(host);
   const guests = vms.flatMap(({ uuid }) => {
     const home = homes.get(uuid);

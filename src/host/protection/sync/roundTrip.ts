@@ -2,8 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { HostCallResult } from '../../../contract/host-api/hostProtocol.ts';
+import { gone } from '../../cluster/quorum-disk/homeDisk.ts';
+import type { WritableDisk } from '../../cluster/quorum-disk/signedFile.ts';
 import { DefinitionStore } from '../../cluster/quorum-disk/store.ts';
-import { type Host, nodeNameOf } from '../../host.ts';
+import { configOf, type Host, nodeNameOf } from '../../host.ts';
+import { commit } from '../../store/homeState.ts';
 import { rm } from '../../util/files.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { writeFailure } from './findings.ts';
@@ -18,7 +21,7 @@ export async function roundTrip(host: Host): Promise<HostCallResult<'quorumDisk.
   try {
     await host.exclusively('sync', async () => {
       started = host.clock.elapsed();
-      await writeAndReadBack(host);
+      await commit(host, {}, (disk) => writeAndReadBack(host, disk));
     });
     return { ok: true, milliseconds: milliseconds() };
   } catch (error) {
@@ -33,15 +36,11 @@ export async function roundTrip(host: Host): Promise<HostCallResult<'quorumDisk.
   }
 }
 
-async function writeAndReadBack(host: Host): Promise<void> {
-  const config = await host.config();
-  if (config === undefined) {
-    throw new MinimeError({ kind: 'not-found', message: 'This host belongs to no cluster of Minime.' });
-  }
-  await host.quorumDisks.check(config.nodeName);
-  const folder = host.quorumDisks.folderOf(config.nodeName);
-  const { clusterId, nodeName } = config;
-  const store = new DefinitionStore({ folder, home: nodeName, clusterId, key: await host.clusterKey() });
+async function writeAndReadBack(host: Host, disk: WritableDisk | undefined): Promise<void> {
+  const { clusterId, nodeName } = await configOf(host);
+  await host.quorumDisks.check(nodeName);
+  if (disk === undefined) throw gone(nodeName);
+  const store = new DefinitionStore(disk);
   await store.prepare();
   const uuid = randomUUID();
   const probe = {
@@ -67,6 +66,6 @@ async function writeAndReadBack(host: Host): Promise<void> {
       remedy: 'Check the storage, and that no other host writes to this disk.',
     });
   } finally {
-    await rm(join(folder, 'definitions', `${uuid}.json`), { force: true });
+    await rm(join(disk.folder, 'definitions', `${uuid}.json`), { force: true });
   }
 }

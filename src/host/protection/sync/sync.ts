@@ -7,14 +7,16 @@ import { NewerError } from '../../../contract/stored/stored.ts';
 import type { Definition } from '../../cluster/quorum-disk/format.ts';
 import { changeMoved, type MovedVm, movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
 import { trustedRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
-import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
+import type { DiskKey, WritableDisk } from '../../cluster/quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../../cluster/quorum-disk/store.ts';
 import { markSynced, readRecord, writeRecord } from '../../cluster/quorum-disk/syncMark.ts';
 import { withSyncShown } from '../../cluster/run-files/syncProgress.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
+import { commit } from '../../store/homeState.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
+import { UncountedError } from '../../store/voters.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { judgePortability } from '../portability/findings.ts';
 import { PortabilityReader, publishFacts } from '../portability/reader.ts';
@@ -100,18 +102,21 @@ class SyncRun {
 
   async run(): Promise<SyncReport> {
     const { nodeName } = this.#config;
+    const syncDisk = (): Promise<void> => commit(this.#host, {}, (disk) => this.#syncDisk(disk));
     try {
-      await this.#syncDisk().catch(async (error: unknown) => {
+      await syncDisk().catch(async (error: unknown) => {
         if (!(error instanceof MinimeError) || error.kind !== 'timeout') throw error;
         this.#host.log.info({ error }, 'timed out in the sync; retrying once');
         await this.#host.clock.sleep(retryMs);
-        await this.#syncDisk();
+        await syncDisk();
       });
     } catch (error) {
       // An error that is no `MinimeError` and has no code is a defect of ours. A disk that cannot even be
       // listed gives an error with a code.
       if (!(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
       this.#problem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
+      // The next holder of the disk would not find this run record, so the list of VMs must stand in for it.
+      if (error instanceof UncountedError && this.#seen !== undefined) this.#seen.recorded = undefined;
     }
     if (!this.#hasSeenAutostart && this.#seen !== undefined) await this.#takeAutostartWithoutDisk();
     await (this.#seen === undefined ? noteOwnProcesses(this.#host) : noteOwnVms(this.#host, this.#seen));
@@ -124,53 +129,46 @@ class SyncRun {
     };
   }
 
-  async #syncDisk(): Promise<void> {
-    const { nodeName, clusterId } = this.#config;
-    const disk = (await this.#host.quorumDisks.mounted()).find(({ home }) => home === nodeName);
+  async #syncDisk(disk: WritableDisk | undefined): Promise<void> {
+    const { nodeName } = this.#config;
     if (disk === undefined) {
       this.#problem(notHere(nodeName));
       return;
     }
-    const key = await this.#host.clusterKey();
-    const store = new DefinitionStore({ folder: disk.folder, home: nodeName, clusterId, key });
-    const signed: DiskKey = { folder: disk.folder, home: nodeName, clusterId, key };
+    const store = new DefinitionStore(disk);
     await this.#guard('the folders', () => store.prepare());
     // The list of moved VMs must be read before the hypervisor's VMs. Otherwise a VM that leaves in between
     // would look as if it had come home.
-    await this.#guard('the list of moved VMs', () => noteLateMoves(this.#host, signed));
-    const listedAsMoved = await movedOrNone(signed);
+    await this.#guard('the list of moved VMs', () => noteLateMoves(this.#host, disk));
+    const listedAsMoved = await movedOrNone(disk);
     this.#seen = undefined;
     const all = await this.#host.hypervisor.vms();
     this.#seen = {};
     const back = madeHereSinceMove(await knownCopies(this.#host), nodeName, all, listedAsMoved);
-    await this.#guard('the list of moved VMs', () => this.#forgetMoved(signed, back));
+    await this.#guard('the list of moved VMs', () => this.#forgetMoved(disk, back));
     const moved = listedAsMoved.filter(({ uuid }) => !back.has(uuid));
-    const isRecorded = await this.#guard('the run record', () => noteRunning(this.#host, signed, all));
-    const record = await trustedRunRecord(signed);
+    const isRecorded = await this.#guard('the run record', () => noteRunning(this.#host, disk, all));
+    const record = await trustedRunRecord(disk);
     this.#stamp = record?.stamp ?? 0;
     const { vms, home, stale } = splitMoved(all, moved);
     this.#seen = { recorded: isRecorded ? record?.vms : undefined, all, moved };
     for (const vm of vms)
       if (vm.unreadable !== undefined) this.#problem(notRead(nodeName, vm.name, vm.unreadable));
     const settled = new Set([...home, ...goneGuests(moved, record)]);
-    await this.#guard('the list of moved VMs', () => this.#forgetMoved(signed, settled));
-    await this.#guard('the homes of guests', () => noteGuests(this.#host, signed, vms));
+    await this.#guard('the list of moved VMs', () => this.#forgetMoved(disk, settled));
+    await this.#guard('the homes of guests', () => noteGuests(this.#host, disk, vms));
     const listed = await store.list();
     const stored = listed.filter(({ uuid }) => !stale.has(uuid));
     this.#hasSeenAutostart = true;
     if (!isAlone(this.#config)) await this.#takeAutostartOver(vms);
     await this.#carryOut(store, await this.#decide(vms, stored), vms, stored);
-    await this.#publish();
+    await this.#publishFacts();
     const present = new Set(vms.map(({ uuid }) => uuid));
     const isUnchanged = this.#written + this.#removed === 0;
-    await this.#noteDisk(signed, present, isUnchanged ? listed : undefined);
+    await this.#noteDisk(disk, present, isUnchanged ? listed : undefined);
     const complete = ![...this.#problems.values()].some(({ severity }) => severity === 'error');
     if (complete)
-      await this.#guard('the time of the sync', () =>
-        markSynced(disk.folder, this.#host.clock.now()).then(() =>
-          this.#host.quorumDisks.publish?.(nodeName),
-        ),
-      );
+      await this.#guard('the time of the sync', () => markSynced(disk.folder, this.#host.clock.now()));
   }
 
   async #noteDisk(
@@ -189,7 +187,7 @@ class SyncRun {
     }
   }
 
-  async #forgetMoved(disk: DiskKey, settled: ReadonlySet<string>): Promise<void> {
+  async #forgetMoved(disk: WritableDisk, settled: ReadonlySet<string>): Promise<void> {
     if (settled.size === 0) return;
     await changeMoved(disk, (moved: readonly MovedVm[]) => moved.filter(({ uuid }) => !settled.has(uuid)));
   }
@@ -263,7 +261,7 @@ class SyncRun {
   }
 
   async #carryOut(
-    store: DefinitionStore,
+    store: DefinitionStore<WritableDisk>,
     decision: SyncDecision,
     vms: readonly VmRecord[],
     stored: readonly Stored[],
@@ -292,7 +290,7 @@ class SyncRun {
     this.missingSince = decision.missingSince;
   }
 
-  async #write(store: DefinitionStore, own: Definition): Promise<void> {
+  async #write(store: DefinitionStore<WritableDisk>, own: Definition): Promise<void> {
     // Even if the clock was set back, the definition must not look older than the cluster's last note.
     await store.write({ ...own, savedAt: Math.max(own.savedAt, this.#stamp) });
   }
@@ -321,6 +319,8 @@ class SyncRun {
       await work();
       return true;
     } catch (error) {
+      // The commit at the end of the sync tries again, and is reported if it fails too.
+      if (error instanceof UncountedError) return false;
       if (error instanceof NewerError) {
         const host = this.#config.nodeName;
         this.#problem({ ...findingOf(error, { id: 'sync-newer', severity: 'error', host }), subject });
@@ -332,7 +332,7 @@ class SyncRun {
     }
   }
 
-  async #publish(): Promise<void> {
+  async #publishFacts(): Promise<void> {
     try {
       await publishFacts(this.#host);
     } catch (error) {

@@ -7,18 +7,18 @@ import { isSameJson } from '../../../contract/stored/unknownFields.ts';
 import { type Ballot, ballotSchema } from '../../../contract/vm/copies.ts';
 import { notMounted } from '../../adapters/linux/quorum-disk/diskErrors.ts';
 import { checkWritable, claimDisk } from '../../adapters/linux/quorum-disk/diskFiles.ts';
+import { gone } from '../../cluster/quorum-disk/homeDisk.ts';
 import { runRecordFile } from '../../cluster/quorum-disk/runRecord.ts';
 import { markSynced, readLastSync } from '../../cluster/quorum-disk/syncMark.ts';
 import { onlineMembers } from '../../cluster/survey/members.ts';
-import { configOf, type ExclusiveWork, type Host, nodeNameOf } from '../../host.ts';
+import { configOf, type Host, nodeNameOf } from '../../host.ts';
 import { type FolderMounts, type QuorumDisks } from '../../ports/quorumDisks.ts';
 import { writeAtomically, writeUntilReboot } from '../../util/atomicFile.ts';
 import { mkdir, readFile, rm, stat } from '../../util/files.ts';
 import { isMissing, namesIn, readJsonIfExists } from '../../util/filesIfThere.ts';
-import { hasMissedPartner } from '../partner.ts';
 import { noBallot } from '../register/entry.ts';
-import { isMajority, type Poll, poll } from '../voters.ts';
-import { answering, copyOn, fetchCopies, fileFrom } from './fetchMirrors.ts';
+import { hasMissedPartner, isMajority, type Poll, poll, UncountedError } from '../voters.ts';
+import { answering, copyOn, fileFrom } from './fetchMirrors.ts';
 import {
   type DiskContent,
   isLaterContent,
@@ -98,9 +98,11 @@ class CopiedDisks implements QuorumDisks {
   }
 
   async unmount(home: string): Promise<void> {
-    await this.publish(home).catch((error: unknown) =>
-      this.#host.log.warn({ error, home }, 'cannot pass on the last changes of a quorum disk'),
-    );
+    // The disk must be free for its next holder in any case. No writer has been told that these changes count.
+    if (await this.#isMounted(home))
+      await this.publish(home).catch((error: unknown) =>
+        this.#host.log.warn({ error, home }, 'cannot pass on the last changes of a quorum disk'),
+      );
     await this.#alone(home, async () => {
       await this.#mounts.detach(home);
       await rm(workingFolder(this.#host, home), { recursive: true, force: true });
@@ -119,19 +121,14 @@ class CopiedDisks implements QuorumDisks {
     await checkWritable(this.folderOf(home));
   }
 
-  async publish(home: string): Promise<void> {
-    const lastSent = async (): Promise<z.infer<typeof sentSchema> | undefined> =>
-      (await this.#isMounted(home))
+  publish(home: string): Promise<void> {
+    return this.#alone(home, async () => {
+      const last = (await this.#isMounted(home))
         ? await readJsonIfExists(`${workingFolder(this.#host, home)}.json`, sentSchema)
         : undefined;
-    await this.#alone(home, async () => {
-      const last = await lastSent();
-      if (last !== undefined) await this.#send(home, last);
+      if (last === undefined) throw new UncountedError(gone(home).info);
+      await this.#send(home, last);
     });
-  }
-
-  fetchMissed(leaving?: string): Promise<void> {
-    return fetchCopies(this.#host, leaving);
   }
 
   /**
@@ -170,7 +167,7 @@ class CopiedDisks implements QuorumDisks {
 
   /**
    * Sends the working folder to the mirrors of the members, unless all of them have this content already.
-   * Rejects with `storage` unless a majority has stored it.
+   * Rejects with `UncountedError` unless a majority has stored it.
    */
   async #send(home: string, { told, ...last }: z.infer<typeof sentSchema>): Promise<void> {
     const host = this.#host;
@@ -283,7 +280,7 @@ const mayBeOld = (home: string, { silent }: Poll<unknown>): MinimeError =>
   });
 
 const noMajorityFor = (home: string, { silent }: Poll<unknown>): MinimeError =>
-  new MinimeError({
+  new UncountedError({
     kind: 'storage',
     message: `The definitions of ${home} cannot be saved on a majority of the hosts.`,
     cause: [...silent]
@@ -293,35 +290,7 @@ const noMajorityFor = (home: string, { silent }: Poll<unknown>): MinimeError =>
     remedy: 'Check that the hosts can call each other ("vmcl peers"), and that their system disks have room.',
   });
 
-/** Whoever changes a quorum disk holds one of these locks, or publishes by itself, as the journals do. */
-const changesDisks = (what: ExclusiveWork): boolean =>
-  what === 'sync' || what === 'guests' || what.startsWith('moved-');
-
-/**
- * Gives a host copied quorum disks. It also wraps the host's locks, so that work which may have changed a
- * disk publishes the change when it ends.
- */
+/** Gives a host copied quorum disks in place of those on shared storage. */
 export function useCopiedDisks(host: Host, mounts: FolderMounts): void {
-  const disks = new CopiedDisks(host, mounts);
-  const exclusively = host.exclusively.bind(host);
-  // A failure here is only logged: the next sync tries again, and reports it.
-  const publishAll = async (): Promise<void> => {
-    await Promise.all(
-      (await disks.mounted()).map(({ home }) =>
-        disks
-          .publish(home)
-          .catch((error: unknown) =>
-            host.log.warn({ error, home }, 'cannot pass on the changes of a quorum disk'),
-          ),
-      ),
-    );
-  };
-  host.quorumDisks = disks;
-  host.exclusively = async (what, work, waitS) => {
-    try {
-      return await exclusively(what, work, waitS);
-    } finally {
-      if (changesDisks(what)) await publishAll();
-    }
-  };
+  host.quorumDisks = new CopiedDisks(host, mounts);
 }

@@ -60,7 +60,7 @@ export async function fileFrom(
  * failure or a removal, so it does not wait for the holders to send. Tries every disk except that of
  * `leaving` and those that are mounted here, and then rejects with the causes of all failures.
  */
-export async function fetchCopies(host: Host, leaving?: string): Promise<void> {
+export async function fetchMirrors(host: Host, leaving?: string): Promise<void> {
   const self = await nodeNameOf(host);
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
   // One of two hosts also fetches while its engine is stopped.

@@ -2,11 +2,17 @@ import { randomUUID } from 'node:crypto';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
 import type { Ballot, CopyEntry } from '../../../contract/vm/copies.ts';
-import { clearFlag, hasFlag, setFlag } from '../../cluster/run-files/flags.ts';
 import { surveyThroughEngine } from '../../cluster/survey/throughEngine.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
-import { compareWithPartners, hasMissedPartner } from '../partner.ts';
-import { isMajority, mayRunThere, type Poll, poll, unconfirmed } from '../voters.ts';
+import {
+  hasMissedPartner,
+  isCurrent,
+  isMajority,
+  mayRunThere,
+  type Poll,
+  poll,
+  unconfirmed,
+} from '../voters.ts';
 import { emptyEntry, merged, type NamedVm, noBallot } from './entry.ts';
 import {
   answerWrite,
@@ -41,13 +47,13 @@ const together = (files: Iterable<EntryFile | undefined>): CopyEntry | undefined
  */
 export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<CopyEntry | undefined> {
   if ((await host.config()) === undefined) return undefined;
-  const isCurrent = await hasFlag(host, 'copies-current');
+  const hasCaughtUp = await isCurrent(host);
   // An unreadable file does not count as "no entry", so the other hosts are asked.
   const hasNone = await ownFile(host, uuid).then(
     (file) => file === undefined,
     () => false,
   );
-  if (isCurrent && hasNone) return undefined;
+  if (hasCaughtUp && hasNone) return undefined;
   const self = await nodeNameOf(host);
   const asked = await poll(host, 'members', async (other) => {
     if (other === self) return await ownFile(host, uuid);
@@ -62,7 +68,7 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
   const isUnchecked = await hasMissedPartner(host, asked);
   // A current host whose entry has no order needs no majority: each change begins with an order, which this
   // host would have stored.
-  const isSettled = isCurrent && asked.answers.has(self) && entry?.order === undefined;
+  const isSettled = hasCaughtUp && asked.answers.has(self) && entry?.order === undefined;
   if ((isMajority(asked) && !isUnchecked) || isSettled) return entry;
   // Members that cannot be called report the epoch of their entry through the engine. They count towards the
   // majority, unless one has a newer entry than we do.
@@ -92,7 +98,7 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
 }
 
 /** Fetches the entries that this host has missed. In the result, a host's answer is true if it is current. */
-export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
+export async function fetchEntries(host: Host): Promise<Poll<boolean>> {
   const self = await nodeNameOf(host);
   await saveUnsaved(host).catch((error: unknown) =>
     host.log.warn({ error }, 'cannot write the record of copies'),
@@ -107,29 +113,6 @@ export async function fetchMissed(host: Host): Promise<Poll<boolean>> {
     }
     return answer.isCurrent;
   });
-}
-
-/**
- * Fetches what this host has missed, and updates the flag `copies-current`. Resolves with true if this host
- * is current now. `onFailure` is called with the reason if a part could not be fetched.
- */
-export async function catchUp(host: Host, onFailure?: (cause: string) => void): Promise<boolean> {
-  const self = await nodeNameOf(host);
-  const asked = await fetchMissed(host);
-  const { members, silent, answers } = asked;
-  const cause = await compareWithPartners(host, asked);
-  if (cause !== undefined) onFailure?.(cause);
-  if (await hasMissedPartner(host, asked)) return false;
-  // A host without quorum is not current, unless it is the only one: the others may take it to be off, and
-  // write without it.
-  const isMember = members.includes(self) || answers.size + silent.size === 1;
-  // This host needs the entries of a current host, or of all members. A majority is not enough: hosts that
-  // were just added may form one, and know nothing.
-  const isCurrent =
-    isMember && ([...answers.values()].includes(true) || !members.some((name) => silent.has(name)));
-  if (!isMember) await clearFlag(host, 'copies-current');
-  else if (isCurrent && !(await hasFlag(host, 'copies-current'))) await setFlag(host, 'copies-current');
-  return isCurrent;
 }
 
 /**

@@ -6,6 +6,7 @@ import { makeFolder } from '../../cluster/quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../../cluster/quorum-disk/signedFile.ts';
 import { localCopy, localCopyFolder } from '../../cluster/vmware-access/lastState.ts';
 import type { Host } from '../../host.ts';
+import { commitTo } from '../../store/homeState.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import {
   emptyState,
@@ -26,10 +27,11 @@ export const asCopy = (state: StoredState, names: string[]): StoredState => ({
   stopping: [],
 });
 
-async function writeTo(disk: DiskKey, state: StoredState): Promise<void> {
-  await makeFolder(disk.folder);
-  await writeSigned(disk, journalFile, 'vmware', storedStateSchema, state);
-}
+const writeTo = (host: Host, disk: DiskKey, state: StoredState): Promise<void> =>
+  commitTo(host, disk, async (open) => {
+    await makeFolder(open.folder);
+    await writeSigned(open, journalFile, 'vmware', storedStateSchema, state);
+  });
 
 /** A slow system disk must not hold up the starts, which wait for the journal. */
 const copyMs = 1000;
@@ -43,7 +45,7 @@ export function writeJournalCopy(host: Host, state: StoredState): Promise<void> 
   const inTurn = copyQueues.get(host) ?? oneAtATime();
   copyQueues.set(host, inTurn);
   return inTurn(async () => {
-    if ((state.stamp ?? 0) >= (keptStamps.get(host) ?? 0)) await writeTo(await localCopy(host), state);
+    if ((state.stamp ?? 0) >= (keptStamps.get(host) ?? 0)) await writeTo(host, await localCopy(host), state);
   });
 }
 
@@ -135,8 +137,7 @@ export class Journal {
     this.#stamp = nextStamp(this.#host.clock.now(), this.#stamp);
     const state = { ...(JSON.parse(text) as StoredState), stamp: this.#stamp };
     try {
-      await writeTo(this.#disk, state);
-      await this.#host.quorumDisks.publish?.(this.#disk.home);
+      await writeTo(this.#host, this.#disk, state);
     } catch (error) {
       await this.#keepCopy(state);
       throw error;

@@ -73,6 +73,7 @@ async function afterLoss(
   const kept =
     disk &&
     (await readKeeperState(
+      host,
       disk,
       settings.hosts.map(({ name }) => name),
     ));

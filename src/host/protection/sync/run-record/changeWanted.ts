@@ -1,18 +1,17 @@
 import type { WantedVm } from '../../../../contract/host-api/survey.ts';
 import type { Definition } from '../../../cluster/quorum-disk/format.ts';
-import { diskOf, ownDisk } from '../../../cluster/quorum-disk/ownDisk.ts';
 import { trustedRunRecord, writeRunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
-import type { DiskKey } from '../../../cluster/quorum-disk/signedFile.ts';
+import type { WritableDisk } from '../../../cluster/quorum-disk/signedFile.ts';
 import type { Host } from '../../../host.ts';
+import { commit } from '../../../store/homeState.ts';
 import { listAsOff, readVmList } from '../../../wanted/vmLists.ts';
 
 /**
  * Records that VMs of this host should run although they are down. False if there is no run record here to
- * change.
+ * change. Rejects if the change does not count.
  */
 export async function addWanted(host: Host, vms: readonly WantedVm[]): Promise<boolean> {
-  return await host.exclusively('sync', async () => {
-    const disk = await ownDisk(host);
+  return await commit(host, { lock: 'sync' }, async (disk) => {
     const record = disk === undefined ? undefined : await trustedRunRecord(disk);
     if (disk === undefined || record === undefined) return false;
     const known = new Set(record.vms.map(({ uuid }) => uuid));
@@ -23,47 +22,48 @@ export async function addWanted(host: Host, vms: readonly WantedVm[]): Promise<b
 }
 
 /**
- * Records an admin's decision that a VM that is down stays off until it is started again. False if no run
- * record on a quorum disk mounted here has the VM.
+ * Records an admin's decision that VMs that are down stay off until they are started again. False if no run
+ * record on a quorum disk mounted here has one of them. Rejects if the change does not count.
  */
-export async function leaveOff(host: Host, uuid: string): Promise<boolean> {
-  return await host.exclusively('sync', async () => {
-    let known = false;
-    for (const { home } of await host.quorumDisks.mounted()) {
-      // If the list cannot be read, the record keeps its time, so the starts that it has missed still count.
-      const listed = await readVmList(host, home).catch(() => []);
-      await listAsOff(host, home, uuid);
-      const disk = await diskOf(host, home);
-      const record = disk === undefined ? undefined : await trustedRunRecord(disk);
-      if (disk === undefined || record === undefined) continue;
-      // The host's list of VMs may have starts that the record has missed. The record takes them in, and its
-      // time moves up to the last of them, so that the list no longer counts and cannot bring the VM back.
-      const missed = listed.filter((vm) => vm.unsaved !== undefined && vm.since > record.at);
-      const wanted = new Map(
-        [...missed.flatMap(({ unsaved }) => unsaved ?? []), ...record.vms].map((vm) => [vm.uuid, vm]),
-      );
-      if (!wanted.delete(uuid)) continue;
-      const at = Math.max(record.at, ...missed.map(({ since }) => since));
-      await writeRunRecord(disk, { ...record, at, vms: [...wanted.values()] });
-      known = true;
-    }
-    return known;
-  });
+export async function leaveOff(host: Host, uuids: readonly string[]): Promise<boolean> {
+  const leaveOffAt = async (home: string, disk: WritableDisk | undefined): Promise<boolean> => {
+    // If the list cannot be read, the record keeps its time, so the starts that it has missed still count.
+    const listed = await readVmList(host, home).catch(() => []);
+    for (const uuid of uuids) await listAsOff(host, home, uuid);
+    const record = disk === undefined ? undefined : await trustedRunRecord(disk);
+    if (disk === undefined || record === undefined) return false;
+    // The host's list of VMs may have starts that the record has missed. The record takes them in, and its
+    // time moves up to the last of them, so that the list no longer counts and cannot bring the VM back.
+    const missed = listed.filter((vm) => vm.unsaved !== undefined && vm.since > record.at);
+    const wanted = new Map(
+      [...missed.flatMap(({ unsaved }) => unsaved ?? []), ...record.vms].map((vm) => [vm.uuid, vm]),
+    );
+    if (uuids.filter((uuid) => wanted.delete(uuid)).length === 0) return false;
+    const at = Math.max(record.at, ...missed.map(({ since }) => since));
+    await writeRunRecord(disk, { ...record, at, vms: [...wanted.values()] });
+    return true;
+  };
+  const known = await Promise.all(
+    (await host.quorumDisks.mounted()).map(({ home }) =>
+      commit(host, { home, lock: 'sync' }, (disk) => leaveOffAt(home, disk)),
+    ),
+  );
+  return known.includes(true);
 }
 
 /**
- * Records an admin's decision that a VM on this quorum disk should run from now on. Does nothing if that is
- * already recorded.
+ * Records an admin's decision that a VM on the quorum disk of `home` should run from now on. Does nothing if
+ * that is already recorded, or the disk is not mounted here. Rejects if the change does not count.
  */
 export async function wantVm(
   host: Host,
-  disk: DiskKey,
+  home: string,
   { uuid, name, memory, vcpus }: Pick<Definition, 'uuid' | 'name' | 'memory' | 'vcpus'>,
 ): Promise<void> {
-  await host.exclusively('sync', async () => {
-    const record = await trustedRunRecord(disk);
+  await commit(host, { home, lock: 'sync' }, async (disk) => {
+    const record = disk === undefined ? undefined : await trustedRunRecord(disk);
     // Without a run record, a failover starts all VMs of the disk.
-    if (record === undefined || record.vms.some((vm) => vm.uuid === uuid)) return;
+    if (disk === undefined || record === undefined || record.vms.some((vm) => vm.uuid === uuid)) return;
     await writeRunRecord(disk, { ...record, vms: [...record.vms, { uuid, name, memory, vcpus }] });
   });
 }

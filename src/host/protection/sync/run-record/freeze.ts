@@ -14,8 +14,12 @@ import { type RunRecord, trustedRunRecord, writeRunRecord } from '../../../clust
 import type { DiskKey } from '../../../cluster/quorum-disk/signedFile.ts';
 import { hasFlag, setFlag } from '../../../cluster/run-files/flags.ts';
 import type { Host } from '../../../host.ts';
+import { commitTo } from '../../../store/homeState.ts';
 import { noteOwnVms } from '../ownList.ts';
 import { presentRecord } from './noteRunning.ts';
+
+const commitRecord = (host: Host, disk: DiskKey, record: RunRecord): Promise<void> =>
+  commitTo(host, disk, (open) => writeRunRecord(open, record));
 
 /**
  * Call this before a host shutdown stops the first VM. It records for the last time which VMs run, and then
@@ -33,7 +37,7 @@ export async function freezeRunRecord(host: Host): Promise<void> {
     // Until the rejoin, the record has the VMs of the last boot, which should still run.
     const record = (await hasFlag(host, 'rejoined')) ? await lastRecord(host, disk, before) : before;
     if (record === undefined) return;
-    await writeRunRecord(disk, { ...record, shutdown: { begunAt: host.clock.now() } }).catch(
+    await commitRecord(host, disk, { ...record, shutdown: { begunAt: host.clock.now() } }).catch(
       async (error: unknown) => {
         await noteOwnVms(host, { isLast: true });
         await unlessUnmounted(host, error);
@@ -75,7 +79,7 @@ export async function noteAllStopped(host: Host, replicas?: Record<string, strin
     const disk = await ownDisk(host);
     const record = disk === undefined ? undefined : await trustedRunRecord(disk);
     if (disk === undefined || record?.shutdown === undefined) return;
-    await writeRunRecord(disk, {
+    await commitRecord(host, disk, {
       ...record,
       shutdown: { ...record.shutdown, stoppedAt: host.clock.now(), replicas },
     }).catch((error: unknown) => unlessUnmounted(host, error));
@@ -94,6 +98,6 @@ export async function forgetShutdown(host: Host): Promise<void> {
     const record = disk === undefined ? undefined : await trustedRunRecord(disk);
     if (disk === undefined || record?.shutdown === undefined) return;
     const { shutdown: _, ...rest } = record;
-    await writeRunRecord(disk, rest);
+    await commitRecord(host, disk, rest);
   });
 }

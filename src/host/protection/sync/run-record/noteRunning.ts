@@ -2,7 +2,7 @@ import { noteCpu } from '../../../cluster/load/cpuSamples.ts';
 import { nextSample, readSample, writeSample } from '../../../cluster/load/usage.ts';
 import { movedOrNone } from '../../../cluster/quorum-disk/movedVms.ts';
 import { type RunRecord, readRunRecord, writeRunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
-import type { DiskKey } from '../../../cluster/quorum-disk/signedFile.ts';
+import type { DiskKey, WritableDisk } from '../../../cluster/quorum-disk/signedFile.ts';
 import { hasFlag } from '../../../cluster/run-files/flags.ts';
 import { unfinishedStarts } from '../../../cluster/run-files/starting.ts';
 import { startWishes } from '../../../copies/order.ts';
@@ -21,7 +21,7 @@ import { hasChanged, wantedOf } from './running.ts';
  * nobody knows these VMs. Does nothing while the host shuts down: VMs that stop then should still run later.
  * The caller must hold the sync lock.
  */
-export async function noteRunning(host: Host, disk: DiskKey, vms: readonly VmRecord[]): Promise<void> {
+export async function noteRunning(host: Host, disk: WritableDisk, vms: readonly VmRecord[]): Promise<void> {
   if (await hasFlag(host, 'shutting-down')) return;
   const found = await readRunRecord(disk);
   const rejoined = await hasFlag(host, 'rejoined');

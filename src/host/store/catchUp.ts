@@ -1,0 +1,157 @@
+/*
+ * A host misses changes while it is away. This file fetches them, for the record of copies and for copied
+ * quorum disks alike: after a boot, at a join, every few minutes, and before other hosts leave the cluster.
+ *
+ * | state | flag | meaning | what follows |
+ * |---|---|---|---|
+ * | behind | none | This host may have missed a change, so each decision asks a majority. | current, once it is a member and has heard a current host or all members |
+ * | current | `copies-current` | This host has every change. | behind, at a boot, without quorum, or if it cannot store a change |
+ * | unchecked | `copies-unchecked` | One of two hosts has booted, or was without its engine. It can have quorum alone, so no majority vouches for it, and it decides nothing without its partner. | one of the states above, once the partner has answered or an admin has confirmed that it is off |
+ */
+
+import { toErrorInfo } from '../../contract/errors.ts';
+import { hasCopiedDisks } from '../../contract/host-api/manifest.ts';
+import { minuteMs } from '../../util/units.ts';
+import { clearFlag, hasFlag, setFlag } from '../cluster/run-files/flags.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
+import { fetchMirrors } from './mirrors/fetchMirrors.ts';
+import { fetchEntries, noMajority } from './register/register.ts';
+import { goOnUnchecked, hasMissedPartner, isCurrent, isMajority, isUnchecked, type Poll } from './voters.ts';
+
+const catchUpEveryMs = 5 * minuteMs;
+/** A member that cannot be called for so long has not just failed. */
+const unansweredMs = minuteMs;
+
+const isOfTwo = async (host: Host): Promise<boolean> => (await clusterHosts(host))?.hosts.length === 2;
+const hasMirrors = async (host: Host): Promise<boolean> => hasCopiedDisks(await host.config());
+
+/**
+ * Fetches what this host has missed, and updates its state. Resolves with true if this host is current now.
+ * `onFailure` is called with the reason if a part could not be fetched.
+ */
+export async function catchUp(host: Host, onFailure?: (cause: string) => void): Promise<boolean> {
+  const asked = await fetchEntries(host);
+  const { members, silent, answers } = asked;
+  const isMember = members.includes(await nodeNameOf(host));
+  if (members.length === 0 && (await missesQuorumDisks(host))) await setFlag(host, 'copies-unchecked');
+  const cause = await check(host, asked, isMember);
+  if (cause !== undefined) onFailure?.(cause);
+  if (await hasMissedPartner(host, asked)) return false;
+  // A host without quorum is not current, unless it is the only one: the others may take it to be off, and
+  // write without it.
+  if (!isMember && answers.size + silent.size > 1) {
+    await clearFlag(host, 'copies-current');
+    return false;
+  }
+  // This host needs the entries of a current host, or of all members. A majority is not enough: hosts that
+  // were just added may form one, and know nothing.
+  if (![...answers.values()].includes(true) && members.some((name) => silent.has(name))) return false;
+  if (!(await isCurrent(host))) await setFlag(host, 'copies-current');
+  return true;
+}
+
+/**
+ * Fetches the copied quorum disks after the record of copies, and ends the state "unchecked" if this host now
+ * has both. Resolves with the cause if either fetch has failed.
+ */
+async function check(
+  host: Host,
+  { silent, answers }: Poll<unknown>,
+  isMember: boolean,
+): Promise<string | undefined> {
+  if (answers.size <= 1 && silent.size > 0) return [...silent.values()].join(' ');
+  try {
+    // In a larger cluster a fetch takes calls to all hosts, so only a host that is joining does it.
+    const needsMirrors =
+      answers.size > 1 &&
+      (await hasMirrors(host)) &&
+      ((await isOfTwo(host)) || (isMember && !(await isCurrent(host))));
+    if (needsMirrors) await fetchMirrors(host);
+    // Until this host joins, its partner writes the quorum disks without it.
+    if (isMember || !needsMirrors) await goOnUnchecked(host);
+    return undefined;
+  } catch (error) {
+    host.log.warn({ error }, 'cannot fetch the quorum disks that this host has missed');
+    const { message, cause } = toErrorInfo(error);
+    return cause ? `${message} ${cause}` : message;
+  }
+}
+
+/**
+ * True for one of two hosts with copied quorum disks whose engine is stopped: it misses changes, as if it
+ * were off. A loss of quorum or a slow Corosync does not count. Both happen to the survivor of a failure,
+ * whose failover must not wait.
+ */
+async function missesQuorumDisks(host: Host): Promise<boolean> {
+  if (!(await hasMirrors(host)) || !(await isOfTwo(host))) return false;
+  // An engine that does not answer has a finding of its own.
+  const state = await host.engine.state().catch((error: unknown) => {
+    host.log.info({ error }, 'cannot tell whether the engine is stopped');
+    return undefined;
+  });
+  return state?.engine === 'stopped' && !state.trouble.some(({ part }) => part === 'corosync');
+}
+
+/**
+ * Fetches what only the hosts that are about to leave may have. `leaving` names the one host that leaves, and
+ * is undefined if this host will be alone. `onSilent` is called with each host that does not answer.
+ */
+export async function catchUpBeforeRemoval(
+  host: Host,
+  leaving: string | undefined,
+  onSilent: (name: string) => void,
+): Promise<void> {
+  const asked = await fetchEntries(host);
+  for (const name of asked.silent.keys()) onSilent(name);
+  if (leaving === undefined) return;
+  // A host that is no member catches up when it joins.
+  if (asked.members.length > 0 && !isMajority(asked))
+    throw noMajority('The record of copies cannot be fetched', asked);
+  if (await hasMirrors(host)) await fetchMirrors(host, leaving);
+}
+
+/** Decides for an agent when its host has to catch up. */
+export class CatchUpWatch {
+  readonly #host: Host;
+  #caughtUpAt = Number.NEGATIVE_INFINITY;
+  /** The members at that time. */
+  #members = '';
+  /** When this host was last without another member. Undefined before the first look. */
+  #aloneAt: number | undefined;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  /** Marks one of two hosts as unchecked, unless it has rejoined or caught up since its boot. */
+  async begin(): Promise<void> {
+    const host = this.#host;
+    if (this.#aloneAt !== undefined || !(await isOfTwo(host))) return;
+    if (!(await hasFlag(host, 'rejoined')) && !(await isCurrent(host)))
+      await setFlag(host, 'copies-unchecked');
+  }
+
+  /**
+   * Catches up if that is due. Call `begin` before each look. Resolves with the causes if this host has been
+   * unchecked for too long, although its partner is a member.
+   */
+  async look(members: readonly string[]): Promise<string[]> {
+    const host = this.#host;
+    const now = host.clock.elapsed();
+    if (members.length < 2 || this.#aloneAt === undefined) this.#aloneAt = now;
+    const isRecent = now - this.#caughtUpAt < catchUpEveryMs && members.join() === this.#members;
+    if (isRecent && (await isCurrent(host))) return [];
+    const isOverdue = now - this.#aloneAt > unansweredMs;
+    // A partner that is a member but cannot be called must not prevent its own failover later. With copied
+    // quorum disks the wait continues, because the run record in this host's mirror may be old.
+    if (isOverdue && !(await hasMirrors(host))) await goOnUnchecked(host);
+    const causes: string[] = [];
+    const hasCaughtUp = await catchUp(host, (cause) => causes.push(cause));
+    if (await isUnchecked(host)) return isOverdue ? causes : [];
+    if (hasCaughtUp) {
+      this.#caughtUpAt = now;
+      this.#members = members.join();
+    }
+    return [];
+  }
+}

@@ -1,0 +1,87 @@
+/*
+ * The state of a home is the files on its quorum disk. It has one writer, the host that has the disk mounted.
+ * A change counts once the shared disk has it, or without shared storage a majority of the hosts. Everything
+ * that writes to a quorum disk does so through this file, and learns whether its change counts.
+ */
+
+import { FileHomeDisk } from '../cluster/quorum-disk/fileHomeDisk.ts';
+import { gone, type HomeDisk } from '../cluster/quorum-disk/homeDisk.ts';
+import { diskOf } from '../cluster/quorum-disk/ownDisk.ts';
+import type { DiskKey, WritableDisk } from '../cluster/quorum-disk/signedFile.ts';
+import { configOf, type ExclusiveWork, type Host } from '../host.ts';
+
+interface Writing {
+  /** The home whose state changes. The default is this host. */
+  home?: string;
+  /** The lock of the files that change. Leave it out if the caller holds that lock already. */
+  lock?: ExclusiveWork;
+}
+
+/**
+ * Runs `change` on the quorum disk of a home, and resolves with its result once the change counts. `change`
+ * gets undefined if that disk is not mounted here. Rejects with `UncountedError` if too few hosts have stored
+ * the change. It then stays in this host's memory, and counts with the next commit that succeeds.
+ */
+export async function commit<T>(
+  host: Host,
+  { home, lock }: Writing,
+  change: (disk: WritableDisk | undefined) => Promise<T>,
+): Promise<T> {
+  const of = home ?? (await configOf(host)).nodeName;
+  let isMounted = false;
+  const write = async (): Promise<T> => {
+    const disk = await diskOf(host, of);
+    isMounted = disk !== undefined;
+    return await change(disk && writable(disk));
+  };
+  try {
+    return await (lock === undefined ? write() : host.exclusively(lock, write));
+  } finally {
+    // This comes after the lock, so that writers who wait for it share one round of calls.
+    if (isMounted) await host.quorumDisks.publish?.(of);
+  }
+}
+
+/**
+ * Like `commit`, for a caller that knows the disk, and holds the lock. A change of a local folder counts
+ * at once.
+ */
+export async function commitTo<T>(
+  host: Host,
+  disk: DiskKey,
+  change: (disk: WritableDisk) => Promise<T>,
+): Promise<T> {
+  try {
+    return await change(writable(disk));
+  } finally {
+    if (disk.isLocal !== true) await host.quorumDisks.publish?.(disk.home);
+  }
+}
+
+const writable = (disk: DiskKey): WritableDisk => ({ ...disk, isWritable: true });
+
+/**
+ * Returns a quorum disk for a failover or a rejoin, on which each write is a commit. Every access checks
+ * first that the disk is still mounted, so that nothing is written into an empty mount point.
+ */
+export function committingDisk(host: Host, key: DiskKey): HomeDisk {
+  const files = new FileHomeDisk(writable(key));
+  const read = async <T>(access: () => Promise<T>): Promise<T> => {
+    const disks = await host.quorumDisks.mounted();
+    if (!disks.some(({ home }) => home === key.home)) throw gone(key.home);
+    return await access();
+  };
+  const write = (change: () => Promise<void>): Promise<void> => read(() => commitTo(host, key, change));
+  return {
+    home: key.home,
+    definitions: () => read(() => files.definitions()),
+    runRecord: () => read(() => files.runRecord()),
+    moved: () => read(() => files.moved()),
+    guests: () => read(() => files.guests()),
+    lastSync: () => read(() => files.lastSync()),
+    journal: () => read(() => files.journal()),
+    append: (line) => write(() => files.append(line)),
+    beginJournal: (lines) => write(() => files.beginJournal(lines)),
+    handOver: (vm) => write(() => files.handOver(vm)),
+  };
+}
