@@ -7,6 +7,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { CopyEntry, Generation } from '../../contract/vm/copies.ts';
 import { parseDomain } from '../adapters/linux/libvirt/definitions/domainXml.ts';
 import { dispatchHandlers } from '../api/peers/handlers.ts';
+import { useCopiedDisks } from '../store/mirrors/copiedDisks.ts';
 import { changeEntry } from '../store/register/register.ts';
 import { FakeHost } from './fakeHost.ts';
 import { plainSpec } from './fakeHypervisor.ts';
@@ -61,6 +62,17 @@ export async function fakeCluster(): Promise<FakeCluster> {
     return fake;
   };
   return { n1: add('n1'), n2: add('n2'), n3: add('n3'), silent };
+}
+
+/** Gives a host copied quorum disks, whose working folders it mounts without a kernel. */
+export function copyDisksOf(fake: FakeHost): void {
+  useCopiedDisks(fake.host, {
+    ...fake.host.quorumDisks,
+    attach: async (home, folder) => void fake.disks.push({ home, folder, source: folder, readOnly: false }),
+    detach: async (home) => {
+      fake.disks = fake.disks.filter((disk) => disk.home !== home);
+    },
+  });
 }
 
 export function defineCopy(

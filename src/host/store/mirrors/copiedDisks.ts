@@ -98,7 +98,7 @@ class CopiedDisks implements QuorumDisks {
   }
 
   async unmount(home: string): Promise<void> {
-    // The disk must be free for its next holder in any case. No writer has been told that these changes count.
+    // The disk must be free for its next holder in any case. No writer was told that these changes count.
     if (await this.#isMounted(home))
       await this.publish(home).catch((error: unknown) =>
         this.#host.log.warn({ error, home }, 'cannot pass on the last changes of a quorum disk'),

@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { type FakeCluster, fakeCluster } from '../../testing/fakeCluster.ts';
+import { copyDisksOf, type FakeCluster, fakeCluster } from '../../testing/fakeCluster.ts';
 import type { FakeHost } from '../../testing/fakeHost.ts';
-import { useCopiedDisks, workingFolder } from './copiedDisks.ts';
+import { workingFolder } from './copiedDisks.ts';
 
 const fileOn = ({ host }: FakeHost): string => join(workingFolder(host, 'n3'), 'moved.json');
 
@@ -15,12 +15,7 @@ async function change(holder: FakeHost, text: string): Promise<void> {
 /** n3 holds its own quorum disk, and all hosts have stored its first change. */
 async function withCopiedDisk(): Promise<FakeCluster> {
   const cluster = await fakeCluster();
-  for (const fake of [cluster.n1, cluster.n2, cluster.n3])
-    useCopiedDisks(fake.host, {
-      ...fake.host.quorumDisks,
-      attach: async (home, folder) => void fake.disks.push({ home, folder, source: folder, readOnly: false }),
-      detach: async () => void fake.disks.pop(),
-    });
+  for (const fake of [cluster.n1, cluster.n2, cluster.n3]) copyDisksOf(fake);
   await cluster.n3.host.quorumDisks.mount('n3');
   await change(cluster.n3, 'first');
   return cluster;

@@ -8,15 +8,16 @@ import {
   type DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
 import { keptDisksFolder } from '../../../contract/hostPaths.ts';
-import { NewerError, readStored } from '../../../contract/stored/stored.ts';
+import { NewerError } from '../../../contract/stored/stored.ts';
 import { ballotSchema } from '../../../contract/vm/copies.ts';
 import { MiB } from '../../../util/units.ts';
-import { seal, unseal } from '../../cluster/quorum-disk/signed.ts';
+import { seal } from '../../cluster/quorum-disk/signed.ts';
 import { clusterHosts, configOf, type Host } from '../../host.ts';
 import { writeAtomically } from '../../util/atomicFile.ts';
 import { mkdir, readFile, rename, rm } from '../../util/files.ts';
 import { namesIn, readIfExists } from '../../util/filesIfThere.ts';
 import { isHigher, noBallot } from '../register/entry.ts';
+import { openWhole } from '../signedBody.ts';
 
 /*
  * This host's mirror of each copied quorum disk, in a cluster without shared storage. A mirror is a folder
@@ -76,9 +77,13 @@ export const signDiskCopy = async (host: Host, copy: DiskCopy): Promise<string> 
  * Checks the signature of a mirror's list, and parses it. Undefined if the list is missing, damaged or that
  * of another disk. Rejects with `NewerError` if it needs a newer release.
  */
-export async function openDiskCopy(host: Host, home: string, signed = ''): Promise<DiskCopy | undefined> {
-  const opened = unseal('disk-copy', signed, await host.clusterKey());
-  const found = opened.state === 'good' ? readStored(opened.body, copySchema) : opened;
+export async function openDiskCopy(
+  host: Host,
+  home: string,
+  signed: string | undefined,
+): Promise<DiskCopy | undefined> {
+  if (signed === undefined) return undefined;
+  const found = openWhole('disk-copy', signed, await host.clusterKey(), copySchema);
   if (found.state === 'newer') throw new NewerError(`The copy of the quorum disk of ${home}`, found.cause);
   return found.state === 'good' && found.value.home === home ? found.value : undefined;
 }
@@ -112,7 +117,7 @@ export async function storeDiskCopy(
     const there = new Set(await namesIn(folder));
     const lacking = sent.content === undefined ? [] : [...needed].filter((name) => !there.has(name));
     if (lacking.length > 0) return { isOutvoted: false, lacking };
-    const next = await signDiskCopy(host, { ...sent, content });
+    const next = await signDiskCopy(host, { ...own, ...sent, content });
     if (next !== text) await writeAtomically(join(folder, listName), next);
     for (const name of there)
       if (name !== listName && !needed.has(name)) await rm(join(folder, name), { force: true });
@@ -121,13 +126,20 @@ export async function storeDiskCopy(
   return await host.exclusively(`mount-${home}.copy`, store, 10);
 }
 
+/** With these codes, the kernel says that a file is missing, or that the disk has lost it. */
+const lastingErrors: ReadonlySet<unknown> = new Set(['ENOENT', 'EIO', 'EBADMSG', 'EUCLEAN']);
+
 /**
- * Reads a file of this host's mirror. Undefined if it is missing, unreadable or damaged. A damaged file is
+ * Reads a file of this host's mirror. Undefined if it is missing, lost or damaged. A damaged file is
  * deleted, so that the holder sends it again.
  */
 export async function storedDiskFile(host: Host, home: string, name: string): Promise<Buffer | undefined> {
   const path = join(await folderOf(host, home), name);
-  const bytes = await readFile(path).catch(() => undefined);
+  const bytes = await readFile(path).catch((error: unknown) => {
+    // A file that no mirror gives is lost for good at a mount, so an error that may pass must not count.
+    if (lastingErrors.has((error as NodeJS.ErrnoException).code)) return undefined;
+    throw error;
+  });
   if (bytes === undefined || nameOfContent(bytes) === name) return bytes;
   await rm(path, { force: true });
   return undefined;

@@ -3,15 +3,16 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
-import { NewerError, readStored, replaceStored } from '../../../contract/stored/stored.ts';
+import { NewerError } from '../../../contract/stored/stored.ts';
 import { ballotSchema, type CopyEntry, copyEntrySchema } from '../../../contract/vm/copies.ts';
 import { vmUuidSchema } from '../../../contract/vm/vm.ts';
-import { seal, unseal } from '../../cluster/quorum-disk/signed.ts';
+import { seal } from '../../cluster/quorum-disk/signed.ts';
 import { clearFlag, hasFlag } from '../../cluster/run-files/flags.ts';
 import { configIfGood, configOf, type Host, type StatePaths } from '../../host.ts';
 import { writeAtomically, writeUntilReboot } from '../../util/atomicFile.ts';
 import { mkdir, rm } from '../../util/files.ts';
 import { namesIn, readIfExists } from '../../util/filesIfThere.ts';
+import { openWhole } from '../signedBody.ts';
 import { type CopyRecord, isHigher, merged, noBallot } from './entry.ts';
 
 /**
@@ -59,8 +60,7 @@ export const signFile = async (host: Host, file: EntryFile): Promise<string> =>
  */
 export async function verifyFile(host: Host, signed: string, uuid?: string): Promise<EntryFile> {
   const what = 'An entry in the record of copies';
-  const opened = unseal('copies', signed, await host.clusterKey());
-  const found = opened.state === 'good' ? readStored(opened.body, fileSchema) : opened;
+  const found = openWhole('copies', signed, await host.clusterKey(), fileSchema);
   if (found.state === 'newer') throw new NewerError(what, found.cause, 'conflict');
   if (found.state === 'good' && (uuid === undefined || found.value.uuid === uuid)) return found.value;
   const cause = found.state === 'good' ? 'It is that of another VM.' : found.cause;
@@ -133,13 +133,16 @@ async function changeFile(
   const write = async (): Promise<EntryFile> => {
     const path = await entryPath(host, uuid);
     const key = await host.clusterKey();
-    const opened = unseal('copies', (await readText(host, uuid)) ?? '', key);
-    const body = opened.state === 'good' ? opened.body : undefined;
-    const found = fileSchema.safeParse(body).data;
-    const before: EntryFile = found?.uuid === uuid ? found : { format: 1, uuid, promised: noBallot };
+    const text = await readText(host, uuid);
+    const found = text === undefined ? undefined : openWhole('copies', text, key, fileSchema);
+    if (found?.state === 'newer') throw new NewerError(path, found.cause);
+    const before: EntryFile =
+      found?.state === 'good' && found.value.uuid === uuid
+        ? found.value
+        : { format: 1, uuid, promised: noBallot };
     const after = change(before);
     if (after === before) return before;
-    const signed = seal('copies', replaceStored(body, fileSchema, after, path) as object, key);
+    const signed = seal('copies', after, key);
     try {
       await mkdir(dirname(path), { recursive: true, mode: 0o755 });
       await writeAtomically(path, `${signed}\n`);
@@ -185,10 +188,11 @@ export async function learn(host: Host, theirs: CopyEntry): Promise<void> {
  * promised a higher ballot.
  */
 export async function answerWrite(host: Host, signed: string): Promise<DispatchCallResult<'copies.write'>> {
-  const { uuid, promised, entry } = await verifyFile(host, signed);
+  const sent = await verifyFile(host, signed);
+  const { uuid, promised, entry } = sent;
   try {
     const file = await changeFile(host, uuid, (own) =>
-      isHigher(own.promised, promised) ? own : { ...own, promised, entry: merged(entry, own.entry) },
+      isHigher(own.promised, promised) ? own : { ...own, ...sent, entry: merged(entry, own.entry) },
     );
     return {
       outcome: isHigher(file.promised, promised) ? 'outvoted' : 'stored',
