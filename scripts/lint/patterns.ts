@@ -34,6 +34,21 @@ const rules: readonly Rule[] = [
     why: 'only src/host/copies/gate.ts may start, resume or register a VM, or give it autostart',
   },
   {
+    files: /^src\/host\//,
+    // The fate of a host depends on the boot and the shutdown that its run record names, not on its VMs.
+    except:
+      /^src\/host\/(wanted\/|protection\/sync\/run-record\/|cluster\/(quorum-disk\/|survey\/fates\.ts))/,
+    refused: /\b((read|trusted|write)RunRecord|(read|stored|saveOwn)VmList)\(|\.unsaved\b/g,
+    why: 'ask wantedOn of src/host/wanted/wanted.ts which VMs should run',
+  },
+  {
+    files: /^src\/host\//,
+    except: /^src\/host\/store\//,
+    refused:
+      /\bisMajority\(|Flag\([^)]*'copies-(current|unchecked)'|\.publish\?\.\(|\bisWritable: true\s*[,}]/g,
+    why: 'only src/host/store knows who must answer; write to a quorum disk with its commit',
+  },
+  {
     files: /./,
     except: readsAddresses,
     alsoInTests: true,

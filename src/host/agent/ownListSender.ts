@@ -2,9 +2,9 @@ import { coalesce } from '../../util/queue.ts';
 import type { Host } from '../host.ts';
 import { nodeNameOf } from '../host.ts';
 import type { Watch } from '../ports/watch.ts';
-import { type SentList, sendOwnList } from '../protection/sync/sendOwnList.ts';
+import { type SentList, sendOwnList } from '../protection/sync/run-record/sendOwnList.ts';
 import { mkdir, watchFolder } from '../util/files.ts';
-import { storedVmList, vmListsFolder } from '../wanted/vmLists.ts';
+import { hasOwnVmList, vmListsFolder } from '../wanted/vmLists.ts';
 
 /** Sends this host's list of VMs to each member that does not have it as it is now. */
 export class OwnListSender {
@@ -44,8 +44,8 @@ export class OwnListSender {
 
   /** Never rejects. */
   async isMissing(): Promise<boolean> {
-    const list = nodeNameOf(this.#host).then((self) => storedVmList(this.#host, self));
-    return (await list.catch(() => undefined)) === undefined;
+    // A list that cannot be read must be made anew, like a missing one.
+    return !(await hasOwnVmList(this.#host).catch(() => false));
   }
 
   async #send(): Promise<void> {

@@ -13,7 +13,7 @@ import { readVmwareSettings } from '../cluster/vmware-access/settings.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { kvmCopyId, type NamedVm, vmwareCopyId, vmxOfCopy } from '../store/register/entry.ts';
 import { poll, unconfirmed } from '../store/voters.ts';
-import { readVmList } from '../wanted/vmLists.ts';
+import { listedCopyId } from '../wanted/vmLists.ts';
 
 /** Finds out where the copies of a VM are, on KVM and on VMware. */
 
@@ -81,13 +81,11 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
     bringDocuments(host, { keep: true }),
   ]);
   const vm = vms?.find((each) => each.uuid === uuid);
-  const listed =
-    vms === undefined
-      ? (await readVmList(host, self).catch(() => [])).find((each) => each.uuid === uuid)
-      : undefined;
+  // If the list cannot be read either, the VM is still found by its process.
+  const listedId = vms === undefined ? await listedCopyId(host, uuid).catch(() => undefined) : undefined;
   const isOn = isStarting || processes.includes(uuid) || (vm !== undefined && !isOff(vm.state));
   const own: Sighting = {
-    id: listed?.copyId ?? kvmCopyId(vm?.spec.copyMark),
+    id: listedId ?? kvmCopyId(vm?.spec.copyMark),
     host: self,
     power: isOn ? 'on' : 'off',
   };

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { nextStamp } from '../../contract/cluster/failover.ts';
 import type { DispatchCallParams } from '../../contract/host-api/dispatchProtocol.ts';
-import type { WantedVm } from '../../contract/host-api/survey.ts';
 import { type ListedVm, type VmList, vmListSchema } from '../../contract/host-api/vmList.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
 import type { Sighting } from '../../contract/vm/copies.ts';
@@ -64,14 +63,13 @@ export async function saveOwnVmList(host: Host, vms: ListedVm[]): Promise<void> 
     await saveVmList(host, self, { vms, stamp: nextStamp(host.clock.now(), before?.stamp) });
 }
 
-/**
- * Returns the VMs that the host `of` has started after its run record of the time `recordedAt`, and could not
- * write into that record. Never rejects.
- */
-export const unsavedVms = async (host: Host, of: string, recordedAt: number): Promise<WantedVm[]> =>
-  (await readVmList(host, of).catch(() => [])).flatMap(({ since, unsaved }) =>
-    since > recordedAt ? (unsaved ?? []) : [],
-  );
+/** Returns the ID of this host's copy of a VM by its own list, for when libvirt does not answer. */
+export const listedCopyId = async (host: Host, uuid: string): Promise<string | undefined> =>
+  (await readVmList(host, await nodeNameOf(host))).find((vm) => vm.uuid === uuid)?.copyId;
+
+/** False until this host has made a list of its VMs in this cluster. */
+export const hasOwnVmList = async (host: Host): Promise<boolean> =>
+  (await storedVmList(host, await nodeNameOf(host))) !== undefined;
 
 /**
  * Marks a VM as not wanted in the stored list of the host `of`, after an admin has left the VM off. A host

@@ -34,7 +34,7 @@ import { decideVmAnywhere } from '../../../src/host/api/decideVm.ts';
 import { setNotifications } from '../../../src/host/cluster/notify/settings.ts';
 import { diskOf } from '../../../src/host/cluster/quorum-disk/ownDisk.ts';
 import type { Host } from '../../../src/host/host.ts';
-import { acceptDisk } from '../../../src/host/protection/sync/noteDisk.ts';
+import { acceptDisk } from '../../../src/host/protection/sync/run-record/noteDisk.ts';
 import type { Action } from './commands.ts';
 import { leftToAdmins } from './outcome.ts';
 

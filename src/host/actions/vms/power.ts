@@ -7,16 +7,15 @@ import { noteEvent } from '../../cluster/history/note.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
 import { movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
 import { ownDisk } from '../../cluster/quorum-disk/ownDisk.ts';
-import { trustedRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
 import { resumeOnKvm } from '../../copies/gate.ts';
 import { dropStartWish } from '../../copies/order.ts';
 import { configOf, type Host, nodeNameOf } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
-import { noteOwnVms, type Synced } from '../../protection/sync/ownList.ts';
 import { notePaused } from '../../protection/sync/paused.ts';
 import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
 import { noteRunning } from '../../protection/sync/run-record/noteRunning.ts';
-import { sendOwnList } from '../../protection/sync/sendOwnList.ts';
+import { noteOwnVms, type Synced } from '../../protection/sync/run-record/ownList.ts';
+import { sendOwnList } from '../../protection/sync/run-record/sendOwnList.ts';
 import { commitTo } from '../../store/homeState.ts';
 import { waitUntilStopped } from '../migration/shutdown.ts';
 import { circumstancesOf } from './circumstances.ts';
@@ -107,9 +106,9 @@ async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<vo
       try {
         const disk = await ownDisk(host);
         if (disk === undefined) return;
-        await commitTo(host, disk, (open) => noteRunning(host, open, all));
+        const record = await commitTo(host, disk, (open) => noteRunning(host, open, all));
         isRecorded = true;
-        synced = { all, recorded: (await trustedRunRecord(disk))?.vms, moved: await movedOrNone(disk) };
+        synced = { all, recorded: record?.vms, moved: await movedOrNone(disk) };
       } finally {
         await noteOwnVms(host, synced);
       }

@@ -15,7 +15,7 @@ import {
   giveBackAutostart,
   leaveAutostartToHypervisor,
 } from '../../protection/sync/autostart.ts';
-import { acceptDisk } from '../../protection/sync/noteDisk.ts';
+import { acceptDisk } from '../../protection/sync/run-record/noteDisk.ts';
 import { serve } from '../consoles/consoleServer.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { statusReader } from '../healthStatus.ts';

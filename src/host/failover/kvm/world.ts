@@ -14,15 +14,15 @@ import { pendingRetries, takeRetries } from '../../cluster/run-files/retries.ts'
 import { fatesOf } from '../../cluster/survey/fates.ts';
 import { surveyThroughEngine } from '../../cluster/survey/throughEngine.ts';
 import { configOf, type Host } from '../../host.ts';
-import { updateNoteAfterFailover } from '../../protection/sync/noteDisk.ts';
+import { updateNoteAfterFailover } from '../../protection/sync/run-record/noteDisk.ts';
 import { committingDisk } from '../../store/homeState.ts';
 import { kvmCopyId, standingOf } from '../../store/register/entry.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import { missingVms } from '../../wanted/vmLists.ts';
+import { wantedOn } from '../../wanted/wanted.ts';
 import { endAlarm } from '../shared/alarm.ts';
 import type { FailoverWorld } from './model/deps.ts';
 import { withoutOutdated } from './read/outdated.ts';
-import { withUnsaved } from './read/unsaved.ts';
 
 /** A quorum disk that takes longer than this to answer is treated as failed. */
 const diskMs = 10_000;
@@ -116,13 +116,14 @@ function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
   const guarded: HomeDisk = {
     ...disk,
     definitions: async () => judgeDefinitions(await disk.definitions(), await note()),
-    runRecord: async () => judgeRecord(await disk.runRecord(), await note()),
+    runRecord: async () => {
+      const found = judgeRecord(await disk.runRecord(), await note());
+      // The rejoin adds this host's own missed starts later, once it has asked the members about them.
+      if (own || found.state !== 'good') return found;
+      return { ...found, value: { ...found.value, vms: (await wantedOn(host, key, found)).vms } };
+    },
   };
-  const patient = withTimeLimit(
-    host.clock,
-    diskMs,
-    withoutOutdated(host, own ? guarded : withUnsaved(host, guarded)),
-  );
+  const patient = withTimeLimit(host.clock, diskMs, withoutOutdated(host, guarded));
   // For other hosts' disks, the list of moved VMs has a lock of its own: a host that records where a VM moved
   // must not wait for a failover, which may wait for an admin.
   const lock = own ? 'sync' : movedLock(key.home);

@@ -1,10 +1,10 @@
 import type { DispatchCallParams, DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
 import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
-import { trustedRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
 import { recheckOnly, requestRetry } from '../../cluster/run-files/retries.ts';
 import type { Host } from '../../host.ts';
 import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
-import { lastSeenVms, listAsOff, readVmList } from '../../wanted/vmLists.ts';
+import { lastSeenVms, listAsOff } from '../../wanted/vmLists.ts';
+import { wantedOn } from '../../wanted/wanted.ts';
 
 /** The VMs with this name or UUID that should run, according to the quorum disks that are mounted here. */
 export async function wantedVms(
@@ -14,9 +14,8 @@ export async function wantedVms(
   const vms: DispatchCallResult<'vm.wanted'>['vms'] = [];
   for (const { home } of await host.quorumDisks.mounted()) {
     const disk = await diskOf(host, home);
-    const record = disk === undefined ? undefined : await trustedRunRecord(disk);
-    const unsaved = (await readVmList(host, home)).flatMap((listed) => listed.unsaved ?? []);
-    for (const { uuid, name } of [...(record?.vms ?? []), ...unsaved])
+    if (disk === undefined) continue;
+    for (const { uuid, name } of (await wantedOn(host, disk)).vms)
       if (name === vm || uuid === vm.toLowerCase()) vms.push({ uuid, name, home });
   }
   return { vms };

@@ -3,7 +3,6 @@ import type { Finding } from '../../../contract/finding.ts';
 import type { DispatchCallParams, DispatchCallResult } from '../../../contract/host-api/dispatchProtocol.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { coalesce } from '../../../util/queue.ts';
-import { trustedRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
 import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
 import { DefinitionStore } from '../../cluster/quorum-disk/store.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
@@ -14,6 +13,7 @@ import { sync } from '../../protection/sync/sync.ts';
 import { commit } from '../../store/homeState.ts';
 import { isOutdatedOnKvm } from '../../store/register/entry.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
+import { wantedOn } from '../../wanted/wanted.ts';
 import { noteHome } from './noteHome.ts';
 
 type Answer = DispatchCallResult<'vm.secured'>;
@@ -46,7 +46,8 @@ async function look(host: Host): Promise<Look | undefined> {
   // Nothing is secured by a state of the disk that does not count, and this commit rejects for such a state.
   const disk = await commit(host, {}, async (own) => own);
   const vms = await host.hypervisor.vms();
-  const record = disk && (await trustedRunRecord(disk));
+  // A start that only the list of VMs has is not secured.
+  const record = disk && (await wantedOn(host, disk)).record;
   return { home: config.nodeName, problems, disk, vms, wanted: new Set(record?.vms.map((vm) => vm.uuid)) };
 }
 

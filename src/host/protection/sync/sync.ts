@@ -6,7 +6,6 @@ import { isTied } from '../../../contract/host-api/protection.ts';
 import { NewerError } from '../../../contract/stored/stored.ts';
 import type { Definition } from '../../cluster/quorum-disk/format.ts';
 import { changeMoved, type MovedVm, movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
-import { trustedRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
 import type { DiskKey, WritableDisk } from '../../cluster/quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../../cluster/quorum-disk/store.ts';
 import { markSynced, readRecord, writeRecord } from '../../cluster/quorum-disk/syncMark.ts';
@@ -18,6 +17,7 @@ import { commit } from '../../store/homeState.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import { UncountedError } from '../../store/voters.ts';
 import { findingOf } from '../../util/findingOf.ts';
+import { wantedOn } from '../../wanted/wanted.ts';
 import { judgePortability } from '../portability/findings.ts';
 import { PortabilityReader, publishFacts } from '../portability/reader.ts';
 import { keptAutostart, replaceAutostart } from './autostart.ts';
@@ -33,11 +33,11 @@ import {
 } from './findings.ts';
 import { noteLateMoves } from './lateMoves.ts';
 import { goneGuests, madeHereSinceMove, splitMoved } from './moved.ts';
-import { noteDisk } from './noteDisk.ts';
 import { noteGuests } from './noteGuests.ts';
 import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
-import { noteOwnProcesses, noteOwnVms, type Synced } from './ownList.ts';
+import { noteDisk } from './run-record/noteDisk.ts';
 import { noteRunning } from './run-record/noteRunning.ts';
+import { noteOwnProcesses, noteOwnVms, type Synced } from './run-record/ownList.ts';
 import { runningElsewhere } from './runningElsewhere.ts';
 
 /**
@@ -148,7 +148,7 @@ class SyncRun {
     await this.#guard('the list of moved VMs', () => this.#forgetMoved(disk, back));
     const moved = listedAsMoved.filter(({ uuid }) => !back.has(uuid));
     const isRecorded = await this.#guard('the run record', () => noteRunning(this.#host, disk, all));
-    const record = await trustedRunRecord(disk);
+    const { record } = await wantedOn(this.#host, disk);
     this.#stamp = record?.stamp ?? 0;
     const { vms, home, stale } = splitMoved(all, moved);
     this.#seen = { recorded: isRecorded ? record?.vms : undefined, all, moved };
@@ -314,7 +314,7 @@ class SyncRun {
    * True if `work` succeeded. If the disk refused it, or a newer release wrote the file, the report gets a
    * problem about `subject`. Other errors are passed on.
    */
-  async #guard(subject: string, work: () => Promise<void>): Promise<boolean> {
+  async #guard(subject: string, work: () => Promise<unknown>): Promise<boolean> {
     try {
       await work();
       return true;

@@ -2,9 +2,9 @@ import type { DispatchCallResult } from '../../../contract/host-api/dispatchProt
 import { withTimeout } from '../../../util/time.ts';
 import { fingerprint } from '../../cluster/quorum-disk/format.ts';
 import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
-import { readRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
 import { DefinitionStore } from '../../cluster/quorum-disk/store.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
+import { wantedOn } from '../../wanted/wanted.ts';
 
 const diskMs = 10_000;
 
@@ -16,12 +16,12 @@ export async function vmsToTry(host: Host): Promise<DispatchCallResult<'trial.vm
   const disk = await diskOf(host, await nodeNameOf(host));
   if (disk === undefined) return { vms: [], addresses: [] };
   const addresses = (await host.machine.addresses()).map(({ address }) => address);
-  const [stored, record] = await withTimeout(
-    Promise.all([new DefinitionStore(disk).list(), readRunRecord(disk)]),
+  const [stored, { vms }] = await withTimeout(
+    Promise.all([new DefinitionStore(disk).list(), wantedOn(host, disk)]),
     diskMs,
     { clock: host.clock },
   );
-  const wanted = new Set(record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : []);
+  const wanted = new Set(vms.map(({ uuid }) => uuid));
   return {
     addresses,
     vms: stored.flatMap((one) =>

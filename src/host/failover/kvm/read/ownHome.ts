@@ -5,12 +5,12 @@ import type { GoodDefinition, HomeDisk } from '../../../cluster/quorum-disk/home
 import { rememberedAutostart } from '../../../copies/rememberedAutostart.ts';
 import type { Host } from '../../../host.ts';
 import { ownDefinition } from '../../../protection/sync/ownDefinition.ts';
-import { unsavedOwnVms } from '../../../protection/sync/ownList.ts';
 import { isOutdatedOnKvm } from '../../../store/register/entry.ts';
 import { knownCopies } from '../../../store/register/entryFiles.ts';
 import { findingOf } from '../../../util/findingOf.ts';
 import { downButWanted } from '../../../wanted/wantedDown.ts';
 import type { FailoverWorld } from '../model/deps.ts';
+import { missedOwnStarts } from './missedOwnStarts.ts';
 import { vmsOfOthers } from './othersHave.ts';
 import type { ReadOptions } from './readHome.ts';
 
@@ -59,10 +59,7 @@ export async function ownReadOptions(
     };
   }
   try {
-    const autostart = [
-      ...(await rememberedAutostart(host)).keys(),
-      ...(await unsavedOwnVms(host, found.state === 'good' ? found.value.at : 0)),
-    ];
+    const autostart = [...(await rememberedAutostart(host)).keys(), ...(await missedOwnStarts(host, found))];
     return { ...common, alsoWanted: new Set(autostart.filter((uuid) => !elsewhere.has(uuid))) };
   } catch (error) {
     // The VMs that ran before the boot must start even if the autostart settings cannot be read.

@@ -4,7 +4,8 @@ import { trustedRunRecord, writeRunRecord } from '../../../cluster/quorum-disk/r
 import type { WritableDisk } from '../../../cluster/quorum-disk/signedFile.ts';
 import type { Host } from '../../../host.ts';
 import { commit } from '../../../store/homeState.ts';
-import { listAsOff, readVmList } from '../../../wanted/vmLists.ts';
+import { listAsOff } from '../../../wanted/vmLists.ts';
+import { type Wanted, wantedOn } from '../../../wanted/wanted.ts';
 
 /**
  * Records that VMs of this host should run although they are down. False if there is no run record here to
@@ -27,20 +28,20 @@ export async function addWanted(host: Host, vms: readonly WantedVm[]): Promise<b
  */
 export async function leaveOff(host: Host, uuids: readonly string[]): Promise<boolean> {
   const leaveOffAt = async (home: string, disk: WritableDisk | undefined): Promise<boolean> => {
-    // If the list cannot be read, the record keeps its time, so the starts that it has missed still count.
-    const listed = await readVmList(host, home).catch(() => []);
-    for (const uuid of uuids) await listAsOff(host, home, uuid);
-    const record = disk === undefined ? undefined : await trustedRunRecord(disk);
-    if (disk === undefined || record === undefined) return false;
-    // The host's list of VMs may have starts that the record has missed. The record takes them in, and its
-    // time moves up to the last of them, so that the list no longer counts and cannot bring the VM back.
-    const missed = listed.filter((vm) => vm.unsaved !== undefined && vm.since > record.at);
-    const wanted = new Map(
-      [...missed.flatMap(({ unsaved }) => unsaved ?? []), ...record.vms].map((vm) => [vm.uuid, vm]),
-    );
-    if (uuids.filter((uuid) => wanted.delete(uuid)).length === 0) return false;
-    const at = Math.max(record.at, ...missed.map(({ since }) => since));
-    await writeRunRecord(disk, { ...record, at, vms: [...wanted.values()] });
+    // The list is read before it is changed, so that a VM which only the list has is found.
+    let wanted: Wanted | undefined;
+    try {
+      wanted = disk && (await wantedOn(host, disk));
+    } finally {
+      for (const uuid of uuids) await listAsOff(host, home, uuid);
+    }
+    if (disk === undefined || wanted?.record === undefined) return false;
+    const vms = wanted.vms.filter(({ uuid }) => !uuids.includes(uuid));
+    if (vms.length === wanted.vms.length) return false;
+    // The record takes in the starts that it has missed, and its time moves up to the last of them. So the
+    // lists on other hosts no longer count, and cannot bring the VM back.
+    const at = Math.max(wanted.record.at, ...wanted.missed.map((start) => start.at));
+    await writeRunRecord(disk, { ...wanted.record, at, vms });
     return true;
   };
   const known = await Promise.all(

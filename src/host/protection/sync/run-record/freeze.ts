@@ -15,8 +15,8 @@ import type { DiskKey } from '../../../cluster/quorum-disk/signedFile.ts';
 import { hasFlag, setFlag } from '../../../cluster/run-files/flags.ts';
 import type { Host } from '../../../host.ts';
 import { commitTo } from '../../../store/homeState.ts';
-import { noteOwnVms } from '../ownList.ts';
 import { presentRecord } from './noteRunning.ts';
+import { noteOwnVms } from './ownList.ts';
 
 const commitRecord = (host: Host, disk: DiskKey, record: RunRecord): Promise<void> =>
   commitTo(host, disk, (open) => writeRunRecord(open, record));

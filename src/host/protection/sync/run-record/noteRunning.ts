@@ -10,7 +10,7 @@ import type { Host } from '../../../host.ts';
 import type { VmRecord } from '../../../ports/hypervisor.ts';
 import { isOutdatedOnKvm } from '../../../store/register/entry.ts';
 import { knownCopies } from '../../../store/register/entryFiles.ts';
-import { unsavedVms } from '../../../wanted/vmLists.ts';
+import { wantedOn } from '../../../wanted/wanted.ts';
 import { PortabilityReader } from '../../portability/reader.ts';
 import { splitMoved } from '../moved.ts';
 import { hasChanged, wantedOf } from './running.ts';
@@ -19,17 +19,23 @@ import { hasChanged, wantedOf } from './running.ts';
  * Records on this host's quorum disk which VMs should run. Between a boot and the rejoin, the record keeps
  * the VMs that must still be started. If the record is damaged then, it stays so: the rejoin reports that
  * nobody knows these VMs. Does nothing while the host shuts down: VMs that stop then should still run later.
- * The caller must hold the sync lock.
+ * Resolves with the record that the disk has now. The caller must hold the sync lock.
  */
-export async function noteRunning(host: Host, disk: WritableDisk, vms: readonly VmRecord[]): Promise<void> {
-  if (await hasFlag(host, 'shutting-down')) return;
+export async function noteRunning(
+  host: Host,
+  disk: WritableDisk,
+  vms: readonly VmRecord[],
+): Promise<RunRecord | undefined> {
   const found = await readRunRecord(disk);
-  const rejoined = await hasFlag(host, 'rejoined');
-  if (!rejoined && found.state !== 'good' && found.state !== 'missing') return;
   const before = found.state === 'good' ? found.value : undefined;
+  if (await hasFlag(host, 'shutting-down')) return before;
+  const rejoined = await hasFlag(host, 'rejoined');
+  if (!rejoined && found.state !== 'good' && found.state !== 'missing') return undefined;
   const present = await presentRecord(host, disk, vms, before);
   const after = rejoined ? present : withLastBoot(before, present);
-  if (hasChanged(before, after)) await writeRunRecord(disk, after);
+  if (!hasChanged(before, after)) return before;
+  await writeRunRecord(disk, after);
+  return after;
 }
 
 /**
@@ -70,7 +76,12 @@ export async function presentRecord(
   // VMs that were started while the record could not be written count as recorded, because one may have
   // crashed since and should still run. We take only the starts of this boot: VMs of the last boot may have
   // failed over, which the rejoin finds out.
-  const unsaved = await unsavedVms(host, disk.home, Math.max(before?.at ?? 0, bootedAt));
+  const { missed } = await wantedOn(
+    host,
+    disk,
+    before ? { state: 'good', value: before } : { state: 'missing' },
+  );
+  const unsaved = missed.filter(({ at }) => at > bootedAt).map(({ vm }) => vm);
   return {
     format: 1,
     bootId,

@@ -3,6 +3,7 @@ import { isActive } from '../../../../contract/vm/vm.ts';
 import type { UsageSample } from '../../../cluster/load/usage.ts';
 import type { RunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
 import { ordinaryMemory, type VmRecord } from '../../../ports/hypervisor.ts';
+import { shouldRun } from '../../../wanted/rules.ts';
 import { judgePortability, type PortabilityView, usesReplica } from '../../portability/findings.ts';
 import { requirementsOf } from '../../portability/requirements.ts';
 
@@ -23,21 +24,11 @@ export interface RunningView {
 /**
  * The VMs for the run record: those that should run. Leaves out transient VMs, because no host can start them
  * without a definition.
- *
- * | the hypervisor reports | in the previous record | result |
- * |---|---|---|
- * | active, in any state | | wanted |
- * | no state | yes | wanted |
- * | shut down by its owner or an admin | | not wanted |
- * | shut down, after its start hung and Minime gave it up | yes | wanted |
- * | moved away, and not yet secured there | yes | wanted |
- * | off for any other reason: it crashed, it could not be started, the host booted | yes | wanted |
- * | off for any other reason | no | not wanted |
  */
 export function wantedOf({ vms, usage, portability, before, unfinished }: RunningView): WantedVm[] {
   const known = new Map(before.map((vm) => [vm.uuid, vm]));
-  const isWanted = ({ uuid, state, off }: VmRecord): boolean =>
-    isActive(state) || (known.has(uuid) && (off !== 'by-will' || unfinished.has(uuid)));
+  const isWanted = (vm: VmRecord): boolean =>
+    shouldRun(vm, { wasWanted: known.has(vm.uuid), isUnfinished: unfinished.has(vm.uuid) });
   return vms
     .filter((vm) => vm.persistent && isWanted(vm))
     .map((vm) => {

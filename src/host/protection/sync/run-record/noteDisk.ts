@@ -6,15 +6,15 @@ import {
   readDiskNote,
   runningMark,
   writeDiskNote,
-} from '../../cluster/quorum-disk/diskNote.ts';
-import { gone } from '../../cluster/quorum-disk/homeDisk.ts';
-import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
-import { type RunRecord, trustedRunRecord, writeRunRecord } from '../../cluster/quorum-disk/runRecord.ts';
-import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
-import { DefinitionStore, type Stored } from '../../cluster/quorum-disk/store.ts';
-import { hasFlag } from '../../cluster/run-files/flags.ts';
-import type { Host } from '../../host.ts';
-import { commitTo } from '../../store/homeState.ts';
+} from '../../../cluster/quorum-disk/diskNote.ts';
+import { gone } from '../../../cluster/quorum-disk/homeDisk.ts';
+import { diskOf } from '../../../cluster/quorum-disk/ownDisk.ts';
+import { type RunRecord, trustedRunRecord, writeRunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
+import type { DiskKey } from '../../../cluster/quorum-disk/signedFile.ts';
+import { DefinitionStore, type Stored } from '../../../cluster/quorum-disk/store.ts';
+import { hasFlag } from '../../../cluster/run-files/flags.ts';
+import type { Host } from '../../../host.ts';
+import { commitTo } from '../../../store/homeState.ts';
 
 /** Minimum interval between notes: each change of the CIB makes Pacemaker check the whole cluster again. */
 const leastMs = 10 * 60_000;

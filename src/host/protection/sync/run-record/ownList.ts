@@ -1,26 +1,23 @@
-import { isAlone } from '../../../contract/host-api/manifest.ts';
-import type { WantedVm } from '../../../contract/host-api/survey.ts';
-import { memoryNeeded } from '../../../contract/host-api/survey.ts';
-import type { ListedVm } from '../../../contract/host-api/vmList.ts';
-import { isActive } from '../../../contract/vm/vm.ts';
-import { firstOf } from '../../../util/words.ts';
-import { nextSample } from '../../cluster/load/usage.ts';
-import { notifyInBackground } from '../../cluster/notify/send.ts';
-import type { MovedVm } from '../../cluster/quorum-disk/movedVms.ts';
-import { hasFlag } from '../../cluster/run-files/flags.ts';
-import { readMoves } from '../../cluster/run-files/moves.ts';
-import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
-import { type Host, nodeNameOf } from '../../host.ts';
-import type { VmRecord } from '../../ports/hypervisor.ts';
-import { ordinaryMemory } from '../../ports/hypervisor.ts';
-import { kvmCopyId, standingOf } from '../../store/register/entry.ts';
-import { knownCopies } from '../../store/register/entryFiles.ts';
-import { poll } from '../../store/voters.ts';
-import { lastSeenVms, readVmList, saveOwnVmList, unsavedVms } from '../../wanted/vmLists.ts';
-import { PortabilityReader } from '../portability/reader.ts';
-import { keptAutostart } from './autostart.ts';
-import { splitMoved } from './moved.ts';
-import { wantedOf } from './run-record/running.ts';
+import { isAlone } from '../../../../contract/host-api/manifest.ts';
+import type { WantedVm } from '../../../../contract/host-api/survey.ts';
+import { memoryNeeded } from '../../../../contract/host-api/survey.ts';
+import type { ListedVm } from '../../../../contract/host-api/vmList.ts';
+import { isActive } from '../../../../contract/vm/vm.ts';
+import { nextSample } from '../../../cluster/load/usage.ts';
+import type { MovedVm } from '../../../cluster/quorum-disk/movedVms.ts';
+import { hasFlag } from '../../../cluster/run-files/flags.ts';
+import { readMoves } from '../../../cluster/run-files/moves.ts';
+import { rememberedAutostart } from '../../../copies/rememberedAutostart.ts';
+import { type Host, nodeNameOf } from '../../../host.ts';
+import type { VmRecord } from '../../../ports/hypervisor.ts';
+import { ordinaryMemory } from '../../../ports/hypervisor.ts';
+import { kvmCopyId } from '../../../store/register/entry.ts';
+import { shouldRun } from '../../../wanted/rules.ts';
+import { lastSeenVms, readVmList, saveOwnVmList } from '../../../wanted/vmLists.ts';
+import { PortabilityReader } from '../../portability/reader.ts';
+import { keptAutostart } from '../autostart.ts';
+import { splitMoved } from '../moved.ts';
+import { wantedOf } from './running.ts';
 /** This file makes this host's own list of VMs. `wanted/vmLists.ts` stores the lists of all hosts. */
 
 /** What a sync has found. A field is missing if the sync did not come that far. */
@@ -65,7 +62,10 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
       // that is migrating away as shut down too, which does not count.
       const wanted = isComplete
         ? saved.has(uuid) || isActive(state)
-        : isActive(state) || ((wasWanted || saved.has(uuid)) && (off !== 'by-will' || isLeaving(uuid)));
+        : shouldRun(
+            { state, off },
+            { wasWanted: wasWanted || saved.has(uuid), isUnfinished: isLeaving(uuid) },
+          );
       const entry = wasWanted ? old.unsaved : active.find((vm) => vm.uuid === uuid);
       return {
         uuid,
@@ -159,44 +159,3 @@ const activeOf = async (host: Host, vms: readonly VmRecord[]): Promise<WantedVm[
     before: [],
     unfinished: new Set(),
   });
-
-/**
- * Returns the UUIDs of the VMs that the rejoin starts although the run record lacks them, because they were
- * started after `recordedAt`, the time of that record. A VM that another member has defined is left out,
- * since it may have failed over. If such a VM runs on no other member, the admins are notified.
- */
-export async function unsavedOwnVms(host: Host, recordedAt: number): Promise<string[]> {
-  const self = await nodeNameOf(host);
-  const vms = await unsavedVms(host, self, recordedAt);
-  const unsaved = vms.map(({ uuid }) => uuid);
-  if (unsaved.length === 0) return [];
-  const record = await knownCopies(host);
-  const runningElsewhere = new Set<string>();
-  const others = await poll(host, 'members', async (name) => {
-    if (name === self) return [];
-    // A member whose hypervisor does not answer reports no `defined`, and counts as having all these VMs.
-    const {
-      defined = unsaved,
-      copyMarks,
-      running,
-    } = await host.peers.call(name, 'survey', {}, { timeoutMs: 10_000 });
-    for (const { uuid } of running) runningElsewhere.add(uuid);
-    return defined.filter(
-      (uuid) =>
-        copyMarks === undefined || standingOf(record.get(uuid), kvmCopyId(copyMarks[uuid])) !== 'outdated',
-    );
-  });
-  const elsewhere = [...others.answers.values()].flat();
-  const left = vms.flatMap(({ uuid, name }) =>
-    elsewhere.includes(uuid) && !runningElsewhere.has(uuid) ? name : [],
-  );
-  if (left.length > 0)
-    notifyInBackground(host, {
-      kind: 'vms-down',
-      title: `VMs that ran on ${self} before its boot may be down: ${firstOf(left, 100)}.`,
-      lines: [
-        'Their start was not saved on its quorum disk, and another host has them too. Start those that are off and should run.',
-      ],
-    });
-  return unsaved.filter((uuid) => !elsewhere.includes(uuid));
-}

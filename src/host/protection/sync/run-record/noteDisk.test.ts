@@ -2,14 +2,14 @@ import { cp, mkdir, mkdtemp, readdir, rename, rm, writeFile } from 'node:fs/prom
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { MinimeError } from '../../../contract/errors.ts';
-import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
-import { setFlag } from '../../cluster/run-files/flags.ts';
-import { worldOf } from '../../failover/kvm/world.ts';
-import { FakeHost } from '../../testing/fakeHost.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { diskOf } from '../../../cluster/quorum-disk/ownDisk.ts';
+import { setFlag } from '../../../cluster/run-files/flags.ts';
+import { worldOf } from '../../../failover/kvm/world.ts';
+import { FakeHost } from '../../../testing/fakeHost.ts';
+import { sync } from '../sync.ts';
+import { leaveOff } from './changeWanted.ts';
 import { acceptDisk } from './noteDisk.ts';
-import { leaveOff } from './run-record/changeWanted.ts';
-import { sync } from './sync.ts';
 
 const web = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
 const gone = 'bbbbbbbb-bbbb-4bbb-8bbb-bbbbbbbbbbbb';

@@ -1,9 +1,9 @@
-import type { VmList } from '../../../contract/host-api/vmList.ts';
-import { onlineMembers } from '../../cluster/survey/members.ts';
-import { type Host, nodeNameOf } from '../../host.ts';
-import { poll } from '../../store/voters.ts';
-import { hearsEachChange } from '../../util/hearsEachChange.ts';
-import { listedHosts, storedVmList } from '../../wanted/vmLists.ts';
+import type { VmList } from '../../../../contract/host-api/vmList.ts';
+import { onlineMembers } from '../../../cluster/survey/members.ts';
+import { type Host, nodeNameOf } from '../../../host.ts';
+import { poll } from '../../../store/voters.ts';
+import { hearsEachChange } from '../../../util/hearsEachChange.ts';
+import { listedHosts, storedVmList } from '../../../wanted/vmLists.ts';
 /** The version of this host's list of VMs that a member has received. */
 export interface SentList {
   /** All VMs of the list, as JSON. */

@@ -1,0 +1,65 @@
+/* This file has the rules by which a VM should run. All its functions are pure. */
+
+import type { WantedVm } from '../../contract/host-api/survey.ts';
+import type { ListedVm } from '../../contract/host-api/vmList.ts';
+import { isActive } from '../../contract/vm/vm.ts';
+import type { RunRecord } from '../cluster/quorum-disk/runRecord.ts';
+import type { VmRecord } from '../ports/hypervisor.ts';
+
+/**
+ * Infers from what the hypervisor reports whether a VM should run. A shutdown is `isUnfinished` if it is a
+ * step of something else, such as a migration, an order, or a start that hung and was given up.
+ *
+ * | the hypervisor reports | `wasWanted` | result |
+ * |---|---|---|
+ * | active, in any state | | wanted |
+ * | shut down by its owner or an admin | | not wanted |
+ * | shut down, and `isUnfinished` | yes | wanted |
+ * | no state, or off for another reason: it crashed, it could not be started, the host booted | yes | wanted |
+ * | not active | no | not wanted |
+ */
+export const shouldRun = (
+  { state, off }: Pick<VmRecord, 'state' | 'off'>,
+  { wasWanted, isUnfinished }: { wasWanted: boolean; isUnfinished: boolean },
+): boolean => isActive(state) || (wasWanted && (off !== 'by-will' || isUnfinished));
+
+/** A VM that a host has started while it could not write its run record. */
+export interface MissedStart {
+  vm: WantedVm;
+  /** When the VM was started, in Unix milliseconds by the clock of that host. */
+  at: number;
+}
+
+/** What a host knows of one home, from which follows what should run there. */
+export interface HomeKnowledge {
+  home: string;
+  /** The run record of the home. Undefined if there is none that can be trusted. */
+  record: Pick<RunRecord, 'at' | 'vms'> | undefined;
+  /** The list of VMs that the home has sent last. */
+  listed: readonly ListedVm[];
+  /** By UUID, the host that began to run the VM last. Outdated copies are left out. */
+  lastSeen: ReadonlyMap<string, { host: string; isListedTwice: boolean }>;
+  /** The UUIDs of the definitions on the home's quorum disk. Undefined if the home is this host. */
+  saved: readonly string[] | undefined;
+}
+
+/**
+ * Returns the starts that the home's list of VMs adds to its run record. A list only ever adds: an old one
+ * must not keep a VM down.
+ *
+ * | the list has a start that it could not save, and | it counts |
+ * |---|---|
+ * | the record has the VM, or was written after the start | no: the record is right |
+ * | another host has run the VM since, or this copy is outdated | no: the VM is no longer this home's |
+ * | another host lists the VM too, and the home's disk has no definition | no: the other host's disk has the VM |
+ * | none of these | yes |
+ */
+export function missedStartsOf({ home, record, listed, lastSeen, saved }: HomeKnowledge): MissedStart[] {
+  const recorded = new Set(record?.vms.map(({ uuid }) => uuid));
+  return listed.flatMap(({ uuid, since, unsaved }) => {
+    if (unsaved === undefined || recorded.has(uuid) || since <= (record?.at ?? 0)) return [];
+    const last = lastSeen.get(uuid);
+    if (last?.host !== home || (last.isListedTwice && saved?.includes(uuid) === false)) return [];
+    return { vm: unsaved, at: since };
+  });
+}

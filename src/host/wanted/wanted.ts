@@ -1,0 +1,51 @@
+/*
+ * This file answers which VMs should run on a home. That stands in two files: the run record on its quorum
+ * disk, and its list of VMs, which has the starts that the record has missed. Lint refuses both outside this
+ * folder, except in `protection/sync/run-record`, which writes them.
+ */
+
+import type { WantedVm } from '../../contract/host-api/survey.ts';
+import { type FoundRecord, type RunRecord, readRunRecord } from '../cluster/quorum-disk/runRecord.ts';
+import type { DiskKey } from '../cluster/quorum-disk/signedFile.ts';
+import { DefinitionStore } from '../cluster/quorum-disk/store.ts';
+import { type Host, nodeNameOf } from '../host.ts';
+import { type MissedStart, missedStartsOf } from './rules.ts';
+import { lastSeenVms, readVmList } from './vmLists.ts';
+
+export interface Wanted {
+  /** All VMs that should run. */
+  vms: WantedVm[];
+  /** The run record. Undefined if it is missing or cannot be trusted. */
+  record: RunRecord | undefined;
+  /** The starts that are in `vms`, and not in the record. */
+  missed: MissedStart[];
+}
+
+/**
+ * Returns the VMs that should run on the home of `disk`. Pass `found` if the run record has been read
+ * already. Rejects only if the disk cannot be read at all.
+ */
+export async function wantedOn(host: Host, disk: DiskKey, found?: FoundRecord): Promise<Wanted> {
+  const read = found ?? (await readRunRecord(disk));
+  const record = read.state === 'good' ? read.value : undefined;
+  const missed = await missedStarts(host, disk, record);
+  return { vms: [...(record?.vms ?? []), ...missed.map(({ vm }) => vm)], record, missed };
+}
+
+async function missedStarts(
+  host: Host,
+  disk: DiskKey,
+  record: RunRecord | undefined,
+): Promise<MissedStart[]> {
+  const { home } = disk;
+  // A failover must go on with the run record alone if this host's system disk has failed.
+  const listed = await readVmList(host, home).catch((error: unknown) => {
+    host.log.warn({ error }, `cannot read the list of the VMs of ${home}`);
+    return [];
+  });
+  // Nearly always, the record has missed nothing, and no other file need be read.
+  if (listed.every(({ unsaved }) => unsaved === undefined)) return [];
+  const isOwn = home === (await nodeNameOf(host));
+  const saved = isOwn ? undefined : (await new DefinitionStore(disk).list()).map(({ uuid }) => uuid);
+  return missedStartsOf({ home, record, listed, lastSeen: await lastSeenVms(host), saved });
+}
