@@ -6,7 +6,7 @@ import { stateOf } from '../../src/health/judge.ts';
 import { selectProblems } from '../../src/health/problems/problems.ts';
 import { selectClusters } from '../../src/health/site/clusters.ts';
 import { planFailures } from '../../src/host/agent/health/planFailures.ts';
-import { orderMoves } from '../../src/host/vmware/moves/orders.ts';
+import { giveMoveCommand } from '../../src/host/vmware/moves/commands.ts';
 import { selectInventory } from '../../src/ui/features/vms/rows/inventory.ts';
 import { blockerOf } from '../../src/ui/features/vms/rows/inventoryVm.ts';
 
@@ -81,7 +81,7 @@ it.each(['move', 'failover'])('a %s to KVM cannot go through a vault', (what) =>
     const target = { to: 'n2', folder: vmFolder, repository: 'Far' };
     await expect(
       what === 'move'
-        ? site.outcome(orderMoves(site.host(), { kind: 'prepare', uuids, ...target }, 'anna'))
+        ? site.outcome(giveMoveCommand(site.host(), { kind: 'prepare', uuids, ...target }, 'anna'))
         : site.order('n1', 'vmware.toKvm', { uuids, target }),
     ).rejects.toThrow('Far is a vault');
   }),

@@ -7,7 +7,7 @@ import { vmIn, withHost } from '../../src/host/cluster/vmware-access/reach.ts';
 import { recordRestart } from '../../src/host/cluster/vmware-access/restarts.ts';
 import { actOnVmware } from '../../src/host/vmware/actions.ts';
 import { confirmOff, planStop, protect } from '../../src/host/vmware/failover/admin.ts';
-import { giveOrder } from '../../src/host/vmware/failover/orders.ts';
+import { giveCommand } from '../../src/host/vmware/failover/commands.ts';
 import { web, withSite } from '../esxi-disasters/withSite.ts';
 
 const uuids = [uuidOf('web')];
@@ -29,7 +29,7 @@ describe('a VM that goes off on a host that is well', () => {
       await wait(300);
       expect([esxi.runsOn('web'), problems()]).toEqual([[], ['vmware-vms-down']]);
       expect(mails()).toContain('It has crashed 4 times within an hour');
-      await giveOrder(keepers.admin, { kind: 'try-again', uuids });
+      await giveCommand(keepers.admin, { kind: 'try-again', uuids });
       await wait(10);
       esxi.crashVm('web');
       await wait(15);
@@ -56,7 +56,7 @@ describe('a VM that goes off on a host that is well', () => {
       esxi.cutPower('e1');
       await wait(90);
       expect(esxi.runsOn('web')).toEqual([]);
-      await giveOrder(keepers.admin, { kind: 'try-again', uuids });
+      await giveCommand(keepers.admin, { kind: 'try-again', uuids });
       await wait(30);
       expect(esxi.runsOn('web')).toEqual(['e2']);
     }),
@@ -69,7 +69,7 @@ describe('a VM that goes off on a host that is well', () => {
       await wait(50);
       expect(mails()).toContain('cannot read on e1 whether it was shut down');
       esxi.set('e1', { sshOn: true });
-      await giveOrder(keepers.admin, { kind: 'leave-off', uuids });
+      await giveCommand(keepers.admin, { kind: 'leave-off', uuids });
       await wait(20);
       expect([esxi.runsOn('web'), problems()]).toEqual([[], []]);
     }));

@@ -12,7 +12,7 @@ import { observedVms } from '../../src/host/api/monitoring/observed.ts';
 import { setNotifications } from '../../src/host/cluster/notify/settings.ts';
 import { vmwareSettings } from '../../src/host/cluster/vmware-access/settings.ts';
 import { rehearseEsxi } from '../../src/host/vmware/failover/admin.ts';
-import { orderMoves } from '../../src/host/vmware/moves/orders.ts';
+import { giveMoveCommand } from '../../src/host/vmware/moves/commands.ts';
 
 const web = { name: 'web', host: 'e1', autostart: true };
 const db = { name: 'db', host: 'e1' };
@@ -128,7 +128,7 @@ describe('a failover to KVM', () => {
       await allowKvm(site);
       site.esxi.cutPower('e1');
       await site.wait(90);
-      await site.outcome(orderMoves(site.host(), { kind: 'forget', uuids }, 'admin'));
+      await site.outcome(giveMoveCommand(site.host(), { kind: 'forget', uuids }, 'admin'));
       await site.order('n1', 'vmware.protect', { hosts: [] });
       site.esxi.powerOn('e1', 30_000);
       await site.wait(70);

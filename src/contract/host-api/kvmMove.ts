@@ -140,7 +140,7 @@ export const isInTransit = ({ phase, was }: Pick<KvmMove, 'phase' | 'was'>): boo
   phase === 'switching' ? was !== undefined : ['starting', 'stopping', 'returning'].includes(phase);
 
 /** What an admin decides about moves. VMs take their turns in the order of the cluster's priorities, then of `uuids`. */
-export const moveOrderSchema = z.intersection(
+export const moveCommandSchema = z.intersection(
   z.object({ uuids: z.array(vmUuidSchema).min(1).max(500) }),
   z.discriminatedUnion('kind', [
     moveTargetSchema.extend({ kind: z.literal('prepare') }),
@@ -153,8 +153,8 @@ export const moveOrderSchema = z.intersection(
     z.object({ kind: z.literal('forget') }),
   ]),
 );
-export type MoveOrder = z.infer<typeof moveOrderSchema>;
-export type MoveDecision = Exclude<MoveOrder['kind'], 'prepare'>;
+export type MoveCommand = z.infer<typeof moveCommandSchema>;
+export type MoveDecision = Exclude<MoveCommand['kind'], 'prepare'>;
 
 /** What an admin can decide about a move now. One that is stuck always has an exit. */
 export function decisionsFor({ phase, stuck, back }: KvmMove): MoveDecision[] {

@@ -3,7 +3,7 @@ import { vmUuidSchema } from '../vm/vm.ts';
 import { vmResultSchema } from '../vm/vmPower.ts';
 import { vmwareAddressSchema } from '../vmware/vmwareAddress.ts';
 import { vmwareSettingsSchema } from '../vmware/vmwareSettings.ts';
-import { moveOrderSchema } from './kvmMove.ts';
+import { moveCommandSchema } from './kvmMove.ts';
 
 const empty = z.object({});
 const by = z.string().max(200).optional();
@@ -42,6 +42,6 @@ export const vmwareCalls = {
     params: z.object({ host: name, uuids: z.array(vmUuidSchema).min(1), action: z.enum(vmwareActions), by }),
     result: z.object({ results: z.array(vmResultSchema) }),
   },
-  /** Returns once the order is checked. The section `vmware` shows how the moves go on. */
-  'vmware.move': { params: z.object({ order: moveOrderSchema, by }), result: empty },
+  /** Returns once the command is checked. The section `vmware` shows how the moves go on. */
+  'vmware.move': { params: z.object({ order: moveCommandSchema, by }), result: empty },
 } as const;

@@ -1,10 +1,10 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
-import type { KvmMove, MoveOrder } from '../../contract/host-api/kvmMove.ts';
+import type { KvmMove, MoveCommand } from '../../contract/host-api/kvmMove.ts';
 import type { VmwareAction } from '../../contract/host-api/vmwareCalls.ts';
 import { kvmMoves } from '../../host/cluster/vmware-access/settings.ts';
 import { actOnVmware } from '../../host/vmware/actions.ts';
 import { chooseKvm, protect } from '../../host/vmware/failover/admin.ts';
-import { orderMoves } from '../../host/vmware/moves/orders.ts';
+import { giveMoveCommand } from '../../host/vmware/moves/commands.ts';
 import { uuidOf } from '../description.ts';
 import { type VmwareSite, vmFolder } from './vmwareSite.ts';
 
@@ -18,7 +18,7 @@ const target = { to: 'n2', folder: vmFolder, repository: 'Main' };
 export const prepare = { kind: 'prepare', ...target };
 
 export const order = (site: VmwareSite, what: object, vms = ['web'], host = 'n1'): Promise<void> =>
-  site.outcome(orderMoves(site.host(host), { ...what, uuids: vms.map(uuidOf) } as MoveOrder, 'admin'));
+  site.outcome(giveMoveCommand(site.host(host), { ...what, uuids: vms.map(uuidOf) } as MoveCommand, 'admin'));
 
 export async function ready(site: VmwareSite, vms = ['web']): Promise<void> {
   await order(site, prepare, vms);

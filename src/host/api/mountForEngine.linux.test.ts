@@ -56,7 +56,7 @@ beforeEach(async () => {
   const mounter = mounterFor({ ...host, quorumDisks, exclusively }, ending.signal);
   door = await listen(
     {
-      handleOrder: () => Promise.resolve(),
+      handleCommand: () => Promise.resolve(),
       openConversation: () => (socket) => {
         caller = socket;
         return mounter('n1')(socket);

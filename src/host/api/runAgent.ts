@@ -49,7 +49,7 @@ export async function runAgent(
   // The agent itself answers consoles and other hosts, as `vmcl serve` and `vmcl dispatch` would.
   // `resources/host/bin/relay` sends these command lines.
   const door = await listen({
-    handleOrder: (order) => carryOut(agent, order),
+    handleCommand: (command) => carryOut(agent, command),
     openConversation: (asked) => {
       const peer = /^dispatch --peer ([\w-]+)$/.exec(asked)?.[1];
       if (peer !== undefined) return (socket) => dispatch(host, peer, socket, socket);

@@ -16,7 +16,7 @@ import { replicaSettings } from '../replicas/settings.ts';
 import { replicatedOnEsxi } from '../replicas/status.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
 import { actOnVmware } from './actions.ts';
-import { giveOrder } from './failover/orders.ts';
+import { giveCommand } from './failover/commands.ts';
 
 /** The keeper's figure and that of the replica's own host may differ by their clocks. */
 const slackS = 10;
@@ -47,7 +47,7 @@ export async function acceptLoss(
       remedy: `Bring ${from} or the host of its replica back, or restore it from a backup.`,
     });
   if (acceptedS === undefined) return { lossS };
-  await giveOrder(host, { kind: 'try-again', uuids: [uuid], acceptedS: acceptedS + slackS });
+  await giveCommand(host, { kind: 'try-again', uuids: [uuid], acceptedS: acceptedS + slackS });
   await noteEvent(host, {
     kind: 'vm-decided',
     severity: 'info',
@@ -119,10 +119,10 @@ async function startOrphan(
     fencedAt: 0,
     allowedS: acceptedS + decidingS,
   });
-  const order = { uuids: [uuid], action: 'start' as const, by };
+  const request = { uuids: [uuid], action: 'start' as const, by };
   const [result] = await (on === self
-    ? powerVms(host, order, new AbortController().signal)
-    : actOnVmware(host, { ...order, host: on }));
+    ? powerVms(host, request, new AbortController().signal)
+    : actOnVmware(host, { ...request, host: on }));
   if (result?.problem !== undefined) throw new MinimeError(result.problem);
   return { lossS };
 }

@@ -23,7 +23,7 @@ import { disksInUse, disksLock, goingFirst } from '../replicas/locks.ts';
 import { getsPasses } from '../replicas/settings.ts';
 import { vmwareCopyId, vmxOfCopy } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
-import { giveOrder } from './failover/orders.ts';
+import { giveCommand } from './failover/commands.ts';
 import { becomesOff, restart, restartLockOf, shutdownMs } from './power.ts';
 
 const doneWords: Record<VmwareAction, string> = {
@@ -52,12 +52,13 @@ export async function actOnVmware(
     const copies = listed.filter((vm) => vm.uuid === uuid);
     return copies.length === 0 || copies.some(({ outdated }) => outdated !== true);
   });
-  if (isProtected && action === 'start') await giveOrder(host, { kind: 'try-again', uuids: current, twins });
+  if (isProtected && action === 'start')
+    await giveCommand(host, { kind: 'try-again', uuids: current, twins });
   const results = await withHost(host, name, async (reached) => {
     const state = await reached.vmware.state();
     // Before the command, so that no other host starts them if this one dies a second later. One that is dead keeps its failover.
     if (stops) await dropRestarts(host, current, ({ vmx }) => twins.includes(vmx));
-    if (isProtected && stops) await giveOrder(host, { kind: 'leave-off', uuids: current, twins });
+    if (isProtected && stops) await giveCommand(host, { kind: 'leave-off', uuids: current, twins });
     const record = await knownCopies(host);
     const act = async (uuid: string): Promise<VmResult> => {
       try {
@@ -95,7 +96,7 @@ function twinsOf(vms: readonly VmwareVmView[], hosts: readonly VmwareHostView[])
     .map(({ vmx }) => vmx);
 }
 
-/** Takes the order to leave VMs off back where the command has failed. One that timed out may still act. */
+/** Takes back the command to leave VMs off where stopping has failed. A stop that timed out may still act. */
 async function protectAgain(
   { host, vmware }: Reached,
   results: readonly VmResult[],
@@ -113,7 +114,7 @@ async function protectAgain(
   const uuids = failed.flatMap(({ uuid, problem }) =>
     problem?.kind === 'unsupported' || vms.some((vm) => vm.uuid === uuid && vm.power === 'on') ? uuid : [],
   );
-  if (uuids.length > 0) await giveOrder(host, { kind: 'try-again', uuids, twins });
+  if (uuids.length > 0) await giveCommand(host, { kind: 'try-again', uuids, twins });
 }
 
 async function shutDown(reached: Reached, vm: VmwareVm, ifLate: string): Promise<void> {

@@ -15,7 +15,7 @@ import { replicaSettings } from '../replicas/settings.ts';
 import { isOutdatedOnVmware } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
 import { keepBoards } from './failover/bmc.ts';
-import { dropMovesFrom } from './moves/orders.ts';
+import { dropMovesFrom } from './moves/commands.ts';
 
 export const vmwareKey = async (host: Host): Promise<string> => host.vmware.publicKey(await loginOf(host));
 

@@ -35,7 +35,7 @@ export const judgedOrders: Mutation[] = [
     'A replica of a VM on ESXi starts once an admin has accepted its loss.',
     {
       file: 'src/host/vmware/acceptLoss.ts',
-      from: "await giveOrder(host, { kind: 'try-again', uuids: [uuid], acceptedS: acceptedS + slackS });",
+      from: "await giveCommand(host, { kind: 'try-again', uuids: [uuid], acceptedS: acceptedS + slackS });",
       to: '',
     },
     'done-without-effect',
@@ -93,7 +93,7 @@ export const judgedOrders: Mutation[] = [
   order(
     'esxi-all-clear-after-leave-off',
     'The judge notices an all-clear for a VM that is no longer wanted.',
-    { file: 'src/host/vmware/failover/orders.ts', from: "['An admin has left it off.']", to: '[]' },
+    { file: 'src/host/vmware/failover/commands.ts', from: "['An admin has left it off.']", to: '[]' },
     'false-all-clear',
     'esxi local protected; 1s kill e1; 100s leave-off web; 100s sync n1',
   ),

@@ -185,7 +185,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/vmware/keptFiles.ts': [4, 'vmwareState', 'vmwareSeen', 'vmwareVmx'],
     'src/host/vmware/failover/bmc.ts': [1, 'esxiBoards'],
     'src/host/vmware/failover/journal.ts': [1, 'vmwareJournal'],
-    'src/host/vmware/failover/orders.ts': [1, 'esxiOrders'],
+    'src/host/vmware/failover/commands.ts': [1, 'esxiOrders'],
     'src/provision/nfs.ts': [1, 'temporary'],
   };
 

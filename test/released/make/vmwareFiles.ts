@@ -8,7 +8,7 @@ import { accountOf } from '../../../src/host/adapters/vmware/ssh/credentials.ts'
 import { metricsOf } from '../../../src/host/api/monitoring/metrics.ts';
 import { judgedAlone } from '../../../src/host/api/monitoring/testing/statuses.ts';
 import type { Host } from '../../../src/host/host.ts';
-import { giveOrder } from '../../../src/host/vmware/failover/orders.ts';
+import { giveCommand } from '../../../src/host/vmware/failover/commands.ts';
 import { FixtureFolder } from '../fixtureFolder.ts';
 import { Program } from '../program.ts';
 import { shownBy } from '../vmware/shown.ts';
@@ -91,8 +91,8 @@ async function shrink(
 async function leaveOrders({ engine }: VmwareFixture, at: number): Promise<void> {
   const host = { engine, clock: { now: () => at } } as Host;
   for (const kind of ['leave-off', 'try-again'] as const)
-    await giveOrder(host, { kind, uuids: [uuidOf('phones')] });
-  for (const kind of ['drill', 'off'] as const) await giveOrder(host, { kind, host: 'esxi-2' });
+    await giveCommand(host, { kind, uuids: [uuidOf('phones')] });
+  for (const kind of ['drill', 'off'] as const) await giveCommand(host, { kind, host: 'esxi-2' });
 }
 
 /** Resolves with the input of the fence agent. */

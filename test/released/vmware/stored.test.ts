@@ -3,14 +3,14 @@ import { accountOf } from '../../../src/host/adapters/vmware/ssh/credentials.ts'
 import { readChannels } from '../../../src/host/cluster/notify/settings.ts';
 import { kvmMoves, vmwareSettings } from '../../../src/host/cluster/vmware-access/settings.ts';
 import type { Host } from '../../../src/host/host.ts';
+import { failoverCommands } from '../../../src/host/vmware/failover/commands.ts';
 import { Journal } from '../../../src/host/vmware/failover/journal.ts';
-import { failoverOrders } from '../../../src/host/vmware/failover/orders.ts';
 import { toStored } from '../../../src/host/vmware/failover/state.ts';
 import { KeptFiles } from '../../../src/host/vmware/keptFiles.ts';
 import { lost } from '../lost.ts';
 import { stateFolder, VmwareFixture } from './vmwareFixture.ts';
 
-const documents = { vmware: vmwareSettings, 'kvm-moves': kvmMoves, 'esxi-orders': failoverOrders };
+const documents = { vmware: vmwareSettings, 'kvm-moves': kvmMoves, 'esxi-orders': failoverCommands };
 
 describe.each(VmwareFixture.all().map((one) => [one.facts.release, one] as const))(
   'what %s stored of VMware',

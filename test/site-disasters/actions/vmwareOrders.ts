@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { MinimeError } from '../../../src/contract/errors.ts';
-import type { MoveOrder, MovePhase } from '../../../src/contract/host-api/kvmMove.ts';
+import type { MoveCommand, MovePhase } from '../../../src/contract/host-api/kvmMove.ts';
 import { below, removeFile } from '../../../src/embedded/esxi/files.ts';
 import { guestOf } from '../../../src/embedded/esxi/registry.ts';
 import { vmFolder } from '../../../src/embedded/testing/vmwareSite.ts';
@@ -20,7 +20,7 @@ import {
 } from './action.ts';
 import { folderOf } from './backupOrders.ts';
 
-const give = ({ admin }: Judge, order: MoveOrder): Promise<unknown> =>
+const give = ({ admin }: Judge, order: MoveCommand): Promise<unknown> =>
   admin.call(admin.keeper, 'vmware.move', { order });
 
 /** Ends when the move waits for the admin again, or has left the list. */

@@ -96,9 +96,9 @@ export async function stopVms(host: Host, policy: Policy): Promise<void> {
     tiers.set(tier, [...(tiers.get(tier) ?? []), vm]);
   }
   const end = host.clock.elapsed() + shuttingDownMs;
-  const order = [...tiers].sort(([a], [b]) => b - a).map(([, vms]) => vms);
-  for (const [index, vms] of order.entries()) {
-    const until = host.clock.elapsed() + (end - host.clock.elapsed()) / (order.length - index);
+  const groups = [...tiers].sort(([a], [b]) => b - a).map(([, vms]) => vms);
+  for (const [index, vms] of groups.entries()) {
+    const until = host.clock.elapsed() + (end - host.clock.elapsed()) / (groups.length - index);
     let left: readonly VmRecord[] = vms;
     while (left.length > 0 && host.clock.elapsed() < until) {
       await Promise.all(left.map((vm) => askToShutDown(host, vm)));

@@ -49,8 +49,8 @@ export async function startFromHere(
     const until = Math.floor(host.clock.now() + (ahead.get(to) ?? 0) + arrivalLimitMs);
     const dead = new AbortController().signal;
     const home = config.nodeName;
-    const order = { host: to, home, belongsTo: vm.home ?? home, definition, timeoutS, until, dead };
-    const result = await startOn(host.peers, host.clock, order);
+    const request = { host: to, home, belongsTo: vm.home ?? home, definition, timeoutS, until, dead };
+    const result = await startOn(host.peers, host.clock, request);
     if (result.outcome === 'running') return true;
     // If the VM may still come up there, it stays marked as leaving, and the next moves find out what
     // happened.

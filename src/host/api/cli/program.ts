@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { sectionNames } from '../../../contract/host-api/hostState.ts';
 import { printable } from '../../../contract/printable.ts';
 import { shutDownHost } from '../../actions/migration/shutdown.ts';
-import { orderAgent } from '../../adapters/linux/machine/agentSocket.ts';
+import { commandAgent } from '../../adapters/linux/machine/agentSocket.ts';
 import { readHealth } from '../../agent/health/readHealth.ts';
 import { regularSync } from '../../agent/regularSync.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
@@ -160,7 +160,7 @@ export function vmclProgram(
     .command('shutdown')
     .description('handle the VMs of this host before it shuts down; run by systemd')
     .action(async () => {
-      await orderAgent('leave').catch((error: unknown) => {
+      await commandAgent('leave').catch((error: unknown) => {
         host.log.warn({ error }, 'cannot confirm that the agent has stopped migrating VMs');
       });
       await shutDownHost(host);

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { MinimeError } from '../../../contract/errors.ts';
-import { moveOrderSchema } from '../../../contract/host-api/kvmMove.ts';
+import { moveCommandSchema } from '../../../contract/host-api/kvmMove.ts';
 import { type VmwareAction, vmwareCalls } from '../../../contract/host-api/vmwareCalls.ts';
 import { vmwareFailoverCalls } from '../../../contract/host-api/vmwareFailoverCalls.ts';
 import { type KeptVm, keptVms } from '../../cluster/vmware-access/keptVms.ts';
@@ -27,7 +27,7 @@ import {
   vmsDown,
 } from '../../vmware/failover/admin.ts';
 import { KeptFiles, keeperDisk } from '../../vmware/keptFiles.ts';
-import { orderMoves } from '../../vmware/moves/orders.ts';
+import { giveMoveCommand } from '../../vmware/moves/commands.ts';
 import { readVmwareSection } from '../sections/vmware.ts';
 import { adminHere } from './admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption, toNumber } from './backup/context.ts';
@@ -260,8 +260,8 @@ function addFailoverCommands(vmware: Command, context: HostContext): void {
 
 function addMoveCommands(move: Command, context: HostContext): void {
   const { host } = context;
-  const give = async (order: object): Promise<void> => {
-    await orderMoves(host, checked(moveOrderSchema, order), await adminHere(host));
+  const give = async (command: object): Promise<void> => {
+    await giveMoveCommand(host, checked(moveCommandSchema, command), await adminHere(host));
     answer(context, {}, undefined, 'Follow it with: vmcl vmware status');
   };
   move

@@ -62,7 +62,7 @@ import {
   rehearseEsxi,
   testBoard,
 } from '../../vmware/failover/admin.ts';
-import { orderMoves } from '../../vmware/moves/orders.ts';
+import { giveMoveCommand } from '../../vmware/moves/commands.ts';
 import { decideCopy, previewCopyDecision } from '../copy-actions/decideCopy.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { type Handler, logIfUnsent, registerCall } from '../register.ts';
@@ -196,7 +196,7 @@ export function consoleHandlers(
     'vmware.decide': (params) => done(decideDown(host, params)),
     'vmware.rehearse': ({ target }) => rehearseEsxi(host, target),
     'vmware.drill': (params, { signal }) => beginEsxiDrill(host, params, signal),
-    'vmware.move': ({ order, by }) => done(orderMoves(host, order, by)),
+    'vmware.move': ({ order, by }) => done(giveMoveCommand(host, order, by)),
   };
 }
 

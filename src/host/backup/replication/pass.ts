@@ -47,7 +47,7 @@ export interface PassSource {
   freeze(base: PassBase | undefined): Promise<FrozenVm>;
 }
 
-export interface PassOrder {
+export interface PassRequest {
   intervalS: number;
   peer: ReplicaPeer;
   signal: AbortSignal;
@@ -72,17 +72,17 @@ export interface PassResult {
 }
 
 /** Sends the state of a VM at one moment, or a part of a longer comparison. The caller holds `disksLock`. */
-export async function makePass(host: Host, source: PassSource, order: PassOrder): Promise<PassResult> {
+export async function makePass(host: Host, source: PassSource, request: PassRequest): Promise<PassResult> {
   const { vm, generation } = source;
-  const { peer } = order;
+  const { peer } = request;
   const { uuid } = vm;
   const { base, digest, ageMs, fault } = await peer.ask('begin', { uuid, generation });
-  order.onBegun?.(ageMs);
+  request.onBegun?.(ageMs);
   try {
     if (fault !== undefined) throw new MinimeError(fault);
     const frozen = await source.freeze(base);
     const { snapshot } = frozen;
-    const { share, ...made } = await new Pass(host.clock, { ...order, uuid }, frozen)
+    const { share, ...made } = await new Pass(host.clock, { ...request, uuid }, frozen)
       .send(base, digest)
       .catch(async (error: unknown) => {
         await snapshot.release?.(false);
@@ -113,16 +113,16 @@ type Made = Pick<PassResult, 'base' | 'share'> & { isMixed: boolean };
 /** Reads one snapshot, and sends the peer what its replica lacks. `makePass` commits the result. */
 class Pass {
   readonly #clock: Clock;
-  readonly #order: PassOrder & { uuid: string };
+  readonly #request: PassRequest & { uuid: string };
   readonly #frozen: FrozenVm;
   readonly #snapshot: DiskSnapshot;
   readonly #stop = new AbortController();
   readonly #views = new Map<string, DiskView>();
   #progressAt: number;
 
-  constructor(clock: Clock, order: PassOrder & { uuid: string }, frozen: FrozenVm) {
+  constructor(clock: Clock, request: PassRequest & { uuid: string }, frozen: FrozenVm) {
     this.#clock = clock;
-    this.#order = order;
+    this.#request = request;
     this.#frozen = frozen;
     this.#snapshot = frozen.snapshot;
     this.#progressAt = clock.elapsed();
@@ -130,7 +130,7 @@ class Pass {
 
   /** Always ends the snapshot, whatever the peer does, so that no guest waits for its replica. */
   async send(base: PassBase | undefined, digest: string): Promise<Made> {
-    const { signal } = this.#order;
+    const { signal } = this.#request;
     try {
       const made = await Promise.race([
         this.#read(base, digest),
@@ -153,7 +153,7 @@ class Pass {
    * it can be read, and the receiver would end a pass that is silent for so long.
    */
   async #keepOpen(): Promise<never> {
-    const { peer, uuid } = this.#order;
+    const { peer, uuid } = this.#request;
     for (;;) {
       await this.#clock.sleep(minuteMs, this.#stop.signal);
       await peer.ask('goOn', { uuid });
@@ -162,7 +162,7 @@ class Pass {
 
   async #read(before: PassBase | undefined, digest: string): Promise<Made> {
     const clock = this.#clock;
-    const { uuid, peer, beforeSending } = this.#order;
+    const { uuid, peer, beforeSending } = this.#request;
     const {
       targets,
       snapshot: { incremental, checkpoint },
@@ -233,7 +233,7 @@ class Pass {
   ): Promise<number | undefined> {
     const clock = this.#clock;
     const { sliceMs } = this.#frozen;
-    const { intervalS, onShare } = this.#order;
+    const { intervalS, onShare } = this.#request;
     const share = comparedAt === 0 ? firstShare : routineShare;
     const end = clock.elapsed() + (isBehind ? sliceMs : Math.min(sliceMs, share * 1000 * intervalS));
     let cursor = from;

@@ -24,20 +24,20 @@ export function takeReplica(
   { uuid, name }: NamedVm,
   acceptedS?: number,
 ): Promise<number | undefined> {
-  const isOrdered = acceptedS !== undefined;
+  const isCommanded = acceptedS !== undefined;
   return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
-    if (isOrdered || (await heldReplicas.read(host, uuid))?.taken !== undefined)
+    if (isCommanded || (await heldReplicas.read(host, uuid))?.taken !== undefined)
       await host.backupWork.do('settle-replica', { vm: uuid });
     // Each read of the entry asks the cluster engine, which is slow just after a fencing. So the checks below
     // share this read.
     const found = await readEntry(host, { uuid, name });
     const current = found?.current;
-    const hasChoice = isOrdered && (await heldReplicas.read(host, uuid)) !== undefined;
+    const hasChoice = isCommanded && (await heldReplicas.read(host, uuid)) !== undefined;
     // The VM may be this host's already, and then there is nothing to take unless an admin chooses a replica
     // that is still here. Either the answer to an earlier start was lost, or the VM was restored here. A
     // restore is no loss of a replica, so it has no `lostS`.
     if (current?.copy.host === (await nodeNameOf(host)) && !hasChoice) return current.lostS;
-    const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, isOrdered);
+    const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, isCommanded);
     if (obstacle !== undefined && lossS > (acceptedS ?? -1)) throw notAccepted('Its replica', lossS, entry);
     await switchToState(
       host,
@@ -47,7 +47,7 @@ export function takeReplica(
         definition: held.definition,
         lossS,
         release: (mark) =>
-          isOrdered ? mustBeReleased(host, entry, mark) : mustBeLost(host, held, held.from),
+          isCommanded ? mustBeReleased(host, entry, mark) : mustBeLost(host, held, held.from),
         place: (mark) => host.backupWork.do('place-replica', { vm: uuid, mark, isMove: false }),
       },
     );
@@ -76,7 +76,7 @@ async function mustBeStartable(
   host: Host,
   vm: NamedVm,
   entry: CopyEntry | undefined,
-  isOrdering: boolean,
+  isCommanded: boolean,
 ): Promise<StartableReplica> {
   const [held, old] = await Promise.all([heldReplicas.read(host, vm.uuid), oldDisks.read(host, vm.uuid)]);
   const refused = (why: string): MinimeError =>
@@ -91,11 +91,11 @@ async function mustBeStartable(
   if (entry?.current === undefined) throw refused('the record of copies does not know it');
   if (entry.rivals.length > 0) throw refused('two of its copies claim to be the VM');
   const { fate, warning } = canStart(held)
-    ? await (isOrdering ? mustBeReleased(host, entry) : mustBeLost(host, held, held.from))
+    ? await (isCommanded ? mustBeReleased(host, entry) : mustBeLost(host, held, held.from))
     : {};
   const {
     earlierLossS,
-    lossS = isOrdering ? earlierLossS : undefined,
+    lossS = isCommanded ? earlierLossS : undefined,
     obstacle,
   } = await judgeReplica(host, held, fate);
   if (lossS === undefined) throw refused(obstacle ?? '');

@@ -20,7 +20,7 @@ import { getsPasses } from '../../replicas/settings.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { mustBeBootableRepository } from '../moves/preconditions.ts';
 import { boardOf, keepBoards } from './bmc.ts';
-import { giveOrder } from './orders.ts';
+import { giveCommand } from './commands.ts';
 import { rehearseLoss } from './rehearse.ts';
 
 const refuse = (message: string, remedy: string): MinimeError =>
@@ -160,7 +160,7 @@ export async function confirmOff(
   await mustBeProtected(host, target);
   if (await answers(host, target))
     throw refuse(`${target} answers, so it is not off.`, 'Switch it off first.');
-  await giveOrder(host, { kind: 'off', host: target });
+  await giveCommand(host, { kind: 'off', host: target });
   await noteEvent(host, {
     kind: 'fence-confirmed',
     severity: 'warning',
@@ -197,7 +197,7 @@ export async function decideDown(
       remedy: 'Look at the problems again.',
     });
   if (what === 'leave-off') await dropRestarts(host, uuids);
-  await giveOrder(host, { kind: what, uuids });
+  await giveCommand(host, { kind: what, uuids });
   const text = `${down.map(({ name }) => name).join(', ')}: ${what === 'try-again' ? 'start requested' : 'left off'}.`;
   await noteEvent(host, { kind: 'vm-decided', severity: 'info', by, text });
 }
@@ -249,7 +249,7 @@ export async function beginEsxiDrill(
     throw refuse(`${target} has no management board.`, 'Enter its board, or cut its power by hand.');
   const board = await boardOf(host, target);
   const began = host.clock.elapsed();
-  await giveOrder(host, {
+  await giveCommand(host, {
     kind: 'drill',
     host: target,
     drill: { by, at: Math.floor(host.clock.now()), expected },
@@ -265,6 +265,6 @@ export async function beginEsxiDrill(
     () => undefined,
     (error: unknown) => findingOf(error, { id: 'drill-no-fencing', severity: 'error', host: target }),
   );
-  if (problem !== undefined && !signal.aborted) await giveOrder(host, { kind: 'drill', host: target });
+  if (problem !== undefined && !signal.aborted) await giveCommand(host, { kind: 'drill', host: target });
   return { ok: problem === undefined, seconds: (host.clock.elapsed() - began) / 1000, problem };
 }

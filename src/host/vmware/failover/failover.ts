@@ -16,6 +16,7 @@ import { knownCopies } from '../../store/register/entryFiles.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { inheritKeeperState } from '../keeperState.ts';
 import { Autostarts } from './autostart.ts';
+import { failoverCommands, obey } from './commands.ts';
 import { isUnread, readMark, readMarkAgain } from './crashes.ts';
 import { decide } from './decide.ts';
 import { FailureDetector } from './failureDetector.ts';
@@ -26,7 +27,6 @@ import { KvmOutlook } from './kvmOutlook.ts';
 import { lostStateMessage } from './lostState.ts';
 import { entryIn, hostsRunning, type Observation } from './observation.ts';
 import { observe } from './observe.ts';
-import { failoverOrders, obey } from './orders.ts';
 import { ReplicaOutlook } from './replicaOutlook.ts';
 import { Reports } from './reports.ts';
 import { StaleEntries } from './staleEntries.ts';
@@ -105,11 +105,11 @@ export class EsxiFailover {
       ({ length }) => length === 0,
     );
     if (isIdle && copies.size === 0 && !settings.hosts.some((known) => known.protected)) return [];
-    const [self, cluster, { policy }, { orders }, { restarts }] = await Promise.all([
+    const [self, cluster, { policy }, { orders: commands }, { restarts }] = await Promise.all([
       nodeNameOf(host),
       clusterHosts(host),
       policyForFailover(host),
-      failoverOrders.read(host.engine),
+      failoverCommands.read(host.engine),
       pendingRestarts.read(host.engine),
     ]);
     const { id: clusterId = '', hosts: members = [] } = cluster ?? {};
@@ -134,7 +134,7 @@ export class EsxiFailover {
       newId: randomUUID,
     };
     const byName = new Map(watches.map((watch) => [watch.reached.known.name, watch]));
-    obey(failover, observation, orders);
+    obey(failover, observation, commands);
     observe(failover, observation);
     // A new keeper first hears where the VMs run.
     const hasHeard = watches.every(({ isAsked }) => isAsked) || host.clock.elapsed() - this.#began > 15_000;
@@ -160,7 +160,7 @@ export class EsxiFailover {
       [],
     );
     if ((await journal.save()) && obeyed.length > 0)
-      await failoverOrders.change(host.engine, (all) => ({
+      await failoverCommands.change(host.engine, (all) => ({
         orders: all.orders.filter(({ id }) => !obeyed.includes(id)),
       }));
     await this.#endPlannedStops(observation);

@@ -150,7 +150,7 @@ export const storedStateSchema = z.object({
   incidents: z.array(incidentSchema),
   /** Hosts that have not answered since this state was lost, or taken from a copy. Any VM may have started there. */
   unheard: z.array(z.string()).optional(),
-  /** IDs of admins' orders that are carried out, but still listed. */
+  /** IDs of admins' commands that are carried out, but still listed. */
   obeyed: z.array(z.string()),
 });
 export type StoredState = z.infer<typeof storedStateSchema>;

@@ -18,7 +18,7 @@ import { readEntry } from '../../store/register/register.ts';
 import { mayRunThere } from '../../store/voters.ts';
 import { isKvmCopy, vmxToSwitch } from './record.ts';
 
-/* Checked when an order is given, and again before the VM is shut down, which may be hours later. */
+/* These checks run when a command is given, and again before the VM is shut down, perhaps hours later. */
 
 export const refuse = (message: string, remedy: string): MinimeError =>
   new MinimeError({ kind: 'conflict', message, remedy });

@@ -18,7 +18,7 @@ import { type Host } from '../../../../src/host/host.ts';
 import { replicaDocument } from '../../../../src/host/replicas/settings.ts';
 import { unsentRecord } from '../../../../src/host/store/mirrors/unsentRecords.ts';
 import { boardOf } from '../../../../src/host/vmware/failover/bmc.ts';
-import { failoverOrders } from '../../../../src/host/vmware/failover/orders.ts';
+import { failoverCommands } from '../../../../src/host/vmware/failover/commands.ts';
 import { bySchema, type Json, type NoReader, type Reader, type Sample, whole } from '../sample.ts';
 
 export const decrypted = async (host: Host, text: string): Promise<unknown> =>
@@ -53,7 +53,7 @@ export const documentReaders = {
     await Promise.all(sample.json.sealed.map(([name]: Json) => boardOf(aloneIn(sample), name))),
     await Promise.all(sample.json.sealed.map(([, text]: Json) => decrypted(sample.host, text))),
   ],
-  esxiOrders: shared(failoverOrders),
+  esxiOrders: shared(failoverCommands),
   failoverLock: bySchema(lockSchema),
   fenceTested: whole(({ host }) => readFenceTested(host)),
   reportedGap: { readBy: 'nobody, since only its name counts' },

@@ -4,7 +4,7 @@ import { createConnection, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { listen, orderAgent } from './agentSocket.ts';
+import { commandAgent, listen } from './agentSocket.ts';
 
 let folder: string;
 let path: string;
@@ -16,28 +16,28 @@ afterEach(() => rm(folder, { recursive: true }));
 
 it('has the agent carry out an order, and reports why it refuses', async () => {
   const heard: string[] = [];
-  const handleOrder = async (order: string): Promise<void> => {
+  const handleCommand = async (order: string): Promise<void> => {
     heard.push(order);
     if (order === 'leave') throw new Error('I cannot.\nReally.');
   };
-  const agent = await listen({ handleOrder: handleOrder, openConversation: () => undefined }, path);
-  await orderAgent('start-moves', path);
-  await expect(orderAgent('leave', path)).rejects.toThrow('I cannot. Really.');
+  const agent = await listen({ handleCommand: handleCommand, openConversation: () => undefined }, path);
+  await commandAgent('start-moves', path);
+  await expect(commandAgent('leave', path)).rejects.toThrow('I cannot. Really.');
   expect(heard).toEqual(['start-moves', 'leave']);
   expect((await stat(path)).mode & 0o777).toBe(0o600);
   await agent.close();
 });
 
 it('waits for an agent that is starting, even after one that was killed', async () => {
-  const ordered = orderAgent('start-moves', path);
+  const commanded = commandAgent('start-moves', path);
   const heard: string[] = [];
-  const handleOrder = async (order: string): Promise<void> => void heard.push(order);
-  const door = { handleOrder, openConversation: () => undefined };
+  const handleCommand = async (order: string): Promise<void> => void heard.push(order);
+  const door = { handleCommand, openConversation: () => undefined };
   const agent = await listen(door, path);
-  await ordered;
+  await commanded;
   // A killed agent leaves its socket behind.
   const next = await listen(door, path);
-  await orderAgent('cancel-moves', path);
+  await commandAgent('cancel-moves', path);
   expect(heard).toEqual(['start-moves', 'cancel-moves']);
   await agent.close();
   await next.close();
@@ -51,7 +51,7 @@ it('supports conversations, which end when the agent stops', async () => {
     for await (const words of socket) heard.push(String(words as Buffer));
   };
   const agent = await listen(
-    { handleOrder: () => Promise.reject(new Error('no order')), openConversation: openConversation },
+    { handleCommand: () => Promise.reject(new Error('no order')), openConversation: openConversation },
     path,
   );
   const socket = createConnection(path);

@@ -13,8 +13,8 @@ const retryMs = 200;
 const longestLine = 1000;
 const done = 'done';
 
-/** The first word of each order that other processes of this host can give to the agent. An argument may follow. */
-const orders = {
+/** The first word of each command that other processes of this host can give to the agent. An argument may follow. */
+const commands = {
   startMoves: 'start-moves',
   cancelMoves: 'cancel-moves',
   startOwnVms: 'start-own-vms',
@@ -22,32 +22,35 @@ const orders = {
   lookAtBackups: 'look-at-backups',
   cancelBackupTask: 'cancel-backup-task',
   leave: 'leave',
-} satisfies Record<keyof AgentOrders, string>;
-export type AgentOrders = Host['agent'] & { leave(): Promise<void> };
+} satisfies Record<keyof AgentCommands, string>;
+export type AgentCommands = Host['agent'] & { leave(): Promise<void> };
 
 /** The agent, for all processes but its own. */
 export const agentBySocket = Object.fromEntries(
-  Object.entries(orders).map(([method, word]) => [
+  Object.entries(commands).map(([method, word]) => [
     method,
-    (...given: string[]) => orderAgent([word, ...given].join(' ')),
+    (...given: string[]) => commandAgent([word, ...given].join(' ')),
   ]),
-) as unknown as AgentOrders;
+) as unknown as AgentCommands;
 
 /** The other end of `agentBySocket`. */
-export async function carryOut(agent: AgentOrders, order: string): Promise<void> {
-  const [word, ...rest] = order.split(' ');
-  const method = (Object.keys(orders) as (keyof AgentOrders)[]).find((each) => orders[each] === word);
+export async function carryOut(agent: AgentCommands, command: string): Promise<void> {
+  const [word, ...rest] = command.split(' ');
+  const method = (Object.keys(commands) as (keyof AgentCommands)[]).find((each) => commands[each] === word);
   if (method === undefined)
-    throw new MinimeError({ kind: 'invalid-input', message: `The agent does not know the order ${order}.` });
+    throw new MinimeError({
+      kind: 'invalid-input',
+      message: `The agent does not know the order ${command}.`,
+    });
   await agent[method](rest.join(' '));
 }
 
 export interface AgentHandlers {
-  /** If this rejects, the process that gave the order gets the message. */
-  handleOrder: (order: string) => Promise<void>;
+  /** If this rejects, the process that gave the command gets the message. */
+  handleCommand: (command: string) => Promise<void>;
   /**
    * Returns a handler for the rest of the stream, which resolves when the conversation is over. Undefined if
-   * `asked` is an order.
+   * `asked` is a command.
    */
   openConversation: (asked: string) => ((socket: Socket) => Promise<void>) | undefined;
 }
@@ -57,14 +60,14 @@ export interface AgentHandlers {
  * conversations are over.
  */
 export async function listen(
-  { handleOrder: obey, openConversation: converse }: AgentHandlers,
+  { handleCommand: obey, openConversation: converse }: AgentHandlers,
   path = agentSocket,
 ): Promise<{ close(): Promise<void> }> {
   // An agent that was killed leaves its socket behind.
   await rm(path, { force: true });
   const conversations = new Map<Socket, Promise<void>>();
   const server = createServer((socket) => {
-    // We carry out an order even if the process that gave it is gone.
+    // We carry out a command even if the process that gave it is gone.
     socket.on('error', () => undefined);
     void readLine(socket).then(async (asked) => {
       if (asked === undefined) return;
@@ -103,13 +106,13 @@ export async function listen(
 }
 
 /**
- * Has the agent of this host carry out an order, and waits until it is done, however long that takes. If the
+ * Has the agent of this host carry out a command, and waits until it is done, however long that takes. If the
  * agent dies meanwhile, we ask its successor. Rejects if the agent refuses, or if there is none.
  */
-export async function orderAgent(order: string, path = agentSocket): Promise<void> {
+export async function commandAgent(command: string, path = agentSocket): Promise<void> {
   let deadline = performance.now() + startingMs;
   for (;;) {
-    const answer = await ask(order, path);
+    const answer = await ask(command, path);
     if (answer === done) return;
     if (answer === 'lost') deadline = performance.now() + startingMs;
     else if (answer !== 'absent') throw new MinimeError({ kind: 'tool-failed', message: answer.refusal });
@@ -119,7 +122,7 @@ export async function orderAgent(order: string, path = agentSocket): Promise<voi
 }
 
 async function ask(
-  order: string,
+  command: string,
   path: string,
 ): Promise<typeof done | 'absent' | 'lost' | { refusal: string }> {
   const socket = createConnection(path);
@@ -129,7 +132,7 @@ async function ask(
   });
   if (!connected) return 'absent';
   socket.on('error', () => undefined);
-  socket.write(`${order}\n`);
+  socket.write(`${command}\n`);
   const answer = await readLine(socket);
   socket.destroy();
   if (answer === undefined) return 'lost';

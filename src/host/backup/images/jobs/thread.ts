@@ -7,23 +7,23 @@ import { entryBytes, seedBytes } from './fingerprints.ts';
 import type { Known, Scanned, Span } from './job.ts';
 import { scan } from './scan.ts';
 
-export type Order = { data: Uint8Array } & (
+export type ThreadRequest = { data: Uint8Array } & (
   | { known: Known | undefined }
   | { fd: number; spans: readonly Span[] }
 );
 
-/** One for each order, in their sequence. */
+/** The thread sends one answer for each request, in the sequence of the requests. */
 export interface Answer {
   scanned?: Scanned;
   error?: { message: string; code: string | undefined };
 }
 
-function carryOut(order: Order): Answer {
-  if ('known' in order) return { scanned: scan(order.data, order.known) };
-  for (const { at, length, position } of order.spans) {
+function carryOut(request: ThreadRequest): Answer {
+  if ('known' in request) return { scanned: scan(request.data, request.known) };
+  for (const { at, length, position } of request.spans) {
     // On a disk that becomes full, a write stores only a part, and is no error.
     for (let done = 0; done < length; )
-      done += writeSync(order.fd, order.data, at + done, length - done, position + done);
+      done += writeSync(request.fd, request.data, at + done, length - done, position + done);
   }
   return {};
 }
@@ -36,9 +36,9 @@ function warmUp(): void {
 }
 
 warmUp();
-parentPort?.on('message', (order: Order) => {
+parentPort?.on('message', (request: ThreadRequest) => {
   try {
-    parentPort?.postMessage(carryOut(order));
+    parentPort?.postMessage(carryOut(request));
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     parentPort?.postMessage({ error: { message, code } } satisfies Answer);

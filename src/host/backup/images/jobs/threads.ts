@@ -4,7 +4,7 @@ import { blockBytes } from '../blocks.ts';
 import { writeAll } from '../rawImage.ts';
 import { jobBlocks, type Known, type Scanned, type Span } from './job.ts';
 import { scan } from './scan.ts';
-import type { Answer, Order } from './thread.ts';
+import type { Answer, ThreadRequest } from './thread.ts';
 import { Thread } from './workerThread.ts';
 
 /** The text of `thread.ts`. Only the host program has it: embedded hosts run the same code without threads. */
@@ -22,7 +22,7 @@ const mostThreads = (): number => Math.max(1, availableParallelism() - 1);
 /** Hashes and writes jobs beside the main thread, which stays free to guard the guest. Small work starts no thread. */
 export class Threads {
   readonly #code: string | undefined;
-  readonly #running = new Set<Thread<Order, Answer>>();
+  readonly #running = new Set<Thread<ThreadRequest, Answer>>();
   readonly #buffers: Buffer[] = [];
   #started = 0;
   #blocks = 0;
@@ -53,7 +53,7 @@ export class Threads {
       // Under a limit of virtual memory, a thread that finds no room would abort the process.
       if (this.#started++ >= mostThreads() || alignedMemory() === undefined) continue;
       try {
-        const thread: Thread<Order, Answer> = new Thread(code, () => this.#running.delete(thread));
+        const thread: Thread<ThreadRequest, Answer> = new Thread(code, () => this.#running.delete(thread));
         this.#running.add(thread);
       } catch (error) {
         // The host is at its limit of tasks. The main thread does the work then.
@@ -74,7 +74,7 @@ export class Threads {
   }
 
   async scan(data: Buffer, known: Known | undefined): Promise<Scanned> {
-    const { scanned } = (await this.#leastBusy()?.order({ data, known })) ?? {};
+    const { scanned } = (await this.#leastBusy()?.ask({ data, known })) ?? {};
     if (scanned === undefined) return scan(data, known);
     return {
       ...scanned,
@@ -86,13 +86,13 @@ export class Threads {
   /** The caller keeps the file open until this has ended: a thread knows only its number. */
   async write(file: FileHandle, data: Buffer, spans: readonly Span[]): Promise<void> {
     const thread = spans.length > 2 ? this.#leastBusy() : undefined;
-    if (thread !== undefined) await thread.order({ fd: file.fd, data, spans });
+    if (thread !== undefined) await thread.ask({ fd: file.fd, data, spans });
     else
       for (const { at, length, position } of spans)
         await writeAll(file, position, data.subarray(at, at + length));
   }
 
-  #leastBusy(): Thread<Order, Answer> | undefined {
+  #leastBusy(): Thread<ThreadRequest, Answer> | undefined {
     const ready = [...this.#running].filter(({ isReady }) => isReady);
     return ready.sort((one, other) => one.waiting.length - other.waiting.length)[0];
   }

@@ -1,8 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import { MinimeError } from '../../../../contract/errors.ts';
 
-/** Carries out orders in their sequence. It keeps the process alive only while it has any. */
-export class Thread<Order, Answer extends { error?: { message: string } }> {
+/** A worker thread that answers requests in turn. It keeps the process alive only while it has any. */
+export class Thread<ThreadRequest, Answer extends { error?: { message: string } }> {
   isReady = false;
   readonly waiting: { resolve: (answer: Answer) => void; reject: (error: Error) => void }[] = [];
   readonly #worker: Worker;
@@ -19,10 +19,10 @@ export class Thread<Order, Answer extends { error?: { message: string } }> {
       this.isReady = true;
     });
     this.#worker.on('message', (answer: Answer) => {
-      const order = this.waiting.shift();
+      const asker = this.waiting.shift();
       if (this.waiting.length === 0) this.#worker.unref();
-      if (answer.error === undefined) order?.resolve(answer);
-      else order?.reject(Object.assign(new Error(answer.error.message), answer.error));
+      if (answer.error === undefined) asker?.resolve(answer);
+      else asker?.reject(Object.assign(new Error(answer.error.message), answer.error));
     });
     this.#worker.on('error', (error) => {
       cause = String(error);
@@ -34,9 +34,9 @@ export class Thread<Order, Answer extends { error?: { message: string } }> {
     this.#worker.unref();
   }
 
-  order(order: Order, given: ArrayBuffer[] = []): Promise<Answer> {
+  ask(request: ThreadRequest, given: ArrayBuffer[] = []): Promise<Answer> {
     return new Promise((resolve, reject) => {
-      this.#worker.postMessage(order, given);
+      this.#worker.postMessage(request, given);
       this.#worker.ref();
       this.waiting.push({ resolve, reject });
     });

@@ -52,7 +52,7 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   state.starts.set(vm.uuid, dead);
   const until = Math.floor(world.clock.now() + (state.ahead.get(host) ?? 0) + patientMs);
   const belongsTo = homeOf(vm);
-  const order = {
+  const request = {
     host,
     home,
     belongsTo,
@@ -62,7 +62,7 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
     dead: dead.signal,
     replicated: vm.figures.replicated,
   };
-  const result = await startOn(world.peers, world.clock, order);
+  const result = await startOn(world.peers, world.clock, request);
   state.starts.delete(vm.uuid);
   await settle(state, vm, attempt, result);
   changed(state);

@@ -13,7 +13,7 @@ const graceMs = 20_000;
 /** The outcome is `unknown` if the host gave no answer, so that the VM may be running there. */
 export type StartResult = StartOutcome | { outcome: 'unknown'; reason: string };
 
-export interface StartOrder {
+export interface StartRequest {
   host: string;
   home: string;
   /** The host that the VM belongs to, which may be neither `host` nor `home`. See `vm.start`. */
@@ -31,8 +31,8 @@ export interface StartOrder {
  * Asks a host to start a VM, and returns how that ended. Never rejects: an error that does not prove that the
  * VM stayed off gives the outcome `unknown`.
  */
-export async function startOn(peers: Peers, clock: Clock, order: StartOrder): Promise<StartResult> {
-  const { host, home, belongsTo, definition, timeoutS, until, dead } = order;
+export async function startOn(peers: Peers, clock: Clock, request: StartRequest): Promise<StartResult> {
+  const { host, home, belongsTo, definition, timeoutS, until, dead } = request;
   const timeoutMs = timeoutS * 1000 + graceMs;
   try {
     const params = {
@@ -41,7 +41,7 @@ export async function startOn(peers: Peers, clock: Clock, order: StartOrder): Pr
       definition: definition.toString('base64'),
       timeoutS,
       until,
-      replicated: order.replicated,
+      replicated: request.replicated,
     };
     const asked = peers.call(host, 'vm.start', params, { timeoutMs, signal: dead });
     return await Promise.race([withTimeout(asked, timeoutMs + 1000, { clock }), untilDead(dead)]);

@@ -13,14 +13,14 @@ test('it reads what WebAssembly packs, and the other way round, many at a time',
   ]);
   await Promise.all(
     all.map(async (plain) => {
-      expect((await native.order(await pack(Buffer.from(plain)))).equals(plain)).toBe(true);
-      expect((await unpack(await native.order(Buffer.from(plain), 2), limits.vaultFrame)).equals(plain)).toBe(
+      expect((await native.ask(await pack(Buffer.from(plain)))).equals(plain)).toBe(true);
+      expect((await unpack(await native.ask(Buffer.from(plain), 2), limits.vaultFrame)).equals(plain)).toBe(
         true,
       );
     }),
   );
-  expect(await native.order(randomBytes(100))).toBeUndefined();
-  expect(await native.order(await pack(Buffer.alloc(2 * mostNativeBytes)))).toBeUndefined();
+  expect(await native.ask(randomBytes(100))).toBeUndefined();
+  expect(await native.ask(await pack(Buffer.alloc(2 * mostNativeBytes)))).toBeUndefined();
 });
 
 test.each(['/no/python', '/bin/false', '/bin/true'])('there is none with %s', async (python) => {
@@ -30,5 +30,5 @@ test.each(['/no/python', '/bin/false', '/bin/true'])('there is none with %s', as
 test('the end of its process is no damage of the vault', async () => {
   const native = await NativeZstd.start();
   process.kill(Number(execFileSync('pgrep', ['-n', '-P', String(process.pid), 'python3'])), 'SIGKILL');
-  await expect(native.order(randomBytes(100))).rejects.toMatchObject({ info: { kind: 'tool-failed' } });
+  await expect(native.ask(randomBytes(100))).rejects.toMatchObject({ info: { kind: 'tool-failed' } });
 });

@@ -44,18 +44,18 @@ os.write(1, b'%d' % file)
 work()
 `;
 
-/** The host's own zstd in a process, over twice as fast as WebAssembly. It keeps this one alive only while it has orders. */
+/** The host's own zstd in a process, over twice as fast as WebAssembly. It keeps this one alive only while it has requests. */
 export class NativeZstd {
   hasEnded = false;
-  readonly #orders: Socket;
+  readonly #requests: Socket;
   readonly #answers: Socket;
   readonly #file: number;
   readonly #inTurn = pLimit(slots);
   readonly #free = Array.from({ length: slots }, (_, slot) => 2 * room * slot);
   readonly #waiting = new Map<number, (length: number) => void>();
 
-  private constructor(orders: Socket, answers: Socket, file: number) {
-    this.#orders = orders.on('error', () => undefined).unref();
+  private constructor(requests: Socket, answers: Socket, file: number) {
+    this.#requests = requests.on('error', () => undefined).unref();
     this.#answers = answers.unref();
     this.#file = file;
     createInterface(answers)
@@ -97,12 +97,12 @@ export class NativeZstd {
   }
 
   /** Without a level it unpacks. Frees `bytes`. Resolves with undefined if zstd refuses. */
-  order(bytes: Buffer, level = 0): Promise<Buffer | undefined> {
+  ask(bytes: Buffer, level = 0): Promise<Buffer | undefined> {
     return this.#inTurn(async () => {
       const at = this.#free.pop() ?? 0;
       try {
         writeSync(this.#openFile(), bytes, 0, bytes.length, at);
-        this.#orders.write(`${at} ${bytes.length} ${level}\n`);
+        this.#requests.write(`${at} ${bytes.length} ${level}\n`);
         free(bytes);
         this.#answers.ref();
         const length = await new Promise<number>((resolve) => this.#waiting.set(at, resolve));

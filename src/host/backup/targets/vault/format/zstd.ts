@@ -4,7 +4,7 @@ import { ownMemory } from '../../../images/deadBuffers.ts';
 import { Thread } from '../../../images/jobs/workerThread.ts';
 import { damage } from './damage.ts';
 import { mostNativeBytes, NativeZstd } from './nativeZstd.ts';
-import { type ZstdAnswer, type ZstdOrder } from './zstdWork.ts';
+import { type ZstdAnswer, type ZstdRequest } from './zstdWork.ts';
 
 /** The text of `zstdThread.ts`. Only the host program has it. */
 declare const VMCL_ZSTD_THREAD: string | undefined;
@@ -12,15 +12,15 @@ declare const VMCL_ZSTD_THREAD: string | undefined;
 /** Level 3 saves another 4 %, and takes a tenth longer. */
 const packLevel = 2;
 
-let thread: Thread<ZstdOrder, ZstdAnswer> | undefined;
+let thread: Thread<ZstdRequest, ZstdAnswer> | undefined;
 let starting: Promise<NativeZstd | undefined> | undefined;
 
-async function inWebAssembly(order: ZstdOrder): Promise<ZstdAnswer> {
-  if (typeof VMCL_ZSTD_THREAD !== 'string') return (await import('./zstdWork.ts')).carryOutZstd(order);
+async function inWebAssembly(request: ZstdRequest): Promise<ZstdAnswer> {
+  if (typeof VMCL_ZSTD_THREAD !== 'string') return (await import('./zstdWork.ts')).carryOutZstd(request);
   thread ??= new Thread(VMCL_ZSTD_THREAD, () => {
     thread = undefined;
   });
-  return thread.order(order, ownMemory(order.bytes));
+  return thread.ask(request, ownMemory(request.bytes));
 }
 
 async function natively(bytes: number): Promise<NativeZstd | undefined> {
@@ -33,7 +33,7 @@ async function natively(bytes: number): Promise<NativeZstd | undefined> {
 /** `size`: that of the plain data. Without a level it unpacks. */
 async function withZstd(given: Buffer, size: number, level?: number): Promise<Buffer | undefined> {
   const native = await natively(Math.max(given.length, size));
-  if (native !== undefined) return await native.order(given, level);
+  if (native !== undefined) return await native.ask(given, level);
   const { bytes, error } = await inWebAssembly({ bytes: given, level });
   if (error !== undefined) throw new Error(error.message);
   return bytes && Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

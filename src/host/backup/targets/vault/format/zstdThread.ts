@@ -2,10 +2,10 @@
 
 import { parentPort } from 'node:worker_threads';
 import { ownMemory } from '../../../images/deadBuffers.ts';
-import { carryOutZstd, type ZstdOrder } from './zstdWork.ts';
+import { carryOutZstd, type ZstdRequest } from './zstdWork.ts';
 
-parentPort?.on('message', (order: ZstdOrder) => {
-  void carryOutZstd(order).then((answer) =>
+parentPort?.on('message', (request: ZstdRequest) => {
+  void carryOutZstd(request).then((answer) =>
     parentPort?.postMessage(answer, answer.bytes === undefined ? [] : ownMemory(answer.bytes)),
   );
 });

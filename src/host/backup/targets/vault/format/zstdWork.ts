@@ -1,7 +1,7 @@
 import { compress, decompress, init } from '@bokuweb/zstd-wasm';
 import { free } from '../../../images/deadBuffers.ts';
 
-export interface ZstdOrder {
+export interface ZstdRequest {
   bytes: Uint8Array;
   /** Undefined to unpack. */
   level: number | undefined;
@@ -18,7 +18,7 @@ const library: typeof init & { loading?: Promise<void> } = init;
 const refusal = /with code -(?!64$)\d+$/;
 
 /** The answer has no bytes if zstd refuses. */
-export async function carryOutZstd({ bytes, level }: ZstdOrder): Promise<ZstdAnswer> {
+export async function carryOutZstd({ bytes, level }: ZstdRequest): Promise<ZstdAnswer> {
   library.loading ??= init();
   await library.loading;
   try {

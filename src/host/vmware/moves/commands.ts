@@ -3,8 +3,8 @@ import {
   decisionsFor,
   isInTransit,
   type KvmMove,
+  type MoveCommand,
   type MoveDecision,
-  type MoveOrder,
   type MovePhase,
 } from '../../../contract/host-api/kvmMove.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
@@ -36,7 +36,7 @@ const phaseWords: Record<MovePhase, string> = {
   failed: 'could not be moved',
 };
 
-const orderWords: Record<MoveOrder['kind'], string> = {
+const commandWords: Record<MoveCommand['kind'], string> = {
   prepare: 'Copying to KVM began',
   switch: 'The switch to KVM was ordered',
   cancel: 'The move was cancelled',
@@ -44,21 +44,26 @@ const orderWords: Record<MoveOrder['kind'], string> = {
   forget: 'The move to KVM was dropped from the list',
 };
 
-/** Takes an admin's order for all its VMs, or for none. The agents carry it out. */
-export async function orderMoves(host: Host, order: MoveOrder, by: string | undefined): Promise<void> {
-  const found = order.kind === 'prepare' ? undefined : await checkDecision(host, order.kind, order.uuids);
+/** Takes an admin's command for all its VMs, or for none. The agents carry it out. */
+export async function giveMoveCommand(
+  host: Host,
+  command: MoveCommand,
+  by: string | undefined,
+): Promise<void> {
+  const found =
+    command.kind === 'prepare' ? undefined : await checkDecision(host, command.kind, command.uuids);
   const stamp = { since: host.clock.now(), by };
-  const added = order.kind === 'prepare' ? await newMoves(host, order, stamp) : [];
+  const added = command.kind === 'prepare' ? await newMoves(host, command, stamp) : [];
   let names: string[] = [];
   await kvmMoves.change(host.engine, ({ moves }) => {
-    const chosen = moves.filter(({ uuid }) => order.uuids.includes(uuid));
-    names = (order.kind === 'prepare' ? added : chosen).map(({ name }) => name);
-    if (order.kind !== 'prepare') {
-      if (chosen.length < new Set(order.uuids).size)
+    const chosen = moves.filter(({ uuid }) => command.uuids.includes(uuid));
+    names = (command.kind === 'prepare' ? added : chosen).map(({ name }) => name);
+    if (command.kind !== 'prepare') {
+      if (chosen.length < new Set(command.uuids).size)
         throw refuse('One of these VMs is not being moved.', 'Look at the list of moves.');
       return {
         moves: moves.flatMap((move) =>
-          chosen.includes(move) ? decided(move, order, stamp, found?.get(move.uuid)) : move,
+          chosen.includes(move) ? decided(move, command, stamp, found?.get(move.uuid)) : move,
         ),
       };
     }
@@ -71,7 +76,7 @@ export async function orderMoves(host: Host, order: MoveOrder, by: string | unde
     kind: 'vmware',
     severity: 'info',
     by,
-    text: `${orderWords[order.kind]}: ${names.join(', ')}.`,
+    text: `${commandWords[command.kind]}: ${names.join(', ')}.`,
   });
 }
 
@@ -120,25 +125,25 @@ async function checkDecision(
 /** Empty if it leaves the list. */
 function decided(
   move: KvmMove,
-  order: MoveOrder & { kind: MoveDecision },
+  command: MoveCommand & { kind: MoveDecision },
   stamp: Pick<KvmMove, 'since' | 'by'>,
   { copy, ranWithoutTools }: Checked = {},
 ): KvmMove[] {
   const { name, phase, was, back } = move;
-  if (isUnderWay(move, order.kind)) return [move];
+  if (isUnderWay(move, command.kind)) return [move];
   const notNow = refuse(
     `That is not possible now: ${name} ${phaseWords[phase]}.`,
     'Look at the list of moves.',
   );
-  if (!isPossible(move, order.kind)) throw notNow;
+  if (!isPossible(move, command.kind)) throw notNow;
   const next = { ...move, ...stamp, error: undefined, stuck: undefined };
-  switch (order.kind) {
+  switch (command.kind) {
     case 'switch':
       return [
         {
           ...next,
           phase: 'switching',
-          force: order.force,
+          force: command.force,
           ranWithoutTools: (phase === 'switching' && move.ranWithoutTools) || ranWithoutTools,
         },
       ];
@@ -177,7 +182,7 @@ export async function dropMovesFrom(host: Host, from: string): Promise<void> {
 
 async function newMoves(
   host: Host,
-  { uuids, to, folder, repository }: MoveOrder & { kind: 'prepare' },
+  { uuids, to, folder, repository }: MoveCommand & { kind: 'prepare' },
   stamp: Pick<KvmMove, 'since' | 'by'>,
 ): Promise<KvmMove[]> {
   await mustKeepVmware(host);
@@ -189,8 +194,8 @@ async function newMoves(
   if (!(await clusterHosts(host))?.hosts.includes(to))
     throw refuse(`${to} is not a Linux host of this cluster.`, 'Choose one that is.');
   await mustBeBootableRepository(host, repository);
-  const order = policy.tiers.flatMap(({ vms }) => vms);
-  const rankOf = (uuid: string): number => (order.includes(uuid) ? order.indexOf(uuid) : order.length);
+  const ranked = policy.tiers.flatMap(({ vms }) => vms);
+  const rankOf = (uuid: string): number => (ranked.includes(uuid) ? ranked.indexOf(uuid) : ranked.length);
   return [...new Set(uuids)]
     .sort((one, other) => rankOf(one) - rankOf(other))
     .map((uuid) => {

@@ -21,34 +21,41 @@ const wishSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('off'), host: z.string() }),
   z.object({ kind: z.literal('drill'), host: z.string(), drill: drillSchema.optional() }),
 ]);
-const orderSchema = z.object({ id: z.string(), at: z.number(), wish: wishSchema });
-export type Order = z.infer<typeof orderSchema>;
+const commandSchema = z.object({ id: z.string(), at: z.number(), wish: wishSchema });
+export type FailoverCommand = z.infer<typeof commandSchema>;
 
-/** In the cluster, so that they outlive their caller and the keeper. */
-export const failoverOrders = new SharedDocument(
+/**
+ * The commands of admins to the keeper. They are stored in the cluster, so that they outlive their caller and
+ * the keeper. The stored document calls them orders.
+ */
+export const failoverCommands = new SharedDocument(
   'esxi-orders',
-  z.object({ orders: z.array(orderSchema) }),
+  z.object({ orders: z.array(commandSchema) }),
   { orders: [] },
   'The list of orders to the failover of ESXi hosts',
 );
 
-export async function giveOrder(host: Host, wish: Order['wish']): Promise<void> {
-  const order = { id: randomUUID(), at: Math.floor(host.clock.now()), wish };
-  await failoverOrders.change(host.engine, ({ orders }) => ({ orders: [...orders, order] }));
+export async function giveCommand(host: Host, wish: FailoverCommand['wish']): Promise<void> {
+  const command = { id: randomUUID(), at: Math.floor(host.clock.now()), wish };
+  await failoverCommands.change(host.engine, ({ orders }) => ({ orders: [...orders, command] }));
 }
 
 /** A guest that has ignored its shutdown for so long is wanted again, and the word that a host is off is too old. */
 const validMs = 5 * minuteMs;
 
-/** Enters each order in the state once. */
-export function obey(failover: FailoverState, observation: Observation, orders: readonly Order[]): void {
-  failover.obeyed = failover.obeyed.filter((id) => orders.some((order) => order.id === id));
-  for (const order of orders)
-    if (!failover.obeyed.includes(order.id) && isDone(failover, observation, order))
-      failover.obeyed.push(order.id);
+/** Enters each command in the state once. */
+export function obey(
+  failover: FailoverState,
+  observation: Observation,
+  commands: readonly FailoverCommand[],
+): void {
+  failover.obeyed = failover.obeyed.filter((id) => commands.some((command) => command.id === id));
+  for (const command of commands)
+    if (!failover.obeyed.includes(command.id) && isDone(failover, observation, command))
+      failover.obeyed.push(command.id);
 }
 
-function isDone(failover: FailoverState, observation: Observation, { at, wish }: Order): boolean {
+function isDone(failover: FailoverState, observation: Observation, { at, wish }: FailoverCommand): boolean {
   const { now, statuses, moves } = observation;
   if ('uuids' in wish) {
     if (wish.acceptedS !== undefined) wantFromReplicas(failover, observation, wish.uuids);
