@@ -12,8 +12,8 @@ import { withTimeout } from '../../util/time.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { confirmedByHand } from '../adapters/linux/pacemaker/loss.ts';
 import { fateSeenHere } from '../cluster/survey/fates.ts';
+import { heartbeatVerdictOf } from '../cluster/survey/heartbeatVerdict.ts';
 import { onlineMembers } from '../cluster/survey/members.ts';
-import { witnessOf } from '../cluster/survey/witness.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type CopyRecord } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
@@ -94,7 +94,8 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
   // A fencing counts if an admin has confirmed it, or if neither the engine nor the verdict of the heartbeats
   // leaves a doubt.
   const isProved =
-    how === confirmedByHand || (doubtful !== true && ['stopped', 'none'].includes(witnessOf(heard).kind));
+    how === confirmedByHand ||
+    (doubtful !== true && ['stopped', 'none'].includes(heartbeatVerdictOf(heard).kind));
   return state === 'fenced' && isProved && fencedAt >= since
     ? Math.max(fencedAt, record?.at ?? 0, ...beats.map(({ at }) => at)) + stepMs
     : undefined;

@@ -20,7 +20,7 @@ export const kvmFailover: Mutation[] = [
     from: "kind === 'runs-vms'",
     to: 'false',
     caughtBy: {
-      file: 'src/host/cluster/survey/witness.test.ts',
+      file: 'src/host/cluster/survey/heartbeatVerdict.test.ts',
       name: 'a fenced host whose heartbeat goes on',
     },
   },
@@ -31,7 +31,7 @@ export const kvmFailover: Mutation[] = [
     from: '!isUnproved',
     to: 'true',
     caughtBy: {
-      file: 'src/host/cluster/survey/witness.test.ts',
+      file: 'src/host/cluster/survey/heartbeatVerdict.test.ts',
       name: 'a fenced host whose heartbeat has stopped after SBD',
     },
   },

@@ -6,9 +6,9 @@ import type { Host } from '../../host.ts';
 import { configOf } from '../../host.ts';
 import { diskOf } from '../quorum-disk/ownDisk.ts';
 import { trustedRunRecord } from '../quorum-disk/runRecord.ts';
+import { heartbeatVerdictOf } from './heartbeatVerdict.ts';
 import { onlineMembers } from './members.ts';
 import { needsPledges, pledgeHeard } from './pledges.ts';
-import { witnessOf } from './witness.ts';
 
 /** Everything that any host knows about a host that may be lost. */
 export interface Fate extends HostFate {
@@ -28,8 +28,9 @@ export interface FateQuestion {
 /**
  * True if it is confirmed that none of the host's VMs runs there. Only then may they start elsewhere.
  *
- * Its heartbeats come first (`witnessOf`). While they say that it runs VMs, nothing else counts. If they are `unarmed` or
- * `unreadable`, a fencing counts only if an admin confirmed it, or the host has booted since. Otherwise:
+ * Its heartbeats come first (`heartbeatVerdictOf`). While they say that it runs VMs, nothing else counts. If
+ * they are `unarmed` or `unreadable`, a fencing counts only if an admin confirmed it, or the host has booted
+ * since. Otherwise:
  *
  * | cluster engine | run record | the host itself | confirmed |
  * |---|---|---|---|
@@ -47,7 +48,7 @@ export interface FateQuestion {
  */
 export function runsNothing({ loss, record, answer, heard = [] }: Fate): boolean {
   if (loss.state === 'member' || loss.state === 'unfenced') return false;
-  const { kind } = witnessOf(heard);
+  const { kind } = heartbeatVerdictOf(heard);
   if (kind === 'runs-vms') return false;
   const stopped = record?.shutdown?.stoppedAt !== undefined;
   const isUnproved = (kind === 'unarmed' || kind === 'unreadable') && loss.how !== confirmedByHand;
@@ -115,14 +116,14 @@ export class Fates {
       loss.state === 'member' || (trusting && loss.state === 'fenced')
         ? undefined
         : await heardOf(this.#world, host);
-    const { kind } = witnessOf(heard ?? []);
+    const { kind } = heartbeatVerdictOf(heard ?? []);
     const isDoubted = loss.state === 'fenced' && heard !== undefined;
-    const isWitnessed = kind === 'stopped' || kind === 'runs-none';
+    const isConfirmedByHeartbeat = kind === 'stopped' || kind === 'runs-none';
     const asks = {
       host:
         loss.state === 'left' ||
         (loss.state === 'member' && members) ||
-        (isDoubted && (isInDoubt(loss, record) || !isWitnessed)),
+        (isDoubted && (isInDoubt(loss, record) || !isConfirmedByHeartbeat)),
       members:
         isDoubted &&
         (kind === 'unreadable' ||
@@ -166,9 +167,9 @@ export class Fates {
         ? this.#askMembers(host)
         : [],
     ]);
-    const witnessed = reports.find((report) => report.loss.state === 'fenced')?.loss;
+    const reportedFencing = reports.find((report) => report.loss.state === 'fenced')?.loss;
     return {
-      loss: loss.state === 'left' ? (witnessed ?? loss) : loss,
+      loss: loss.state === 'left' ? (reportedFencing ?? loss) : loss,
       record: record ?? reports.find((report) => report.record !== undefined)?.record,
       answer: answer?.host === host ? answer : undefined,
       heard: reports.flatMap(({ heard = [] }) => heard),

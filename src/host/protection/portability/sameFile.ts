@@ -55,8 +55,8 @@ export async function mustNotHaveOtherFile(host: Host, uuid: string, xml: string
     // An idle automount will mount what it mounted for the trial.
     const isIdle = mount?.fsType === 'autofs';
     if (mount === undefined || (!isIdle && mountedAs(mount) !== otherFile.mount)) continue;
-    const witnesses = await hostsWithRightFiles(host, uuid, trial?.home);
-    const seen = await Promise.all(witnesses.map((name) => isSameFile(host, name, otherFile.path)));
+    const comparers = await hostsWithRightFiles(host, uuid, trial?.home);
+    const seen = await Promise.all(comparers.map((name) => isSameFile(host, name, otherFile.path)));
     if (!seen.includes(true)) throw anotherFile(otherFile.path);
   }
 }

@@ -160,8 +160,8 @@ describe('the loss of a host', () => {
         { doubtful: true },
       ],
     ])('%s', (_case, history, events, goneSince, expected) => {
-      const witness = { events, ...(goneSince === undefined ? {} : { goneSince }) };
-      expect(lossFrom(seen(false, 'offline', history), 'n2', witness)).toMatchObject({
+      const observed = { events, ...(goneSince === undefined ? {} : { goneSince }) };
+      expect(lossFrom(seen(false, 'offline', history), 'n2', observed)).toMatchObject({
         state: 'fenced',
         ...expected,
       });

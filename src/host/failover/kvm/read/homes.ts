@@ -7,7 +7,7 @@ import type { HomeDisk } from '../../../cluster/quorum-disk/homeDisk.ts';
 import { awayOnly } from '../../../cluster/quorum-disk/movedVms.ts';
 import type { RunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
 import { type Fate, runsNothing } from '../../../cluster/survey/fates.ts';
-import { witnessOf, witnessText } from '../../../cluster/survey/witness.ts';
+import { heartbeatVerdictOf, heartbeatVerdictText } from '../../../cluster/survey/heartbeatVerdict.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import * as problems from '../model/problems.ts';
 
@@ -66,10 +66,11 @@ function namingVms(finding: Finding, record: RunRecord | undefined): Finding {
 
 function whyNotConfirmed(home: string, { loss, answer, heard = [] }: Fate): Finding {
   if (loss.state === 'unfenced') return problems.waitingForFencing(home);
-  const witness = witnessOf(heard);
-  if (answer === undefined && witness.kind === 'runs-vms') return problems.cutOffButAlive(home, witness.by);
-  if (answer === undefined && witness.kind !== 'none' && loss.state === 'fenced')
-    return problems.fencingUnproved(home, witness.by);
+  const heartbeat = heartbeatVerdictOf(heard);
+  if (answer === undefined && heartbeat.kind === 'runs-vms')
+    return problems.cutOffButAlive(home, heartbeat.by);
+  if (answer === undefined && heartbeat.kind !== 'none' && loss.state === 'fenced')
+    return problems.fencingUnproved(home, heartbeat.by);
   return problems.waitingForConfirmation(home, answer?.running.length);
 }
 
@@ -218,7 +219,8 @@ export class HomeWatch {
       return { finding: verdict.finding };
     }
     if (old) return { finding: problems.waitingForDisk(disk.home) };
-    const seen = `${known.wasAlive ?? ''} ${witnessText(witnessOf(fate.heard ?? []))}`.trim();
+    const seen =
+      `${known.wasAlive ?? ''} ${heartbeatVerdictText(heartbeatVerdictOf(fate.heard ?? []))}`.trim();
     return { loss: { ...fate.loss, seen } };
   }
 }

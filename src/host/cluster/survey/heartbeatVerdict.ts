@@ -12,12 +12,15 @@ import { type Heard, placeText } from '../../../contract/cluster/heartbeats.ts';
  * | `unreadable` | the storage does not answer, so it may be any of these |
  * | `none` | it has never had a heartbeat on the storage, or nobody listens |
  */
-export type Witness =
+export type HeartbeatVerdict =
   | { kind: 'runs-vms' | 'runs-none' | 'unarmed' | 'stopped' | 'unreadable'; by: Heard }
   | { kind: 'none' };
 
-/** `heard`: of one host, from any number of listeners. A silent cable proves nothing: it ends with the agent. Pure. */
-export function witnessOf(heard: readonly Heard[]): Witness {
+/**
+ * Judges what any number of listeners have heard of one host. A silent cable proves nothing, because its
+ * heartbeat ends with the agent.
+ */
+export function heartbeatVerdictOf(heard: readonly Heard[]): HeartbeatVerdict {
   const beating = heard.filter(({ state }) => state === 'beating');
   const busy = beating.find(({ last }) => (last?.vms ?? 0) > 0);
   if (busy !== undefined) return { kind: 'runs-vms', by: busy };
@@ -37,19 +40,19 @@ export function witnessOf(heard: readonly Heard[]): Witness {
   return unknown === undefined ? { kind: 'none' } : { kind: 'unreadable', by: unknown };
 }
 
-/** For the record of a failover. */
-export function witnessText(witness: Witness): string {
-  switch (witness.kind) {
+/** Returns the verdict as a sentence for the record of a failover. */
+export function heartbeatVerdictText(verdict: HeartbeatVerdict): string {
+  switch (verdict.kind) {
     case 'runs-vms':
-      return `Its heartbeat ${placeText(witness.by)} went on.`;
+      return `Its heartbeat ${placeText(verdict.by)} went on.`;
     case 'runs-none':
-      return `By its heartbeat ${placeText(witness.by)}, it ran no VM.`;
+      return `By its heartbeat ${placeText(verdict.by)}, it ran no VM.`;
     case 'unarmed':
-      return `Its heartbeat ${placeText(witness.by)} had stopped, while SBD did not run there.`;
+      return `Its heartbeat ${placeText(verdict.by)} had stopped, while SBD did not run there.`;
     case 'stopped':
-      return `Its heartbeat ${placeText(witness.by)} had stopped.`;
+      return `Its heartbeat ${placeText(verdict.by)} had stopped.`;
     case 'unreadable':
-      return `Its heartbeat ${placeText(witness.by)} could not be read.`;
+      return `Its heartbeat ${placeText(verdict.by)} could not be read.`;
     case 'none':
       return 'It had no heartbeat on the storage.';
   }
