@@ -4,7 +4,7 @@ import { pause } from '../../util/time.ts';
 import { minuteMs } from '../../util/units.ts';
 import { runMoves } from '../actions/migration/mover.ts';
 import { SelfTestSchedule } from '../actions/self-test/schedule.ts';
-import { BackupKeeper } from '../backup/schedule/keeper.ts';
+import { BackupScheduler } from '../backup/schedule/scheduler.ts';
 import { LoadLog } from '../cluster/load/loadLog.ts';
 import { bringDocuments } from '../cluster/policy/keptDocuments.ts';
 import { forgetAnnounced } from '../cluster/run-files/announced.ts';
@@ -20,11 +20,11 @@ import {
 import { EngineQuestions } from '../cluster/survey/throughEngine.ts';
 import { failover } from '../failover/kvm/failover.ts';
 import { rejoin } from '../failover/kvm/rejoin.ts';
-import { StrayKeeper } from '../failover/stale-definitions/strayKeeper.ts';
+import { StraySweeper } from '../failover/stale-definitions/straySweeper.ts';
 import type { Host } from '../host.ts';
 import type { Hypervisor } from '../ports/hypervisor.ts';
 import type { Watch } from '../ports/watch.ts';
-import { TrialKeeper } from '../protection/trials/keeper.ts';
+import { TrialScheduler } from '../protection/trials/scheduler.ts';
 import { epochsOf } from '../store/register/entryFiles.ts';
 import { removeUnfinished } from '../util/atomicFile.ts';
 import { mkdir, rm, watchFolder } from '../util/files.ts';
@@ -72,8 +72,8 @@ export class Agent {
   readonly #moves: RetryLoop;
   readonly #replicas: ReplicaWatch;
   #load: PeriodicLoop | undefined;
-  #backups: { keeper: BackupKeeper; loop: PeriodicLoop } | undefined;
-  #trials: { keeper: TrialKeeper; loop: PeriodicLoop } | undefined;
+  #backups: { scheduler: BackupScheduler; loop: PeriodicLoop } | undefined;
+  #trials: { scheduler: TrialScheduler; loop: PeriodicLoop } | undefined;
   readonly #homes = new Map<string, HomeSupervisor>();
   readonly #vmwareStatus: StatusFile<VmwareStatus>;
   #watches: Watch[] = [];
@@ -92,7 +92,7 @@ export class Agent {
     this.#vmwareStatus = vmwareStatusFile(host);
     this.#standby = new KeeperStandby(host, options.self, (state) => withoutAgent(state, host.clock.now()));
     this.#selfTests = host.selfTests && new SelfTestSchedule(host, host.selfTests);
-    const strays = new StrayKeeper(host);
+    const strays = new StraySweeper(host);
     this.#ownList = new OwnListSender(host);
     this.#sync = new PeriodicLoop({
       clock: host.clock,
@@ -127,7 +127,7 @@ export class Agent {
     const sender = this.#kept('replication', (signal) => host.backupWork.do('replicate', {}, { signal }));
     this.#replicas = new ReplicaWatch(shown, sender, () => {
       this.#sync.request();
-      this.#trials?.keeper.hurry();
+      this.#trials?.scheduler.hurry();
       this.#trials?.loop.request();
     });
     this.#moves = this.#kept('moving', (signal) => runMoves(host, signal));
@@ -216,12 +216,12 @@ export class Agent {
   }
 
   async lookAtBackups(): Promise<void> {
-    await this.#backups?.keeper.takeRequests();
+    await this.#backups?.scheduler.takeRequests();
     this.#backups?.loop.request();
   }
 
   async cancelBackupTask(id: string): Promise<void> {
-    this.#backups?.keeper.cancel(id);
+    this.#backups?.scheduler.cancel(id);
   }
 
   /**
@@ -236,8 +236,8 @@ export class Agent {
     // Backups stop too: a VM that is being backed up cannot be moved.
     await Promise.all([
       this.#moves.stop(),
-      this.#backups?.keeper.stop(),
-      this.#trials?.keeper.stop(),
+      this.#backups?.scheduler.stop(),
+      this.#trials?.scheduler.stop(),
       this.#selfTests?.stop(),
     ]);
   }
@@ -253,10 +253,10 @@ export class Agent {
     this.#backups?.loop.stop();
     this.#trials?.loop.stop();
     const homes = [...this.#homes.values()].map((each) => each.stop());
-    const keepers = [this.#backups?.keeper, this.#trials?.keeper, this.#selfTests].map((keeper) =>
-      keeper?.stop(),
+    const schedulers = [this.#backups?.scheduler, this.#trials?.scheduler, this.#selfTests].map((scheduler) =>
+      scheduler?.stop(),
     );
-    await Promise.all([this.#moves.stop(), this.#replicas.end(), ...keepers, ...homes]);
+    await Promise.all([this.#moves.stop(), this.#replicas.end(), ...schedulers, ...homes]);
     // Until then, this host may still be starting VMs, and silence would mean that it starts none.
     this.#questions?.stop();
     // An engine that hangs must not delay the next agent.
@@ -281,11 +281,11 @@ export class Agent {
 
   async #beginBackups(): Promise<void> {
     const { host, shown = host, die } = this.#options;
-    const keeper = await BackupKeeper.begin({ ...host, hypervisor: shown.hypervisor });
+    const scheduler = await BackupScheduler.begin({ ...host, hypervisor: shown.hypervisor });
     if (this.#ending) return;
     const loop = new PeriodicLoop({
       clock: host.clock,
-      run: () => keeper.look(),
+      run: () => scheduler.look(),
       onFailure: (error) => host.log.error({ error }, 'cannot check for due backups; retrying'),
       // Starting VMs takes precedence.
       firstMs: minuteMs,
@@ -294,16 +294,16 @@ export class Agent {
       limitMs: 15 * minuteMs,
       onStuck: () => die('looking at backups hangs'),
     });
-    this.#backups = { keeper, loop };
+    this.#backups = { scheduler, loop };
   }
 
   #beginTrials(): void {
     const { host, die } = this.#options;
     if (this.#ending) return;
-    const keeper = new TrialKeeper(host, this.#options.shown);
+    const scheduler = new TrialScheduler(host, this.#options.shown);
     const loop = new PeriodicLoop({
       clock: host.clock,
-      run: () => keeper.look(),
+      run: () => scheduler.look(),
       onFailure: (error) => host.log.error({ error }, 'cannot run trial starts; retrying'),
       // By then, hosts that booted together have started their VMs.
       firstMs: minuteMs,
@@ -313,7 +313,7 @@ export class Agent {
       limitMs: 15 * minuteMs,
       onStuck: () => die('a trial of a VM hangs'),
     });
-    this.#trials = { keeper, loop };
+    this.#trials = { scheduler, loop };
   }
 
   /** Runs a loop for each home host whose quorum disk is mounted here, and stops the loops of all others. */

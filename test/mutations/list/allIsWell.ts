@@ -184,7 +184,7 @@ export const allIsWell: Mutation[] = [
     from: 'now.length === 0 && told.some((concern) => here.some((uuid) => concern.startsWith(uuid)))',
     to: 'now.length === 0',
     caughtBy: {
-      file: 'src/host/backup/schedule/keeper.test.ts',
+      file: 'src/host/backup/schedule/scheduler.test.ts',
       name: 'the backup keeper > reports nothing good of a VM with damaged data that has just left',
     },
   },

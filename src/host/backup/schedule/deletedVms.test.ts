@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { FakeHost } from '../../testing/fakeHost.ts';
-import { BackupKeeper } from './keeper.ts';
+import { BackupScheduler } from './scheduler.ts';
 import { setBackupSettings } from './settings.ts';
 
 const uuid = '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e';
@@ -35,13 +35,13 @@ beforeEach(async () => {
   };
   const settings = { repositories: [{ name: 'Main', folder }], jobs: [] };
   await setBackupSettings(fake.host, settings, { revision: 0, by: 'anna' });
-  const keeper = await BackupKeeper.begin(fake.host);
+  const scheduler = await BackupScheduler.begin(fake.host);
   after = async (hours) => {
     elapsed += hours * 3_600_000;
-    await keeper.look();
+    await scheduler.look();
   };
   return async () => {
-    await keeper.stop();
+    await scheduler.stop();
     await rm(home, { recursive: true });
   };
 });

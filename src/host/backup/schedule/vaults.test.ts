@@ -8,7 +8,7 @@ import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { nameAt } from '../targets/repository/folder/folderDraft.ts';
 import { saveVault } from '../targets/vault/settings.ts';
-import { BackupKeeper } from './keeper.ts';
+import { BackupScheduler } from './scheduler.ts';
 import { setBackupSettings } from './settings.ts';
 
 const uuid = '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e';
@@ -68,15 +68,15 @@ async function keeperWith(works) {
     exposed: [],
     proofs: [],
   });
-  const keeper = await BackupKeeper.begin(fake.host);
+  const scheduler = await BackupScheduler.begin(fake.host);
   onTestFinished(async () => {
-    await keeper.stop();
+    await scheduler.stop();
     await rm(folder, { recursive: true, maxRetries: 20, retryDelay: 50 });
   });
   const shown = () => readBackupStatus(fake.host);
   const look = async (time: number) => {
     fake.now = time;
-    await keeper.look();
+    await scheduler.look();
     await expect
       .poll(async () => (await shown()).tasks.every(({ endedAt }) => endedAt !== undefined))
       .toBe(true);

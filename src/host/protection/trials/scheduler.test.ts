@@ -6,7 +6,7 @@ import { setFlag } from '../../cluster/run-files/flags.ts';
 import type { Host } from '../../host.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { fullFolder } from '../../testing/fullFolder.ts';
-import { TrialKeeper } from './keeper.ts';
+import { TrialScheduler } from './scheduler.ts';
 
 const vm = { uuid: '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e', name: 'web', definition: 'a'.repeat(64) };
 let folder: string;
@@ -29,14 +29,14 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 it('fetches a VM of another host to try it', async () => {
-  await new TrialKeeper(fake.host).look();
+  await new TrialScheduler(fake.host).look();
   expect(asked).toContain('trial.vm');
 });
 
 it('tries no VM while the result could not be kept', async () => {
   const disk = fullFolder(fake.host.paths.state);
   try {
-    await expect(new TrialKeeper(fake.host).look()).rejects.toThrow('ENOSPC');
+    await expect(new TrialScheduler(fake.host).look()).rejects.toThrow('ENOSPC');
     expect(asked).toEqual(['trial.vms']);
   } finally {
     disk.stop();
@@ -44,12 +44,12 @@ it('tries no VM while the result could not be kept', async () => {
 });
 
 it('looks again if it was hurried during a look', async () => {
-  const keeper = new TrialKeeper(fake.host);
+  const scheduler = new TrialScheduler(fake.host);
   const call = fake.host.peers.call.bind(undefined);
   fake.host.peers.call = (...given) => {
-    if (asked.length === 0) keeper.hurry();
+    if (asked.length === 0) scheduler.hurry();
     return call(...given);
   };
-  for (let look = 0; look < 3; look++) await keeper.look();
+  for (let look = 0; look < 3; look++) await scheduler.look();
   expect(asked.filter((name) => name === 'trial.vms')).toHaveLength(2);
 });

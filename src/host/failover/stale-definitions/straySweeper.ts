@@ -10,7 +10,7 @@ const everyMs = 5 * 60_000;
  * Forgets copies here of VMs that run elsewhere, for as long as this host is up. A move clears its own copy, but what
  * it notes for that can be lost, for example if the agent is killed while the quorum disk fails.
  */
-export class StrayKeeper {
+export class StraySweeper {
   readonly #host: Host;
   /** By `clock.elapsed`. The rejoin has looked before. */
   #lookedAt: number;

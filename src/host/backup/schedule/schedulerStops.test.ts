@@ -5,8 +5,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { aborted } from '../../../util/time.ts';
 import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
-import { BackupKeeper } from './keeper.ts';
 import { askForBackup } from './requests.ts';
+import { BackupScheduler } from './scheduler.ts';
 import { setBackupSettings } from './settings.ts';
 
 it('has saved the outcome of a backup that ends while the agent stops', async () => {
@@ -23,10 +23,10 @@ it('has saved the outcome of a backup that ends while the agent stops', async ()
   };
   const settings = { repositories: [{ name: 'Main', folder: '/srv/backup' }], jobs: [] };
   await setBackupSettings(fake.host, settings, { revision: 0, by: 'admin' });
-  const keeper = await BackupKeeper.begin(fake.host);
+  const scheduler = await BackupScheduler.begin(fake.host);
   await askForBackup(fake.host, { kind: 'back-up', vm, repository: 'Main' }, 'admin');
-  await keeper.takeRequests();
+  await scheduler.takeRequests();
   await expect.poll(() => hasBegun).toBe(true);
-  await keeper.stop();
+  await scheduler.stop();
   expect((await readBackupStatus(fake.host))?.tasks).toMatchObject([{ state: 'done' }]);
 });

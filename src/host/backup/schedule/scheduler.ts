@@ -31,7 +31,7 @@ import { Vaults } from './vaults.ts';
 const verifyAgainMs = 6 * 60 * 60_000;
 
 /** Backs up the VMs of this host according to the settings of the cluster, and does what admins request. */
-export class BackupKeeper {
+export class BackupScheduler {
   readonly #host: Host;
   readonly #memory: BackupMemory;
   readonly #tasks: Tasks;
@@ -85,14 +85,14 @@ export class BackupKeeper {
     this.#tasks = new Tasks({ clock: host.clock, onChange, admit, isUpload }, left);
   }
 
-  static async begin(host: Host): Promise<BackupKeeper> {
+  static async begin(host: Host): Promise<BackupScheduler> {
     const journal = await RestoreJournal.open(host);
     const others = (await tasksOfPreviousAgent(host)).filter(({ id }) =>
       journal.left.every((task) => task.id !== id),
     );
     const now = host.clock.now();
     const left = [...journal.left, ...others].sort((a, b) => (b.endedAt ?? now) - (a.endedAt ?? now));
-    return new BackupKeeper(host, await BackupMemory.read(host), journal, left);
+    return new BackupScheduler(host, await BackupMemory.read(host), journal, left);
   }
 
   /** Starts what is due. Must be called every minute, and after each request. */

@@ -28,7 +28,7 @@ const longestLookMs = 5 * 60_000;
 const mostHostsPlannedExactly = 8;
 
 /** Tries the VMs that a failover could start here, one at a time. This host's survey reports the results. */
-export class TrialKeeper {
+export class TrialScheduler {
   readonly #host: Host;
   readonly #shown: Host;
   readonly #end = new AbortController();

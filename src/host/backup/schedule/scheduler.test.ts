@@ -11,8 +11,8 @@ import { setNotifications } from '../../cluster/notify/settings.ts';
 import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { plainSpec } from '../../testing/fakeHypervisor.ts';
-import { BackupKeeper } from './keeper.ts';
 import { askForBackup } from './requests.ts';
+import { BackupScheduler } from './scheduler.ts';
 import { readBackupSettings, setBackupSettings } from './settings.ts';
 
 const uuid = '6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e';
@@ -32,7 +32,7 @@ const bootJob: BackupJob = { ...job, verify: 'boot' };
 
 let folder: string;
 let fake: FakeHost;
-let keeper: BackupKeeper;
+let scheduler: BackupScheduler;
 /** Times of the VM's restore points in the repository. */
 let points: number[];
 let fails: MinimeError | undefined;
@@ -95,10 +95,10 @@ beforeEach(async () => {
     { email: { to: ['ops@example.net'] }, webhook: null },
     { revision: 0, by: 'anna' },
   );
-  keeper = await BackupKeeper.begin(fake.host);
+  scheduler = await BackupScheduler.begin(fake.host);
 });
 afterEach(async () => {
-  await keeper.stop();
+  await scheduler.stop();
   // What the last tasks did is still being noted.
   await rm(folder, { recursive: true, maxRetries: 20, retryDelay: 50 });
 });
@@ -110,11 +110,11 @@ const shown = async () => {
 };
 /** Calls `look`, and waits until the tasks that it started have ended. */
 const look = async (): Promise<void> => {
-  await keeper.look();
+  await scheduler.look();
   await expect
     .poll(async () => (await shown()).tasks.every(({ endedAt }) => endedAt !== undefined))
     .toBe(true);
-  await keeper.look();
+  await scheduler.look();
 };
 
 describe('the backup keeper', () => {
@@ -159,7 +159,7 @@ describe('the backup keeper', () => {
       { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Main' },
       'anna',
     );
-    await keeper.takeRequests();
+    await scheduler.takeRequests();
     await expect.poll(async () => (await shown()).tasks.find((task) => task.id === id)?.state).toBe('done');
     const { events } = await readJournal(fake.host);
     expect(events.filter(({ text }) => text.includes('are gone'))).toHaveLength(told);
@@ -180,7 +180,7 @@ describe('the backup keeper', () => {
     for (const perHost of [1, undefined]) {
       const { settings, revision } = await readBackupSettings(fake.host);
       await setBackupSettings(fake.host, { ...settings, perHost }, { revision, by: 'anna' });
-      await keeper.look();
+      await scheduler.look();
       running.push((await shown()).tasks.filter(({ state }) => state === 'running').length);
     }
     end();
@@ -203,7 +203,7 @@ describe('the backup keeper', () => {
       return { vm, findings: [{ title: 'Its TPM stays behind' }] };
     };
     const id = await askForBackup(fake.host, { kind: 'import', vm, from }, 'anna');
-    await keeper.takeRequests();
+    await scheduler.takeRequests();
     const to = { kind: 'in-place', start: 'no' } as const;
     await askForBackup(fake.host, { kind: 'restore', vm, repository: 'Main', point: pointName, to }, 'anna');
     await look();
@@ -220,7 +220,7 @@ describe('the backup keeper', () => {
     pass(11 * 60_000);
     fake.now -= 48 * hour;
     points.push(fake.now);
-    await keeper.look();
+    await scheduler.look();
     expect((await shown()).vms).toMatchObject([{ points: 2 }]);
   });
 
@@ -250,7 +250,7 @@ describe('the backup keeper', () => {
   it('shows the last restore point of a VM that is back, even if no backup is due', async () => {
     const bringBack = await backedUpElsewhere(1000);
     bringBack();
-    await keeper.look();
+    await scheduler.look();
     expect((await shown()).vms).toMatchObject([{ points: 2, last: { at: points[1] } }]);
   });
 
@@ -265,7 +265,7 @@ describe('the backup keeper', () => {
     };
     const to = { kind: 'in-place', start: 'no' } as const;
     await askForBackup(fake.host, { kind: 'restore', vm, repository: 'Main', point: pointName, to }, 'anna');
-    await keeper.takeRequests();
+    await scheduler.takeRequests();
     await expect.poll(async () => (await shown()).vms).toHaveLength(1);
     expect((await shown()).vms).toMatchObject([{ points: 2, late: false }]);
     expect(fake.mails).toEqual([]);
@@ -283,7 +283,7 @@ describe('the backup keeper', () => {
         const vms = { kind: 'only' as const, vms: [uuid] };
         const settings = { ...inTurn, jobs: [{ ...job, vms }] };
         await setBackupSettings(fake.host, settings, { revision: 2, by: 'anna' });
-        await keeper.takeRequests();
+        await scheduler.takeRequests();
       }
       return await work(name, params);
     };
@@ -327,7 +327,7 @@ describe('the backup keeper', () => {
       const ofVm = { vm: { uuid, name: 'web' }, repository: 'Main', point: '2026-12-17T02-00-00Z' };
       const to = { kind: 'in-place', start: 'no' } as const;
       await askForBackup(fake.host, { kind: 'restore', ...ofVm, to }, 'anna');
-      await Promise.all([keeper.takeRequests(), keeper.takeRequests(), look()]);
+      await Promise.all([scheduler.takeRequests(), scheduler.takeRequests(), look()]);
       expect(asked.filter((name) => name === 'restore')).toHaveLength(round);
     }
   });
@@ -335,19 +335,19 @@ describe('the backup keeper', () => {
   it('does what an admin requests once, even if the agent ends before it could begin or just after', async () => {
     const wait = fake.host.clock.sleep.bind(fake.host.clock);
     // It waits for the settings with this repository.
-    fake.host.clock.sleep = () => keeper.stop();
+    fake.host.clock.sleep = () => scheduler.stop();
     const request = { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Second' } as const;
     await askForBackup(fake.host, request, 'anna');
     const files = join(fake.host.paths.run, 'backup-requests');
     await cp(files, `${files}.kept`, { recursive: true });
-    await keeper.takeRequests();
+    await scheduler.takeRequests();
     fake.host.clock.sleep = wait;
     for (let agents = 0; agents < 2; agents++) {
-      keeper = await BackupKeeper.begin(fake.host);
+      scheduler = await BackupScheduler.begin(fake.host);
       await look();
       expect((await shown()).tasks.filter(({ by }) => by === 'anna')).toHaveLength(1);
       expect(await readdir(files)).toEqual([]);
-      await keeper.stop();
+      await scheduler.stop();
       await cp(`${files}.kept`, files, { recursive: true });
     }
   });
@@ -438,7 +438,7 @@ describe('the backup keeper', () => {
     };
     await week();
     expect((await shown()).problems).toMatchObject([{ id: 'backup-does-not-boot', cause: boot.text }]);
-    await keeper.look();
+    await scheduler.look();
     expect((await shown()).problems).toHaveLength(1);
     boot = { at: 0, outcome: 'booted', text: 'Its guest agent answered after 9 s.' };
     await week();
@@ -475,7 +475,7 @@ describe('the backup keeper', () => {
       if (verified.length === 1) {
         pass(hour);
         await askForBackup(fake.host, request, 'anna');
-        await keeper.takeRequests();
+        await scheduler.takeRequests();
         while ((await shown()).vms[0]?.last?.at !== fake.now) await sleep(5);
       }
       return await work(name, params);
@@ -528,8 +528,8 @@ describe('the backup keeper', () => {
     };
     await look();
     await expect.poll(() => fake.mails.length).toBe(1);
-    await keeper.stop();
-    keeper = await BackupKeeper.begin(fake.host);
+    await scheduler.stop();
+    scheduler = await BackupScheduler.begin(fake.host);
     await look();
     expect((await shown()).problems).toMatchObject([{ id: 'vm-runs-with-damaged-data', subject: 'web' }]);
     expect(fake.mails).toHaveLength(1);
@@ -572,11 +572,11 @@ describe('the backup keeper', () => {
   });
 
   it('begins even if the disk does not return what this host remembers', async () => {
-    await keeper.stop();
+    await scheduler.stop();
     // Any failure but a missing file, such as a bad block.
     await mkdir(join(fake.host.paths.state, 'backups.json'), { recursive: true });
-    keeper = await BackupKeeper.begin(fake.host);
-    await keeper.look();
+    scheduler = await BackupScheduler.begin(fake.host);
+    await scheduler.look();
     expect((await shown()).vms).toMatchObject([{ name: 'web' }]);
   });
 

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { setFlag } from '../../cluster/run-files/flags.ts';
 import type { Host } from '../../host.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
-import { StrayKeeper } from './strayKeeper.ts';
+import { StraySweeper } from './straySweeper.ts';
 
 const uuids = ['a', 'b', 'c'].map((digit) => 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa'.replaceAll('a', digit));
 const [gone = '', off = '', here = ''] = uuids;
@@ -33,7 +33,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 it('forgets a VM that is off here and runs on another host, and asks the others only now and then', async () => {
-  const strays = new StrayKeeper(fake.host);
+  const strays = new StraySweeper(fake.host);
   await strays.look();
   expect(asked).toEqual([]);
   elapsed += 5 * 60_000;
