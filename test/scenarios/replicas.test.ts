@@ -7,13 +7,13 @@ import { lossesIfOff } from '../../src/health/site/replicaLosses.ts';
 
 const uuid = uuidOf('web');
 
-// An embedded image has nothing to strip.
-const strip = vi.fn<() => Promise<void>>(async () => undefined);
+// An embedded image has nothing to flatten.
+const flatten = vi.fn<() => Promise<void>>(async () => undefined);
 beforeAll(() => {
   const real = replication.embeddedReplication;
   const spy = vi
     .spyOn(replication, 'embeddedReplication')
-    .mockImplementation((...given) => ({ ...real(...given), strip }));
+    .mockImplementation((...given) => ({ ...real(...given), flatten }));
   return () => spy.mockRestore();
 });
 
@@ -254,7 +254,7 @@ it.each([
 ])('a VM whose old disks fail %i times to become its replica has one on %s', (failures, peer) =>
   withReplica(async (site) => {
     await site.order('n1', 'replica.set', { vms: { [uuid]: { name: 'web', intervalS: 10, mostLossS: 90 } } });
-    for (let count = 0; count < failures; count++) strip.mockRejectedValueOnce(new Error('No space left'));
+    for (let count = 0; count < failures; count++) flatten.mockRejectedValueOnce(new Error('No space left'));
     await site.order('n3', 'vm.migrate', { uuid, to: 'n1' });
     await site.wait(700);
     site.write('web');

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
-import { replicaLeaveSchema } from '../vm/replicas.ts';
+import { replicaPermitSchema } from '../vm/replicas.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 
 const nothing = z.object({});
@@ -27,7 +27,7 @@ export const replicaWork = {
   'cover-disks': { params: vm.extend({ peer: z.string() }), result: z.object({ pass: z.string() }) },
   /** Makes the replica on the host `on` the VM, in place of `vmx`, and leaves it off. Without `vmx`, no host may have the VM. Takes the lock itself. */
   'take-vmware-replica': {
-    params: vm.extend({ ...replicaLeaveSchema.shape, on: z.string(), vmx: z.string().optional() }),
+    params: vm.extend({ ...replicaPermitSchema.shape, on: z.string(), vmx: z.string().optional() }),
     result: nothing,
   },
   /** These two receive the VM of the self-test of the host `from`. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { folderSchema } from '../backups/backup.ts';
 import { bootReportSchema } from '../backups/backupWork.ts';
 import { errorInfoSchema } from '../errors.ts';
-import { replicaLeaveSchema } from '../vm/replicas.ts';
+import { replicaPermitSchema } from '../vm/replicas.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 
 /**
@@ -91,7 +91,7 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   /** Set if its host has failed. If it does not start on KVM, the failover decides where it goes. */
   failover: z.literal(true).optional(),
   /** Set if it starts from its replica on `to`, and needs no repository. */
-  replica: replicaLeaveSchema.optional(),
+  replica: replicaPermitSchema.optional(),
   /** Set by `to` before it creates the VM. From then on the VM may have run there. */
   claimed: z.literal(true).optional(),
   /** Set with `claimed` by a host that writes the record of copies before it creates the VM. Release 0.3.0 does not. */

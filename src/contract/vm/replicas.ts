@@ -251,13 +251,13 @@ export const replicaStartSchema = z.object({
 export const replicaLossSchema = z.object({ lossS: z.number(), warning: z.string().optional() });
 
 /** What allows the start of a replica of a VM on ESXi. */
-export const replicaLeaveSchema = z.object({
+export const replicaPermitSchema = z.object({
   /** When its host was confirmed to be off, in Unix milliseconds. */
   fencedAt: z.number(),
   /** The seconds that it may lose. */
   allowedS: z.number(),
 });
-export type ReplicaLeave = z.infer<typeof replicaLeaveSchema>;
+export type ReplicaPermit = z.infer<typeof replicaPermitSchema>;
 
 /**
  * These words end the reason of a start that was refused for its loss. Hosts pass reasons on as text, so a

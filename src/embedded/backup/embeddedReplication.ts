@@ -48,7 +48,7 @@ export function embeddedReplication(
     keepTimeOf: async () => undefined,
     mustTakeWrites: async (folder) => dataDisk?.mustAllow('change', cluster.at(folder, boot.host)),
     endTracking: async ({ uuid }, checkpoint) => void guestOf(uuid)?.bitmaps?.delete(checkpoint),
-    cover: async (uuid, _disks, kept) => {
+    addOverlays: async (uuid, _disks, kept) => {
       const guest = guestOf(uuid);
       if (guest !== undefined)
         guest.bitmaps = new Map([...(guest.bitmaps ?? [])].filter(([name]) => name.includes(kept))).set(
@@ -56,14 +56,14 @@ export function embeddedReplication(
           new Set(),
         );
     },
-    coverImage: async () => undefined,
-    uncover: async (uuid) => void guestOf(uuid)?.bitmaps?.delete(overlayBitmap),
+    addImageOverlay: async () => undefined,
+    commitOverlays: async (uuid) => void guestOf(uuid)?.bitmaps?.delete(overlayBitmap),
     mergeLive: async (uuid) => void guestOf(uuid)?.bitmaps?.delete(overlayBitmap),
     copyImage: async (from, to) => {
       dataDisk?.mustAllow('write', cluster.at(to, boot.host));
       writeFileSync(cluster.at(to, boot.host), readFileSync(cluster.at(from, boot.host)));
     },
-    strip: async () => undefined,
+    flatten: async () => undefined,
   };
 }
 

@@ -48,7 +48,7 @@ export interface AgentOptions {
    * The same host, but it may answer from its last known state, which is enough to see what is due. Defaults
    * to `host`.
    */
-  shown?: Host;
+  cachedHost?: Host;
   /** Node name of this host. */
   self: string;
   /** Calls its listener when VMs change. */
@@ -87,7 +87,7 @@ export class Agent {
   readonly #answer: () => Promise<void>;
 
   constructor(options: AgentOptions) {
-    const { host, shown = host, die } = options;
+    const { host, cachedHost = host, die } = options;
     this.#options = options;
     this.#vmwareStatus = vmwareStatusFile(host);
     this.#standby = new KeeperStandby(host, options.self, (state) => withoutAgent(state, host.clock.now()));
@@ -102,7 +102,7 @@ export class Agent {
         await this.#look();
         // To find that nothing has changed must not start several tools. While libvirt sends no events, its
         // last known state is worth nothing.
-        const { hypervisor } = this.#hypervisorLost ? host : shown;
+        const { hypervisor } = this.#hypervisorLost ? host : cachedHost;
         void this.#ownList.send();
         await regularSync({ ...host, hypervisor });
         await strays.look();
@@ -125,7 +125,7 @@ export class Agent {
         .catch((error: unknown) => host.log.info({ error }, 'cannot read the questions of other hosts')),
     );
     const sender = this.#kept('replication', (signal) => host.backupWork.do('replicate', {}, { signal }));
-    this.#replicas = new ReplicaWatch(shown, sender, () => {
+    this.#replicas = new ReplicaWatch(cachedHost, sender, () => {
       this.#sync.request();
       this.#trials?.scheduler.hurry();
       this.#trials?.loop.request();
@@ -135,9 +135,9 @@ export class Agent {
 
   /** Continues what the previous agent left unfinished. */
   async begin(): Promise<void> {
-    const { host, shown = host, self, watch, die } = this.#options;
+    const { host, cachedHost = host, self, watch, die } = this.#options;
     this.#lookouts = beginWatches(host, {
-      shown,
+      cachedHost,
       self,
       standby: this.#standby,
       replicas: this.#replicas,
@@ -280,8 +280,8 @@ export class Agent {
   }
 
   async #beginBackups(): Promise<void> {
-    const { host, shown = host, die } = this.#options;
-    const scheduler = await BackupScheduler.begin({ ...host, hypervisor: shown.hypervisor });
+    const { host, cachedHost = host, die } = this.#options;
+    const scheduler = await BackupScheduler.begin({ ...host, hypervisor: cachedHost.hypervisor });
     if (this.#ending) return;
     const loop = new PeriodicLoop({
       clock: host.clock,
@@ -300,7 +300,7 @@ export class Agent {
   #beginTrials(): void {
     const { host, die } = this.#options;
     if (this.#ending) return;
-    const scheduler = new TrialScheduler(host, this.#options.shown);
+    const scheduler = new TrialScheduler(host, this.#options.cachedHost);
     const loop = new PeriodicLoop({
       clock: host.clock,
       run: () => scheduler.look(),

@@ -20,16 +20,19 @@ import { listedCopies, unlistedVms } from '../wanted/vmLists.ts';
 /** A move leaves two copies for a moment, and reports its own trouble. */
 const inTransit: readonly MovePhase[] = ['switching', 'starting', 'stopping', 'returning'];
 
-/** The problems that this host reports about copies that are not the VM. Also takes away their autostart. `shown`: may answer from its last known state. */
+/**
+ * Returns the problems that this host reports about copies that are not the VM, and takes away their
+ * autostart. `cachedHost` may answer from its last known state.
+ */
 export async function otherCopies(
   host: Host,
-  shown: Host,
+  cachedHost: Host,
   record: CopyRecord,
   members: readonly string[],
 ): Promise<Finding[]> {
   if (record.size === 0) return [];
   const self = await nodeNameOf(host);
-  const vms = await shown.hypervisor.vms().catch(() => []);
+  const vms = await cachedHost.hypervisor.vms().catch(() => []);
   for (const vm of vms) if (vm.autostart && isOutdatedOnKvm(record, vm)) await replaceAutostart(host, [vm]);
   const own = vms
     .filter(({ unreadable, incoming }) => unreadable === undefined && incoming !== true)
@@ -71,7 +74,7 @@ export async function otherCopies(
   }
   found.push(...unlisted.filter((vm) => lost.includes(vm.host)).map(unlistedCopyLost));
   if (found.length === 0) return [];
-  const { moves } = await kvmMoves.read(shown.engine).catch(() => ({ moves: [] }));
+  const { moves } = await kvmMoves.read(cachedHost.engine).catch(() => ({ moves: [] }));
   const moving = moves.filter(({ phase }) => inTransit.includes(phase)).map(({ uuid }) => uuid);
   return found.filter(({ id, copy }) => id !== 'copy-outdated' || !moving.includes(copy?.uuid ?? ''));
 }

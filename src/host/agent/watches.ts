@@ -20,8 +20,8 @@ import { reportUntriedVms, untriedLookMs } from './untriedVms.ts';
 import { vmsLeftOffReport } from './vmsLeftOff.ts';
 
 export interface WatchOptions {
-  /** May answer from its last known state. */
-  shown: Host;
+  /** The same host, but it may answer from its last known state. */
+  cachedHost: Host;
   self: string;
   standby: KeeperStandby;
   replicas: ReplicaWatch;
@@ -40,7 +40,7 @@ export interface WatchOptions {
 export function beginWatches(
   host: Host,
   {
-    shown,
+    cachedHost,
     self,
     standby,
     replicas,
@@ -66,9 +66,9 @@ export function beginWatches(
     });
   const unattended = new UnattendedNotifier(host, self, failures);
   const twice = new RunsTwiceWatch(host, self);
-  const copies = new CopiesWatch(host, shown, self);
-  const diskCopies = new DiskCopiesWatch(shown);
-  const locks = new LockTest({ ...host, hypervisor: shown.hypervisor });
+  const copies = new CopiesWatch(host, cachedHost, self);
+  const diskCopies = new DiskCopiesWatch(cachedHost);
+  const locks = new LockTest({ ...host, hypervisor: cachedHost.hypervisor });
   const reports = new RoutineReports(host, self);
   const lookAfter = async (): Promise<void> => {
     if (await unattended.look()) startOwnVms();
@@ -92,15 +92,15 @@ export function beginWatches(
     every(10_000, 'bring the other hosts up to date', () => diskCopies.look(), 0),
     every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
     every(10_000, 'check that libvirt has started its VMs', () =>
-      reportFailedAutostarts({ ...host, hypervisor: shown.hypervisor }, self),
+      reportFailedAutostarts({ ...host, hypervisor: cachedHost.hypervisor }, self),
     ),
     every(
       10_000,
       'look for VMs that a boot has left off',
-      vmsLeftOffReport({ ...host, hypervisor: shown.hypervisor }, self, vmEvents),
+      vmsLeftOffReport({ ...host, hypervisor: cachedHost.hypervisor }, self, vmEvents),
     ),
     every(10_000, 'check whether restored VMs have started', () =>
-      forgetStarted({ ...host, hypervisor: shown.hypervisor }, async (vm) =>
+      forgetStarted({ ...host, hypervisor: cachedHost.hypervisor }, async (vm) =>
         isOutdatedOnKvm(await knownCopies(host), vm),
       ),
     ),

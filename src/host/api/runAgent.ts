@@ -15,7 +15,7 @@ import { sparingReaders } from './sparingReaders.ts';
 const sendingMs = 5000;
 
 /**
- * `vmcl agent`: runs the agent of a real host until `signal` is aborted. `shown` is the same host as consoles
+ * `vmcl agent`: runs the agent of a real host until `signal` is aborted. `cachedHost` is the same host as consoles
  * see it: while it is followed, it caches the state of libvirt, and it does not wake a libvirt that was
  * stopped. Starting VMs needs the current state, so `host` always asks libvirt anew.
  *
@@ -24,16 +24,16 @@ const sendingMs = 5000;
  * seconds.
  */
 export async function runAgent(
-  { host, shown }: { host: Host; shown: Host },
+  { host, cachedHost }: { host: Host; cachedHost: Host },
   { signal, die }: { signal: AbortSignal; die: () => void },
 ): Promise<void> {
   const { nodeName } = await configOf(host);
   await holdOwnHomeIfAlone(host);
   const agent = new Agent({
     host,
-    shown,
+    cachedHost,
     self: nodeName,
-    watch: (listener) => shown.hypervisor.watch(listener),
+    watch: (listener) => cachedHost.hypervisor.watch(listener),
     tell: (text) => host.log.info({}, text),
     die: (why) => {
       host.log.error({}, `ending the agent: ${why}`);
@@ -41,10 +41,10 @@ export async function runAgent(
     },
   });
   host.agent = agent;
-  shown.agent = agent;
-  const readers = sparingReaders(shown);
+  cachedHost.agent = agent;
+  const readers = sparingReaders(cachedHost);
   answerFrom(host, readers);
-  const sections = new SharedSections(shown);
+  const sections = new SharedSections(cachedHost);
   const mount = mounterFor(host, signal);
   // The agent itself answers consoles and other hosts, as `vmcl serve` and `vmcl dispatch` would.
   // `resources/host/bin/relay` sends these command lines.
@@ -63,7 +63,7 @@ export async function runAgent(
     },
   });
   await agent.begin();
-  const metrics = keepTextfile(shown, readers);
+  const metrics = keepTextfile(cachedHost, readers);
   await aborted(signal);
   metrics.stop();
   // What was noted is not sent again, but the VMs wait for the next agent.

@@ -8,15 +8,15 @@ import { type SectionReaders, sectionReaders } from './sectionReaders.ts';
 const systemFreshMs = minuteMs;
 
 /**
- * Readers for an agent that no one watches. The section `system` is not cached by `shown`: it starts tools, and its
+ * Readers for an agent that no one watches. The section `system` is not cached by `cachedHost`: it starts tools, and its
  * question for the version would start a libvirt that an admin has stopped. The list of VMs never does.
  */
-export function sparingReaders(shown: Host): SectionReaders {
-  const readers = sectionReaders(shown);
+export function sparingReaders(cachedHost: Host): SectionReaders {
+  const readers = sectionReaders(cachedHost);
   let last: { section: SystemSection; at: number } | undefined;
   const system = async (): Promise<SystemSection> => {
     try {
-      await shown.hypervisor.vms();
+      await cachedHost.hypervisor.vms();
     } catch (error) {
       if (last === undefined) throw error;
       const { section } = last;
@@ -28,7 +28,7 @@ export function sparingReaders(shown: Host): SectionReaders {
       const hypervisor = { kind: section.hypervisor.kind, reachable: false };
       return { ...section, hypervisor, problems: [...section.problems, silent] };
     }
-    const at = shown.clock.elapsed();
+    const at = cachedHost.clock.elapsed();
     const hasError = last?.section.problems.some(({ severity }) => severity === 'error') === true;
     if (last === undefined || hasError || at - last.at > systemFreshMs)
       last = { section: await readers.system(), at };

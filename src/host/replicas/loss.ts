@@ -105,7 +105,7 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
  * Reads what is needed to judge these replicas. Consoles ask every few seconds, so it is read once for all of
  * them.
  */
-async function groundsOf(host: Host, all: readonly Held[]): Promise<Grounds> {
+async function readLossInputs(host: Host, all: readonly Held[]): Promise<LossInputs> {
   const renewals = new Map<string, Renewals>();
   for (const from of new Set(all.map((held) => held.from)))
     renewals.set(from, await readRenewals(host, from));
@@ -118,7 +118,7 @@ async function groundsOf(host: Host, all: readonly Held[]): Promise<Grounds> {
   };
 }
 
-interface Grounds {
+interface LossInputs {
   self: string;
   renewals: ReadonlyMap<string, Renewals>;
   copies: CopyRecord;
@@ -131,10 +131,10 @@ interface Grounds {
  * what is known of the VM's host. Without it, the loss is that of a power cut now.
  */
 export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> =>
-  judged(await groundsOf(host, [held]), held, fate);
+  judged(await readLossInputs(host, [held]), held, fate);
 
 function judged(
-  { self, renewals, copies, settings, now }: Grounds,
+  { self, renewals, copies, settings, now }: LossInputs,
   held: Held,
   fate?: HostFate,
 ): HeldReplica {
@@ -207,9 +207,9 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
     const fates = await Promise.all(
       sources.map((from) => withTimeout(fateOf(from), 2000, { clock: host.clock }).catch(() => undefined)),
     );
-    const grounds = await groundsOf(host, all);
+    const inputs = await readLossInputs(host, all);
     return all.map((held) =>
-      judged(grounds, held, held.vmware === undefined ? fates[sources.indexOf(held.from)] : undefined),
+      judged(inputs, held, held.vmware === undefined ? fates[sources.indexOf(held.from)] : undefined),
     );
   } catch (error) {
     host.log.warn({ error }, 'cannot read the records of replicas; none is offered');

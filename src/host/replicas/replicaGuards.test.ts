@@ -107,7 +107,7 @@ it('a VM that has arrived paused is resumed although its move was cut off', asyn
   await heldReplicas.write(n1.host, { ...held, disks: [{ ...disk, size: 1 }], taken });
   await record(n1, { current: generationOf('moved', 'n1'), ancestors: ['first'] });
   defineCopy(n1, 'moved', 'paused');
-  await settleReplica(platformOf(n1, { uncover: async () => undefined }), web.uuid);
+  await settleReplica(platformOf(n1, { commitOverlays: async () => undefined }), web.uuid);
   expect(stateOn(n1)).toBe('running');
 });
 

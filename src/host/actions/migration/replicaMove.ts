@@ -58,14 +58,14 @@ async function mustHaveNoSnapshots(host: Host, uuid: string): Promise<void> {
 }
 
 /** libvirt would move the definition of a disk that has no replica, and leave its file behind. */
-async function mustHaveDisks(host: Host, uuid: string, covered: readonly LocalDiskFile[]): Promise<void> {
+async function mustHaveDisks(host: Host, uuid: string, overlaid: readonly LocalDiskFile[]): Promise<void> {
   const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
   if (vm === undefined) return;
   const { disks, obstacle } = localDisksOf(vm.spec, () => false);
   if (obstacle !== undefined) throw new MinimeError(obstacle);
-  const isCovered = ({ target, path }: LocalDiskFile): boolean =>
-    covered.some((disk) => disk.target === target && [disk.path, overlayOf(disk.path)].includes(path));
-  if (disks.length !== covered.length || !disks.every(isCovered))
+  const isOverlaid = ({ target, path }: LocalDiskFile): boolean =>
+    overlaid.some((disk) => disk.target === target && [disk.path, overlayOf(disk.path)].includes(path));
+  if (disks.length !== overlaid.length || !disks.every(isOverlaid))
     throw new MinimeError({
       kind: 'conflict',
       message: 'Its disks were changed during the move.',

@@ -101,7 +101,7 @@ async function moveWithDisk(context: TestContext): Promise<void> {
     await defineGuest(context, platform.images, { xml, path: disk.path, content: before });
     await startOnKvm(host, vm, signal);
     await untilWritten(context, 1);
-    await (await platform.replication()).cover(vm.uuid, [disk], '');
+    await (await platform.replication()).addOverlays(vm.uuid, [disk], '');
     await makeGuestWrite(context);
     const overlays = { mark: randomUUID(), disks: [{ ...disk, overlay: overlayOf(disk.path) }] };
     await host.hypervisor.migrate(vm.uuid, to, { signal, overlays });

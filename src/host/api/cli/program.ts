@@ -151,7 +151,7 @@ export function vmclProgram(
       const die = (): void => finish(exitCodes.failed);
       await untilStopped((signal) => {
         void besideAgent?.(signal);
-        return runAgent({ host, shown: another() }, { signal, die });
+        return runAgent({ host, cachedHost: another() }, { signal, die });
       });
       finish(exitCodes.done);
     });

@@ -110,17 +110,17 @@ export async function renewTextfile(host: Host, readers: SectionReaders): Promis
   if (folder !== undefined) await write(folder, metrics);
 }
 
-/** For the agent. `shown` answers from its last known state, so a run starts few tools. */
-export function keepTextfile(shown: Host, readers = sparingReaders(shown)): PeriodicLoop {
+/** For the agent. `cachedHost` answers from its last known state, so a run starts few tools. */
+export function keepTextfile(cachedHost: Host, readers = sparingReaders(cachedHost)): PeriodicLoop {
   return new PeriodicLoop({
-    clock: shown.clock,
-    run: () => renewTextfile(shown, readers),
-    onFailure: (error) => shown.log.warn({ error }, 'cannot write the metrics for node_exporter'),
+    clock: cachedHost.clock,
+    run: () => renewTextfile(cachedHost, readers),
+    onFailure: (error) => cachedHost.log.warn({ error }, 'cannot write the metrics for node_exporter'),
     firstMs: minuteMs,
     everyMs: 2 * minuteMs,
     requestMs: 1000,
     limitMs: 15 * minuteMs,
     // No reason to end the agent: the timestamp in the file shows that it is stale.
-    onStuck: () => shown.log.warn({}, 'cannot read the metrics in time'),
+    onStuck: () => cachedHost.log.warn({}, 'cannot read the metrics in time'),
   });
 }

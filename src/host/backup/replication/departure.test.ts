@@ -27,8 +27,8 @@ async function afterMove(): Promise<Replicating> {
   await replicaSources.write(host, { format: 1, ...web, copyId: 'kvm:old', disks, move });
   for (const { target, path } of disks) await writeFile(images.at(path), Buffer.alloc(4096, target));
   const replication: Partial<Replicating['replication']> = {
-    uncover: async () => undefined,
-    strip: async () => undefined,
+    commitOverlays: async () => undefined,
+    flatten: async () => undefined,
   };
   return { host, images, replication } as Replicating;
 }

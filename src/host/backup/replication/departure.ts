@@ -26,7 +26,7 @@ import { type Replicating } from './ports.ts';
  * Puts overlays on the disks of a VM, and sends the peer all that lies below them, so that a migration need
  * copy only the overlays. Resolves with the ID of the last pass.
  */
-export async function coverDisks(
+export async function sendUnderOverlays(
   platform: Replicating,
   { vm: uuid, peer: to }: BackupWorkParams<'cover-disks'>,
   signal: AbortSignal,
@@ -55,7 +55,7 @@ export async function coverDisks(
   };
   try {
     // A pass before the overlays shows most failures early, while backups still have their tracking, which
-    // `cover` removes.
+    // `addOverlays` removes.
     if ((await makePass(host, await kvmSource(platform, of, to), order)).base.isBehind) throw replicaInUse();
     const move = {
       to,
@@ -63,10 +63,10 @@ export async function coverDisks(
       xml: replicaXml((await host.hypervisor.content(uuid)).xml, vm, disks, images.vmFormat),
     };
     await replicaSources.write(host, { ...source, move });
-    await replication.cover(uuid, disks, trackingId(await nodeNameOf(host), to));
+    await replication.addOverlays(uuid, disks, trackingId(await nodeNameOf(host), to));
     const { pass, base } = await makePass(
       host,
-      await kvmSource(platform, { ...of, coveredXml: move.xml }, to),
+      await kvmSource(platform, { ...of, xmlBeforeOverlays: move.xml }, to),
       order,
     );
     if (base.isBehind) throw replicaInUse();
@@ -103,7 +103,7 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     entry?.former.find(({ id }) => id === source.copyId)?.overwritten === true;
   // This rejects for a disk that is not mounted, which must not pass for one that is gone.
   for (const { path } of disks) await hasFileOnItsDisk(platform, path);
-  await replication.uncover(uuid, disks);
+  await replication.commitOverlays(uuid, disks);
   if (!hasLeft || (vm !== undefined && !isOff(vm.state)))
     return void (await replicaSources.write(host, { ...source, move: undefined }));
   await host.hypervisor.undefine(uuid);
@@ -148,9 +148,9 @@ async function areStripped(
     try {
       if (!isThere) throw new MinimeError({ kind: 'storage', message: `${path} is gone.` });
       // The QEMU that has just left may still hold the lock of the image.
-      await replication.strip(path).catch(async () => {
+      await replication.flatten(path).catch(async () => {
         await host.clock.sleep(stripAgainMs);
-        await replication.strip(path);
+        await replication.flatten(path);
       });
     } catch (error) {
       const { message, cause = '' } = toErrorInfo(error);

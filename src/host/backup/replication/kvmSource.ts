@@ -21,7 +21,7 @@ interface KvmVm {
   /** The `run` of the VM's `WriteMark`, read before the pass. Undefined if the VM is off. */
   run: string | undefined;
   /** The VM's definition without overlays. It is set only while the disks have the overlays of a move. */
-  coveredXml?: string;
+  xmlBeforeOverlays?: string;
 }
 
 /**
@@ -58,13 +58,13 @@ export async function kvmSource(
   of: KvmVm,
   to: string,
 ): Promise<PassSource> {
-  const { vm, disks, coveredXml } = of;
+  const { vm, disks, xmlBeforeOverlays } = of;
   const content = await host.hypervisor.content(vm.uuid);
   mustBeReplicable(content.xml, disks, images.vmFormat);
-  if (coveredXml === undefined) await replication.mustWriteTo(vm.uuid, disks);
+  if (xmlBeforeOverlays === undefined) await replication.mustWriteTo(vm.uuid, disks);
   const definition = await signedDefinition(host, vm, {
     ...content,
-    xml: coveredXml ?? replicaXml(content.xml, vm, disks, images.vmFormat),
+    xml: xmlBeforeOverlays ?? replicaXml(content.xml, vm, disks, images.vmFormat),
   });
   const hasSnapshots = content.snapshots?.some(({ kind }) => kind === 'snapshot') === true;
   const freeze = async (base: PassBase | undefined): Promise<FrozenVm> => {
@@ -74,7 +74,7 @@ export async function kvmSource(
         repositoryId: trackingId(await nodeNameOf(host), to),
         last: base?.checkpoint ?? null,
         tracked: new Map(
-          coveredXml === undefined
+          xmlBeforeOverlays === undefined
             ? Object.entries(base?.tracked ?? {})
             : disks.map(({ target, path }) => [target, overlayOf(path)]),
         ),
@@ -90,7 +90,9 @@ export async function kvmSource(
         definition,
         run,
         tracked: Object.fromEntries(
-          coveredXml === undefined ? snapshot.tracked : disks.map(({ target, path }) => [target, path]),
+          xmlBeforeOverlays === undefined
+            ? snapshot.tracked
+            : disks.map(({ target, path }) => [target, path]),
         ),
         isAll: of.run === undefined && !hasSnapshots,
         // No bitmap shows a return to a snapshot, or a file that was copied over the image. The first is

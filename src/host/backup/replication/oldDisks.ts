@@ -65,7 +65,7 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
           await removeFile(images, to);
           // Disks whose time is over are moved into the replica. Disks that must stay are copied.
           await (isOver
-            ? replication.strip(file).then(() => moveFile(images, file, to))
+            ? replication.flatten(file).then(() => moveFile(images, file, to))
             : replication.copyImage(file, to, signal));
         },
       ).catch((error: unknown) => {

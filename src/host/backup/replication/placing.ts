@@ -49,7 +49,7 @@ export async function placeReplica(
   for (const disk of held.disks) {
     await moveFile(images, imagePathOf(held, disk), disk.path);
     await images.forVms?.handOver(xml, disk.path);
-    if (isMove) await replication.coverImage(disk.path);
+    if (isMove) await replication.addImageOverlay(disk.path);
   }
   if (isMove) await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: true } });
 }
@@ -95,7 +95,7 @@ export async function settleReplica({ host, images, replication }: Replicating, 
   if (vm?.incoming === true) throw replicaInUse();
   if (await hasBecomeTheVm(host, held, mark, vm)) {
     if (resumes === true && vm?.state === 'paused') await resumeOnKvm(host, uuid);
-    if (isMove) await replication.uncover(uuid, disks);
+    if (isMove) await replication.commitOverlays(uuid, disks);
     if (held.vmware === undefined)
       await replicaSources.write(host, {
         format: 1,

@@ -47,20 +47,20 @@ export interface Replication {
    * Puts an overlay on each disk of a running VM, which from now on writes to `overlayOf(path)`. Removes all
    * bitmaps except those whose name contains `kept`, an ID from `trackingId`.
    */
-  cover(uuid: string, disks: readonly LocalDiskFile[], kept: string): Promise<void>;
+  addOverlays(uuid: string, disks: readonly LocalDiskFile[], kept: string): Promise<void>;
   /** Puts an empty overlay on an image that no VM has yet. */
-  coverImage(path: string): Promise<void>;
+  addImageOverlay(path: string): Promise<void>;
   /**
    * Merges the overlays into their disks and removes them, whether the VM runs, is off or is gone. If this is
    * interrupted at any point, it can be repeated.
    */
-  uncover(uuid: string, disks: readonly LocalDiskFile[]): Promise<void>;
+  commitOverlays(uuid: string, disks: readonly LocalDiskFile[]): Promise<void>;
   /** Merges one overlay of a running VM, even if this host's list of VMs does not show that VM. */
   mergeLive(uuid: string, disk: LocalDiskFile): Promise<void>;
   /** Copies the content of an image into a new one. */
   copyImage(from: string, to: string, signal: AbortSignal): Promise<void>;
   /** Reduces an image to its content. Afterwards it has no base image, snapshot or bitmap. */
-  strip(path: string): Promise<void>;
+  flatten(path: string): Promise<void>;
 }
 
 /** Everything that the code in this folder needs of its host. */

@@ -18,7 +18,7 @@ export async function placeTestDisk(
   await mkdir(dirname(path), { recursive: true, mode: 0o711 });
   await images.create(imageAt(images, path), testDiskBytes);
   await images.forVms?.handOver('<domain/>', path);
-  await replication.coverImage(path);
+  await replication.addImageOverlay(path);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { type BackupWorkParams, type BackupWorkResult } from '../../../contract/backups/backupWork.ts';
 import { replicaWork } from '../../../contract/backups/replicaWork.ts';
-import { coverDisks } from '../replication/departure.ts';
+import { sendUnderOverlays } from '../replication/departure.ts';
 import { setOwnDisksAside } from '../replication/oldCopies.ts';
 import { placeOldDisks, settleOldDisks } from '../replication/oldDisks.ts';
 import { olderDisk } from '../replication/ownDisks.ts';
@@ -29,7 +29,7 @@ export const replicaWorkers = (platform: Replicating): ReplicaWorkers => ({
     const vm = (await platform.host.hypervisor.vms()).find((each) => each.uuid === uuid);
     return { fault: vm && (await olderDisk(platform, vm)) };
   },
-  'cover-disks': async (params, { signal }) => ({ pass: await coverDisks(platform, params, signal) }),
+  'cover-disks': async (params, { signal }) => ({ pass: await sendUnderOverlays(platform, params, signal) }),
   'take-vmware-replica': (params) => done(takeFromEsxi(platform, params)),
   'place-test-disk': (params) => done(placeTestDisk(platform, params)),
   'merge-test-disk': async (params) => ({ hashes: await mergeTestDisk(platform, params) }),

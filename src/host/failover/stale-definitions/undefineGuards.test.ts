@@ -16,8 +16,8 @@ import { forgetVm } from './forgetVm.ts';
 
 const platformOf = ({ host }: FakeHost): Replicating => {
   const replication: Partial<Replicating['replication']> = {
-    uncover: async () => undefined,
-    strip: async () => undefined,
+    commitOverlays: async () => undefined,
+    flatten: async () => undefined,
   };
   return { host, images: plainImages((path) => join(host.paths.state, path)), replication } as Replicating;
 };

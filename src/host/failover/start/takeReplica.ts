@@ -69,7 +69,7 @@ export const previewReplica = async (host: Host, vm: NamedVm): Promise<Startable
   mustBeStartable(host, vm, await readEntry(host, vm), true);
 
 /**
- * Rejects unless the replica could start. `isOrdering` is true for an admin's request: then the host of the
+ * Rejects unless the replica could start. `isCommanded` is true for an admin's request: then the host of the
  * VM may be alive, and the replica may be of an earlier generation.
  */
 async function mustBeStartable(

@@ -30,7 +30,7 @@ const mostHostsPlannedExactly = 8;
 /** Tries the VMs that a failover could start here, one at a time. This host's survey reports the results. */
 export class TrialScheduler {
   readonly #host: Host;
-  readonly #shown: Host;
+  readonly #cachedHost: Host;
   readonly #end = new AbortController();
   #trial: Promise<unknown> = Promise.resolve();
   /** False if an agent that died, or a trial that failed, may have left something behind. */
@@ -40,9 +40,9 @@ export class TrialScheduler {
   /** Apart from `#askAt`, which a `look` in progress sets at its end. */
   #isHurried = false;
 
-  /** `shown`: may answer from its last known state. */
-  constructor(host: Host, shown: Host = host) {
-    this.#shown = shown;
+  /** `cachedHost`: may answer from its last known state. */
+  constructor(host: Host, cachedHost: Host = host) {
+    this.#cachedHost = cachedHost;
     this.#host = host;
   }
 
@@ -69,7 +69,7 @@ export class TrialScheduler {
       known.map(async (trial) => !silent.has(trial.home) && (await isFileRepaired(host, trial))),
     );
     // Tried again now: until then, a failover would not use this host.
-    const holds = await trialJudge(host, this.#shown);
+    const holds = await trialJudge(host, this.#cachedHost);
     const trials = known.filter((trial, index) => repaired[index] !== true && holds(trial));
     const view = { candidates, hostFingerprint: await hostFingerprintOf(host), now: host.clock.now() };
     const askAt = host.clock.elapsed() + askEveryMs;

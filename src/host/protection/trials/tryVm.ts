@@ -50,10 +50,13 @@ export async function tryVm(
   };
 }
 
-/** Tells whether a trial still holds, as far as no fingerprint shows that. `shown`: may answer from its last known state. */
-export async function trialJudge(host: Host, shown: Host = host): Promise<(trial: KeptTrial) => boolean> {
+/** Tells whether a trial still holds, as far as no fingerprint shows that. `cachedHost`: may answer from its last known state. */
+export async function trialJudge(
+  host: Host,
+  cachedHost: Host = host,
+): Promise<(trial: KeptTrial) => boolean> {
   const { vms: wishes } = await replicaSettings(host);
-  const uuids = new Map((await shown.hypervisor.vms()).map(({ name, uuid }) => [name, uuid]));
+  const uuids = new Map((await cachedHost.hypervisor.vms()).map(({ name, uuid }) => [name, uuid]));
   return ({ uuid, name, obstacles, replicated = false }) => {
     const hasLostName = obstacles.length === 0 && (uuids.get(name) ?? uuid) !== uuid;
     return replicated === uuid in wishes && !hasLostName;

@@ -1,5 +1,5 @@
 import { type Generation } from '../../../contract/vm/copies.ts';
-import { type ReplicaLeave, type VmwareReplica } from '../../../contract/vm/replicas.ts';
+import { type ReplicaPermit, type VmwareReplica } from '../../../contract/vm/replicas.ts';
 import { type KvmFallback } from '../../../contract/vmware/vmwareSettings.ts';
 import { datastoreOf } from '../../../contract/vmware/vmwareState.ts';
 import { libvirtPaths } from '../../adapters/linux/libvirt/paths.ts';
@@ -18,12 +18,12 @@ export function replicaFor(
   return replica && { ...replica, mostLossS: Math.max(replica.mostLossS, acceptedS) };
 }
 
-/** Undefined unless its host is confirmed to be off. */
-export function leaveFor(
+/** Returns the permit to start a VM from its replica, or undefined unless its host is confirmed to be off. */
+export function permitFor(
   failover: FailoverState,
   observation: Observation,
   vm: PendingVm,
-): ReplicaLeave | undefined {
+): ReplicaPermit | undefined {
   const off = entryOf(failover, vm.from)?.off;
   const replica = replicaFor(observation, vm);
   return off && replica && { fencedAt: off.at, allowedS: replica.mostLossS };

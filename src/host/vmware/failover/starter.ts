@@ -1,5 +1,5 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
-import { type ReplicaLeave } from '../../../contract/vm/replicas.ts';
+import { type ReplicaPermit } from '../../../contract/vm/replicas.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { type OnKvm, vmsOnKvm } from '../../cluster/vmware-access/onKvm.ts';
 import { withinStartLimit } from '../../failover/shared/tiers.ts';
@@ -7,7 +7,7 @@ import type { Host } from '../../host.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { attempt, lockLapseMs } from './attempt.ts';
 import { type Verdict, waitsForTier } from './decide.ts';
-import { kvmTargetOf, leaveFor } from './fromReplica.ts';
+import { kvmTargetOf, permitFor } from './fromReplica.ts';
 import type { Journal } from './journal.ts';
 import { kvmTurn, type Observation } from './observation.ts';
 import { type Moment, reportDown, retryAt, setPhase } from './phase.ts';
@@ -107,7 +107,7 @@ export class Starter {
     }
     this.#steps.run({ key: vm.vmx, what: `start ${vm.name} on ${host}` }, () =>
       vm.takesReplica === true
-        ? this.#takeReplica(watch, vm, leaveFor(failover, observation, vm))
+        ? this.#takeReplica(watch, vm, permitFor(failover, observation, vm))
         : this.#start(watch, vm, isFirst),
     );
   }
@@ -156,17 +156,17 @@ export class Starter {
   async #takeReplica(
     { reached: { known }, state }: HostWatch,
     vm: PendingVm,
-    leave: ReplicaLeave | undefined,
+    permit: ReplicaPermit | undefined,
   ): Promise<void> {
     const on = known.name;
     try {
       const isSaved = await this.#journal.save();
-      if (leave === undefined)
+      if (permit === undefined)
         throw new MinimeError({ kind: 'conflict', message: `${vm.from} is no longer confirmed to be off.` });
       await this.#steps.check(() => isSaved && vm.target === on);
       await this.#host.backupWork.do(
         'take-vmware-replica',
-        { ...leave, vm: vm.uuid, vmx: vm.vmx, on },
+        { ...permit, vm: vm.uuid, vmx: vm.vmx, on },
         { signal: this.#steps.signal },
       );
     } catch (error) {
@@ -197,7 +197,7 @@ export class Starter {
     // The entry of its last try must be gone, or that would count as the failure of this one.
     if (found === undefined || moves.some((move) => move.uuid === vm.uuid && move.failover)) return;
     const { isReplica, ...place } = found;
-    const target = { ...place, replica: isReplica && leaveFor(failover, observation, vm) };
+    const target = { ...place, replica: isReplica && permitFor(failover, observation, vm) };
     // One at a time, so that they are listed in restart order.
     this.#steps.run({ key: kvmTurn, what: `start ${vm.name} on KVM` }, async () => {
       try {

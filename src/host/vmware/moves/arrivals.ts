@@ -1,6 +1,6 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
-import { type ReplicaLeave } from '../../../contract/vm/replicas.ts';
+import { type ReplicaPermit } from '../../../contract/vm/replicas.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { dropRestarts } from '../../cluster/vmware-access/restarts.ts';
@@ -101,11 +101,11 @@ export class Arrivals {
   }
 
   /** Once the replica is the VM there is no other to try, so it stays here even if it does not start. The next round starts it. */
-  async #fromReplica(move: KvmMove, leave: ReplicaLeave, signal: AbortSignal): Promise<void> {
+  async #fromReplica(move: KvmMove, permit: ReplicaPermit, signal: AbortSignal): Promise<void> {
     try {
       await this.#host.backupWork.do(
         'take-vmware-replica',
-        { ...leave, vm: move.uuid, vmx: move.vmx, on: this.#self },
+        { ...permit, vm: move.uuid, vmx: move.vmx, on: this.#self },
         { signal },
       );
     } catch (error) {

@@ -13,7 +13,14 @@ import { connectWithin } from '../../targets/remote/openWithin.ts';
 import { type ReplicaPeer, replicaCalls } from '../../targets/replica/replicaCalls.ts';
 import { type Replication } from '../ports.ts';
 import { keepTimeOf, mustTakeWrites } from './diskProbe.ts';
-import { checkpointsOf, coverImage, coverVm, pivot, uncoverVm, wholeImageMs } from './overlays.ts';
+import {
+  addImageOverlay,
+  addOverlays,
+  checkpointsOf,
+  commitOverlays,
+  pivot,
+  wholeImageMs,
+} from './overlays.ts';
 import { writeMarksOf } from './writeMarks.ts';
 import { mustWriteTo } from './writtenFiles.ts';
 
@@ -34,9 +41,9 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
       for (const { path } of localDisksOf(spec, () => false).disks)
         await runner.must(['qemu-img', 'bitmap', '--remove', '-f', 'qcow2', path, checkpoint]);
     },
-    cover: (uuid, disks, kept) => coverVm(tools, uuid, disks, kept),
-    coverImage: (path) => coverImage(runner, path),
-    uncover: (uuid, disks) => uncoverVm(tools, uuid, disks),
+    addOverlays: (uuid, disks, kept) => addOverlays(tools, uuid, disks, kept),
+    addImageOverlay: (path) => addImageOverlay(runner, path),
+    commitOverlays: (uuid, disks) => commitOverlays(tools, uuid, disks),
     mergeLive: (uuid, disk) => pivot(tools, uuid, disk),
     copyImage: async (from, to, signal) => {
       await runner.must(['qemu-img', 'convert', '-t', 'writeback', '-f', 'qcow2', '-O', 'qcow2', from, to], {
@@ -44,7 +51,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
         signal,
       });
     },
-    strip: async (path) => {
+    flatten: async (path) => {
       const { snapshots, bitmaps, hasBase } = await imageFacts(runner, path);
       const change = (...args: string[]): Promise<string> =>
         runner.must(['qemu-img', ...args], { timeoutMs: wholeImageMs });

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { overlayOf } from '../../../replicas/localDisks.ts';
 import { web } from '../../../testing/fakeCluster.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
-import { uncoverVm } from './overlays.ts';
+import { commitOverlays } from './overlays.ts';
 
 /** The VM is no longer defined, so only its files decide. `commands` gets the tools that are run. */
 async function withDisk() {
@@ -14,24 +14,26 @@ async function withDisk() {
   const path = join(folder, 'web.qcow2');
   const commands: string[] = [];
   const runner = { must: async (argv: string[]) => String(commands.push(argv.slice(0, 2).join(' '))) };
-  const tools = { host: new FakeHost(folder).host, runner } as unknown as Parameters<typeof uncoverVm>[0];
-  const uncover = () => uncoverVm(tools, web.uuid, [{ target: 'vda', path }]);
-  return { overlay: overlayOf(path), commands, uncover };
+  const tools = { host: new FakeHost(folder).host, runner } as unknown as Parameters<
+    typeof commitOverlays
+  >[0];
+  const commit = () => commitOverlays(tools, web.uuid, [{ target: 'vda', path }]);
+  return { overlay: overlayOf(path), commands, commit };
 }
 
 it('merges an overlay once, and then removes it', async () => {
-  const { overlay, commands, uncover } = await withDisk();
+  const { overlay, commands, commit } = await withDisk();
   await writeFile(overlay, 'writes');
-  await uncover();
-  await uncover();
+  await commit();
+  await commit();
   expect(commands).toEqual(['qemu-img commit']);
   await expect(lstat(overlay)).rejects.toMatchObject({ code: 'ENOENT' });
 });
 
 it('keeps an overlay that cannot be looked at', async () => {
-  const { overlay, uncover } = await withDisk();
+  const { overlay, commit } = await withDisk();
   // A link to itself fails with another error than "missing", as a failing disk does.
   await symlink(overlay, overlay);
-  await expect(uncover()).rejects.toMatchObject({ code: 'ELOOP' });
+  await expect(commit()).rejects.toMatchObject({ code: 'ELOOP' });
   expect((await lstat(overlay)).isSymbolicLink()).toBe(true);
 });

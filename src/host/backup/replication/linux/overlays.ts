@@ -44,8 +44,8 @@ export async function checkpointsOf(virsh: Virsh, uuid: string): Promise<Checkpo
   return new Checkpoints(virsh, { uuid, repositoryId: '', disks });
 }
 
-/** See `Replication.cover`. */
-export async function coverVm(
+/** See `Replication.addOverlays`. */
+export async function addOverlays(
   { runner, virsh }: Tools,
   uuid: string,
   disks: readonly LocalDiskFile[],
@@ -90,17 +90,21 @@ export async function coverVm(
     });
 }
 
-export async function coverImage(runner: Runner, path: string): Promise<void> {
+export async function addImageOverlay(runner: Runner, path: string): Promise<void> {
   const [{ size }, { uid, gid }] = await Promise.all([imageFacts(runner, path), stat(path)]);
   await createImage(runner, { path: overlayOf(path), format: 'qcow2' }, size, backingOptions(path, 'qcow2'));
   await chown(overlayOf(path), uid, gid);
 }
 
 /**
- * See `Replication.uncover`. An overlay counts only while the VM uses it: after a pivot it is older than the
+ * See `Replication.commitOverlays`. An overlay counts only while the VM uses it: after a pivot it is older than the
  * image below.
  */
-export async function uncoverVm(tools: Tools, uuid: string, disks: readonly LocalDiskFile[]): Promise<void> {
+export async function commitOverlays(
+  tools: Tools,
+  uuid: string,
+  disks: readonly LocalDiskFile[],
+): Promise<void> {
   const { host, runner, virsh } = tools;
   // No start may come between the merge and the new definition.
   await host.exclusively(`start-${uuid}`, async () => {
@@ -109,7 +113,7 @@ export async function uncoverVm(tools: Tools, uuid: string, disks: readonly Loca
       const overlay = overlayOf(disk.path);
       if (vm !== undefined && !isOff(vm.state)) await pivot(tools, uuid, disk);
       else if (
-        (vm === undefined || (await covered(virsh, uuid, disk)) !== undefined) &&
+        (vm === undefined || (await overlayInUse(virsh, uuid, disk)) !== undefined) &&
         (await exists(overlay))
       )
         await runner.must(['qemu-img', 'commit', '-q', '-d', '-f', 'qcow2', overlay], {
@@ -122,7 +126,7 @@ export async function uncoverVm(tools: Tools, uuid: string, disks: readonly Loca
 }
 
 /** Returns the disk as libvirt describes it now, if the VM uses its overlay. */
-const covered = async (virsh: Virsh, uuid: string, { path }: LocalDiskFile): Promise<Disk | undefined> =>
+const overlayInUse = async (virsh: Virsh, uuid: string, { path }: LocalDiskFile): Promise<Disk | undefined> =>
   disksIn(await virsh.run(['dumpxml', uuid])).find(({ source }) => pathOf(source) === overlayOf(path));
 
 /**
@@ -133,9 +137,9 @@ export async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDis
   await endBackupJob(virsh, host.clock, uuid);
   let isBegun = false;
   for (
-    let now = await covered(virsh, uuid, disk);
+    let now = await overlayInUse(virsh, uuid, disk);
     now !== undefined;
-    now = await covered(virsh, uuid, disk)
+    now = await overlayInUse(virsh, uuid, disk)
   ) {
     const mirror = child(now.element, 'mirror');
     if (mirror === undefined && isBegun)
@@ -160,10 +164,10 @@ export async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDis
  */
 async function nameInDefinition(virsh: Virsh, uuid: string, { path }: LocalDiskFile): Promise<void> {
   const xml = await virsh.run(['dumpxml', uuid, '--inactive', '--security-info']);
-  const isCovered = (one: XmlElement): boolean => attribute(child(one, 'source'), 'file') === overlayOf(path);
-  if (!disksIn(xml).some((each) => isCovered(each.element))) return;
+  const isOverlay = (one: XmlElement): boolean => attribute(child(one, 'source'), 'file') === overlayOf(path);
+  if (!disksIn(xml).some((each) => isOverlay(each.element))) return;
   const disk = (one: XmlElement): XmlElement =>
-    isCovered(one)
+    isOverlay(one)
       ? change(without(one, 'backingStore'), { source: (source) => withAttributes(source, { file: path }) })
       : one;
   await withDocuments(
