@@ -78,8 +78,9 @@ async function newestReplica(
 
 /** What `startOrphan` would start on this host. */
 export async function stateOfOrphan(host: Host, uuid: string): Promise<StartState | undefined> {
-  const { on: place = '', held } = (await newestReplica(host, uuid)) ?? {};
-  if (held?.vmware === undefined) return undefined;
+  const newest = await newestReplica(host, uuid);
+  if (newest?.held?.vmware === undefined) return undefined;
+  const { on: place, held } = newest;
   const lossS = lossUntil(held.moment, await momentNow(host));
   return { kind: 'replica', place, node: await nodeNameOf(host), at: held.moment.at, lossS };
 }
@@ -95,15 +96,17 @@ async function startOrphan(
   if ((await replicaSettings(host)).vmware?.[uuid] === undefined || (await hasLeftVmware(host, uuid)))
     return undefined;
   const self = await nodeNameOf(host);
-  const { on = '', held } = (await newestReplica(host, uuid)) ?? {};
-  if (held?.vmware === undefined)
+  const newest = await newestReplica(host, uuid);
+  if (newest?.held?.vmware === undefined)
     throw new MinimeError({
       kind: 'not-found',
       message: `${self} finds no complete replica of this VM.`,
       remedy:
         'Run this on the Linux host that keeps it. For one on ESXi, run it on the host that looks after VMware.',
     });
-  const [other] = await mustBeNowhere(host, held, held.vmware.host);
+  const { on, held } = newest;
+  const source = newest.held.vmware.host;
+  const [other] = await mustBeNowhere(host, held, source);
   const lossS = lossUntil(held.moment, await momentNow(host));
   if (acceptedS === undefined)
     return {
@@ -111,7 +114,7 @@ async function startOrphan(
       warning:
         other !== undefined
           ? `${other} has another copy of ${held.name}, which becomes outdated. If you have moved the VM there, its data is newer than the replica.`
-          : `None of Minime's hosts has ${held.name}. If ${held.vmware.host} or another host still has its files, keep it off there: otherwise it runs twice.`,
+          : `None of Minime's hosts has ${held.name}. If ${source} or another host still has its files, keep it off there: otherwise it runs twice.`,
     };
   await host.backupWork.do('take-vmware-replica', {
     vm: uuid,

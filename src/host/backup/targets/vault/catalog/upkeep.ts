@@ -96,19 +96,24 @@ async function removeParts(
   now: number,
 ): Promise<void> {
   const gone = new Set(removed.map(({ id }) => id));
-  // Also of seals that only other keys open.
-  const staying = new Set<string | undefined>([undefined]);
-  for await (const { key, isMarker } of store.list(`${sealsFolder}${uuid}/`))
-    if (!isMarker) staying.add(parseKey(key)?.id);
+  // The parts of every seal stay, even those of a seal that our keys cannot decrypt.
+  const staying = new Set<string>();
+  const keep = (key: string): void => {
+    const id = parseKey(key)?.id;
+    if (id !== undefined) staying.add(id);
+  };
+  for await (const { key, isMarker } of store.list(`${sealsFolder}${uuid}/`)) if (!isMarker) keep(key);
   for await (const { key, at } of store.list(`${draftsFolder}${uuid}/`))
-    if (at >= now - abandonedMs) staying.add(parseKey(key)?.id);
+    if (at >= now - abandonedMs) keep(key);
   const isLeft = ({ key, at }: Listed): boolean => {
     const id = parseKey(key)?.id;
-    return !staying.has(id) && (gone.has(id ?? '') || at < now - abandonedMs);
+    // An object whose key has no ID is not a part of a seal, so it stays.
+    if (id === undefined) return false;
+    return !staying.has(id) && (gone.has(id) || at < now - abandonedMs);
   };
   const remove = async (object: Listed): Promise<void> => {
-    // Its neighbours are still locked too.
-    if (isLeft(object) && !(await store.remove(object))) staying.add(parseKey(object.key)?.id);
+    // If one part of a seal is still locked, so are its other parts, and they are not tried.
+    if (isLeft(object) && !(await store.remove(object))) keep(object.key);
   };
   for (const folder of [draftsFolder, dataFolder])
     await pMap(await allListed(store, `${folder}${uuid}/`, isLeft), remove, { concurrency });
@@ -121,8 +126,11 @@ export async function allListed(
   isWanted: (object: Listed) => boolean = () => true,
 ): Promise<Listed[]> {
   const objects: Listed[] = [];
-  for await (const object of store.list(prefix))
-    if (isWanted(object) && objects.push(object) === mostRemoved) break;
+  for await (const object of store.list(prefix)) {
+    if (!isWanted(object)) continue;
+    objects.push(object);
+    if (objects.length === mostRemoved) break;
+  }
   return objects;
 }
 
