@@ -3,7 +3,7 @@ import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { Message } from '../cluster/notify/message.ts';
 import { notifyInBackground } from '../cluster/notify/send.ts';
-import { copyChannels } from '../cluster/notify/settings.ts';
+import { cacheChannels } from '../cluster/notify/settings.ts';
 import { readRecord } from '../cluster/quorum-disk/syncMark.ts';
 import { clearFlag, hasFlag, setFlag } from '../cluster/run-files/flags.ts';
 import { WaitNotifier } from '../failover/kvm/read/waits.ts';
@@ -75,7 +75,7 @@ export class UnattendedNotifier {
       await this.#waits.reconcile(await this.#problems(state, hasEngine));
       await this.#standIn.reconcile(await this.#untold(unmountedDisks(state)));
       await this.#unfenced.reconcile(unfencedHosts(state, this.#self, host.clock.now()));
-      if (hasEngine) await copyChannels(host).catch((error: unknown) => this.#notCopied(error));
+      if (hasEngine) await cacheChannels(host).catch((error: unknown) => this.#notCopied(error));
       return await this.#shareAlarm();
     } catch (error) {
       host.log.warn({ error }, 'cannot check that a host looks after every VM');

@@ -16,11 +16,11 @@ const recent = new WeakMap<z.ZodType, { text: string; value: unknown }[]>();
 export function validJson<T>(text: string, schema: z.ZodType<T>): T | undefined {
   const results = recent.get(schema) ?? [];
   const known = results.find((result) => result.text === text);
-  if (known !== undefined) return copyOf(known.value) as T | undefined;
+  if (known !== undefined) return cloneOf(known.value) as T | undefined;
   const value = schema.safeParse(parseJson(text)).data;
   if (text.length > longestText) return value;
   try {
-    recent.set(schema, [{ text, value: copyOf(value) }, ...results.slice(0, mostTexts - 1)]);
+    recent.set(schema, [{ text, value: cloneOf(value) }, ...results.slice(0, mostTexts - 1)]);
   } catch {
     // A value that is nested too deeply to be copied is not remembered.
   }
@@ -28,13 +28,13 @@ export function validJson<T>(text: string, schema: z.ZodType<T>): T | undefined 
 }
 
 /** `structuredClone` would take as long as parsing the text again. */
-function copyOf(value: unknown, depth = 0): unknown {
+function cloneOf(value: unknown, depth = 0): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (depth > deepest) throw new RangeError(`The value has more than ${deepest} levels.`);
-  if (Array.isArray(value)) return value.map((item) => copyOf(item, depth + 1));
+  if (Array.isArray(value)) return value.map((item) => cloneOf(item, depth + 1));
   if (Object.getPrototypeOf(value) !== Object.prototype) return value;
-  const copy: Record<string, unknown> = { ...value };
-  for (const name of Object.keys(copy))
-    if (typeof copy[name] === 'object') copy[name] = copyOf(copy[name], depth + 1);
-  return copy;
+  const clone: Record<string, unknown> = { ...value };
+  for (const name of Object.keys(clone))
+    if (typeof clone[name] === 'object') clone[name] = cloneOf(clone[name], depth + 1);
+  return clone;
 }

@@ -130,7 +130,7 @@ export const pointDeletions: Mutation[] = [
     from: 'await mayHaveChanged(host, since)',
     to: 'false',
     caughtBy: {
-      file: 'src/host/backup/run/copy.system.test.ts',
+      file: 'src/host/backup/run/copyPoint.system.test.ts',
       name: 'a copy of a restore point > deletes no earlier one if the retention was changed while it was made',
     },
   },

@@ -18,7 +18,7 @@ import { beingPoweredOn, mustNotBePoweringOn } from '../../copies/poweringOn.ts'
 import { leftWithHostNotes, mustAllBeOff, silentVmwareNotes } from '../../copies/replaceable.ts';
 import { saveDefinition, savedFolder } from '../../copies/saveDefinition.ts';
 import { utcTime } from '../../copies/words.ts';
-import { dropCopy } from '../../failover/stale-definitions/dropCopy.ts';
+import { dropDefinition } from '../../failover/stale-definitions/dropDefinition.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { sync } from '../../protection/sync/sync.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
@@ -190,7 +190,7 @@ async function discard(host: Host, copy: NamedCopy): Promise<void> {
       const vm = (await host.hypervisor.vms()).find(({ uuid }) => uuid === copy.uuid);
       if (vm === undefined || kvmCopyId(vm.spec.copyMark) !== copy.id) return;
       await saveDefinition(host, vm);
-      await dropCopy(host, copy.uuid);
+      await dropDefinition(host, copy.uuid);
     };
     return await host.exclusively(`start-${copy.uuid}`, () => host.exclusively('sync', drop));
   }

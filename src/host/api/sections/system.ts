@@ -8,7 +8,7 @@ import { newerBackupMemory } from '../../backup/schedule/memory.ts';
 import { newerJournal } from '../../cluster/history/journal.ts';
 import { newerRecords } from '../../cluster/history/store.ts';
 import { deliveryProblems } from '../../cluster/notify/problems.ts';
-import { newerPolicyCopy } from '../../cluster/policy/policyInForce.ts';
+import { newerCachedPolicy } from '../../cluster/policy/policyInForce.ts';
 import { readFolderLocks } from '../../cluster/run-files/folderLocks.ts';
 import { newerSelfTest } from '../../cluster/run-files/selfTest.ts';
 import { newerTrials } from '../../cluster/run-files/trials.ts';
@@ -119,7 +119,7 @@ export async function newerFileProblems(host: Host, nodeName: string): Promise<F
     newerTrials,
     newerBackupMemory,
     newerLateMoves,
-    newerPolicyCopy,
+    newerCachedPolicy,
     newerSelfTest,
   ];
   // A disk that cannot be read is a problem of its own.

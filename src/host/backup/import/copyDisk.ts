@@ -30,7 +30,7 @@ export async function copyDisk(
   await images.create(to, from.size);
   const image = await images.open(to, 'r+');
   let next = 0;
-  const copy = async (): Promise<void> => {
+  const copyBlocks = async (): Promise<void> => {
     const buffer = Buffer.alloc(windowBytes);
     while (next < (from.zerosFrom ?? from.size)) {
       signal.throwIfAborted();
@@ -45,15 +45,15 @@ export async function copyDisk(
       onRead(data.length);
     }
   };
-  const copies = Array.from({ length: parallel }, copy);
+  const loops = Array.from({ length: parallel }, copyBlocks);
   try {
-    await Promise.all(copies);
+    await Promise.all(loops);
     if (next < from.size) onRead(from.size - next);
     await image.flush();
   } finally {
     // After an error, the others must have ended before their files are closed.
     next = from.size;
-    await Promise.allSettled(copies);
+    await Promise.allSettled(loops);
     await image.close();
   }
 }

@@ -47,7 +47,7 @@ export async function sendUnderOverlays(
     if (!(await hasFile(images, path))) throw new MinimeError(diskIsGone(await nodeNameOf(host), path));
   const links = new PeerLinks(host.clock, (name) => replication.reach(name));
   const of = { vm, disks, run: (await replication.writeMarks([vm])).get(vm.name)?.run };
-  const order = {
+  const request = {
     signal,
     peer: links.to(to),
     intervalS: shortestIntervalS,
@@ -56,7 +56,8 @@ export async function sendUnderOverlays(
   try {
     // A pass before the overlays shows most failures early, while backups still have their tracking, which
     // `addOverlays` removes.
-    if ((await makePass(host, await kvmSource(platform, of, to), order)).base.isBehind) throw replicaInUse();
+    if ((await makePass(host, await kvmSource(platform, of, to), request)).base.isBehind)
+      throw replicaInUse();
     const move = {
       to,
       moment: await momentNow(host),
@@ -67,7 +68,7 @@ export async function sendUnderOverlays(
     const { pass, base } = await makePass(
       host,
       await kvmSource(platform, { ...of, xmlBeforeOverlays: move.xml }, to),
-      order,
+      request,
     );
     if (base.isBehind) throw replicaInUse();
     await replicaSources.write(host, { ...source, move: { ...move, base } });
@@ -111,7 +112,7 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     const before = await heldReplicas.read(host, uuid);
     // An earlier try has made the replica, and was cut off just before its end.
     const isAdopted = before?.generation === move.mark;
-    if (isAdopted || !(await areStripped(platform, source, before)))
+    if (isAdopted || !(await areFlattened(platform, source, before)))
       return await replicaSources.remove(host, uuid);
     const held = await adoptImages(platform, source, disks, (disk, to) => moveFile(images, disk.path, to));
     const { to: from, mark: generation = '', moment, base, definition } = move;
@@ -128,14 +129,14 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
   });
 }
 
-const stripAgainMs = 5000;
+const flattenAgainMs = 5000;
 
 /**
- * Strips the disks that are to become the replica. Returns false if that fails, as when a linked clone lacks
+ * Flattens the disks that are to become the replica. Returns false if that fails, as when a linked clone lacks
  * the room to take in its base image. The files then stay, so the new host reports them and looks for another
  * peer, instead of waiting for ever.
  */
-async function areStripped(
+async function areFlattened(
   { host, images, replication }: Replicating,
   { name, disks }: ReplicaSource,
   held: Held | undefined,
@@ -149,7 +150,7 @@ async function areStripped(
       if (!isThere) throw new MinimeError({ kind: 'storage', message: `${path} is gone.` });
       // The QEMU that has just left may still hold the lock of the image.
       await replication.flatten(path).catch(async () => {
-        await host.clock.sleep(stripAgainMs);
+        await host.clock.sleep(flattenAgainMs);
         await replication.flatten(path);
       });
     } catch (error) {

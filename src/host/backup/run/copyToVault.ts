@@ -12,18 +12,18 @@ import { withExplainedErrors } from '../targets/repository/trouble.ts';
 import { askOtherHosts, sendingLock } from '../targets/vault/otherHosts.ts';
 import { type SendOptions, type Sent, sendLatest } from '../targets/vault/send/sendPoint.ts';
 import { openVault, readVaultSettings } from '../targets/vault/settings.ts';
-import { type CopyOptions, nothingThere, notingDamage } from './copy.ts';
+import { type CopyTaskOptions, nothingThere, notingDamage } from './copyPoint.ts';
 import { Limiter, limiterOf } from './limiter.ts';
 
 /** A line may be down for a holiday. */
-const longCopyMs = 14 * dayMs;
+const longCopyingMs = 14 * dayMs;
 const askAgainMs = 5000;
 
 /** Copies the latest restore point of a VM to a vault. The limits count the bytes that are sent. */
 export async function copyToVault(
   storage: Storage,
   { folder, vm, name, limit, pauseAt, nextAt }: BackupWorkParams<'copy-to-vault'>,
-  options: Pick<CopyOptions, 'signal' | 'onProgress'>,
+  options: Pick<CopyTaskOptions, 'signal' | 'onProgress'>,
 ): Promise<Sent> {
   const { host } = storage;
   const { clock } = host;
@@ -40,7 +40,7 @@ export async function copyToVault(
   const vault = await openVault(storage, name, options.signal);
   // With the point of the last copy, the next one finds the changed pieces of each block.
   const hold = async (point: Point, isLong: boolean): Promise<void> => {
-    const until = Math.max(nextAt ?? 0, clock.now() + (isLong ? longCopyMs : dayMs));
+    const until = Math.max(nextAt ?? 0, clock.now() + (isLong ? longCopyingMs : dayMs));
     await keepUntil(point, Math.ceil((until + dayMs) / hourMs) * hourMs);
   };
   const ofJob = limiterOf(host, 'upload', limit);

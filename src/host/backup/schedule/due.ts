@@ -51,7 +51,7 @@ export interface Due {
 /** A backup may be this late: it may have to wait for those of other VMs, or for a host that was off. */
 const graceMs = 6 * 60 * minuteMs;
 /** A first copy to a vault is late after this. */
-const firstCopyMs = 14 * 24 * 60 * minuteMs;
+const firstCopyingMs = 14 * 24 * 60 * minuteMs;
 const verifyEveryMs = 7 * 24 * 60 * minuteMs;
 /** Delay before a failed backup is retried. Grows with each failure. */
 const retryMs = (failures: number): number => Math.min(10 * 3 ** (failures - 1), 180) * minuteMs;
@@ -101,7 +101,7 @@ export function backupStatuses({ settings, vms, known, now }: Situation): VmBack
             : { next: nextDue(job.schedule, now) }),
           interval: nextDue(job.schedule, now) - due,
           late:
-            (last === undefined && now - begunAt > firstCopyMs) ||
+            (last === undefined && now - begunAt > firstCopyingMs) ||
             (isNewer && (upToDateAt ?? last?.at ?? failingSince) < lateBefore(job.schedule, now)),
         };
       });

@@ -40,7 +40,7 @@ import {
   IsRestored,
   imagesText,
   importedText,
-  noCopies,
+  noCopiedPoints,
   notDue,
   restoredText,
   sentText,
@@ -258,7 +258,7 @@ export class TaskFactory {
         if (isDue !== undefined) await this.#mustBeDue(vm, isDue);
         const jobs = this.#jobsOf(vm, repository);
         const { from, limit } = jobs.find((job) => job.from !== undefined) ?? {};
-        if (from === undefined) throw noCopies(vm.name, repository);
+        if (from === undefined) throw noCopiedPoints(vm.name, repository);
         const to = this.#repository(repository);
         const params = {
           folder: this.#folderOf(from),
@@ -290,7 +290,7 @@ export class TaskFactory {
         if (isDue !== undefined) await this.#mustBeDue(vm, isDue);
         const jobs = this.#jobsOf(vm, repository);
         const job = jobs.find((each) => endOfRound(each.schedule, queuedAt) > clock.now()) ?? jobs[0];
-        if (job?.from === undefined) throw noCopies(vm.name, repository);
+        if (job?.from === undefined) throw noCopiedPoints(vm.name, repository);
         const [now, end] = [clock.now(), endOfRound(job.schedule, queuedAt)];
         if (isDue !== undefined && now >= end) throw notDue(vm.name);
         const hadTurn = (this.#memory.known(repository, vm.uuid).copiedAt ?? 0) >= lastDue(job.schedule, now);

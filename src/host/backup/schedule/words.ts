@@ -112,7 +112,7 @@ export const doesNotBoot = (name: string, text: string): MinimeError =>
       'Look at its screen, beside the restore point. Test an earlier one too: the VM itself may not boot any more.',
   });
 
-export const noCopies = (name: string, repository: string): MinimeError =>
+export const noCopiedPoints = (name: string, repository: string): MinimeError =>
   new MinimeError({
     kind: 'not-found',
     message: `No job copies restore points of ${name} to ${repository} any more.`,

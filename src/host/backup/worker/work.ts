@@ -29,7 +29,7 @@ import { notStarted, startIfAccepted } from '../restore/kvm/whileOff.ts';
 import { restoreToVmware } from '../restore/vmware/restoreToVmware.ts';
 import { backUp } from '../run/backUp.ts';
 import { compareVmware } from '../run/compareVmware.ts';
-import { copyLatest } from '../run/copy.ts';
+import { copyLatest } from '../run/copyPoint.ts';
 import { leaveQueue } from '../run/inTurn.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';

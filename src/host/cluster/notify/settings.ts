@@ -52,18 +52,18 @@ async function opened(host: Host, { revision, text: sealed }: Revision): Promise
 }
 
 /** The settings as they are in the CIB, still sealed. Empty if there are none. */
-const copyOf = ({ paths }: Host): string => join(paths.state, 'notifications.sealed');
+const cachePathOf = ({ paths }: Host): string => join(paths.state, 'notifications.sealed');
 
-/** Keeps a copy of the settings on this host, for when it has no cluster engine. Rejects while it has none. */
-export async function copyChannels(host: Host): Promise<void> {
+/** Caches the settings on this host, for when it has no cluster engine. Rejects while it has none. */
+export async function cacheChannels(host: Host): Promise<void> {
   const { text = '' } = await revisions.read(host.engine);
-  if (text !== (await readIfExists(copyOf(host)))) await writeAtomically(copyOf(host), text);
+  if (text !== (await readIfExists(cachePathOf(host)))) await writeAtomically(cachePathOf(host), text);
 }
 
 /** The configured channels, if any. Rejects if the engine is down, and this host has no copy of the settings. */
 export async function readChannels(host: Host): Promise<Channels> {
   const found = await revisions.read(host.engine).catch(async (error: unknown): Promise<Revision> => {
-    const text = await readIfExists(copyOf(host));
+    const text = await readIfExists(cachePathOf(host));
     if (text === undefined) throw error;
     return { revision: 0, text };
   });

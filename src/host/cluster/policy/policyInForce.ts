@@ -59,5 +59,5 @@ async function lastKept(host: Host): Promise<Policy | undefined> {
   }
 }
 
-export const newerPolicyCopy = (host: Host): Promise<NewerError | undefined> =>
+export const newerCachedPolicy = (host: Host): Promise<NewerError | undefined> =>
   newerFile(pathOf(host), policySchema);

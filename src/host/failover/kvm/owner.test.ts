@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { FailoverRig } from '../../../embedded/testing/failoverRig.ts';
 import { changeMoved } from '../../cluster/quorum-disk/movedVms.ts';
-import { dropCopy } from '../stale-definitions/dropCopy.ts';
+import { dropDefinition } from '../stale-definitions/dropDefinition.ts';
 import { ownFailovers } from './owner.ts';
 
 const run = async (rig: FailoverRig, self: string): Promise<void> =>
@@ -92,7 +92,7 @@ describe('a failover', () => {
     // It came back, and so did its VM. Its disk still has the journal.
     const away = rig.program(rig.whereIs(a)[0] ?? '');
     await away.hypervisor.destroy(a);
-    await dropCopy(away, a);
+    await dropDefinition(away, a);
     await rig.boot('n1');
     await changeMoved(rig.diskKey('n1'), () => []);
     await rig.vm('a', 'n1');

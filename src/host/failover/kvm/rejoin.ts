@@ -15,7 +15,7 @@ import { forgetShutdown } from '../../protection/sync/run-record/freeze.ts';
 import { sync } from '../../protection/sync/sync.ts';
 import { catchUp } from '../../store/register/register.ts';
 import { downButWanted } from '../../wanted/wantedDown.ts';
-import { clearMoved, forgetStrays } from '../stale-definitions/ownCopies.ts';
+import { clearMoved, forgetStrays } from '../stale-definitions/ownDefinitions.ts';
 import { Handover } from './hand-over/handover.ts';
 import { isWaiting } from './model/again.ts';
 import type { RoundState } from './model/roundState.ts';

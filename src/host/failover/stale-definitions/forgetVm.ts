@@ -4,7 +4,7 @@ import { isOff } from '../../../contract/vm/vm.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { isRedundantHere } from '../../copies/gate.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { dropCopy } from './dropCopy.ts';
+import { dropDefinition } from './dropDefinition.ts';
 
 type Answer = DispatchCallResult<'vm.forget'>;
 
@@ -38,7 +38,7 @@ export async function forgetVm(host: Host, vm: { uuid: string; holder: string })
     return await host.exclusively(
       `start-${uuid}`,
       async () => {
-        const before = await copyStateOf(host, uuid);
+        const before = await definitionStateOf(host, uuid);
         if (before === 'not known') return { forgotten: true };
         if (before !== 'off') return refused(`${self}: ${before}`);
         if (!(await hasFlag(host, 'rejoined'))) return refused(`${self} has not rejoined yet.`);
@@ -46,9 +46,9 @@ export async function forgetVm(host: Host, vm: { uuid: string; holder: string })
         if (doubt !== undefined) return refused(doubt);
         return await host.exclusively('sync', async () => {
           // Check again, since the holder took a while to answer.
-          const now = await copyStateOf(host, uuid);
+          const now = await definitionStateOf(host, uuid);
           if (now !== 'off') return now === 'not known' ? { forgotten: true } : refused(`${self}: ${now}`);
-          await dropCopy(host, uuid);
+          await dropDefinition(host, uuid);
           host.log.info({ uuid, holder }, 'removed the stale copy of a VM that another host has');
           return { forgotten: true };
         });
@@ -64,7 +64,7 @@ export async function forgetVm(host: Host, vm: { uuid: string; holder: string })
  * According to the hypervisor and the processes: `not known`, `off`, or a sentence that says why the VM may
  * not be forgotten.
  */
-async function copyStateOf(host: Host, uuid: string): Promise<string> {
+async function definitionStateOf(host: Host, uuid: string): Promise<string> {
   const [vms, processes] = await Promise.all([host.hypervisor.vms(), host.hypervisor.processes()]);
   if (processes.includes(uuid)) return 'it runs here.';
   const vm = vms.find((each) => each.uuid === uuid);

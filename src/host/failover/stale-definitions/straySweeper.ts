@@ -1,7 +1,7 @@
 import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
 import type { Host } from '../../host.ts';
-import { forgetStrays } from './ownCopies.ts';
+import { forgetStrays } from './ownDefinitions.ts';
 
 /** To ask all other hosts which VMs they run is not worth it after every change of a VM. */
 const everyMs = 5 * 60_000;

@@ -22,7 +22,7 @@ import { nodeNameOf } from '../../host.ts';
 import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
 import { mustNotHaveOtherFile } from '../../protection/portability/sameFile.ts';
 import { copyIdOf } from '../../store/register/entry.ts';
-import { dropCopy } from '../stale-definitions/dropCopy.ts';
+import { dropDefinition } from '../stale-definitions/dropDefinition.ts';
 import { reasonToKeepArriving } from './arriving.ts';
 import { noteHomeEarly } from './noteHome.ts';
 import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';
@@ -96,7 +96,7 @@ async function startAlone(
   /**
    * True if the VM starts from a definition that only this host has, which must stay even if the start fails.
    */
-  let isOnlyCopy = false;
+  let isOnlyDefinition = false;
   let isFromReplica = false;
   let lostS: number | undefined;
   try {
@@ -123,7 +123,7 @@ async function startAlone(
       else if (replicated === true || (await needsReplica(host, definition))) {
         lostS = await takeReplica(host, definition);
         isFromReplica = true;
-        isOnlyCopy = true;
+        isOnlyDefinition = true;
       } else {
         // We check before defining: the definition of an outdated copy must not replace that of the copy
         // which is the VM.
@@ -141,11 +141,11 @@ async function startAlone(
             ),
         );
         const current = await currentContent(host, uuid, content);
-        isOnlyCopy = current !== content;
+        isOnlyDefinition = current !== content;
         await mustNotHaveOtherFile(host, uuid, current.xml);
         const define = (): Promise<void> =>
           withTimeout(host.hypervisor.define(uuid, content), prepareMs, { clock: host.clock });
-        if (!isOnlyCopy) await patiently(host, define);
+        if (!isOnlyDefinition) await patiently(host, define);
       }
     } catch (error) {
       outcome = { outcome: 'failed', reason: reasonOf(error) };
@@ -160,7 +160,7 @@ async function startAlone(
           host.log.warn({ error, vm: name }, 'cannot ask the agent to retry a start'),
         );
     if (outcome.outcome === 'running' && definition.autostart) await keepAutostart(host, definition);
-    if (outcome.outcome !== 'running' && !isOnlyCopy) await tidyUp(host, home, definition, outcome);
+    if (outcome.outcome !== 'running' && !isOnlyDefinition) await tidyUp(host, home, definition, outcome);
     return outcome;
   } finally {
     await noteEnd(host, note, outcome);
@@ -313,7 +313,7 @@ async function tidyUp(
   const { uuid } = definition;
   try {
     await host
-      .exclusively('sync', () => dropCopy(host, uuid), tidyUpS)
+      .exclusively('sync', () => dropDefinition(host, uuid), tidyUpS)
       .catch((error: unknown) => {
         if (toErrorInfo(error).kind !== 'busy') throw error;
         return host.hypervisor.undefine(uuid);

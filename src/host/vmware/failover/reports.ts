@@ -51,8 +51,8 @@ export class Reports {
       if (JSON.stringify(record) !== report.text) {
         record.stamp = nextStamp(now, record.stamp);
         report.text = JSON.stringify(record);
-        const copy = JSON.parse(report.text) as FailoverRecord;
-        void report.plan.then((plan) => report.sender.update({ ...copy, plan }));
+        const clone = JSON.parse(report.text) as FailoverRecord;
+        void report.plan.then((plan) => report.sender.update({ ...clone, plan }));
       }
       const isOpen = failover.down.some((vm) => vm.incident === record.id);
       if (!report.isNotifying)

@@ -170,8 +170,8 @@ export const toStored = (failover: FailoverState): StoredState => ({
 
 /** Shares nothing with its argument, which a cache may hold. */
 export function fromStored(stored: StoredState): FailoverState {
-  const copy = JSON.parse(JSON.stringify(stored)) as StoredState;
-  return { ...copy, down: copy.down.map(pendingOf) };
+  const clone = JSON.parse(JSON.stringify(stored)) as StoredState;
+  return { ...clone, down: clone.down.map(pendingOf) };
 }
 
 function pendingOf({ toKvm, locked, damaged, ...rest }: StoredVm): PendingVm {

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { parsePlace } from '../../../../contract/backups/repositoryPlace.ts';
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { size } from '../../../../util/words.ts';
-import { type CopyOptions, copyLatest } from '../../../backup/run/copy.ts';
+import { type CopyTaskOptions, copyLatest } from '../../../backup/run/copyPoint.ts';
 import { sentText } from '../../../backup/schedule/words.ts';
 import { type Storage } from '../../../backup/targets/openRepository.ts';
 import { type Manifest } from '../../../backup/targets/repository/points/manifest.ts';
@@ -18,7 +18,7 @@ import {
 } from './context.ts';
 import { findPoints } from './findPoints.ts';
 
-interface CopyFlags {
+interface CopyTaskFlags {
   repository: string;
   to: string;
   limit: number;
@@ -41,7 +41,7 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
       0,
     )
     .option(...jsonOption)
-    .action(async (vm: string | undefined, flags: CopyFlags) => {
+    .action(async (vm: string | undefined, flags: CopyTaskFlags) => {
       const { repository, to, limit, json } = flags;
       const onProgress = progressLines(context, flags);
       const found = await findPoints(platform, { repository }, vm);
@@ -76,7 +76,7 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
 async function copyOne(
   storage: Storage,
   of: Manifest['vm'],
-  options: CopyOptions,
+  options: CopyTaskOptions,
 ): Promise<{ result: object; text: string; isPartly?: boolean }> {
   const to = parsePlace(options.to);
   if (to.kind !== 'vault') {

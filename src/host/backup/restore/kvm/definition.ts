@@ -54,7 +54,7 @@ export function changeDefinition(xml: string, { copy, disks, nvramPath, isPatien
   };
   const nvram = (one: XmlElement): XmlElement =>
     withText(withAttributes(one, { type: undefined }), nvramPath);
-  const changed = change(copy === undefined ? domain : asCopy(domain, copy), {
+  const changed = change(copy === undefined ? domain : asNewVm(domain, copy), {
     // From a new ID the guest learns that it was rolled back or copied, which domain controllers need to know.
     genid: () => element('genid'),
     os: (os) => change(os, { nvram }),
@@ -71,7 +71,7 @@ export function storedDomain(xml: string): XmlElement {
 }
 
 /** With another name and UUID, and without MAC addresses. */
-export function asCopy(domain: XmlElement, { uuid, name }: { uuid: string; name: string }): XmlElement {
+export function asNewVm(domain: XmlElement, { uuid, name }: { uuid: string; name: string }): XmlElement {
   // libvirt refuses a VM whose firmware reports a different UUID.
   const entry = (one: XmlElement): XmlElement =>
     attribute(one, 'name') === 'uuid' ? withText(one, uuid) : one;

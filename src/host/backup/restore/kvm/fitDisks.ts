@@ -10,7 +10,7 @@ export interface DiskSituation {
   attached: readonly Disk[];
   /** The disks that the VM has now. Empty for a new VM. */
   present: readonly Disk[];
-  isCopy: boolean;
+  isNewVm: boolean;
   /** Files and devices that this host lacks. */
   missing: ReadonlySet<string>;
 }
@@ -60,7 +60,7 @@ export function fitDisks(
 
 function notRestored(
   old: Disk,
-  { leftOut, present, isCopy, missing }: DiskSituation,
+  { leftOut, present, isNewVm, missing }: DiskSituation,
   note: (text: string) => void,
 ): XmlElement | undefined {
   const { target } = old;
@@ -72,7 +72,7 @@ function notRestored(
   const isMissing = path !== undefined && missing.has(path);
   const isWritable = disk.device !== 'cdrom' && !disk.isReadOnly;
   if (isDrive) {
-    if (!isMissing && !(isCopy && isWritable)) return disk.element;
+    if (!isMissing && !(isNewVm && isWritable)) return disk.element;
     note(
       `The drive ${target} is empty: ${isMissing ? `${path} is missing` : "its medium is the original's"}.`,
     );
@@ -82,7 +82,7 @@ function notRestored(
   }
   const why = leftOut.find((each) => each.target === target);
   const lacking = why === undefined ? `${target} is not restored.` : leftOutText(why);
-  if (isCopy && (isWritable || isMissing)) {
+  if (isNewVm && (isWritable || isMissing)) {
     note(`${lacking} The new VM does not have it.`);
     return undefined;
   }
@@ -90,6 +90,6 @@ function notRestored(
     note(
       `${lacking} Its ${path} is missing, so the VM cannot start until you bring that back or remove the disk.`,
     );
-  else note(`${lacking} The VM ${isCopy ? "reads the original's" : 'keeps it as it is now'}.`);
+  else note(`${lacking} The VM ${isNewVm ? "reads the original's" : 'keeps it as it is now'}.`);
   return disk.element;
 }

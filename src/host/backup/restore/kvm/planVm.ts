@@ -10,7 +10,7 @@ import type { DiskFile } from '../diskFiles.ts';
 import { type Change, changeDefinition, storedDomain } from './definition.ts';
 import { fitDisks } from './fitDisks.ts';
 import { attachedOf } from './pointContent.ts';
-import { separateCopy } from './separateCopy.ts';
+import { separateNewVm } from './separateNewVm.ts';
 
 /** The definition of a restored VM. `notes`: all that differs from what the admin would expect, in sentences. */
 export async function restoredDefinition(
@@ -21,16 +21,16 @@ export async function restoredDefinition(
   const stored = storedDomain(xml);
   const present = presentXml === undefined ? [] : disksIn(presentXml);
   const paths = [...disksIn(stored), ...present].flatMap(({ source }) => pathOf(source) ?? []);
-  const isCopy = change.copy !== undefined;
+  const isNewVm = change.copy !== undefined;
   const fitted = fitDisks(stored, {
     restored: files.map(({ disk }) => disk.target),
     leftOut: point.manifest.leftOut ?? [],
     attached: await attachedOf(point),
     present,
-    isCopy,
+    isNewVm,
     missing: await missingOf(images, paths),
   });
-  const { domain, lacks } = isCopy ? separateCopy(fitted.domain) : { domain: fitted.domain, lacks: [] };
+  const { domain, lacks } = isNewVm ? separateNewVm(fitted.domain) : { domain: fitted.domain, lacks: [] };
   const disks = new Map(files.map((file) => [file.disk.target, file]));
   return {
     xml: changeDefinition(writeXml(domain), { ...change, disks, isPatient: true }),

@@ -10,7 +10,7 @@ import { type Host } from '../../../host.ts';
 import { type Images } from '../../images/images.ts';
 import { type Source } from '../../targets/repository/images/readChecked.ts';
 import { objectsOf } from '../../targets/repository/points/siteFiles.ts';
-import { asCopy, storedDomain } from './definition.ts';
+import { asNewVm, storedDomain } from './definition.ts';
 
 /** Runs its arguments unless it is told that nothing is left. libvirt may finish a definition after its caller has died. */
 const removal = `read -r _ && exit
@@ -21,12 +21,12 @@ export async function refusalOf(virsh: Virsh, xml: string): Promise<string | und
   // With the copy, libvirt would delete a TPM state that has a path of its own.
   const backend = (one: XmlElement): XmlElement =>
     attribute(one, 'type') === 'emulator' ? without(one, 'source') : one;
-  const copy = change(asCopy(storedDomain(xml), definedVm), {
+  const newVm = change(asNewVm(storedDomain(xml), definedVm), {
     devices: (all) => change(all, { tpm: (tpm) => change(tpm, { backend }) }),
   });
   const cleanup = new CleanupProcess(removal, virsh.argv(undefineTrial));
   try {
-    const refusal = await defineAndRemove(virsh, copy);
+    const refusal = await defineAndRemove(virsh, newVm);
     cleanup.write('nothing is left\n');
     return refusal;
   } finally {
@@ -34,9 +34,9 @@ export async function refusalOf(virsh: Virsh, xml: string): Promise<string | und
   }
 }
 
-async function defineAndRemove(virsh: Virsh, copy: XmlElement): Promise<string | undefined> {
+async function defineAndRemove(virsh: Virsh, newVm: XmlElement): Promise<string | undefined> {
   try {
-    await withDocuments(virsh, ['define'], [writeXml(copy)]);
+    await withDocuments(virsh, ['define'], [writeXml(newVm)]);
   } catch (error) {
     const { details = '' } = toErrorInfo(error);
     if (details.includes('Failed to define domain')) return reasonOf(details);

@@ -9,7 +9,7 @@ import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
 export function restoredIdentity(
   files: ReadonlyMap<string, Buffer>,
   { target, trackedImage }: Pick<ManifestDisk, 'target' | 'trackedImage'>,
-  isCopy: boolean,
+  isNewVm: boolean,
 ): DiskIdentity {
   const identity = new Map(identityIn(files.get(vmwareFiles.descriptor(target))));
   // Points of 0.3.0 have no file with the UUID.
@@ -18,7 +18,7 @@ export function restoredIdentity(
       files.get(vmwareFiles.diskUuid(target))?.toString() ??
       trackedImage?.split(':')[1],
   );
-  if (isCopy || uuid === undefined) identity.delete('uuid');
+  if (isNewVm || uuid === undefined) identity.delete('uuid');
   else identity.set('uuid', uuid);
   return identity;
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { diskOptions } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import { Schema } from '../../../adapters/linux/libvirt/needs/testing/schema.ts';
-import { isKnownDevice } from '../../restore/kvm/separateCopy.ts';
+import { isKnownDevice } from '../../restore/kvm/separateNewVm.ts';
 import { sourceTypes } from './chooseDisks.ts';
 import { storageDevices } from './otherStorage.ts';
 

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { authorizedLine } from '../../../../contract/backups/authorizedLine.ts';
 import type { MachinePlace } from '../../../../contract/backups/machinePlace.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
-import { copyLatest } from '../../run/copy.ts';
+import { copyLatest } from '../../run/copyPoint.ts';
 import { restoreDisks } from '../../testing/restores.ts';
 import { images, mib, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
 import { ServingProgram } from '../../testing/servingProgram.ts';

@@ -1,7 +1,7 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { oneAtATime } from '../../../../util/queue.ts';
 import { pause } from '../../../../util/time.ts';
-import { clearStrays, type HeldVm } from '../../stale-definitions/otherCopies.ts';
+import { clearStrays, type HeldVm } from '../../stale-definitions/otherDefinitions.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import { notHandedOver } from '../model/problems.ts';
 import { changed, clear, type RoundState, report } from '../model/roundState.ts';

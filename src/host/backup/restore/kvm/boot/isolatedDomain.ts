@@ -10,7 +10,7 @@ import {
 } from '../../../../../util/xml.ts';
 import { onlyNumbersSlots } from '../../../../../vmware/cards.ts';
 import { withoutKvm } from '../../../../adapters/linux/libvirt/fit/machine.ts';
-import { asCopy, storedDomain } from '../definition.ts';
+import { asNewVm, storedDomain } from '../definition.ts';
 
 /**
  * What a guest needs to boot and that connects to nothing outside the VM. Everything else is left out:
@@ -61,7 +61,7 @@ export function isolatedDomain(xml: string, { uuid, name, disks, serialPath, dea
   const cards = children(child(stored, 'devices'), 'interface').flatMap((card) =>
     deadEnd === undefined ? [] : cardTo(deadEnd, card),
   );
-  const domain = change(asCopy(stored, { uuid, name }), {
+  const domain = change(asNewVm(stored, { uuid, name }), {
     on_reboot: (one) => withText(one, 'destroy'),
     devices: (all) =>
       element('devices', {}, [

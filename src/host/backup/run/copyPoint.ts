@@ -25,7 +25,7 @@ import { withExplainedErrors } from '../targets/repository/trouble.ts';
 import { inTurn, ownerOf, writerOf } from './inTurn.ts';
 import { type Limiter, limiterOf } from './limiter.ts';
 
-export interface CopyOptions {
+export interface CopyTaskOptions {
   /** Places of the repositories. */
   from: string;
   to: string;
@@ -39,7 +39,7 @@ export interface CopyOptions {
   onProgress: (progress: Progress) => void;
 }
 
-export interface CopyReport {
+export interface CopyTaskReport {
   /** The latest point in `to`. */
   point: Point;
   read: number;
@@ -52,7 +52,11 @@ export interface CopyReport {
  * blocks that its last point lacks are read, and each is compared with what was backed up. If it rejects,
  * both repositories still have the points they had.
  */
-export async function copyLatest(storage: Storage, uuid: string, options: CopyOptions): Promise<CopyReport> {
+export async function copyLatest(
+  storage: Storage,
+  uuid: string,
+  options: CopyTaskOptions,
+): Promise<CopyTaskReport> {
   const { host, images } = storage;
   const from = await openForReading(storage, options.from);
   const to = await openRepository(storage, options.to);
@@ -68,7 +72,7 @@ export async function copyLatest(storage: Storage, uuid: string, options: CopyOp
       const before = await latestOf(to, uuid, keys);
       if (before !== undefined && isCopied(point, before, host.clock.now()))
         return { point: before, read: 0, made: false };
-      const write = async (): Promise<CopyReport> => {
+      const write = async (): Promise<CopyTaskReport> => {
         const place = { repository: to, uuid, keys };
         const writer = await PointWriter.begin(place, { full: false, signal: options.signal });
         try {
@@ -89,7 +93,7 @@ export async function copyLatest(storage: Storage, uuid: string, options: CopyOp
       };
       // The first copy may take longer than the source keeps its points. So may the start of a later one, which puts
       // a whole image together once too many build on each other.
-      const writeKept = (): Promise<CopyReport> => whileKept(point, host.clock.now(), write);
+      const writeKept = (): Promise<CopyTaskReport> => whileKept(point, host.clock.now(), write);
       const { maxConcurrent, signal } = options;
       const turn = { clock: host.clock, writer: await writerOf(host, 'copy'), maxConcurrent, signal };
       return await withExplainedErrors(to, () => inTurn(to, uuid, turn, writeKept));
@@ -138,8 +142,8 @@ async function copyInto(
     limiter,
     onProgress,
     madeBy,
-  }: { limiter: Limiter } & Pick<CopyOptions, 'onProgress'> & Pick<Manifest, 'madeBy'>,
-): Promise<CopyReport> {
+  }: { limiter: Limiter } & Pick<CopyTaskOptions, 'onProgress'> & Pick<Manifest, 'madeBy'>,
+): Promise<CopyTaskReport> {
   const { points, point, signal } = source;
   const { name, vm, host, consistency, whyCrash, slots, definition, leftOut, disks } = point.manifest;
   const total = disks.reduce((sum, { size }) => sum + blockCount(size), 0);

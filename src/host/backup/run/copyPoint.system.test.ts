@@ -13,7 +13,7 @@ import { prune } from '../targets/repository/prune.ts';
 import { images, mib, SampleRepository, signal, uuid } from '../testing/sampleRepository.ts';
 import type { Platform } from '../worker/platform.ts';
 import { workers } from '../worker/work.ts';
-import { type CopyReport, copyLatest } from './copy.ts';
+import { type CopyTaskReport, copyLatest } from './copyPoint.ts';
 import { inTurn, writerOf } from './inTurn.ts';
 
 describe('a copy of a restore point', () => {
@@ -39,7 +39,7 @@ describe('a copy of a restore point', () => {
     to.keys = from.keys;
     return () => rm(folder, { recursive: true });
   });
-  const copy = (): Promise<CopyReport> =>
+  const copy = (): Promise<CopyTaskReport> =>
     copyLatest(platform, uuid, {
       ...{ from: from.folder, to: to.folder, limit: 0, signal, onProgress: () => undefined },
     });

@@ -5,7 +5,7 @@ import { forgetAutostart } from '../../protection/sync/autostart.ts';
 import { isMissing } from '../../util/filesIfThere.ts';
 
 /** Removes a VM from this host and its quorum disk. The caller must hold the sync lock. */
-export async function dropCopy(host: Host, uuid: string): Promise<void> {
+export async function dropDefinition(host: Host, uuid: string): Promise<void> {
   await host.hypervisor.undefine(uuid);
   await removeDefinition(host, uuid);
   await forgetAutostart(host, uuid);

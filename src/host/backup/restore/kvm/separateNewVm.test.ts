@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { parseXml, writeXml } from '../../../../util/xml.ts';
-import { separateCopy } from './separateCopy.ts';
+import { separateNewVm } from './separateNewVm.ts';
 
 const copyOf = (device: string) =>
-  separateCopy(parseXml(`<domain><devices>${device}</devices></domain>`, 'domain'));
+  separateNewVm(parseXml(`<domain><devices>${device}</devices></domain>`, 'domain'));
 
 it.each([
   "<serial type='file'><source path='/once'/></serial>",

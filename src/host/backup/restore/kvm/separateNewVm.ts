@@ -120,7 +120,7 @@ export const isKnownDevice = (tag: string): boolean => harmless.includes(tag) ||
  * Takes from the definition of a copy what can exist only once or can be written, and whatever is not known. `lacks` names
  * it. Pure.
  */
-export function separateCopy(domain: XmlElement): { domain: XmlElement; lacks: string[] } {
+export function separateNewVm(domain: XmlElement): { domain: XmlElement; lacks: string[] } {
   const lacks = new Set<string>();
   const own = (device: XmlElement): XmlElement | undefined => {
     if (harmless.includes(device.tag)) return device;
