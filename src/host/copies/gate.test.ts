@@ -3,6 +3,7 @@ import { changeSnapshot } from '../actions/vms/changeSnapshot.ts';
 import { setFlag } from '../cluster/run-files/flags.ts';
 import type { VmwareHost } from '../ports/vmware.ts';
 import {
+  damageEntry,
   defineCopy,
   type FakeCluster,
   fakeCluster,
@@ -21,6 +22,7 @@ import {
   startOnVmware,
 } from './gate.ts';
 import { withOrder } from './order.ts';
+import { isPoweringOn } from './poweringOn.ts';
 
 /** web was restored on n2, so its copy on n1 is outdated. Both are off. */
 async function afterRestore(): Promise<FakeCluster> {
@@ -89,6 +91,32 @@ describe('only the copy that is the VM', () => {
   });
 });
 
+describe('a host that cannot read its own entry', () => {
+  it('does not back up an outdated copy', async () => {
+    const { n1 } = await afterRestore();
+    await setFlag(n1.host, 'copies-current');
+    await damageEntry(n1);
+    await expect(mustBeWorthBackingUp(n1.host, { ...web, copyId: 'kvm:old' })).rejects.toThrow('outdated');
+  });
+
+  it('does not resume an outdated copy', async () => {
+    const { n1 } = await afterRestore();
+    await n1.hypervisor.pause(web.uuid);
+    await damageEntry(n1);
+    await expect(resumeOnKvm(n1.host, web.uuid)).rejects.toThrow('outdated');
+  });
+
+  it('resumes a VM if no other host answers', async () => {
+    const { n2, silent } = await afterRestore();
+    await n2.hypervisor.pause(web.uuid);
+    await damageEntry(n2);
+    silent.add('n1').add('n3');
+    n2.engine.members = n2.engine.members.map((each) => ({ ...each, online: each.name === 'n2' }));
+    await resumeOnKvm(n2.host, web.uuid);
+    expect(stateOn(n2)).toBe('running');
+  });
+});
+
 it('the VM does not start while its outdated copy runs', async () => {
   const { n1, n2 } = await afterRestore();
   await n1.hypervisor.start(web.uuid);
@@ -143,6 +171,17 @@ describe('on ESXi', () => {
     defineCopy(n2, 'old', 'running');
     await expect(startOnVmware(at, copyIn('new'))).rejects.toThrow('runs on n2');
     expect(asked).not.toHaveBeenCalled();
+  });
+
+  it('a host that cannot read its own entry still shows that it powers the VM on', async () => {
+    const { at, n1 } = await afterRestoreOnEsxi();
+    await damageEntry(n1);
+    let isShown = false;
+    at.vmware.start = async () => {
+      isShown = await isPoweringOn(n1.host, web.uuid);
+    };
+    await startOnVmware(at, copyIn('new'));
+    expect(isShown).toBe(true);
   });
 
   it('the VM does not start during an order', async () => {

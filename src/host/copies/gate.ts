@@ -18,9 +18,9 @@ import {
   vmwareCopyId,
   vmxOfCopy,
 } from '../store/register/entry.ts';
-import { knownCopies } from '../store/register/entryFiles.ts';
 import { readEntry } from '../store/register/register.ts';
 import { mustBeNoExport } from './exports.ts';
+import { knownEntry } from './knownEntry.ts';
 import { locateCopies } from './locate.ts';
 import { changeOrder, isInProgress, isOrderedHere, mustHaveNoOrder, noteStart } from './order.ts';
 import { whilePoweringOn } from './poweringOn.ts';
@@ -161,10 +161,14 @@ export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal):
 
 /**
  * Resumes a paused VM, unless this host knows its copy to be outdated. A VM that storage has paused must
- * continue even without a majority, so other hosts are asked only if an order is switching to this copy.
+ * continue even without a majority, so other hosts are asked only if an order is switching to this copy, or
+ * if this host cannot read its entry.
  */
 export async function resumeOnKvm(host: Host, uuid: string): Promise<void> {
-  const entry = (await knownCopies(host)).get(uuid);
+  const entry = await knownEntry(host, { uuid, name: uuid }).catch((error: unknown) => {
+    host.log.warn({ error, uuid }, 'cannot tell whether a paused copy is outdated; resuming it');
+    return undefined;
+  });
   if (entry !== undefined) {
     const copy = await copyDefinedHere(host, uuid);
     if (standingOf(entry, copy.id) === 'outdated') throw notCurrent(entry, copy, 'resumed');
@@ -196,7 +200,7 @@ export async function handOnAutostart(host: Host, vm: NamedVm): Promise<void> {
  * doubt, it does not read the entries of other hosts, which would cost each backup a connection.
  */
 export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: string }): Promise<void> {
-  const known = (await knownCopies(host)).get(vm.uuid);
+  const known = await knownEntry(host, vm);
   const isSettled = known?.order === undefined && standingOf(known, vm.copyId) === 'current';
   const entry =
     isSettled && (await hasFlag(host, 'copies-current'))
@@ -278,7 +282,8 @@ export async function startOnVmware(
 ): Promise<void> {
   const start = (): Promise<void> => checkAndPowerOn(at, vm, thorough);
   // A VM without an entry has no other copy that an admin could choose meanwhile, so it needs no lock.
-  await ((await knownCopies(at.host)).has(vm.uuid) ? whilePoweringOn(at.host, vm.uuid, start) : start());
+  const entry = await knownEntry(at.host, vm).catch(asConflict);
+  await (entry !== undefined ? whilePoweringOn(at.host, vm.uuid, start) : start());
 }
 
 async function checkAndPowerOn(at: VmwareAt, vm: Registered, thorough: boolean): Promise<void> {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -7,6 +7,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import type { CopyEntry, Generation } from '../../contract/vm/copies.ts';
 import { parseDomain } from '../adapters/linux/libvirt/definitions/domainXml.ts';
 import { dispatchHandlers } from '../api/peers/handlers.ts';
+import { entryPath, ownRecord } from '../store/register/entryFiles.ts';
 import { changeEntry } from '../store/register/register.ts';
 import { FakeHost } from './fakeHost.ts';
 import { plainSpec } from './fakeHypervisor.ts';
@@ -91,6 +92,12 @@ export const generationOf = (mark: string, host: string): Generation => ({
 /** Changes the entry of web in the record of copies. */
 export const record = ({ host }: FakeHost, fields: Partial<CopyEntry>): Promise<CopyEntry> =>
   changeEntry(host, web, (entry) => ({ ...entry, ...fields }));
+
+/** Damages this host's file of web in the record of copies, and drops what the host has cached of it. */
+export async function damageEntry({ host }: FakeHost): Promise<void> {
+  await writeFile(await entryPath(host, web.uuid), '{');
+  await ownRecord(host, { fresh: true });
+}
 
 export function defineWithDisks(fake: FakeHost, uuid: string, files: readonly string[]): void {
   const disks = files.map(

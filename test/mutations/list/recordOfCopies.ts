@@ -76,6 +76,17 @@ export const recordOfCopies: Mutation[] = [
     caughtBy: { file: 'src/host/copies/gate.test.ts', name: 'only the copy that is the VM > is backed up' },
   },
   {
+    name: 'unreadable-entry',
+    promise: 'An entry that cannot be read does not let an outdated copy pass for the VM.',
+    file: 'src/host/copies/knownEntry.ts',
+    from: 'own.unreadable.has(vm.uuid)',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/copies/gate.test.ts',
+      name: 'a host that cannot read its own entry > does not back up an outdated copy',
+    },
+  },
+  {
     name: 'outdated-esxi-start',
     promise: 'No outdated copy starts on ESXi.',
     file: 'src/host/copies/gate.ts',
