@@ -184,6 +184,17 @@ export const kvmFailover: Mutation[] = [
     },
   },
   {
+    name: 'unreadable-definition-before-snapshot',
+    promise: 'A VM does not start from below its latest snapshot because its definition cannot be read.',
+    file: 'src/host/failover/start/startVm.ts',
+    from: 'diskPathsOf(vm).has(disk)',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/failover/start/oldDefinition.test.ts',
+      name: 'a VM whose own definition cannot be read whole does not start from below its snapshot',
+    },
+  },
+  {
     name: 'unmounted-storage',
     promise: 'A VM does not start from a file below the mount point of its storage.',
     file: 'src/host/failover/start/startVm.ts',

@@ -119,7 +119,7 @@ async function startAlone(
       // The home host uses its own definition, with its own NVRAM and TPM state.
       const own = (await host.config())?.nodeName === home ? await definedHere(host, uuid) : undefined;
       if (own !== undefined)
-        await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, uuid)]);
+        await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, own, content)]);
       else if (replicated === true || (await needsReplica(host, definition))) {
         lostS = await takeReplica(host, definition);
         isFromReplica = true;
@@ -193,21 +193,36 @@ async function hasOnlyDefinition(host: Host, saved: Definition, replicated = fal
   }
 }
 
-async function layerAbove({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer | undefined> {
-  return (await withTimeout(hypervisor.layersAbove(content), prepareMs, { clock }))[0];
-}
+const layersAbove = ({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer[]> =>
+  withTimeout(hypervisor.layersAbove(content), prepareMs, { clock });
+
+const layerAbove = async (host: Host, content: VmContent): Promise<DiskLayer | undefined> =>
+  (await layersAbove(host, content))[0];
+
+const diskPathsOf = ({ spec }: VmRecord): Set<string> =>
+  new Set(spec.disks.flatMap(({ source }) => (source !== undefined && 'path' in source ? source.path : [])));
 
 /** Undefined if this host has no definition of the VM, or cannot read all of it. */
-const contentHere = ({ clock, hypervisor }: Host, uuid: string): Promise<VmContent | undefined> =>
-  withTimeout(hypervisor.content(uuid), prepareMs, { clock }).catch(() => undefined);
+const contentHere = ({ clock, hypervisor, log }: Host, uuid: string): Promise<VmContent | undefined> =>
+  withTimeout(hypervisor.content(uuid), prepareMs, { clock }).catch((error: unknown) => {
+    if (toErrorInfo(error).kind !== 'not-found')
+      log.warn({ error, uuid }, 'cannot read the own definition of a VM');
+    return undefined;
+  });
 
 /**
  * Rejects with `conflict` if a snapshot has outdated this host's own definition. That happens even to the
  * home host, if the VM got the snapshot on a host that died before the handover.
+ *
+ * libvirt may be able to start a VM whose definition we cannot read whole. The `saved` definition then stands
+ * in, for those disks that the VM still has. It is the one from which the other host has started the VM.
  */
-async function mustBeCurrent(host: Host, uuid: string): Promise<void> {
-  const own = await contentHere(host, uuid);
-  const layer = own === undefined ? undefined : await layerAbove(host, own);
+async function mustBeCurrent(host: Host, vm: VmRecord, saved: VmContent): Promise<void> {
+  const own = await contentHere(host, vm.uuid);
+  const layer =
+    own === undefined
+      ? (await layersAbove(host, saved)).find(({ disk }) => diskPathsOf(vm).has(disk))
+      : await layerAbove(host, own);
   if (layer !== undefined) throw outdated(layer);
 }
 
@@ -241,11 +256,9 @@ async function definedHere(host: Host, uuid: string): Promise<VmRecord | undefin
  * a boot, shared storage may not be mounted, and an old file with the disk's path may lie below the mount
  * point.
  */
-async function mustHaveDisks(host: Host, { spec }: VmRecord, { devices = [] }: VmContent): Promise<void> {
+async function mustHaveDisks(host: Host, vm: VmRecord, { devices = [] }: VmContent): Promise<void> {
   // The disks may have been moved since the definition was saved.
-  const used = new Set(
-    spec.disks.map(({ source }) => (source !== undefined && 'path' in source ? source.path : '')),
-  );
+  const used = diskPathsOf(vm);
   const disks = devices.filter((device) => isDisk(device) && used.has(device.at));
   try {
     await withTimeout(host.hypervisor.checkDisks(disks), prepareMs, { clock: host.clock });
