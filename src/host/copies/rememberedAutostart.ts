@@ -32,6 +32,19 @@ export async function rememberedAutostart(host: Host): Promise<Map<string, strin
   });
 }
 
+/**
+ * True if the VM's autostart is remembered, for a definition that is about to be saved. An unreadable file
+ * counts as no autostart: a definition that lacks only this flag is far better than an old one, or none.
+ */
+export const hasRememberedAutostart = (host: Host, uuid: string): Promise<boolean> =>
+  rememberedAutostart(host).then(
+    (vms) => vms.has(uuid),
+    (error: unknown) => {
+      host.log.warn({ error, uuid }, 'cannot read the autostart of a VM; its definition has none');
+      return false;
+    },
+  );
+
 export async function changeRemembered(
   host: Host,
   change: (vms: ReadonlyMap<string, string>) => ReadonlyMap<string, string>,

@@ -13,10 +13,10 @@ import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { onlineMembers } from '../cluster/survey/members.ts';
 import { keptVms } from '../cluster/vmware-access/keptVms.ts';
 import { mustKeepVmware, readVmwareSettings } from '../cluster/vmware-access/settings.ts';
+import { knownEntry } from '../copies/knownEntry.ts';
 import { clusterHosts, type Host } from '../host.ts';
 import { mustHaveQuorum } from '../ports/mustHaveQuorum.ts';
 import { type NamedVm } from '../store/register/entry.ts';
-import { knownCopies } from '../store/register/entryFiles.ts';
 import { pollReplicas } from '../store/voters.ts';
 import { hasLeftVmware } from './generation.ts';
 import { isClone } from './origins.ts';
@@ -70,8 +70,8 @@ export async function changeReplicaSettings(
  * Rejects if the replica of a VM on KVM may be all that is left: its host is offline, or its disks faulty.
  */
 async function mustBeDeletable(host: Host, { uuid, name }: NamedVm, hosts: readonly string[]): Promise<void> {
-  const source = (await knownCopies(host)).get(uuid)?.current?.copy.host ?? '';
-  if (!hosts.includes(source)) return;
+  const source = (await knownEntry(host, { uuid, name }))?.current?.copy.host;
+  if (source === undefined || !hosts.includes(source)) return;
   if (!(await onlineMembers(host.engine)).includes(source))
     throw new MinimeError({
       kind: 'conflict',

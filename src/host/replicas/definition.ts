@@ -5,7 +5,7 @@ import { MinimeError } from '../../contract/errors.ts';
 import { disksIn, pathOf } from '../adapters/linux/libvirt/definitions/disk.ts';
 import { type Definition, decodeDefinition, encodeDefinition } from '../cluster/quorum-disk/format.ts';
 import { seal, unseal } from '../cluster/quorum-disk/signed.ts';
-import { rememberedAutostart } from '../copies/rememberedAutostart.ts';
+import { hasRememberedAutostart } from '../copies/rememberedAutostart.ts';
 import { configOf, type Host } from '../host.ts';
 import { type VmContent, type VmRecord } from '../ports/hypervisor.ts';
 import { diskTargetSchema, type Held, heldSchema, type LocalDiskFile } from './records.ts';
@@ -31,7 +31,7 @@ export async function signedDefinition(
     memory,
     hugePages,
     vcpus,
-    autostart: autostart || (await rememberedAutostart(host)).has(uuid),
+    autostart: autostart || (await hasRememberedAutostart(host, uuid)),
     content,
   };
   return encodeDefinition(definition, await host.clusterKey()).toString();

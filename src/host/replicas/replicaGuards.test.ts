@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { plainImages } from '../../embedded/backup/plainImages.ts';
 import { dayMs, hourMs } from '../../util/units.ts';
 import { noteMigrated, receiveWithReplica } from '../actions/migration/replicaMove.ts';
@@ -14,6 +14,7 @@ import { ReplicaReceiver } from '../backup/targets/replica/receiver.ts';
 import { localStore } from '../backup/targets/replica/store.ts';
 import { previewReplica, takeReplica } from '../failover/start/takeReplica.ts';
 import {
+  damageEntry,
   defineCopy,
   defineWithDisks,
   fakeCluster,
@@ -26,10 +27,11 @@ import {
 import type { FakeHost } from '../testing/fakeHost.ts';
 import { withHeldReplica } from '../testing/heldReplica.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
-import { signedDefinition } from './definition.ts';
+import { changeReplicaSettings } from './changeSettings.ts';
+import { openDefinition, signedDefinition } from './definition.ts';
 import { judgeReplica, replicasRunPath } from './loss.ts';
-import { heldReplicas, oldDisks, replicaSources } from './records.ts';
-import { fetchReplicaSettings, isGivenUp, replicaDocument } from './settings.ts';
+import { heldReplicas, oldDisks, replicaSources, replicasFolder } from './records.ts';
+import { fetchReplicaSettings, isGivenUp, isReplicated, replicaDocument } from './settings.ts';
 import { isReplaced } from './unneeded.ts';
 
 const disk = { target: 'vda', path: '/web.img' };
@@ -149,6 +151,48 @@ it('an old copy is not retired if it has written after its failover', async () =
   expect(stateOn(n3)).toBeUndefined();
 });
 
+it('an old copy is not retired while it is not known when its disk was written', async () => {
+  const { n1, n3 } = await fakeCluster();
+  defineCopy(n3, 'old');
+  defineCopy(n1, 'new', 'running');
+  await replicaSources.write(n3.host, { format: 1, ...web, copyId: 'kvm:old', disks: [disk] });
+  await record(n1, {
+    current: generationOf('new', 'n1'),
+    former: [{ id: 'kvm:old', until: n1.now, replicated: true }],
+  });
+  const retireAfter = (code: string): Promise<void> =>
+    retireCopy(
+      platformOf(n3, { writtenAt: () => Promise.reject(Object.assign(new Error(code), { code })) }),
+      web.uuid,
+    );
+  await expect(retireAfter('EIO')).rejects.toThrow('EIO');
+  expect(stateOn(n3)).toBe('shut-off');
+  // A disk that is gone has no writes to lose.
+  await retireAfter('ENOENT');
+  expect(stateOn(n3)).toBeUndefined();
+});
+
+it('an old copy is not retired while its disk is not mounted', async () => {
+  const { n1, n3 } = await fakeCluster();
+  defineCopy(n3, 'old');
+  defineCopy(n1, 'new', 'running');
+  const disks = [{ ...disk, path: '/data/web.img' }];
+  await replicaSources.write(n3.host, {
+    format: 1,
+    ...web,
+    copyId: 'kvm:old',
+    disks,
+    mountPoints: ['/data'],
+  });
+  await record(n1, {
+    current: generationOf('new', 'n1'),
+    former: [{ id: 'kvm:old', until: n1.now, replicated: true }],
+  });
+  const writtenAt = () => Promise.reject(Object.assign(new Error('ENOENT'), { code: 'ENOENT' }));
+  await expect(retireCopy(platformOf(n3, { writtenAt }), web.uuid)).rejects.toThrow('/data');
+  expect(stateOn(n3)).toBe('shut-off');
+});
+
 it('the disks from before a failover stay until their date, and while a VM has them attached', async () => {
   const { n1, n3 } = await fakeCluster();
   await record(n1, { current: generationOf('new', 'n1') });
@@ -177,12 +221,12 @@ it('the disks from before a failover stay until their date, and while a VM has t
 it.each([
   ['the VM has no replica yet', true, false],
   ['only they have its snapshots', false, true],
-])('old disks stay beyond their date if %s', async (_why, isReplicated, hasSnapshots) => {
+])('old disks stay beyond their date if %s', async (_why, isWished, hasSnapshots) => {
   const { n1, n3 } = await fakeCluster();
   await record(n1, { current: generationOf('new', 'n1') });
   defineCopy(n1, 'new', 'running');
   const wish = { name: web.name, intervalS: 10, mostLossS: 90 };
-  if (isReplicated)
+  if (isWished)
     await replicaDocument.change(n3.host.engine, () => ({ vms: { [web.uuid]: wish }, limit: 50 }));
   await fetchReplicaSettings(n3.host);
   const platform = platformOf(n3);
@@ -193,4 +237,42 @@ it.each([
   await writeFile(platform.images.at(file), 'the last writes');
   await tendOldDisks(platform, web.uuid, signal);
   expect(existsSync(platform.images.at(file))).toBe(true);
+});
+
+it('a replica is not deleted while the host of its VM is offline, even if the own entry is damaged', async () => {
+  const { n1, silent } = await withHeldReplica();
+  silent.add('n3');
+  n1.engine.members = n1.engine.members.map((each) => ({ ...each, online: each.name !== 'n3' }));
+  await damageEntry(n1);
+  await expect(changeReplicaSettings(n1.host, { vms: { [web.uuid]: null } }, undefined)).rejects.toThrow(
+    'may be all that is left',
+  );
+});
+
+it('a VM counts as replicated although the file of the settings is damaged', async () => {
+  const { n3 } = await withHeldReplica();
+  await writeFile(join(replicasFolder(n3.host), 'settings.json'), '{');
+  expect(await isReplicated(n3.host, web.uuid)).toBe(true);
+});
+
+it('a host that can read no settings does not guess whether a VM is replicated, until it has fetched them', async () => {
+  const { n3 } = await withHeldReplica();
+  await writeFile(join(replicasFolder(n3.host), 'settings.json'), '{');
+  const withoutEngine = () =>
+    vi.spyOn(replicaDocument, 'read').mockRejectedValueOnce(new Error('No engine.'));
+  onTestFinished(() => void vi.restoreAllMocks());
+  withoutEngine();
+  await expect(isReplicated(n3.host, web.uuid)).rejects.toThrow('settings.json');
+  await fetchReplicaSettings(n3.host);
+  withoutEngine();
+  expect(await isReplicated(n3.host, web.uuid)).toBe(true);
+});
+
+it('a pass has its definition although the list of autostarts is damaged', async () => {
+  const { n3 } = await withHeldReplica();
+  defineWithDisks(n3, web.uuid, [disk.path]);
+  await writeFile(join(n3.host.paths.state, 'autostart.json'), '{');
+  const [vm = expect.unreachable()] = await n3.hypervisor.vms();
+  const signed = await signedDefinition(n3.host, vm, await n3.hypervisor.content(web.uuid));
+  expect(await openDefinition(n3.host, web.uuid, signed)).toMatchObject({ autostart: false });
 });

@@ -179,6 +179,50 @@ export const vmDeletions: Mutation[] = [
     },
   },
   {
+    name: 'old-disks-time-unknown',
+    promise: 'Disks whose time of writing cannot be read are not retired.',
+    file: 'src/host/backup/replication/oldCopies.ts',
+    from: '!isMissing(error)',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'an old copy is not retired while it is not known when its disk was written',
+    },
+  },
+  {
+    name: 'old-copy-unmounted',
+    promise: 'Disks that are not mounted are not retired.',
+    file: 'src/host/backup/replication/oldCopies.ts',
+    from: 'await mustBeMounted(host, path)',
+    to: 'undefined',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'an old copy is not retired while its disk is not mounted',
+    },
+  },
+  {
+    name: 'replica-source-unreadable',
+    promise: 'A damaged entry does not let an admin delete the replica of a host that is offline.',
+    file: 'src/host/replicas/changeSettings.ts',
+    from: 'await knownEntry(host, { uuid, name })',
+    to: "(await (await import('../store/register/entryFiles.ts')).knownCopies(host)).get(uuid)",
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'a replica is not deleted while the host of its VM is offline, even if the own entry is damaged',
+    },
+  },
+  {
+    name: 'replica-settings-damaged',
+    promise: 'Damaged settings do not switch off the guards of a replicated VM.',
+    file: 'src/host/replicas/settings.ts',
+    from: "new Error('It is damaged.')",
+    to: 'noReplicas',
+    caughtBy: {
+      file: 'src/host/replicas/replicaGuards.test.ts',
+      name: 'a VM counts as replicated although the file of the settings is damaged',
+    },
+  },
+  {
     name: 'old-disks-week',
     promise: 'The disks from before a failover stay for a week.',
     file: 'src/host/backup/replication/oldDisks.ts',

@@ -12,7 +12,7 @@ import { signedDefinition } from '../../replicas/definition.ts';
 import { localDisksOf } from '../../replicas/localDisks.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
-import { mountPointsOf } from '../../replicas/mountPoints.ts';
+import { mountPointsOf, mustBeMounted } from '../../replicas/mountPoints.ts';
 import {
   type Held,
   heldReplicas,
@@ -23,6 +23,7 @@ import {
 } from '../../replicas/records.ts';
 import { kvmCopyId, type NamedVm, standingOf } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
+import { isMissing } from '../../util/filesIfThere.ts';
 import { stamped } from '../targets/replica/proof.ts';
 import {
   deleteReplica,
@@ -51,7 +52,7 @@ const skewMs = 5000;
  * admin may then want it. The caller holds `disksLock`.
  */
 export async function retireCopy(platform: Replicating, uuid: string): Promise<void> {
-  const { host, replication } = platform;
+  const { host } = platform;
   const source = await replicaSources.read(host, uuid);
   if (source === undefined || source.move !== undefined) return;
   const entry = await readEntry(host, source);
@@ -71,9 +72,7 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
     return await replicaSources.remove(host, uuid);
   let state = source.retiring;
   if (vm !== undefined) {
-    const times = await Promise.all(
-      source.disks.map(({ path }) => replication.writtenAt(path).catch(() => 0)),
-    );
+    const times = await Promise.all(source.disks.map(({ path }) => lastWriteTo(platform, path)));
     if (!isOff(vm.state) || entry.order?.next !== undefined || Math.max(...times) > former.until + skewMs)
       return;
     if (
@@ -100,6 +99,20 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
       text: `The disks that ${source.name} had before its failover are kept for a week.`,
       details: [...files, ...bases.map((path) => `They build on ${path}, which stays until you delete it.`)],
     });
+}
+
+/**
+ * Returns when a disk was last written, or 0 if it is gone for good. Rejects if its storage fails or is not
+ * mounted, because the disk may then return with writes from after the failover.
+ */
+async function lastWriteTo({ host, replication }: Replicating, path: string): Promise<number> {
+  try {
+    return await replication.writtenAt(path);
+  } catch (error) {
+    if (!isMissing(error)) throw error;
+    await mustBeMounted(host, path);
+    return 0;
+  }
 }
 
 /**
