@@ -25,7 +25,10 @@ export type NamedCopy = z.infer<typeof namedCopySchema>;
 
 /** Marks a copy that is not the VM, or not the only one. */
 export const copyLabelSchema = namedCopySchema.pick({ id: true, outdatedAt: true }).extend({
-  /** `outdated`: another copy is the VM. `disputed`: several were made the VM, and an admin has to choose. */
+  /**
+   * `outdated`: another copy is the VM. `disputed`: several were made the VM, and an admin has to choose. A
+   * value of a newer release counts as `disputed`, which claims the least.
+   */
   standing: z.enum(['outdated', 'disputed']).catch('disputed'),
 });
 export type CopyLabel = z.infer<typeof copyLabelSchema>;
@@ -59,7 +62,10 @@ export type CopyPreview = z.infer<typeof copyPreviewSchema>;
 
 /** A copy as a host reports it, with its power state. */
 export const sightingSchema = copySchema.extend({
-  /** A copy that is paused or being started counts as `on`. `unknown` means that its host cannot read it. */
+  /**
+   * A copy that is paused or being started counts as `on`. `unknown` means that its host cannot read it, or
+   * has reported a value of a newer release.
+   */
   power: z.enum(['on', 'off', 'unknown']).catch('unknown'),
   /** Set if the copy's VMware host starts it at a boot. */
   autostart: z.literal(true).optional(),

@@ -36,7 +36,8 @@ export function copyFinding(
   const outdatedAt = outdatedSince(entry, id);
   const copy = { id, host, uuid, name, outdatedAt };
   const isOnKvm = vmxOfCopy(id) === undefined;
-  if (isOnlyCopy && isOnKvm === (vmxOfCopy(entry.current?.copy.id ?? '') === undefined))
+  const isCurrentOnKvm = entry.current === undefined || vmxOfCopy(entry.current.copy.id) === undefined;
+  if (isOnlyCopy && isOnKvm === isCurrentOnKvm)
     about.cause += ` No host has that copy now. If this is it, after ${isOnKvm ? '"virsh define" or a return to a snapshot' : 'a move of its files'}, make it the VM again.`;
   if (power === 'on') {
     return {

@@ -38,6 +38,7 @@ export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm &
   return (keeper?.hosts ?? []).flatMap(({ name, state, silent, unasked }) =>
     (state?.vms ?? []).map((vm) => ({
       ...vmwareSighting(name, vm),
+      // An invalid registration that was never seen valid has no known UUID, so it matches no VM.
       uuid: vm.valid ? vm.uuid : (vm.lastUuid ?? ''),
       name: vm.name,
       isLive: silent === undefined && unasked !== true,
@@ -73,7 +74,10 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
   const isStarting = (await startingVms(host)).some((vm) => vm.uuid === uuid && vm.endedAt === undefined);
   const [self, vms, processes, ofVmware] = await Promise.all([
     nodeNameOf(host),
-    withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch(() => undefined),
+    withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch((error: unknown) => {
+      host.log.info({ error, uuid }, 'cannot ask libvirt for a copy; looking at the processes');
+      return undefined;
+    }),
     host.hypervisor.processes(),
     vmwareSightings(host),
     // The caller asks the VMware hosts next. While this host grows into a cluster, it may be the only one
@@ -81,13 +85,10 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
     bringDocuments(host, { keep: true }),
   ]);
   const vm = vms?.find((each) => each.uuid === uuid);
-  const listed =
-    vms === undefined
-      ? (await readVmList(host, self).catch(() => [])).find((each) => each.uuid === uuid)
-      : undefined;
+  const listedId = vms === undefined ? await listedCopyId(host, self, uuid) : undefined;
   const isOn = isStarting || processes.includes(uuid) || (vm !== undefined && !isOff(vm.state));
   const own: Sighting = {
-    id: listed?.copyId ?? kvmCopyId(vm?.spec.copyMark),
+    id: listedId ?? kvmCopyId(vm?.spec.copyMark),
     host: self,
     power: isOn ? 'on' : 'off',
   };
@@ -95,6 +96,16 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
 }
 
 const libvirtMs = 6000;
+
+/** Returns the copy that this host's list of VMs names. Undefined if it names none, or cannot be read. */
+async function listedCopyId(host: Host, self: string, uuid: string): Promise<string | undefined> {
+  try {
+    return (await readVmList(host, self)).find((each) => each.uuid === uuid)?.copyId;
+  } catch (error) {
+    host.log.warn({ error, uuid }, 'cannot read which copy of a VM this host has');
+    return undefined;
+  }
+}
 
 /**
  * Asks one Linux host for its copies. A host too old for that call is surveyed, and added to `notUpdated`.
@@ -153,7 +164,10 @@ export async function locateCopies(
   const silentVmware: string[] = [];
   const askVmware = async (name: string): Promise<Sighting[]> => {
     // A host that fails to answer is reported in `silentVmware`, and its last known copies as `silent`.
-    const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch(() => undefined);
+    const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch((error: unknown) => {
+      host.log.info({ error, uuid }, `cannot ask ${name} for its copies of a VM`);
+      return undefined;
+    });
     const known = ofVmware.length > 0 ? ofVmware : await lastSightings(host, name, uuid);
     if (state === undefined) {
       silentVmware.push(name);

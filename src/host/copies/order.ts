@@ -61,15 +61,15 @@ export interface HeldOrder {
  */
 type SeenVm = NamedVm & { generation?: string | undefined };
 
+/** Returns the ID of the VM's current generation. It is empty for a VM that no order has changed yet. */
+export const generationIdOf = (entry: CopyEntry | undefined): string => entry?.current?.id ?? '';
+
 /**
- * Returns the ID of the VM's current generation, or an empty string if it has none. Undefined while that is
- * not known; an order then does not compare generations.
+ * Returns what `generationIdOf` says of the VM now. Undefined while that is not known; an order then does not
+ * compare generations. The error is not lost, because the order reads the entry again and rejects with it.
  */
 export const seenGeneration = (host: Host, vm: NamedVm): Promise<string | undefined> =>
-  readEntry(host, vm).then(
-    (entry) => entry?.current?.id ?? '',
-    () => undefined,
-  );
+  readEntry(host, vm).then(generationIdOf, () => undefined);
 
 /**
  * Stands in for an order on a host that belongs to no cluster. Such a host has no key to sign a record with,
@@ -180,11 +180,7 @@ async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
   const enter = (entry: CopyEntry): CopyEntry => {
     if (entry.order !== undefined && ![left?.id, own.id].includes(entry.order.id))
       throw hasOrder(vm.name, entry.order);
-    if (
-      entry.order?.id !== own.id &&
-      vm.generation !== undefined &&
-      vm.generation !== (entry.current?.id ?? '')
-    )
+    if (entry.order?.id !== own.id && vm.generation !== undefined && vm.generation !== generationIdOf(entry))
       throw new MinimeError({
         kind: 'conflict',
         message: `Another copy of ${vm.name} has become the VM since you looked.`,

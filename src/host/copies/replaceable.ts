@@ -75,7 +75,8 @@ export async function mustBeReplaceable(
   const self = await nodeNameOf(host);
   const { hosts: members = [] } = (await clusterHosts(host)) ?? {};
   const entry = await readEntry(host, vm);
-  const wasOnVmware = isOfVmware || vmxOfCopy(entry?.current?.copy.id ?? '') !== undefined;
+  const wasOnVmware =
+    isOfVmware || (entry?.current !== undefined && vmxOfCopy(entry.current.copy.id) !== undefined);
   const isHere = (copy: Sighting): boolean => copy.host === self && vmxOfCopy(copy.id) === undefined;
   const locate = async (): Promise<Located> => {
     const all = await locateCopies(host, vm.uuid, { everyVmwareHost: wasOnVmware && !isMove });

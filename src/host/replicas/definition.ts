@@ -37,9 +37,13 @@ export async function signedDefinition(
   return encodeDefinition(definition, await host.clusterKey()).toString();
 }
 
+/** A new replica has no definition yet. It gets the digest of the empty text, so the next pass sends one. */
 export const definitionDigest = (signed = ''): string => createHash('sha256').update(signed).digest('hex');
 
-/** Decodes a signed definition. Rejects unless its signature is valid and it belongs to this VM. */
+/**
+ * Decodes a signed definition. Rejects unless its signature is valid and it belongs to this VM. The record of
+ * a replica may lack its definition, which is refused like a damaged one.
+ */
 export async function openDefinition(host: Host, uuid: string, signed = ''): Promise<Definition> {
   const verdict = decodeDefinition(Buffer.from(signed), await host.clusterKey());
   if (verdict.state === 'good' && verdict.definition.uuid === uuid) return verdict.definition;
@@ -78,6 +82,7 @@ export async function signedVmwareDefinition(
   return seal('vmware-vm', { format: 1, ...rest, files: packed }, await host.clusterKey());
 }
 
+/** Does for a VM on ESXi what `openDefinition` does for one on KVM. */
 export async function openVmwareDefinition(host: Host, uuid: string, signed = ''): Promise<VmwareDefinition> {
   const opened = unseal('vmware-vm', signed, await host.clusterKey());
   if (opened.state !== 'good') throw untrusted(opened.cause);
@@ -101,6 +106,7 @@ export async function definedDisks(
   const { name, content } = await openDefinition(host, uuid, signed);
   return {
     name,
+    // A disk on the network has no path. It stays in the list, so that the receiver refuses the pass.
     disks: disksIn(content.xml).flatMap(({ device, target, source }) =>
       device === 'disk' && source !== undefined ? { target, path: pathOf(source) ?? '' } : [],
     ),

@@ -1,7 +1,7 @@
 import { type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
 import { isNewHere, mustBeOnlyCopy } from '../copies/exports.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
-import { withOrder } from '../copies/order.ts';
+import { generationIdOf, withOrder } from '../copies/order.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type VmRecord } from '../ports/hypervisor.ts';
 import { kvmCopyId, vmxOfCopy } from '../store/register/entry.ts';
@@ -10,9 +10,10 @@ import { knownCopies } from '../store/register/entryFiles.ts';
 /** Begins a new generation of the same copy, so that no earlier replica starts. */
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {
   const to = { id: kvmCopyId(vm.spec.copyMark), host: await nodeNameOf(host) };
-  const { current } = (await mustBeTheVm(host, vm, to, 'replicated')) ?? {};
+  const entry = await mustBeTheVm(host, vm, to, 'replicated');
+  const current = entry?.current;
   if (await isNewHere(host, vm, current)) await mustBeOnlyCopy(host, vm, current);
-  const generation = current?.id ?? '';
+  const generation = generationIdOf(entry);
   await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
     order.switchTo({ to, make: async () => undefined }),
   );
@@ -29,6 +30,8 @@ export async function generationToSend(host: Host, vm: VmRecord): Promise<string
     (await knownCopies(host)).get(vm.uuid)?.current;
   await mustBeWorthBackingUp(host, { ...vm, copyId });
   if ((await current())?.copy.host !== self) await renewGeneration(host, vm, 'replication');
+  // The generation is missing if this host cannot read the entry that it has just written. Every receiver
+  // refuses a pass that names none.
   return (await current())?.id ?? '';
 }
 

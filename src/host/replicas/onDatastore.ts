@@ -39,6 +39,7 @@ const recordSchema = heldSchema.extend({ keeper: z.string() });
  * and the replica is not ready.
  */
 export async function readOnDatastore({ host, vmware }: Reached, folder: string): Promise<Held | undefined> {
+  // A record that is missing, too large or damaged counts as none. No replica starts without its record.
   const bytes = await vmware
     .readFile(`${folder}/${recordName}`, mostRecordBytes)
     .catch((error: unknown) =>
@@ -131,14 +132,15 @@ export async function tendReplicaFolders(reached: Reached, folders: readonly str
     await vmware.removeOwnFolder(folder);
   };
   const uuids = folders.map(uuidOfFolder);
-  for (const [index, uuid] of uuids.entries()) {
+  for (const folder of folders) {
+    const uuid = uuidOfFolder(folder);
     if (uuid === undefined) continue;
     try {
       const sent = (await readSending(host)).find((each) => each.uuid === uuid);
       // Skip a replica that gets its passes, unless the VM has a second folder on this host.
       if (sent?.peer === name && sent.error === undefined && uuids.indexOf(uuid) === uuids.lastIndexOf(uuid))
         continue;
-      await host.exclusively(replicaLock(uuid), () => tend(uuid, folders[index] ?? ''), 0);
+      await host.exclusively(replicaLock(uuid), () => tend(uuid, folder), 0);
     } catch (error) {
       logTrouble(host)(error);
     }

@@ -21,8 +21,8 @@ import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settin
  */
 export const isClone = (
   { origins }: Pick<ReplicaSettings, 'origins'>,
-  { uuid, vmx = '' }: { uuid: string; vmx: string | undefined },
-): boolean => origins?.[uuid]?.clones.includes(vmx) === true;
+  { uuid, vmx }: { uuid: string; vmx: string | undefined },
+): boolean => vmx !== undefined && origins?.[uuid]?.clones.includes(vmx) === true;
 
 /**
  * Returns the present origin of one VM. `paths` has the `.vmx` of each registered VM with its UUID. While an

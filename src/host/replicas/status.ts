@@ -240,7 +240,7 @@ export async function replicatedOnEsxi(
         ? []
         : {
             uuid: lastUuid ?? uuid,
-            name: wishes[lastUuid ?? '']?.name ?? name,
+            name: (lastUuid === undefined ? undefined : wishes[lastUuid]?.name) ?? name,
             from,
             vmx,
             isSilent: silent !== undefined,

@@ -241,7 +241,7 @@ export const recordOfCopies: Mutation[] = [
     name: 'old-preview',
     promise: 'An order is refused if another copy became the VM after its preview.',
     file: 'src/host/copies/order.ts',
-    from: "vm.generation !== (entry.current?.id ?? '')",
+    from: 'vm.generation !== generationIdOf(entry)',
     to: 'false',
     caughtBy: {
       file: 'test/scenarios/ordersCrossed.test.ts',

@@ -98,6 +98,7 @@ export async function choosePeer(
       // The merits are the bits of the rank, so each one outweighs all later ones together.
       ranked.push({ name, memory, rank: merits.reduce((sum, merit) => 2 * sum + Number(merit), 0) });
     } catch (error) {
+      // The refusals matter only if no peer is left, and are the reason given then.
       refusals.push(toErrorInfo(error));
     }
   }

@@ -96,10 +96,11 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     if (vm === undefined || isOff(vm.state)) return;
     await mustBeTheVm(host, source, { id: source.copyId, host: await nodeNameOf(host) }, 'moved');
   }
+  const { mark: generation } = move;
   // The VM has left only if the new host had placed its replica, and the record of copies says that another
   // copy has overwritten this one.
   const hasLeft =
-    move.mark !== undefined &&
+    generation !== undefined &&
     standingOf(entry, source.copyId) === 'outdated' &&
     entry?.former.find(({ id }) => id === source.copyId)?.overwritten === true;
   // This rejects for a disk that is not mounted, which must not pass for one that is gone.
@@ -111,11 +112,11 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
   await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
     const before = await heldReplicas.read(host, uuid);
     // An earlier try has made the replica, and was cut off just before its end.
-    const isAdopted = before?.generation === move.mark;
+    const isAdopted = before?.generation === generation;
     if (isAdopted || !(await areFlattened(platform, source, before)))
       return await replicaSources.remove(host, uuid);
     const held = await adoptImages(platform, source, disks, (disk, to) => moveFile(images, disk.path, to));
-    const { to: from, mark: generation = '', moment, base, definition } = move;
+    const { to: from, moment, base, definition } = move;
     await heldReplicas.write(host, {
       ...held,
       from,

@@ -94,7 +94,7 @@ export class EsxiVms implements ReplicatedVms {
         );
       if (
         sender !== undefined &&
-        ![...linux, ...all.map(({ name }) => name)].includes(sender.status.peer ?? '')
+        ![...linux, ...all.map(({ name }) => name)].some((name) => name === sender.status.peer)
       )
         Object.assign(sender.status, { peer: undefined, at: undefined });
       const generation = generationIn(copies.get(vm.uuid));
@@ -196,6 +196,7 @@ async function chooseEsxi(
       if (free < 0 && !has) throw noRoomForReplica(peer.name);
       ranked.push({ ...peer, rank: 4 * Number(fits(peer)) + 2 * Number(has) + Number(free > vm.size) });
     } catch (error) {
+      // A refusal matters only if no peer is left, and the last one is thrown then.
       refusal = error;
     }
   }

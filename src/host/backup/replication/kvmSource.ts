@@ -49,6 +49,7 @@ export const replicaXml = (
 ): string =>
   changeDefinition(xml, {
     disks: new Map(disks.map(({ target, path }) => [target, { path, format }])),
+    // A VM without UEFI variables has no path for them, and its definition has no place for one.
     nvramPath: spec.nvramPath ?? '',
   });
 

@@ -112,7 +112,7 @@ export class KvmVms implements ReplicatedVms {
           (await this.#unstarted.obstacleOf(vm, copies.get(vm.uuid))),
         mark: [generation, vm.definitionHash, run, writes].join(),
         wanted: [wished.get(vm.uuid), wish.peer].find(
-          (name) => name !== nodeName && dispatch?.hosts[name ?? ''] !== undefined,
+          (name) => name !== undefined && name !== nodeName && dispatch?.hosts[name] !== undefined,
         ),
         restMs: 0,
         uncheckedS: isChecked || run !== undefined ? undefined : await unwrittenS(platform, disks),

@@ -80,8 +80,8 @@ export class OwnDisks {
     const { host } = this.#platform;
     const self = await nodeNameOf(host);
     // If the record of copies cannot be read, no VM counts as gone, so every fault is reported.
-    const copies = await knownCopies(host).catch(() => undefined);
-    return vms.filter(({ uuid }) => (copies?.get(uuid)?.current?.copy.host ?? self) !== self);
+    const copies = await knownCopies(host);
+    return vms.filter(({ uuid }) => (copies.get(uuid)?.current?.copy.host ?? self) !== self);
   }
 
   /**

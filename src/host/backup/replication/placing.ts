@@ -72,7 +72,9 @@ async function mustHaveMedia({ host, images, replication }: Replicating, xml: st
     if (device === 'disk' || optional || source === undefined) continue;
     const found = await replication.findVolume(source);
     if (found.kind === 'volume') throw lacking(`${found.volume} in pool ${found.pool}`);
-    paths.push(pathOf(found) ?? '');
+    // A medium on the network has no path to check.
+    const path = pathOf(found);
+    if (path !== undefined) paths.push(path);
   }
   for (const path of paths.filter(Boolean)) if (!(await hasFile(images, path))) throw lacking(path);
 }

@@ -140,7 +140,7 @@ class Sender {
       [...new Set([...this.#vms.values()].flatMap(({ peerToAsk }) => peerToAsk ?? []))].map(look),
     );
     for (const [sender, seen] of await this.#sight()) {
-      const peer = looked.get(sender.status.peer ?? '');
+      const peer = sender.status.peer === undefined ? undefined : looked.get(sender.status.peer);
       if (peer === undefined && sender.working === undefined) sender.renewed(undefined);
       const pass = sender.look(seen);
       if (pass !== undefined) peer?.idle.push({ uuid: seen.vm.uuid, pass });

@@ -8,7 +8,7 @@ import { editVmx, parseVmx } from '../../../vmware/vmx.ts';
 import { withCopyMark } from '../../adapters/linux/libvirt/definitions/copyMark.ts';
 import { parseDomain } from '../../adapters/linux/libvirt/definitions/domainXml.ts';
 import { type Reached, withHost } from '../../cluster/vmware-access/reach.ts';
-import { withOrder } from '../../copies/order.ts';
+import { generationIdOf, withOrder } from '../../copies/order.ts';
 import { saveOutdatedHere } from '../../copies/saveDefinition.ts';
 import { nodeNameOf } from '../../host.ts';
 import { openVmwareDefinition, type VmwareDefinition } from '../../replicas/definition.ts';
@@ -106,7 +106,7 @@ async function take(
   const definition = await openVmwareDefinition(host, uuid, found.definition);
   await withOrder(
     host,
-    { ...vm, generation: entry?.current?.id ?? '' },
+    { ...vm, generation: generationIdOf(entry) },
     'failover',
     async ({ mark, switchTo }) => {
       const copy = await prepare(held, definition, mark);
@@ -177,6 +177,7 @@ const forKvm =
     );
     const { content = plain } = (await images.forVms?.fit(plain, {})) ?? {};
     const paths = new Map(disks.map(({ target, path }) => [target, { path, format: images.vmFormat }]));
+    // A VM without UEFI variables has no path for them, and its definition has no place for one.
     const xml = withCopyMark(
       changeDefinition(content.xml, { disks: paths, nvramPath: parseDomain(content.xml).nvramPath ?? '' }),
       mark,

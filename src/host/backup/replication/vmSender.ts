@@ -86,6 +86,8 @@ export interface ReplicatedVms {
 export const assignedIn = (senders: ReadonlyMap<string, VmSender>): Assigned =>
   new Map([...senders].map(([uuid, { peers }]) => [uuid, peers.at(-1)]));
 
+type LastPass = PassResult & { mark: string | undefined; at: number };
+
 /**
  * Keeps the replica of one VM up to date. While another peer gets a new replica, the old replica is renewed
  * too.
@@ -101,7 +103,7 @@ export class VmSender {
    * The last pass to each peer, by the peer's name. `mark` is the VM's mark at that pass, and is set only if
    * the pass left nothing to do. `at` is when the pass began, by `clock.elapsed`.
    */
-  readonly #last = new Map<string, PassResult & { mark: string | undefined; at: number }>();
+  readonly #last = new Map<string, LastPass>();
   /** The peer that is getting a new replica. It becomes `status.peer` once that replica is complete. */
   #next: string | undefined;
   #failingSince: number | undefined;
@@ -140,7 +142,7 @@ export class VmSender {
     this.status.uncheckedS = seen.uncheckedS;
     if (this.working !== undefined) return undefined;
     const { clock } = this.#parts.platform.host;
-    const { peer = '' } = this.status;
+    const { peer } = this.status;
     if (this.seen?.generation !== undefined && this.seen.generation !== seen.generation)
       this.status.at = undefined;
     const isSameRun = this.seen?.run === seen.run;
@@ -153,7 +155,7 @@ export class VmSender {
     if (isSameRun && clock.elapsed() < this.#restUntil && seen.obstacle === undefined) return undefined;
     // A pass can be skipped or put off only if the last one left nothing to do, the replica could start, and
     // the replica is to stay on its peer.
-    const last = this.#last.get(peer);
+    const last = this.#lastTo(peer);
     if (
       last?.mark !== undefined &&
       seen.obstacle === undefined &&
@@ -182,7 +184,7 @@ export class VmSender {
    * undefined if the peer did not answer, or lacks that pass; a real pass follows then.
    */
   renewed(at: number | undefined): void {
-    const last = this.#last.get(this.status.peer ?? '');
+    const last = this.#lastTo(this.status.peer);
     if (at === undefined && last !== undefined) last.mark = undefined;
     if (at === undefined) return;
     Object.assign(this.status, { at, error: undefined });
@@ -206,6 +208,11 @@ export class VmSender {
             host.log.warn({ error, vm: this.status.name }, 'cannot remove the bitmap of a replica'),
           );
     }
+  }
+
+  /** Returns the last pass to this peer. A VM that has no peer yet has no such pass. */
+  #lastTo(peer: string | undefined): LastPass | undefined {
+    return peer === undefined ? undefined : this.#last.get(peer);
   }
 
   /** Makes a pass to each of the VM's peers, and enters the outcome in `status`. */
@@ -259,8 +266,7 @@ export class VmSender {
         this.#next = undefined;
         const best = await seen.choosePeer(links, {
           assigned: assigned(),
-          except:
-            hasFailed && !isPeerUnfit && this.#last.get(peer ?? '')?.mark === undefined ? peer : undefined,
+          except: hasFailed && !isPeerUnfit && this.#lastTo(peer)?.mark === undefined ? peer : undefined,
         });
         if (best !== peer) this.#next = best;
       });

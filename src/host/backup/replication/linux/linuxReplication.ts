@@ -91,6 +91,7 @@ async function reach(host: Host, peer: string, open: OpenTransport): Promise<Rep
         async (connection) => connection,
       );
     } catch (error) {
+      // The next route may work. If none does, the failure of the last one is thrown.
       failure = error;
     }
   }

@@ -1,4 +1,5 @@
 import { stat } from 'node:fs/promises';
+import { MinimeError } from '../../../../contract/errors.ts';
 import { minuteMs } from '../../../../util/units.ts';
 import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import { type Host } from '../../../host.ts';
@@ -26,6 +27,7 @@ export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replicatio
       localDisksOf(spec, () => false).disks.map(({ path }) =>
         stat(path).then(
           ({ mtimeMs }) => mtimeMs,
+          // A disk whose time cannot be read counts as just written, so libvirt is asked.
           () => now,
         ),
       ),
@@ -40,10 +42,12 @@ export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replicatio
     const all = await Promise.all(vms.map(async (vm) => ({ vm, stamp: await stampOf(vm) })));
     const due = all.filter(({ vm, stamp }) => stamp === undefined || known.get(vm.uuid)?.stamp !== stamp);
     if (due.length > 0) {
-      const [list = '', stats = ''] = await virsh.runTogether([
+      const [list, stats] = await virsh.runTogether([
         'list --id --name',
         `domstats --block --nowait ${due.map(({ vm }) => vm.uuid).join(' ')}`,
       ]);
+      if (list === undefined || stats === undefined)
+        throw new MinimeError({ kind: 'tool-failed', message: 'virsh has not answered all commands.' });
       const marks = parseWriteMarks((await machine.identity()).bootId, list, stats);
       for (const { vm, stamp } of due) known.set(vm.uuid, { stamp, mark: marks.get(vm.name) });
     }
@@ -64,12 +68,14 @@ export function parseWriteMarks(bootId: string, list: string, stats: string): Ma
   const blocks = new Map(
     stats.split(/^Domain: '/m).map((text) => [text.slice(0, text.indexOf("'\n")), text]),
   );
-  const markOf = ([, id, name = '']: RegExpMatchArray): [string, WriteMark] => {
+  const markOf = ([line]: RegExpMatchArray): [string, WriteMark] => {
+    const id = line.slice(0, line.indexOf(' '));
+    const name = line.slice(id.length + 1);
     const writes = (blocks.get(name)?.match(/^ +block\.\d+\.(path|capacity|wr\.reqs)=.*/gm) ?? []).join();
     return [
       name,
       { run: `${bootId} ${id}`, writes: writes.includes('.wr.reqs=') ? writes : String(Math.random()) },
     ];
   };
-  return new Map([...list.matchAll(/^(\d+) (.+)$/gm)].map(markOf));
+  return new Map([...list.matchAll(/^\d+ .+$/gm)].map(markOf));
 }

@@ -85,8 +85,11 @@ export class DatastoreStore implements ReplicaStore {
     await this.#reached.vmware.removeOwnFolder(this.folderOf(held));
   }
 
+  /** Returns the folder that `read` has found or chosen for this VM. */
   folderOf({ uuid }: { uuid: string }): string {
-    return this.#folders.get(uuid)?.path ?? '';
+    const folder = this.#folders.get(uuid);
+    if (folder === undefined) throw new Error(`The replica of ${uuid} was used before it was read.`);
+    return folder.path;
   }
 
   fileOf(held: Held, { target, id }: HeldDisk): string {

@@ -38,6 +38,7 @@ export const imagePathOf = (
   disk: LocalDiskFile & Pick<HeldDisk, 'id'>,
 ): string => besideDisk(disk.path, `${uuid}-${disk.id ?? id}-${disk.target}`);
 
+/** The log lies beside the first disk. A record without disks has no log, so its path names no file. */
 export const logPathOf = (held: Held): string =>
   besideDisk(disksInWork(held)[0]?.path ?? '', `${held.uuid}-${held.id}.log`);
 
