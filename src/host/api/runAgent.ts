@@ -15,9 +15,9 @@ import { sparingReaders } from './sparingReaders.ts';
 const sendingMs = 5000;
 
 /**
- * `vmcl agent`: runs the agent of a real host until `signal` is aborted. `cachedHost` is the same host as consoles
- * see it: while it is followed, it caches the state of libvirt, and it does not wake a libvirt that was
- * stopped. Starting VMs needs the current state, so `host` always asks libvirt anew.
+ * `vmcl agent`: runs the agent of a real host until `signal` is aborted. `cachedHost` is the same host as
+ * consoles see it: while it is followed, it caches the state of libvirt, and it does not wake a libvirt that
+ * was stopped. Starting VMs needs the current state, so `host` always asks libvirt anew.
  *
  * Both have the same cluster engine, which keeps its answers until an event reports a change, except those
  * that prove that a host is dead. Its whole state takes eight tools, and a failover looks at it every two

@@ -8,8 +8,9 @@ import { type SectionReaders, sectionReaders } from './sectionReaders.ts';
 const systemFreshMs = minuteMs;
 
 /**
- * Readers for an agent that no one watches. The section `system` is not cached by `cachedHost`: it starts tools, and its
- * question for the version would start a libvirt that an admin has stopped. The list of VMs never does.
+ * Readers for an agent that no one watches. The section `system` is not cached by `cachedHost`: it starts
+ * tools, and its question for the version would start a libvirt that an admin has stopped. The list of VMs
+ * never does.
  */
 export function sparingReaders(cachedHost: Host): SectionReaders {
   const readers = sectionReaders(cachedHost);

@@ -245,7 +245,7 @@ it('a replica is not deleted while the host of its VM is offline, even if the ow
   n1.engine.members = n1.engine.members.map((each) => ({ ...each, online: each.name !== 'n3' }));
   await damageEntry(n1);
   await expect(changeReplicaSettings(n1.host, { vms: { [web.uuid]: null } }, undefined)).rejects.toThrow(
-    'may be all that is left',
+    'It is not known which copy',
   );
 });
 

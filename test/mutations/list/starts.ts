@@ -22,7 +22,7 @@ export const starts: Mutation[] = [
     name: 'start-by-failover',
     promise: 'A failover or a rejoin starts the wanted VMs.',
     file: 'src/host/failover/kvm/start/launch.ts',
-    from: 'await startOn(world.peers, world.clock, order)',
+    from: 'await startOn(world.peers, world.clock, request)',
     to: "{ outcome: 'running' }",
     caughtBy: {
       file: 'src/host/failover/kvm/hand-over/handover.test.ts',
@@ -44,7 +44,7 @@ export const starts: Mutation[] = [
     name: 'start-on-other-host',
     promise: 'An admin can start a VM on another host.',
     file: 'src/host/actions/vms/startFromHere.ts',
-    from: 'await startOn(host.peers, host.clock, order)',
+    from: 'await startOn(host.peers, host.clock, request)',
     to: "{ outcome: 'running' }",
     caughtBy: {
       file: 'test/scenarios/rareGuards.test.ts',
@@ -291,7 +291,7 @@ export const starts: Mutation[] = [
     name: 'start-orphan-on-esxi',
     promise: 'An admin can start a replica on ESXi whose VM no host has any more.',
     file: 'src/host/vmware/acceptLoss.ts',
-    from: 'actOnVmware(host, { ...order, host: on })',
+    from: 'actOnVmware(host, { ...request, host: on })',
     to: '[]',
     caughtBy: {
       file: 'test/scenarios/esxiReplicas.test.ts',
@@ -302,7 +302,7 @@ export const starts: Mutation[] = [
     name: 'start-orphan-on-kvm',
     promise: 'An admin can start a replica on KVM whose VM no ESXi host has any more.',
     file: 'src/host/vmware/acceptLoss.ts',
-    from: 'powerVms(host, order, new AbortController().signal)',
+    from: 'powerVms(host, request, new AbortController().signal)',
     to: '[]',
     caughtBy: {
       file: 'test/scenarios/esxiReplicas.test.ts',

@@ -133,9 +133,9 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
 const flattenAgainMs = 5000;
 
 /**
- * Flattens the disks that are to become the replica. Returns false if that fails, as when a linked clone lacks
- * the room to take in its base image. The files then stay, so the new host reports them and looks for another
- * peer, instead of waiting for ever.
+ * Flattens the disks that are to become the replica. Returns false if that fails, as when a linked clone
+ * lacks the room to take in its base image. The files then stay, so the new host reports them and looks for
+ * another peer, instead of waiting for ever.
  */
 async function areFlattened(
   { host, images, replication }: Replicating,

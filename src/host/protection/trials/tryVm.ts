@@ -50,7 +50,10 @@ export async function tryVm(
   };
 }
 
-/** Tells whether a trial still holds, as far as no fingerprint shows that. `cachedHost`: may answer from its last known state. */
+/**
+ * Tells whether a trial still holds, as far as no fingerprint shows that. `cachedHost` may answer from its
+ * last known state.
+ */
 export async function trialJudge(
   host: Host,
   cachedHost: Host = host,

@@ -13,7 +13,10 @@ const retryMs = 200;
 const longestLine = 1000;
 const done = 'done';
 
-/** The first word of each command that other processes of this host can give to the agent. An argument may follow. */
+/**
+ * The first word of each command that other processes of this host can give to the agent. An argument may
+ * follow.
+ */
 const commands = {
   startMoves: 'start-moves',
   cancelMoves: 'cancel-moves',

@@ -97,8 +97,8 @@ export async function addImageOverlay(runner: Runner, path: string): Promise<voi
 }
 
 /**
- * See `Replication.commitOverlays`. An overlay counts only while the VM uses it: after a pivot it is older than the
- * image below.
+ * See `Replication.commitOverlays`. An overlay counts only while the VM uses it: after a pivot it is older
+ * than the image below.
  */
 export async function commitOverlays(
   tools: Tools,

@@ -44,7 +44,10 @@ os.write(1, b'%d' % file)
 work()
 `;
 
-/** The host's own zstd in a process, over twice as fast as WebAssembly. It keeps this one alive only while it has requests. */
+/**
+ * The host's own zstd in a process, over twice as fast as WebAssembly. It keeps this one alive only while it
+ * has requests.
+ */
 export class NativeZstd {
   hasEnded = false;
   readonly #requests: Socket;
