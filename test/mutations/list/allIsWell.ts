@@ -185,7 +185,7 @@ export const allIsWell: Mutation[] = [
     to: 'now.length === 0',
     caughtBy: {
       file: 'src/host/backup/schedule/scheduler.test.ts',
-      name: 'the backup keeper > reports nothing good of a VM with damaged data that has just left',
+      name: 'the backup scheduler > reports nothing good of a VM with damaged data that has just left',
     },
   },
   {

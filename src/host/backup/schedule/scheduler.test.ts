@@ -117,7 +117,7 @@ const look = async (): Promise<void> => {
   await scheduler.look();
 };
 
-describe('the backup keeper', () => {
+describe('the backup scheduler', () => {
   it('makes each due backup once, unless another host has made it meanwhile', async () => {
     await look();
     expect(points).toHaveLength(1);
