@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { folderSchema } from '../backups/backup.ts';
 import { bootReportSchema } from '../backups/backupWork.ts';
 import { errorInfoSchema } from '../errors.ts';
-import { replicaLeaveSchema } from '../vm/replicas.ts';
+import { replicaPermitSchema } from '../vm/replicas.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 
 /**
@@ -91,7 +91,7 @@ export const kvmMoveSchema = moveTargetSchema.extend({
   /** Set if its host has failed. If it does not start on KVM, the failover decides where it goes. */
   failover: z.literal(true).optional(),
   /** Set if it starts from its replica on `to`, and needs no repository. */
-  replica: replicaLeaveSchema.optional(),
+  replica: replicaPermitSchema.optional(),
   /** Set by `to` before it creates the VM. From then on the VM may have run there. */
   claimed: z.literal(true).optional(),
   /** Set with `claimed` by a host that writes the record of copies before it creates the VM. Release 0.3.0 does not. */
@@ -140,7 +140,7 @@ export const isInTransit = ({ phase, was }: Pick<KvmMove, 'phase' | 'was'>): boo
   phase === 'switching' ? was !== undefined : ['starting', 'stopping', 'returning'].includes(phase);
 
 /** What an admin decides about moves. VMs take their turns in the order of the cluster's priorities, then of `uuids`. */
-export const moveOrderSchema = z.intersection(
+export const moveCommandSchema = z.intersection(
   z.object({ uuids: z.array(vmUuidSchema).min(1).max(500) }),
   z.discriminatedUnion('kind', [
     moveTargetSchema.extend({ kind: z.literal('prepare') }),
@@ -153,8 +153,8 @@ export const moveOrderSchema = z.intersection(
     z.object({ kind: z.literal('forget') }),
   ]),
 );
-export type MoveOrder = z.infer<typeof moveOrderSchema>;
-export type MoveDecision = Exclude<MoveOrder['kind'], 'prepare'>;
+export type MoveCommand = z.infer<typeof moveCommandSchema>;
+export type MoveDecision = Exclude<MoveCommand['kind'], 'prepare'>;
 
 /** What an admin can decide about a move now. One that is stuck always has an exit. */
 export function decisionsFor({ phase, stuck, back }: KvmMove): MoveDecision[] {

@@ -38,6 +38,7 @@ export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm &
   return (keeper?.hosts ?? []).flatMap(({ name, state, silent, unasked }) =>
     (state?.vms ?? []).map((vm) => ({
       ...vmwareSighting(name, vm),
+      // An invalid registration that was never seen valid has no known UUID, so it matches no VM.
       uuid: vm.valid ? vm.uuid : (vm.lastUuid ?? ''),
       name: vm.name,
       isLive: silent === undefined && unasked !== true,
@@ -73,7 +74,10 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
   const isStarting = (await startingVms(host)).some((vm) => vm.uuid === uuid && vm.endedAt === undefined);
   const [self, vms, processes, ofVmware] = await Promise.all([
     nodeNameOf(host),
-    withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch(() => undefined),
+    withTimeout(host.hypervisor.vms(), libvirtMs, { clock: host.clock }).catch((error: unknown) => {
+      host.log.info({ error, uuid }, 'cannot ask libvirt for a copy; looking at the processes');
+      return undefined;
+    }),
     host.hypervisor.processes(),
     vmwareSightings(host),
     // The caller asks the VMware hosts next. While this host grows into a cluster, it may be the only one
@@ -81,8 +85,7 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
     bringDocuments(host, { keep: true }),
   ]);
   const vm = vms?.find((each) => each.uuid === uuid);
-  // If the list cannot be read either, the VM is still found by its process.
-  const listedId = vms === undefined ? await listedCopyId(host, uuid).catch(() => undefined) : undefined;
+  const listedId = vms === undefined ? await listedCopyId(host, uuid) : undefined;
   const isOn = isStarting || processes.includes(uuid) || (vm !== undefined && !isOff(vm.state));
   const own: Sighting = {
     id: listedId ?? kvmCopyId(vm?.spec.copyMark),
@@ -151,7 +154,10 @@ export async function locateCopies(
   const silentVmware: string[] = [];
   const askVmware = async (name: string): Promise<Sighting[]> => {
     // A host that fails to answer is reported in `silentVmware`, and its last known copies as `silent`.
-    const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch(() => undefined);
+    const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch((error: unknown) => {
+      host.log.info({ error, uuid }, `cannot ask ${name} for its copies of a VM`);
+      return undefined;
+    });
     const known = ofVmware.length > 0 ? ofVmware : await lastSightings(host, name, uuid);
     if (state === undefined) {
       silentVmware.push(name);

@@ -12,8 +12,8 @@ import { withTimeout } from '../../util/time.ts';
 import { dayMs, minuteMs } from '../../util/units.ts';
 import { confirmedByHand } from '../adapters/linux/pacemaker/loss.ts';
 import { fateSeenHere } from '../cluster/survey/fates.ts';
+import { heartbeatVerdictOf } from '../cluster/survey/heartbeatVerdict.ts';
 import { onlineMembers } from '../cluster/survey/members.ts';
-import { witnessOf } from '../cluster/survey/witness.ts';
 import { type Host, nodeNameOf } from '../host.ts';
 import { type CopyRecord } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
@@ -94,7 +94,8 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
   // A fencing counts if an admin has confirmed it, or if neither the engine nor the verdict of the heartbeats
   // leaves a doubt.
   const isProved =
-    how === confirmedByHand || (doubtful !== true && ['stopped', 'none'].includes(witnessOf(heard).kind));
+    how === confirmedByHand ||
+    (doubtful !== true && ['stopped', 'none'].includes(heartbeatVerdictOf(heard).kind));
   return state === 'fenced' && isProved && fencedAt >= since
     ? Math.max(fencedAt, record?.at ?? 0, ...beats.map(({ at }) => at)) + stepMs
     : undefined;
@@ -104,7 +105,7 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
  * Reads what is needed to judge these replicas. Consoles ask every few seconds, so it is read once for all of
  * them.
  */
-async function groundsOf(host: Host, all: readonly Held[]): Promise<Grounds> {
+async function readLossInputs(host: Host, all: readonly Held[]): Promise<LossInputs> {
   const renewals = new Map<string, Renewals>();
   for (const from of new Set(all.map((held) => held.from)))
     renewals.set(from, await readRenewals(host, from));
@@ -117,7 +118,7 @@ async function groundsOf(host: Host, all: readonly Held[]): Promise<Grounds> {
   };
 }
 
-interface Grounds {
+interface LossInputs {
   self: string;
   renewals: ReadonlyMap<string, Renewals>;
   copies: CopyRecord;
@@ -130,10 +131,10 @@ interface Grounds {
  * what is known of the VM's host. Without it, the loss is that of a power cut now.
  */
 export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> =>
-  judged(await groundsOf(host, [held]), held, fate);
+  judged(await readLossInputs(host, [held]), held, fate);
 
 function judged(
-  { self, renewals, copies, settings, now }: Grounds,
+  { self, renewals, copies, settings, now }: LossInputs,
   held: Held,
   fate?: HostFate,
 ): HeldReplica {
@@ -206,9 +207,9 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
     const fates = await Promise.all(
       sources.map((from) => withTimeout(fateOf(from), 2000, { clock: host.clock }).catch(() => undefined)),
     );
-    const grounds = await groundsOf(host, all);
+    const inputs = await readLossInputs(host, all);
     return all.map((held) =>
-      judged(grounds, held, held.vmware === undefined ? fates[sources.indexOf(held.from)] : undefined),
+      judged(inputs, held, held.vmware === undefined ? fates[sources.indexOf(held.from)] : undefined),
     );
   } catch (error) {
     host.log.warn({ error }, 'cannot read the records of replicas; none is offered');

@@ -63,9 +63,18 @@ export async function saveOwnVmList(host: Host, vms: ListedVm[]): Promise<void> 
     await saveVmList(host, self, { vms, stamp: nextStamp(host.clock.now(), before?.stamp) });
 }
 
-/** Returns the ID of this host's copy of a VM by its own list, for when libvirt does not answer. */
-export const listedCopyId = async (host: Host, uuid: string): Promise<string | undefined> =>
-  (await readVmList(host, await nodeNameOf(host))).find((vm) => vm.uuid === uuid)?.copyId;
+/**
+ * Returns the ID of this host's copy of a VM by its own list, for when libvirt does not answer. Undefined if
+ * the list names none, or cannot be read.
+ */
+export async function listedCopyId(host: Host, uuid: string): Promise<string | undefined> {
+  try {
+    return (await readVmList(host, await nodeNameOf(host))).find((vm) => vm.uuid === uuid)?.copyId;
+  } catch (error) {
+    host.log.warn({ error, uuid }, 'cannot read which copy of a VM this host has');
+    return undefined;
+  }
+}
 
 /** False until this host has made a list of its VMs in this cluster. */
 export const hasOwnVmList = async (host: Host): Promise<boolean> =>

@@ -20,7 +20,7 @@ export const kvmFailover: Mutation[] = [
     from: "kind === 'runs-vms'",
     to: 'false',
     caughtBy: {
-      file: 'src/host/cluster/survey/witness.test.ts',
+      file: 'src/host/cluster/survey/heartbeatVerdict.test.ts',
       name: 'a fenced host whose heartbeat goes on',
     },
   },
@@ -31,7 +31,7 @@ export const kvmFailover: Mutation[] = [
     from: '!isUnproved',
     to: 'true',
     caughtBy: {
-      file: 'src/host/cluster/survey/witness.test.ts',
+      file: 'src/host/cluster/survey/heartbeatVerdict.test.ts',
       name: 'a fenced host whose heartbeat has stopped after SBD',
     },
   },
@@ -192,6 +192,17 @@ export const kvmFailover: Mutation[] = [
     caughtBy: {
       file: 'src/host/failover/start/oldDefinition.test.ts',
       name: 'a VM does not start at home from a disk on which another host has begun a snapshot',
+    },
+  },
+  {
+    name: 'unreadable-definition-before-snapshot',
+    promise: 'A VM does not start from below its latest snapshot because its definition cannot be read.',
+    file: 'src/host/failover/start/startVm.ts',
+    from: 'diskPathsOf(vm).has(disk)',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/failover/start/oldDefinition.test.ts',
+      name: 'a VM whose own definition cannot be read whole does not start from below its snapshot',
     },
   },
   {

@@ -26,7 +26,7 @@ import { type Replicating } from './ports.ts';
  * Puts overlays on the disks of a VM, and sends the peer all that lies below them, so that a migration need
  * copy only the overlays. Resolves with the ID of the last pass.
  */
-export async function coverDisks(
+export async function sendUnderOverlays(
   platform: Replicating,
   { vm: uuid, peer: to }: BackupWorkParams<'cover-disks'>,
   signal: AbortSignal,
@@ -47,7 +47,7 @@ export async function coverDisks(
     if (!(await hasFile(images, path))) throw new MinimeError(diskIsGone(await nodeNameOf(host), path));
   const links = new PeerLinks(host.clock, (name) => replication.reach(name));
   const of = { vm, disks, run: (await replication.writeMarks([vm])).get(vm.name)?.run };
-  const order = {
+  const request = {
     signal,
     peer: links.to(to),
     intervalS: shortestIntervalS,
@@ -55,19 +55,20 @@ export async function coverDisks(
   };
   try {
     // A pass before the overlays shows most failures early, while backups still have their tracking, which
-    // `cover` removes.
-    if ((await makePass(host, await kvmSource(platform, of, to), order)).base.isBehind) throw replicaInUse();
+    // `addOverlays` removes.
+    if ((await makePass(host, await kvmSource(platform, of, to), request)).base.isBehind)
+      throw replicaInUse();
     const move = {
       to,
       moment: await momentNow(host),
       xml: replicaXml((await host.hypervisor.content(uuid)).xml, vm, disks, images.vmFormat),
     };
     await replicaSources.write(host, { ...source, move });
-    await replication.cover(uuid, disks, trackingId(await nodeNameOf(host), to));
+    await replication.addOverlays(uuid, disks, trackingId(await nodeNameOf(host), to));
     const { pass, base } = await makePass(
       host,
-      await kvmSource(platform, { ...of, coveredXml: move.xml }, to),
-      order,
+      await kvmSource(platform, { ...of, xmlBeforeOverlays: move.xml }, to),
+      request,
     );
     if (base.isBehind) throw replicaInUse();
     await replicaSources.write(host, { ...source, move: { ...move, base } });
@@ -95,26 +96,27 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     if (vm === undefined || isOff(vm.state)) return;
     await mustBeTheVm(host, source, { id: source.copyId, host: await nodeNameOf(host) }, 'moved');
   }
+  const { mark: generation } = move;
   // The VM has left only if the new host had placed its replica, and the record of copies says that another
   // copy has overwritten this one.
   const hasLeft =
-    move.mark !== undefined &&
+    generation !== undefined &&
     standingOf(entry, source.copyId) === 'outdated' &&
     entry?.former.find(({ id }) => id === source.copyId)?.overwritten === true;
   // This rejects for a disk that is not mounted, which must not pass for one that is gone.
   for (const { path } of disks) await hasFileOnItsDisk(platform, path);
-  await replication.uncover(uuid, disks);
+  await replication.commitOverlays(uuid, disks);
   if (!hasLeft || (vm !== undefined && !isOff(vm.state)))
     return void (await replicaSources.write(host, { ...source, move: undefined }));
   await host.hypervisor.undefine(uuid);
   await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
     const before = await heldReplicas.read(host, uuid);
     // An earlier try has made the replica, and was cut off just before its end.
-    const isAdopted = before?.generation === move.mark;
-    if (isAdopted || !(await areStripped(platform, source, before)))
+    const isAdopted = before?.generation === generation;
+    if (isAdopted || !(await areFlattened(platform, source, before)))
       return await replicaSources.remove(host, uuid);
     const held = await adoptImages(platform, source, disks, (disk, to) => moveFile(images, disk.path, to));
-    const { to: from, mark: generation = '', moment, base, definition } = move;
+    const { to: from, moment, base, definition } = move;
     await heldReplicas.write(host, {
       ...held,
       from,
@@ -128,14 +130,14 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
   });
 }
 
-const stripAgainMs = 5000;
+const flattenAgainMs = 5000;
 
 /**
- * Strips the disks that are to become the replica. Returns false if that fails, as when a linked clone lacks
- * the room to take in its base image. The files then stay, so the new host reports them and looks for another
- * peer, instead of waiting for ever.
+ * Flattens the disks that are to become the replica. Returns false if that fails, as when a linked clone
+ * lacks the room to take in its base image. The files then stay, so the new host reports them and looks for
+ * another peer, instead of waiting for ever.
  */
-async function areStripped(
+async function areFlattened(
   { host, images, replication }: Replicating,
   { name, disks }: ReplicaSource,
   held: Held | undefined,
@@ -148,9 +150,9 @@ async function areStripped(
     try {
       if (!isThere) throw new MinimeError({ kind: 'storage', message: `${path} is gone.` });
       // The QEMU that has just left may still hold the lock of the image.
-      await replication.strip(path).catch(async () => {
-        await host.clock.sleep(stripAgainMs);
-        await replication.strip(path);
+      await replication.flatten(path).catch(async () => {
+        await host.clock.sleep(flattenAgainMs);
+        await replication.flatten(path);
       });
     } catch (error) {
       const { message, cause = '' } = toErrorInfo(error);

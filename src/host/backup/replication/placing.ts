@@ -49,7 +49,7 @@ export async function placeReplica(
   for (const disk of held.disks) {
     await moveFile(images, imagePathOf(held, disk), disk.path);
     await images.forVms?.handOver(xml, disk.path);
-    if (isMove) await replication.coverImage(disk.path);
+    if (isMove) await replication.addImageOverlay(disk.path);
   }
   if (isMove) await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: true } });
 }
@@ -72,7 +72,9 @@ async function mustHaveMedia({ host, images, replication }: Replicating, xml: st
     if (device === 'disk' || optional || source === undefined) continue;
     const found = await replication.findVolume(source);
     if (found.kind === 'volume') throw lacking(`${found.volume} in pool ${found.pool}`);
-    paths.push(pathOf(found) ?? '');
+    // A medium on the network has no path to check.
+    const path = pathOf(found);
+    if (path !== undefined) paths.push(path);
   }
   for (const path of paths.filter(Boolean)) if (!(await hasFile(images, path))) throw lacking(path);
 }
@@ -95,7 +97,7 @@ export async function settleReplica({ host, images, replication }: Replicating, 
   if (vm?.incoming === true) throw replicaInUse();
   if (await hasBecomeTheVm(host, held, mark, vm)) {
     if (resumes === true && vm?.state === 'paused') await resumeOnKvm(host, uuid);
-    if (isMove) await replication.uncover(uuid, disks);
+    if (isMove) await replication.commitOverlays(uuid, disks);
     if (held.vmware === undefined)
       await replicaSources.write(host, {
         format: 1,
