@@ -1,7 +1,7 @@
 import type { PassedDevice } from '../../../contract/vm/passedDevice.ts';
 import { isActive, type VmState } from '../../../contract/vm/vm.ts';
 import type { Definition } from '../../cluster/quorum-disk/format.ts';
-import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
+import { hasRememberedAutostart } from '../../copies/rememberedAutostart.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 
@@ -24,7 +24,7 @@ export async function ownDefinition(
     memory: vm.spec.memory,
     ...(vm.spec.hugePages === true ? { hugePages: true as const } : {}),
     vcpus: vm.spec.vcpus,
-    autostart: vm.autostart || (await rememberedAutostart(host)).has(vm.uuid),
+    autostart: vm.autostart || (await hasRememberedAutostart(host, vm.uuid)),
     content: await host.hypervisor.content(vm.uuid),
   };
 }

@@ -41,6 +41,12 @@ describe('sync', () => {
     expect(await readLastSync(disk())).toBe(fake.now);
   });
 
+  it('saves the definitions although the remembered autostart is damaged', async () => {
+    await mkdir(fake.host.paths.state, { recursive: true });
+    await writeFile(join(fake.host.paths.state, 'autostart.json'), '{');
+    expect(await sync(fake.host)).toMatchObject({ written: 2 });
+  });
+
   it('saves the other VMs if one cannot be read, and keeps the saved definition of that one', async () => {
     await sync(fake.host);
     const odd = fake.vms.get(a);
