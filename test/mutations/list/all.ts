@@ -2,6 +2,7 @@ import type { Mutation } from '../mutation.ts';
 import { allIsWell } from './allIsWell.ts';
 import { esxiFailover } from './esxiFailover.ts';
 import { formatting } from './formatting.ts';
+import { homeState } from './homeState.ts';
 import { judgedToo } from './judge.ts';
 import { judgedOrders } from './judgedOrders.ts';
 import { kvmFailover } from './kvmFailover.ts';
@@ -19,6 +20,7 @@ import { vmDeletions } from './vmDeletions.ts';
 
 const changes: Mutation[] = [
   ...recordOfCopies,
+  ...homeState,
   ...kvmFailover,
   ...replicas,
   ...replicaStates,
