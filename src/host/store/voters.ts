@@ -35,6 +35,8 @@ export async function poll<T>(
 ): Promise<Poll<T> & { off: string[] }> {
   const self = await nodeNameOf(host);
   const { hosts = [self] } = (await clusterHosts(host)) ?? {};
+  // Without an answer from the engine there are no members, so all hosts are asked, and only a true majority
+  // counts. That engine has a finding of its own.
   const state = hosts.length === 1 ? undefined : await host.engine.state().catch(() => undefined);
   const members =
     state?.quorate === true ? state.members.filter(({ online }) => online).map(({ name }) => name) : [];

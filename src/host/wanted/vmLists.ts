@@ -162,6 +162,7 @@ export async function missingVms(
     host.heartbeats.heard(),
     // If the processes cannot be listed, more VMs count as missing, never fewer.
     host.hypervisor.processes().catch(() => []),
+    // A configuration that cannot be read has a finding of its own, and leaves no host to report on.
     clusterHosts(host).catch(() => undefined),
   ]);
   const running = new Set([

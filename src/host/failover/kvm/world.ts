@@ -84,9 +84,13 @@ export async function worldOf(
     // `getRecord` rejects if this host lacks the record, which is normal. An unreadable record counts as
     // missing too: callers only use it to continue or complete the history.
     storedRecord: (id) => getRecord(host.paths, id).catch(() => undefined),
-    records: () => listRecords(host.paths).catch(() => []),
+    records: () =>
+      listRecords(host.paths).catch((error: unknown) => {
+        host.log.warn({ error }, 'cannot read the records of earlier failovers');
+        return [];
+      }),
+    // If the requests cannot be listed or taken, they stay in their folder, where a later call finds them.
     takeRetries: (uuids) => takeRetries(host, uuids).catch(() => new Map<string, string>()),
-    // If the requests cannot be listed, they stay in their folder, where a later call finds them.
     pendingRetries: () => pendingRetries(host).catch(() => []),
     takeTurn: () =>
       new Promise((resolve, reject) => {

@@ -41,11 +41,9 @@ export async function collectEvents(host: Host): Promise<void> {
       return { events: after, lookedUntil: wasSetBack ? until : Math.max(until, lookedUntil) };
     });
     if (notifies)
-      for (const event of failed)
-        notifyInBackground(
-          host,
-          withMissingVms(fencingFailedMessage(event.host ?? ''), await missingVms(host)),
-        );
+      // Every event of this kind names the host that could not be fenced.
+      for (const target of failed.flatMap((event) => event.host ?? []))
+        notifyInBackground(host, withMissingVms(fencingFailedMessage(target), await missingVms(host)));
   } catch (error) {
     host.log.warn({ error }, 'cannot save Pacemaker events to the history');
   }

@@ -227,9 +227,9 @@ class SyncRun {
     for (const { uuid } of stored) {
       if (!listed.has(uuid) && (await this.#host.hypervisor.hasHiddenDefinition(uuid))) hidden.add(uuid);
     }
-    const remembered = await rememberedAutostart(this.#host).catch(() => undefined);
     // Autostart is saved with the definition, but is not in its hash, so we compare both. If the remembered
     // autostart cannot be read, both sides get the same suffix, and only the hashes count.
+    const remembered = await rememberedAutostart(this.#host).catch(() => undefined);
     const version = (hash: string, autostart: boolean): string => `${hash} ${remembered && autostart}`;
     const view = {
       present: vms.map(({ uuid, definitionHash, persistent, unreadable, autostart }) => ({

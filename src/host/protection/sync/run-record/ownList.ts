@@ -46,6 +46,7 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
     const vms = splitMoved(all ?? (await host.hypervisor.vms()), moved).vms.filter(
       ({ persistent }) => persistent,
     );
+    // The list matters more than its autostart flags. The rejoin reports a file that cannot be read.
     const autostart = await rememberedAutostart(host).catch(() => new Map());
     const kept = await keptAutostart(host);
     const saved = new Set(recorded?.map(({ uuid }) => uuid));
