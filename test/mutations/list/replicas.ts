@@ -244,4 +244,15 @@ export const replicas: Mutation[] = [
       name: 'a replica from before a return to a snapshot does not start',
     },
   },
+  {
+    name: 'move-settled-undecided',
+    promise: 'The old host keeps what it needs to finish a move until the order has decided where the VM is.',
+    file: 'src/host/backup/replication/departure.ts',
+    from: 'entry?.order?.next !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/backup/replication/departure.test.ts',
+      name: 'the overlays stay while the order has not decided whether the VM has left',
+    },
+  },
 ];

@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { plainImages } from '../../../embedded/backup/plainImages.ts';
 import { momentNow } from '../../replicas/loss.ts';
 import { heldReplicas, replicaSources } from '../../replicas/records.ts';
+import { changeEntry } from '../../store/register/register.ts';
 import { defineCopy, fakeCluster, generationOf, record, web } from '../../testing/fakeCluster.ts';
 import { imagePathOf } from '../targets/replica/replicaFiles.ts';
 import { settleDeparture } from './departure.ts';
@@ -75,3 +76,28 @@ it.each(disks)(
       expect(await readFile(images.at(path))).toEqual(Buffer.alloc(4096, target));
   },
 );
+
+it('the overlays stay while the order has not decided whether the VM has left', async () => {
+  const platform = await afterMove();
+  const { host, replication } = platform;
+  const next = generationOf('new', 'n1');
+  const order = { id: 'new', host: 'n1', cause: 'move', next };
+  await changeEntry(host, web, (entry) => ({
+    ...entry,
+    current: generationOf('old', 'n3'),
+    former: [],
+    order,
+  }));
+  const commitOverlays = vi.spyOn(replication, 'commitOverlays');
+  await settleDeparture(platform, web.uuid);
+  expect(commitOverlays).not.toHaveBeenCalled();
+  await changeEntry(host, web, (entry) => ({
+    ...entry,
+    current: next,
+    ancestors: ['old'],
+    former: [{ id: 'kvm:old', until: 1, overwritten: true }],
+    order: undefined,
+  }));
+  await settleDeparture(platform, web.uuid);
+  await expectWholeReplica(platform);
+});
