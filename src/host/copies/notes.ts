@@ -123,6 +123,7 @@ export function discardedPointNotes(
   point: { name: string; at: number },
 ): string[] {
   const current = entry?.current;
+  // A generation with `lostS` continues from a replica or from old disks, not from a restore point.
   if (current === undefined || current.lostS !== undefined || isPointOf(current, point)) return [];
   const isAfterFork =
     current.point === undefined ? point.at >= (entry?.former.at(-1)?.until ?? 0) : point.name > current.point;

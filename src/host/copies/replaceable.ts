@@ -87,9 +87,12 @@ export async function mustBeReplaceable(
     await host.clock.sleep(failingStartMs);
     found = await locate();
   }
+  // A restore to KVM replaces the copy on this host, so that copy is not one of the others.
   const others = found.copies.filter((copy) => to === 'vmware' || !isHere(copy));
-  const valid = others.filter(({ id }) => standingOf(entry, id) === 'current');
-  const existing = valid.find(
+  const currentOthers = others.filter(({ id }) => standingOf(entry, id) === 'current');
+  // A restore to KVM makes a copy on another Linux host outdated. But if the restore or the VM's current copy
+  // is on VMware, and the host of that copy answers, an admin must remove the copy first.
+  const existing = currentOthers.find(
     ({ id, silent }) => silent !== true && (to === 'vmware' || vmxOfCopy(id) !== undefined),
   );
   if (existing !== undefined && !isMove) throw stillExists(vm.name, existing, to);
@@ -97,7 +100,7 @@ export async function mustBeReplaceable(
   if (isMove) return { notes: [], copies: found.copies };
   const isDefinedHere = mayRunHere || found.copies.some(isHere);
   const notes = [
-    ...valid
+    ...currentOthers
       .filter(({ silent }) => silent !== true)
       .map(
         (copy) => `Its copy on ${copy.host} becomes outdated. It is kept, and Minime no longer starts it.`,
@@ -116,7 +119,7 @@ export async function mustBeReplaceable(
       `${backedUpOn} had ${vm.name} last, and cannot be asked from here. If it is still there, make sure that it stays off: it would run twice.`,
     );
   await mustNotHaveLeftSince(host, vm, members);
-  const hadAutostart = valid.some(({ autostart }) => autostart) || seen?.autostart === true;
+  const hadAutostart = currentOthers.some(({ autostart }) => autostart) || seen?.autostart === true;
   return { notes, copies: found.copies, hadAutostart };
 }
 
@@ -133,6 +136,8 @@ export async function leftWithHost(
   const seen = (await lastSeenVms(host)).get(uuid);
   const copy = seen === undefined ? entry?.current?.copy : { id: seen.copyId, host: seen.host };
   if (copy === undefined || vmxOfCopy(copy.id) !== undefined) return undefined;
+  // The VM has not left if a member runs this copy. If no list of VMs names the VM, it is enough that a
+  // member has the copy.
   if (copies.some(({ id, power }) => id === copy.id && (power === 'on' || seen === undefined)))
     return undefined;
   return (await clusterHosts(host))?.hosts.includes(copy.host) === false ? copy.host : undefined;

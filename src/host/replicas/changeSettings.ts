@@ -44,6 +44,7 @@ export async function changeReplicaSettings(
     limit: limit ?? now.limit,
     vms: withoutNulls({ ...now.vms, ...vms }),
     vmware: withoutNulls({ ...now.vmware, ...vmware }),
+    // An origin says which of several ESXi VMs with one UUID is replicated. It ends with the replication.
     origins:
       now.origins &&
       Object.fromEntries(Object.entries(now.origins).filter(([uuid]) => vmware[uuid] !== null)),
@@ -100,12 +101,14 @@ async function mustSuitVmware(
   linux: readonly string[],
 ): Promise<void> {
   const settings = await readVmwareSettings(host);
+  // If no VMware host is left, or the VM is on KVM now, its replica can be deleted without a check.
   if (wish === null && (settings.hosts.length === 0 || (await hasLeftVmware(host, uuid)))) return;
   await mustKeepVmware(host);
   const all = siteHosts({ settings, keeper: (await readVmwareStatus(host)).keeper });
   const replicas = await replicaSettings(host);
   const vm = (await keptVms(host, replicas.origins)).find((each) => each.uuid === uuid);
   if (wish === null) {
+    // We look for a host that has the replicated VM, and that is silent or cannot reach the VM's files.
     const home = all.find((each) =>
       each.state?.vms.some(
         (one) =>
@@ -126,6 +129,8 @@ async function mustSuitVmware(
       'Give it a UUID of its own, or first delete that replica with "vmcl replica remove".',
     );
   if (vm === undefined) throw refused(`No VMware host has ${wish.name}.`, 'It may be on KVM already.');
+  // The VM may have come to its peer since that was chosen. So only a new choice of the VM's own host is
+  // refused here.
   if (wish.peer === vm.host && replicas.vmware?.[uuid]?.peer !== vm.host)
     throw refused(`${vm.name} is on ${vm.host} itself.`, 'Choose another host.');
   const obstacle = whyNoReplica(vm, wish, { ...settings, all, linux });
@@ -153,6 +158,7 @@ function mustAllowLoss({ intervalS, mostLossS }: ReplicaWish): void {
  */
 async function mustAllKnowReplicas(host: Host, hosts: readonly string[]): Promise<void> {
   const { answers, silent } = await pollReplicas(host);
+  // A poll lists a host that does not know the call neither among the answers nor as silent.
   const older = hosts.filter((name) => !answers.has(name) && !silent.has(name));
   if (older.length > 0)
     throw new MinimeError({

@@ -140,15 +140,15 @@ function judged(
 ): HeldReplica {
   const { uuid, name, vmware } = held;
   const from = vmware?.host ?? held.from;
-  const of = { uuid, name, from, ofVmware: vmware && (true as const), vmx: vmware?.vmx };
-  if (!held.isReady) return { ...of, obstacle: 'its replica there is not complete' };
+  const replica = { uuid, name, from, ofVmware: vmware && (true as const), vmx: vmware?.vmx };
+  if (!held.isReady) return { ...replica, obstacle: 'its replica there is not complete' };
   if (held.doubt !== undefined)
-    return { ...of, obstacle: `its replica there cannot be trusted. ${held.doubt.replace(/\.$/, '')}` };
+    return { ...replica, obstacle: `its replica there cannot be trusted. ${held.doubt.replace(/\.$/, '')}` };
   const moment = latestOf(held, renewals.get(held.from));
   const { at } = moment;
   if (generationIn(copies.get(uuid)) !== held.generation)
     return {
-      ...of,
+      ...replica,
       ...(held.taken === undefined && { at, earlierLossS: Math.ceil(timeBetween(moment, now) / 1000) }),
       obstacle: 'its replica there is from before a restore, a move, a failover or a return to a snapshot',
     };
@@ -160,10 +160,10 @@ function judged(
   if (stoppedAt !== undefined) {
     // This is false if the stop was an earlier one, or if a later heartbeat has shown running VMs.
     const hasStayedOff = lastWrite === Math.max(stoppedAt, at) + stepMs;
-    if (replicas?.[uuid] === self && hasStayedOff) return { ...of, at, lossS: 0 };
+    if (replicas?.[uuid] === self && hasStayedOff) return { ...replica, at, lossS: 0 };
     if (replicas !== undefined || !looksLikeLastPass(held, lossS))
       return {
-        ...of,
+        ...replica,
         at,
         lossS,
         obstacle: `its replica there may lack its last writes, and ${from} was only shut down`,
@@ -174,7 +174,7 @@ function judged(
     lossS > mostLossS
       ? `its replica there would lose more than the limit of ${lossInWords(mostLossS)}`
       : undefined;
-  return { ...of, at, lossS, obstacle };
+  return { ...replica, at, lossS, obstacle };
 }
 
 /**

@@ -23,7 +23,10 @@ import { isReplaced, logTrouble } from './unneeded.ts';
  * is taken, that is, when an order makes it the VM.
  */
 
-/** `idOf` in `ownThings.ts` accepts no plus sign, so no release mistakes this folder for a leftover. */
+/**
+ * The keeper removes leftover folders that have the prefix of the cluster. The plus sign protects a replica
+ * from that in every release of Minime, because `idOf` in `ownThings.ts` accepts none.
+ */
 export const replicaFolderName = (prefix: string, uuid: string): string => `${prefix}replica+${uuid}`;
 export const uuidOfFolder = (folder: string): string | undefined =>
   /replica\+([\da-f-]{36})$/.exec(folder)?.[1];
@@ -34,9 +37,10 @@ const mostRecordBytes = 16 * MiB;
 const recordSchema = heldSchema.extend({ keeper: z.string() });
 
 /**
- * Reads the record in a folder. A damaged record counts as none. A log that lies on another keeper is out of
- * reach, so it is dropped with the base. If that keeper was applying it, the images are no state of the VM,
- * and the replica is not ready.
+ * Reads the record of the replica in this folder. The replica's log, which holds the blocks that are not yet
+ * in the images, lies on the keeper that wrote the record. Another keeper cannot reach it, so it drops the
+ * log and the `base`, and its next pass compares all blocks. If the old keeper was applying the log, the
+ * images may have only a part of it, and the replica is not ready.
  */
 export async function readOnDatastore({ host, vmware }: Reached, folder: string): Promise<Held | undefined> {
   // A record that is missing, too large or damaged counts as none. No replica starts without its record.
@@ -119,10 +123,10 @@ export async function tendReplicaFolders(reached: Reached, folders: readonly str
     const held = await readOnDatastore(reached, folder);
     if (held?.taken !== undefined) return await settleOnDatastore(reached, folder, held);
     const newest = await findOnDatastores(reached, uuid);
-    const isTwin = canStart(newest?.held) && newest?.folder !== folder;
+    const hasNewerFolder = canStart(newest?.held) && newest?.folder !== folder;
     if (
       !(
-        isTwin ||
+        hasNewerFolder ||
         (await isGivenUp(host, uuid, true)) ||
         (held !== undefined && (await isReplaced(host, held, name)))
       )

@@ -178,9 +178,11 @@ const oldSchema = vm.extend({
   sets: z.array(
     z.object({
       disks: z.array(disk.extend({ file: z.string() })),
+      /** The set is kept until this time. 0 means that an admin has requested its deletion. */
       until: z.number(),
       isSeed: z.boolean(),
       state: oldStateSchema.optional(),
+      /** Says why the set is kept although `until` has passed. */
       keptBecause: z.string().optional(),
       /** Set while an order makes these disks the copy with this mark. */
       takenAs: z.string().optional(),

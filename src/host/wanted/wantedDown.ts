@@ -21,26 +21,28 @@ export async function downButWanted(host: Host): Promise<WantedVm[]> {
   const record = await trustedRunRecord(disk);
   if (record === undefined) return [];
   const [vms, moves] = await Promise.all([host.hypervisor.vms(), readMoves(host)]);
-  /** VMs that need no start. */
-  const busy = new Set(vms.filter(({ state }) => isActive(state)).map(({ uuid }) => uuid));
-  if (record.vms.every(({ uuid }) => busy.has(uuid))) return [];
-  for (const uuid of await host.hypervisor.processes()) busy.add(uuid);
+  const needNoStart = new Set(vms.filter(({ state }) => isActive(state)).map(({ uuid }) => uuid));
+  if (record.vms.every(({ uuid }) => needNoStart.has(uuid))) return [];
+  // A VM with a process may be running, whatever libvirt reports.
+  for (const uuid of await host.hypervisor.processes()) needNoStart.add(uuid);
+  // An outdated copy is no longer the VM, and must not start.
   const copies = await knownCopies(host);
-  for (const vm of vms) if (isOutdatedOnKvm(copies, vm)) busy.add(vm.uuid);
+  for (const vm of vms) if (isOutdatedOnKvm(copies, vm)) needNoStart.add(vm.uuid);
   // VMs that were shut down here need no start, even if the run record does not show that yet or the disk
   // cannot be written. A leaving VM was shut down here too, but should still run.
   const leaving = new Set(
     (await movedOrNone(disk)).flatMap(({ uuid, state }) => (state === 'leaving' ? [uuid] : [])),
   );
-  for (const uuid of await shutDownVms(host, vms)) if (!leaving.has(uuid)) busy.add(uuid);
+  for (const uuid of await shutDownVms(host, vms)) if (!leaving.has(uuid)) needNoStart.add(uuid);
   // VMs that were deleted since the last sync need no start either. A start would define them again.
-  const kept = new Set([
+  const notDeleted = new Set([
     ...vms.map(({ uuid }) => uuid),
     ...leaving,
+    // The empty set makes this call remove none of the notes about starts.
     ...(await unfinishedStarts(host, new Set())),
   ]);
-  for (const { uuid } of record.vms) if (!kept.has(uuid)) busy.add(uuid);
+  for (const { uuid } of record.vms) if (!notDeleted.has(uuid)) needNoStart.add(uuid);
   if (moves !== undefined && moves.endedAt === undefined)
-    for (const { uuid, state } of moves.vms) if (state === 'moving') busy.add(uuid);
-  return record.vms.filter(({ uuid }) => !busy.has(uuid));
+    for (const { uuid, state } of moves.vms) if (state === 'moving') needNoStart.add(uuid);
+  return record.vms.filter(({ uuid }) => !needNoStart.has(uuid));
 }

@@ -35,6 +35,7 @@ export function plannedHosts(
     const excludedHosts = hosts.flatMap(({ name }) =>
       (assigned.get(vm.uuid) ?? name) === name ? [] : { host: name, reason: '' },
     );
+    // For a replicated VM only its peer limits the choice, so what the surveys say of its trials is dropped.
     return assigned.has(vm.uuid) ? { ...vm, excludedHosts, provedHosts: [] } : vm;
   });
   const planned = hosts.some(({ name }) => name === self)
@@ -53,8 +54,7 @@ export async function viewOfPeers(host: Host): Promise<PeerView> {
 }
 
 /**
- * Chooses the host for a new replica. The criteria, most important first: the host could start the VM; it has
- * the VM's data already, and room to run the VM; the planner would choose it; it is the present peer; it has
+ * Chooses the host for a new replica. It takes the host with the best `merits`, and among equals the one with
  * the most free memory. If no host can take the replica, rejects with the reasons of all.
  */
 export async function choosePeer(
@@ -89,10 +89,15 @@ export async function choosePeer(
       if (free < (has ? 0 : needed)) throw noRoomForReplica(name);
       const memory = memoryFree - ordinaryMemory(vm.spec);
       const merits = [
+        // No trial of the VM, as a replicated one, has failed on this host.
         trials?.find(({ uuid, replicated }) => uuid === vm.uuid && replicated)?.failure === undefined,
+        // The host can take VMs now.
         unavailable === undefined,
+        // The host has the VM's data already, and a failover would find room for the VM there.
         has && plannedWith(name) !== null,
+        // The planner would choose this host if the VM could start anywhere.
         name === planned,
+        // The host is the present peer.
         name === assigned.get(vm.uuid),
       ];
       // The merits are the bits of the rank, so each one outweighs all later ones together.

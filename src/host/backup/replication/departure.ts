@@ -46,7 +46,7 @@ export async function sendUnderOverlays(
   for (const { path } of disks)
     if (!(await hasFile(images, path))) throw new MinimeError(diskIsGone(await nodeNameOf(host), path));
   const links = new PeerLinks(host.clock, (name) => replication.reach(name));
-  const of = { vm, disks, run: (await replication.writeMarks([vm])).get(vm.name)?.run };
+  const runningVm = { vm, disks, run: (await replication.writeMarks([vm])).get(vm.name)?.run };
   const request = {
     signal,
     peer: links.to(to),
@@ -56,7 +56,7 @@ export async function sendUnderOverlays(
   try {
     // A pass before the overlays shows most failures early, while backups still have their tracking, which
     // `addOverlays` removes.
-    if ((await makePass(host, await kvmSource(platform, of, to), request)).base.isBehind)
+    if ((await makePass(host, await kvmSource(platform, runningVm, to), request)).base.isBehind)
       throw replicaInUse();
     const move = {
       to,
@@ -67,7 +67,7 @@ export async function sendUnderOverlays(
     await replication.addOverlays(uuid, disks, trackingId(await nodeNameOf(host), to));
     const { pass, base } = await makePass(
       host,
-      await kvmSource(platform, { ...of, xmlBeforeOverlays: move.xml }, to),
+      await kvmSource(platform, { ...runningVm, xmlBeforeOverlays: move.xml }, to),
       request,
     );
     if (base.isBehind) throw replicaInUse();

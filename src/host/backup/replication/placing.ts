@@ -28,9 +28,9 @@ import { type Replicating } from './ports.ts';
 /* Turns a replica into the VM's disks, for a failover or a move. The caller holds `replicaLock`. */
 
 /**
- * Gives the images of a replica the paths of the VM's disks, and for a move empty overlays. The record gets
- * `taken` first, so that `settleReplica` can complete or undo this from any point. `translatedXml` is the
- * definition of a VM that comes from ESXi.
+ * Gives the images of a replica the paths of the VM's disks. In a move, each image also gets an empty
+ * overlay. The replica's record is marked as `taken` before any file moves, so that `settleReplica` can
+ * complete or undo this from any point. `translatedXml` is the definition of a VM that comes from ESXi.
  */
 export async function placeReplica(
   platform: Replicating,
@@ -51,6 +51,7 @@ export async function placeReplica(
     await images.forVms?.handOver(xml, disk.path);
     if (isMove) await replication.addImageOverlay(disk.path);
   }
+  // The host that the VM leaves asks whether the images are in place (`replica.placed`).
   if (isMove) await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: true } });
 }
 
@@ -124,9 +125,10 @@ export async function settleReplica({ host, images, replication }: Replicating, 
   await heldReplicas.write(host, {
     ...held,
     taken: undefined,
-    // If the copy was defined, something may have written to its images. Stamps normally show that. They
-    // cannot if there are none, or if `mustApply` excuses a later write, so the replica is then not ready
-    // until it has been compared.
+    // If the copy was defined, something may have written to its images. The next check normally notices that
+    // by their stamps, the recorded times of modification (see `proof.ts`). It cannot if the record has no
+    // stamps, or if `mustApply` makes it take a later time for Minime's own write. The replica is then not
+    // ready until it has been compared with the VM.
     ...(vm !== undefined &&
       !isMove &&
       (held.stamps === undefined || held.log.mustApply) && { isReady: false, base: undefined }),

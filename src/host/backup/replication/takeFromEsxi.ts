@@ -82,7 +82,8 @@ async function take(
   const found = await store.read(uuid);
   const vm = { uuid, name: found?.name ?? 'the VM' };
   const entry = await readEntry(host, vm);
-  // An earlier attempt has already made the replica on this peer the VM.
+  // A copy that was made from a replica has `lostS`. If the VM is such a copy on the host `on`, an earlier
+  // attempt has already done the work.
   if (entry?.current?.lostS !== undefined && entry.current.copy.host === on) return;
   const refused = (message: string): MinimeError =>
     new MinimeError({
@@ -93,6 +94,7 @@ async function take(
   if (
     found?.isReady !== true ||
     found.vmware === undefined ||
+    // If the caller names the `.vmx` of the original, the replica must have been made from that one.
     found.vmware.vmx !== (vmx ?? found.vmware.vmx) ||
     found.generation !== generationIn(entry) ||
     (entry?.rivals.length ?? 0) > 0
@@ -111,8 +113,8 @@ async function take(
     async ({ mark, switchTo }) => {
       const copy = await prepare(held, definition, mark);
       const make = async (): Promise<void> => {
-        // No copy can start while `make` runs, so this is the last check that the original is gone or its
-        // host is still silent.
+        // No copy can start while `make` runs, so this is the last check of the original. A caller without
+        // `vmx` expects that no host has the VM any more. Otherwise the VM's host must still be silent.
         if (vmx === undefined) await mustBeNowhere(host, vm, from);
         else if (
           Object.values(await withHost(host, from, ({ vmware }) => vmware.signsOfLife())).includes(true)
@@ -184,8 +186,9 @@ const forKvm =
     );
     const make = async (): Promise<void> => {
       await placeReplica(platform, { vm: uuid, mark, isMove: false }, xml);
-      // The patches change the images. If the switch is undone, the images need new stamps, which `mustApply`
-      // brings about, and the next pass must find the patches, which it does without a `base`.
+      // The patches change the images, so the record must allow for that in case the switch is undone.
+      // `mustApply` with an empty log says that Minime itself wrote to them. Without a `base`, the next pass
+      // compares all blocks, and so overwrites the patches.
       const placed = patches.size > 0 ? await heldReplicas.read(host, uuid) : undefined;
       if (placed !== undefined)
         await heldReplicas.write(host, { ...placed, base: undefined, log: { bytes: 0, mustApply: true } });

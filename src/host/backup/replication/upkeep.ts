@@ -74,6 +74,7 @@ export class ReplicaUpkeep {
         if (!chores.some((chore) => chore.key === key)) this.#failed.delete(key);
       for (const chore of chores) this.#once(chore.key, () => this.#attempt(chore));
       const lasting = [...this.#failed.values()].filter(({ times }) => times >= failuresToReport);
+      // The map keeps one error for each VM, even if several of its chores fail.
       await this.#display.show([
         ...new Map(lasting.map(({ name, error }) => [name, { name, error }])).values(),
       ]);
@@ -109,6 +110,10 @@ export class ReplicaUpkeep {
     }
   }
 
+  /**
+   * Returns a chore for each VM with old disks that are yet to seed a replica, were being made the VM, or
+   * have expired. Expired disks that were kept for a reason are checked again only when `#mayAsk` allows it.
+   */
   async #oldDisks(): Promise<Chore[]> {
     const { host } = this.#platform;
     return (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) => {
@@ -138,24 +143,25 @@ export class ReplicaUpkeep {
       const key = `replica ${uuid}`;
       if (held.taken !== undefined)
         return { key, name, work: () => this.#locked(uuid, () => settleReplica(platform, uuid)) };
-      const isWished = wishFor(settings, { uuid, from: vmware?.host }) !== undefined;
+      const isReplicated = wishFor(settings, { uuid, from: vmware?.host }) !== undefined;
       const work = async (): Promise<void> => {
         if (
-          !(await (isWished
+          !(await (isReplicated
             ? isReplaced(host, held, await nodeNameOf(host))
             : isGivenUp(host, uuid, vmware !== undefined)))
         )
           return;
-        // This check rejects if the disk of an image is not mounted. Only an admin's request to end the
-        // replication makes this host forget such images.
-        if (isWished)
+        // `hasFileOnItsDisk` is called only because it rejects if an image's disk is not mounted. The record
+        // then stays, so that the image can be deleted later. If an admin has ended the replication, the
+        // record is deleted even so.
+        if (isReplicated)
           for (const disk of held.disks) await hasFileOnItsDisk(platform, imagePathOf(held, disk));
         // If the record has changed meanwhile, as after a pass, the decision no longer holds.
         await this.#locked(uuid, async () => {
           if (isSameJson(held, await heldReplicas.read(host, uuid))) await deleteReplica(platform, held);
         });
       };
-      return !isWished || this.#mayAsk(key) ? { key, name, work } : [];
+      return !isReplicated || this.#mayAsk(key) ? { key, name, work } : [];
     });
   }
 

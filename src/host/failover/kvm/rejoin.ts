@@ -145,12 +145,12 @@ class Rejoin {
 
   /** Starts all VMs that should run and do not. */
   async #startOwn(world: World, disk: HomeDisk, handover: Handover): Promise<void> {
-    const back = await hasFlag(this.#host, 'rejoined');
+    const hasRejoined = await hasFlag(this.#host, 'rejoined');
     // If this host has rejoined since its boot, it syncs first: VMs that were shut down a moment ago may
     // still be in the run record.
-    if (back) await this.#sync();
+    if (hasRejoined) await this.#sync();
     const options = await ownReadOptions(this.#host, world, disk, {
-      back,
+      back: hasRejoined,
       signal: this.#signal,
       onWait: (finding) => {
         this.#waiting = finding === undefined ? [] : [finding];
@@ -159,7 +159,9 @@ class Rejoin {
     });
     if (options === undefined) return;
     this.#options = options;
-    const loss = { state: 'member' as const, ...(back ? { how: 'it was up' } : {}) };
+    // A round expects each home to come with the loss of its host. This host is a member, and if it has
+    // already rejoined since its boot, its VMs went down while it was up.
+    const loss = { state: 'member' as const, ...(hasRejoined ? { how: 'it was up' } : {}) };
     const home = { disk, loss, mountedAt: world.clock.now() };
     if (this.#round?.isOpen === true) {
       await this.#round.addHomes([home]);
@@ -169,7 +171,7 @@ class Rejoin {
     const endDrill = await prepareDrillEnd(this.#host, world.self);
     const onSettled = async (): Promise<void> => {
       await this.#noteWanted();
-      if (back) return;
+      if (hasRejoined) return;
       await setFlag(this.#host, 'rejoined');
       // Writes the run record of this boot, which must exist before this host can die again.
       await this.#sync();
@@ -182,23 +184,25 @@ class Rejoin {
     const { vms, findings } = readHomes([view], policy);
     // An unusable run record is reported now. Once this host is back, the next sync writes a new run record,
     // and nothing would show the problem any more.
-    const unknown = findings.find(({ id }) => id === 'run-record-unusable');
-    if (unknown !== undefined) world.notify(waitsMessage(unknown.title, unknown.cause, unknown.remedy));
-    const idle = vms.every(({ phase }) => phase === 'not-wanted' || phase === 'handed');
-    const isBack = async (): Promise<void> => {
+    const unusableRecord = findings.find(({ id }) => id === 'run-record-unusable');
+    if (unusableRecord !== undefined)
+      world.notify(waitsMessage(unusableRecord.title, unusableRecord.cause, unusableRecord.remedy));
+    const hasNothingToStart = vms.every(({ phase }) => phase === 'not-wanted' || phase === 'handed');
+    const finishWithoutRound = async (): Promise<void> => {
       await onSettled();
       const reported = await world.endAlarm(world.self);
       if (reported !== undefined)
         await notifyEndOfAlarm(world, [world.self], reported, () =>
           backMessage(world.self, view.record.state === 'good'),
         );
-      if (!back) await this.#noteBack(world, unknown);
+      if (!hasRejoined) await this.#noteBack(world, unusableRecord);
       await closeEnded(world, journal);
       // If the quorum disk failed during an earlier rejoin, that rejoin could not report its end.
       await closeOrphans(world, world.self, undefined, await onlineMembers(world.engine));
     };
-    if (idle && journal?.ended !== false) {
-      await isBack();
+    // If no VM needs a start, a round is needed only for a journal that has not ended.
+    if (hasNothingToStart && journal?.ended !== false) {
+      await finishWithoutRound();
       return;
     }
     // The VMs must start even if the disk cannot be written, and so keeps its shutdown mark. That is safe
@@ -228,21 +232,20 @@ class Rejoin {
     if (round !== undefined) await round.run();
     // No round has begun although the disk is readable, so every VM that is down stays down by a rule. A
     // failover has handled those VMs, and this host is back in service.
-    else if (unreadable.length === 0) await isBack();
+    else if (unreadable.length === 0) await finishWithoutRound();
   }
 
   /**
    * Notes in the history that this host is back without having started a VM. If it had VMs to start, the
-   * record of its rejoin shows its return instead. `unknown` is the finding about an unusable run record, if
-   * there is one.
+   * record of its rejoin shows its return instead.
    */
-  async #noteBack({ self }: World, unknown: Finding | undefined): Promise<void> {
+  async #noteBack({ self }: World, unusableRecord: Finding | undefined): Promise<void> {
     const { told } = await noteEvent(this.#host, {
       kind: 'rejoined',
       host: self,
-      ...(unknown === undefined
+      ...(unusableRecord === undefined
         ? { severity: 'info', text: `${self} is back in service; it had no VM of its own to start.` }
-        : { severity: 'error', text: `${self} is back in service. ${unknown.title}` }),
+        : { severity: 'error', text: `${self} is back in service. ${unusableRecord.title}` }),
     });
     await told;
   }
@@ -287,14 +290,14 @@ class Rejoin {
   /** Retries what could not be started, handed over or cleared at once, for as long as the disk is here. */
   async #finish(world: World, disk: HomeDisk, handover: Handover): Promise<void> {
     let lookAt = world.clock.elapsed();
-    let clean = false;
+    let areStraysGone = false;
     for (;;) {
       if (this.#signal.aborted || !(await world.isMounted(disk))) return;
       const round = this.#round;
       if (round?.isOpen === true && (await round.isDue())) await round.run();
       if (world.clock.elapsed() >= lookAt) {
         this.#kept = await clearMoved(this.#host, world.self);
-        clean ||= await forgetStrays(this.#host);
+        areStraysGone ||= await forgetStrays(this.#host);
         const down = await downButWanted(this.#host);
         if (down.some(({ uuid }) => round?.isResponsibleFor(uuid) !== true))
           await this.#startOwn(world, disk, handover);
@@ -302,7 +305,7 @@ class Rejoin {
       }
       await this.#show(world);
       const open = this.#round?.isOpen === true;
-      if (!open && !handover.clearing && this.#kept.length === 0 && clean) return;
+      if (!open && !handover.clearing && this.#kept.length === 0 && areStraysGone) return;
       await pause(world.clock, open ? retryMs : lookAgainMs, { signal: this.#signal });
     }
   }

@@ -33,6 +33,8 @@ export async function reasonToKeepArriving(host: Host, uuid: string): Promise<st
     others.map(async ({ name, online }) => {
       const loss = online ? undefined : await host.engine.lossOf(name);
       const isFenced = loss?.state === 'fenced';
+      // A fencing is doubtful if it rests on an admin's word, or may be older than this loss. The host is
+      // then asked too.
       if (isFenced && loss.doubtful !== true) return [];
       const survey = await surveyOf(host, name);
       return isFenced && survey === undefined ? [] : [{ name, online, survey }];

@@ -34,7 +34,8 @@ export async function decideVm(
     if (known) await requestRetry(host, uuid);
     return { known };
   }
-  // A decision that does not count yet is on this host's state of the disk, and a failover here obeys it.
+  // `leaveOff` rejects if too few hosts have stored the decision. This host has it all the same, and a
+  // failover here obeys it. So `known` is true in that case, and the steps under `finally` still run.
   let known = true;
   try {
     known = await leaveOff(host, [uuid]);

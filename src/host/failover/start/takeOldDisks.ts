@@ -21,6 +21,7 @@ export async function previewOldDisks(
   id: string,
 ): Promise<{ entry: CopyEntry; definition: string; lossS: number; warning: string | undefined }> {
   const [old, entry] = await Promise.all([oldDisks.read(host, vm.uuid), readEntry(host, vm)]);
+  // A set cannot start if an admin has requested its deletion (`until` is 0), or an order is taking it.
   const state = old?.sets.find(
     (set) => set.state?.id === id && set.until > 0 && set.takenAs === undefined,
   )?.state;
@@ -41,6 +42,8 @@ export async function previewOldDisks(
     ...(await newerReplicas(host, vm, state.at)),
   ];
   const warning = warnings.filter(Boolean).join(' ') || undefined;
+  // The disks lack everything since their last write. If the clock was set back to before that write, the
+  // loss must not become negative, since any limit would accept that.
   const lossS = Math.ceil(Math.abs(host.clock.now() - state.at) / 1000);
   return { entry, definition: state.definition, lossS, warning };
 }
@@ -61,6 +64,7 @@ async function newerReplicas(host: Host, { uuid }: NamedVm, than: number): Promi
  */
 export function takeOldDisks(host: Host, vm: NamedVm, id: string, acceptedS: number): Promise<void> {
   return goingFirst(host, replicaLock(vm.uuid), replicaInUse(), async () => {
+    // An interrupted attempt may have left a replica or old disks half placed. This completes or undoes it.
     await host.backupWork.do('settle-replica', { vm: vm.uuid });
     const { entry, definition, lossS } = await previewOldDisks(host, vm, id);
     if (lossS > acceptedS) throw notAccepted('Its old disks', lossS, entry);

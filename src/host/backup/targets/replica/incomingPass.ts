@@ -12,8 +12,8 @@ import { newReplica } from './replicaFiles.ts';
 import { type ReplicaStore } from './store.ts';
 
 /**
- * The receiver ends a pass whose sender has been silent for this long. The sender itself ends a pass that
- * stalls for two minutes.
+ * The receiver ends a pass whose sender has been silent for at least this long. The sender itself ends a pass
+ * that stalls for two minutes.
  */
 const silenceMs = 150_000;
 
@@ -25,6 +25,7 @@ export class IncomingPass {
   readonly #over = new AbortController();
   #open: { replica: OpenReplica; next: Pick<Held, 'name' | 'disks' | 'definition' | 'vmware'> } | undefined;
   #heardAt: number;
+  /** True if the latest step allows no other step beside it. */
   #isAlone = false;
 
   constructor(store: ReplicaStore, of: Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>) {
@@ -33,7 +34,10 @@ export class IncomingPass {
     this.#heardAt = store.host.clock.elapsed();
   }
 
-  /** Resolves once the pass has ended, and its files are closed. */
+  /**
+   * Waits for as long as the pass lasts: until it is ended, `signal` is aborted, or the sender falls silent.
+   * Resolves once the files of the pass are closed.
+   */
   async last(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#store.host;
     void aborted(signal).then(() => this.end(signal.reason));
@@ -77,6 +81,7 @@ export class IncomingPass {
       if (
         this.#open !== undefined ||
         disks.some(({ size }) => size === 0) ||
+        // The sender must name exactly the disks of the definition, and no two may share a path or target.
         new Set(disks.flatMap(({ path, target }) => [path, target])).size !== 2 * sizes.length
       )
         throw garbled();
@@ -91,8 +96,9 @@ export class IncomingPass {
           generation,
         },
       );
-      // If an image is damaged, discard the next state, or else the whole replica, so that the next pass
-      // makes new images.
+      // A damaged image is deleted, so that the next pass makes a new one. If the pass was collecting a new
+      // state (`next`) beside the one that can start, only the new state is deleted. Otherwise the whole
+      // replica is.
       const replica = await OpenReplica.open(this.#store, held).catch(async (error: unknown) => {
         if (
           /^(The image .* is damaged|QEMU cannot open)/.test(toErrorInfo(error).message) &&
@@ -117,12 +123,14 @@ export class IncomingPass {
     );
   }
 
+  /** Stores what the pass has sent, and ends the pass. `isReady` is true if the replica can start now. */
   commit({ base, isMixed }: ReplicaParams<'commit'>): Promise<{ pass: string; isReady: boolean }> {
     return this.#step(true, async () => {
       if (this.#open === undefined) throw noPass();
       const { replica, next } = this.#open;
-      // The comparison is not finished. The replica keeps its last state, which can start, and the log waits
-      // for the rest.
+      // A comparison of all blocks may take several passes, and `isBehind` says that it is not finished. The
+      // replica then keeps its last state, which can start, and the new blocks wait in the log for the rest.
+      // That is not possible with `isMixed`: the sender has found that the last state lacks changes.
       if (base.isBehind && replica.held.isReady && !isMixed)
         await replica.commit({ ...replica.held, base }, false);
       else {

@@ -37,14 +37,19 @@ export class ReplicaReceiver {
   readonly #passes = new Map<string, { pass: IncomingPass; ended: Promise<void> }>();
   readonly #gone = new AbortController();
 
-  /** This host's time at the last `look`. */
-  #looked: Moment | undefined;
   /**
-   * The IDs of the passes whose replicas were found able to get the paths of their disks. The set is emptied
-   * once a minute, so that the paths are checked again.
+   * This host's time at the sender's last `look` call. The sender then finds out which VMs have written
+   * nothing, and their replicas count as up to date at this time.
    */
-  #found = { since: 0, passes: new Set<string>() };
+  #lookedAt: Moment | undefined;
+  /**
+   * A replica can start only if no other file has the paths of the VM's disks. This caches the replicas that
+   * passed that check, by the ID of their last pass. It is emptied once a minute, so that they are checked
+   * again.
+   */
+  #pathsChecked = { since: 0, passes: new Set<string>() };
 
+  /** `replicaCalls` describes each of these calls, and their sequence in a pass. */
   readonly handlers: Handlers<typeof replicaCalls> = {
     room: async ({ uuid, paths }) => {
       const store = this.#store;
@@ -59,7 +64,7 @@ export class ReplicaReceiver {
       };
     },
     look: async () => {
-      this.#looked = await momentNow(this.#store.host);
+      this.#lookedAt = await momentNow(this.#store.host);
       const all = await this.#store.readAll?.();
       return { doubted: all?.flatMap(({ uuid, doubt }) => (doubt === undefined ? [] : uuid)) };
     },
@@ -134,6 +139,7 @@ export class ReplicaReceiver {
           const proved = found === undefined ? {} : await provedForPass(this.#store, found);
           this.#passes.set(uuid, { pass, ended });
           resolve(proved);
+          // This waits until the pass has ended, and so holds the lock for that long.
           await pass.last(signal);
         },
       ).catch(reject);
@@ -153,13 +159,14 @@ export class ReplicaReceiver {
    */
   async #mustBeSource(uuid: string, generation: string): Promise<void> {
     const { host } = this.#store;
-    // Any Linux host may be the keeper of a VM on ESXi.
     const ofVmware = (await replicaSettings(host)).vmware?.[uuid] !== undefined;
     const isSource = (entry: CopyEntry | undefined): boolean => {
       const copy = entry?.current?.copy;
       return (
         generationIn(entry) === generation &&
         (entry?.rivals.length ?? 0) === 0 &&
+        // A copy on KVM must be sent by its own host. A VM on ESXi, which may have no entry, is sent by the
+        // keeper, and any Linux host may be that.
         (copy === undefined || vmxOfCopy(copy.id) !== undefined ? ofVmware : copy.host === this.#from)
       );
     };
@@ -180,15 +187,15 @@ export class ReplicaReceiver {
    */
   async #renew(vms: ReplicaParams<'unchanged'>['vms']): Promise<{ lacking: string[] }> {
     const { host } = this.#store;
-    if (host.clock.elapsed() - this.#found.since > minuteMs)
-      this.#found = { since: host.clock.elapsed(), passes: new Set() };
-    const moment = this.#looked;
+    if (host.clock.elapsed() - this.#pathsChecked.since > minuteMs)
+      this.#pathsChecked = { since: host.clock.elapsed(), passes: new Set() };
+    const moment = this.#lookedAt;
     const renewals = await readRenewals(host, this.#from);
     const all = await this.#store.readAll?.();
     const lacking: string[] = [];
     for (const { uuid, pass } of vms) {
       const isThere = await this.#hasPass(uuid, pass, all);
-      if (isThere) this.#found.passes.add(pass);
+      if (isThere) this.#pathsChecked.passes.add(pass);
       if (isThere && moment !== undefined) renewals[uuid] = { pass, moment };
       else lacking.push(uuid);
     }
@@ -202,7 +209,7 @@ export class ReplicaReceiver {
     const held = all?.find((each) => each.uuid === uuid) ?? (await store.read(uuid));
     if (held?.pass !== pass || !canStart(held) || held.from !== this.#from) return false;
     if ((await doubtAbout(store, held)) !== undefined) return false;
-    if (this.#found.passes.has(pass)) return true;
+    if (this.#pathsChecked.passes.has(pass)) return true;
     // The pass that follows reports why a path is not free.
     const paths = await Promise.allSettled(held.disks.map(({ path }) => store.mustBeFree(path)));
     return paths.every(({ status }) => status === 'fulfilled');

@@ -16,6 +16,6 @@ export function tryLater(vm: RoundVm, now: number, soon = false): void {
     vm.retry = { since, at: now + soonMs };
     return;
   }
-  const failed = vm.excluded.length > 0 || vm.mayComeUpOn !== undefined;
-  vm.retry = { since, at: now + retryPauseMs(failed ? 'start' : 'plan', now - since) };
+  const hasTriedStart = vm.excluded.length > 0 || vm.mayComeUpOn !== undefined;
+  vm.retry = { since, at: now + retryPauseMs(hasTriedStart ? 'start' : 'plan', now - since) };
 }

@@ -24,20 +24,23 @@ export async function replanLost(state: RoundState, handover: Handover): Promise
   await abandonStarts(state);
   const doubtful = hostsInDoubt(vms, new Set(members));
   if (doubtful.length === 0) return false;
-  const { empty } = await lookForAbsent(state, vms);
-  let found = false;
+  const { empty: runNothing } = await lookForAbsent(state, vms);
+  let hasLostRunningVm = false;
   for (const vm of vms) {
     const { host, phase } = vm;
     if (host === undefined || !doubtful.includes(host)) continue;
+    // With `patientMs` 0, the first answer that does not show the VM proves that it has not started there.
     if (phase === 'planned') unplan(world.log, vm, { since: world.clock.elapsed(), patientMs: 0 });
-    if (!empty.has(host) || homesToHandOver(vm).length === 0) continue;
-    found = true;
+    // A VM that ran there starts anew only once its host is confirmed to run nothing. If it was handed over
+    // already, the failover of that host starts it.
+    if (!runNothing.has(host) || homesToHandOver(vm).length === 0) continue;
+    hasLostRunningVm = true;
     handover.forget(vm);
     explain(vm, `${host} died before it was handed over to it.`);
     await notes.write(vm.homes, { what: 'lost', uuid: vm.uuid, host, reason: `${host} is down.` });
     free(world.log, vm, `${host} died before the handover`);
   }
-  return found;
+  return hasLostRunningVm;
 }
 
 /** Stops waiting for starts on hosts that have been fenced. They would not answer before the timeout. */

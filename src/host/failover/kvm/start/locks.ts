@@ -32,19 +32,23 @@ const endOf = ({ since, leaseS = usualLeaseS }: DiskLock): number => since + lea
 export function awaitLock(state: RoundState, vm: RoundVm, reason: string): void {
   const { world, losses } = state;
   const now = world.clock.elapsed();
-  const of = [vm.lostFrom, ...vm.homes].find((host) => host !== undefined && !state.members.includes(host));
-  const lostAt = of === undefined ? undefined : losses.get(of)?.detectedAt;
+  const deadHost = [vm.lostFrom, ...vm.homes].find(
+    (host) => host !== undefined && !state.members.includes(host),
+  );
+  const lostAt = deadHost === undefined ? undefined : losses.get(deadHost)?.detectedAt;
   const path = /using the image \[(\/.*)\]\?/i.exec(reason)?.[1];
-  // A lock cannot be queried if QEMU names no file. A query is also useless if this very lock was found to
-  // have ended before this start: it evidently does not show what QEMU meets.
-  const isHidden = path === undefined || path === vm.lock?.path;
+  // Normally we query the lock until it has ended, and then start the VM again. A query is useless if QEMU
+  // names no file, or if the last query found no lock on this file and the start has still met one. Only
+  // another start can tell then, so we wait `startEveryMs` first.
+  const isQueryUseless = path === undefined || path === vm.lock?.path;
   vm.lock = {
     since: lostAt === undefined ? now : Math.min(now, lostAt - unixOffset(state)),
-    of,
+    of: deadHost,
+    // If the VM has met a lock before, the earlier `since` and `of` stay, so its wait does not begin anew.
     ...vm.lock,
     ...(path === undefined ? {} : { path }),
     isHeld: true,
-    next: isHidden ? now + startEveryMs : now,
+    next: isQueryUseless ? now + startEveryMs : now,
   };
   setPhase(world.log, vm, 'planned', 'its disk is locked');
   keepWaiting(state, vm, vm.lock);

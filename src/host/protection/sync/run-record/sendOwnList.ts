@@ -4,11 +4,15 @@ import { type Host, nodeNameOf } from '../../../host.ts';
 import { poll } from '../../../store/voters.ts';
 import { hearsEachChange } from '../../../util/hearsEachChange.ts';
 import { listedHosts, storedVmList } from '../../../wanted/vmLists.ts';
+
 /** The version of this host's list of VMs that a member has received. */
 export interface SentList {
   /** All VMs of the list, as JSON. */
   whole: string;
-  /** The same JSON without the starts and stops that the run record has. A change of this is sent at once. */
+  /**
+   * The part of the list whose changes are sent at once, as JSON. It leaves out what changes with each start
+   * and stop, which the run record has too.
+   */
   urgent: string;
   /** The UUIDs of the VMs that should run. */
   wanted: ReadonlySet<string>;
@@ -32,6 +36,7 @@ function summaryOf(list: VmList): Omit<SentList, 'at'> {
   const summary = summaries.get(list) ?? {
     whole: JSON.stringify(list.vms),
     urgent: JSON.stringify(
+      // `since` changes with each start, so only whether the VM has ever run here (`since > 0`) is urgent.
       list.vms.map(({ wanted: _wanted, needs: _needs, since, ...vm }) => [vm, since > 0]),
     ),
     wanted: new Set(list.vms.flatMap(({ uuid, wanted }) => (wanted ? uuid : []))),
@@ -63,6 +68,7 @@ export async function sendOwnList(
     const canWait =
       !hearsEachChange(other, members) && [...now.wanted].every((uuid) => has?.wanted.has(uuid));
     if (canWait && has?.urgent === now.urgent && now.at - has.at < seriesMs) return has;
+    // A member that the last call did not reach may be new, so it also gets the lists of absent hosts.
     const absent = sent === undefined || has !== undefined ? [] : await listsOfAbsent(host);
     await host.peers.call(other, 'host.vms', { ...list, absent }, { timeoutMs: 5000 });
     return now;
