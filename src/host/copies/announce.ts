@@ -26,6 +26,7 @@ export async function noteLoss(
   name: string,
   { id, at, copy, cause, lostS = 0 }: Generation,
 ): Promise<string | undefined> {
+  // `lostS` is the most seconds of writes that the new copy lacks. Only a replica or old disks have it.
   if (lostS === 0) return undefined;
   const text = `${name} continues from its ${cause === fromOldDisks ? 'old disks' : 'replica'} on ${copy.host}, and has lost up to ${lossInWords(lostS)}.`;
   const { news } = await noteOnce(

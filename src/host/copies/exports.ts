@@ -28,6 +28,7 @@ export async function isNewHere(host: Host, { spec }: VmRecord, current?: Genera
  * has data of its own, which is worth a backup.
  */
 export async function mustBeNoExport(host: Host, uuid: string, current?: Generation): Promise<void> {
+  // An export is suspected only if the record places the VM on another Linux host.
   if (
     current === undefined ||
     vmxOfCopy(current.copy.id) !== undefined ||
@@ -53,22 +54,22 @@ export async function mustBeOnlyCopy(
   current?: Generation,
 ): Promise<void> {
   const own = { id: kvmCopyId(spec.copyMark), host: await nodeNameOf(host) };
-  const last = current?.copy.host;
+  const lastHost = current?.copy.host;
   const refusal = (message: string, remedy: string): MinimeError =>
     new MinimeError({ kind: 'conflict', message, remedy });
   const { copies } = await locateCopies(host, uuid);
-  const rival = copies.find((copy) => copy.host !== own.host && copy.id === own.id);
-  if (rival !== undefined)
+  const twin = copies.find((copy) => copy.host !== own.host && copy.id === own.id);
+  if (twin !== undefined)
     throw refusal(
-      `${name} is defined on ${rival.host} too.`,
+      `${name} is defined on ${twin.host} too.`,
       'Undefine it on the host whose data you do not need.',
     );
-  if (last === undefined) return;
-  const isMember = (await clusterHosts(host))?.hosts.includes(last) === true;
-  if (await (isMember ? mayHaveVm(host, last, uuid) : mayHaveReplica(host, uuid)))
+  if (lastHost === undefined) return;
+  const isMember = (await clusterHosts(host))?.hosts.includes(lastHost) === true;
+  if (await (isMember ? mayHaveVm(host, lastHost, uuid) : mayHaveReplica(host, uuid)))
     throw refusal(
-      `${name} was last on ${last}, so its disks on ${own.host} may be older than its replica.`,
-      `Bring ${last} back, or undefine the VM on ${own.host} and start its replica. To keep these disks instead, remove ${last} from the cluster, delete the replica, and add a new one.`,
+      `${name} was last on ${lastHost}, so its disks on ${own.host} may be older than its replica.`,
+      `Bring ${lastHost} back, or undefine the VM on ${own.host} and start its replica. To keep these disks instead, remove ${lastHost} from the cluster, delete the replica, and add a new one.`,
     );
 }
 
@@ -82,6 +83,7 @@ const mayHaveVm = ({ peers, log }: Host, other: string, uuid: string): Promise<b
     },
   );
 
+/** True if a host does not answer, or keeps a replica of the VM that could start, which `lossS` shows. */
 async function mayHaveReplica(host: Host, uuid: string): Promise<boolean> {
   const { answers, silent } = await pollReplicas(host);
   return (

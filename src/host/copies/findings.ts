@@ -4,6 +4,8 @@ import type { CopyEntry, CopyOrder, Sighting } from '../../contract/vm/copies.ts
 import { headsOf, outdatedSince, standingOf, vmxOfCopy } from '../store/register/entry.ts';
 import { chooseRemedy, generationText, utcTime } from './words.ts';
 
+/* This file has the findings about the copies of a VM. A finding is a problem as admins see it. */
+
 /**
  * Returns the finding about an outdated or disputed copy, and undefined for the copy that is the VM or is
  * about to be. `self` is the Linux host that reports the finding. `isOnlyCopy` is true if no host has the
@@ -20,6 +22,7 @@ export function copyFinding(
   const about = {
     host: self,
     subject: host === self ? name : `${name} on ${host}`,
+    // The heads are the current generation and its rivals.
     cause: headsOf(entry).map(generationText).join(' '),
   };
   if (standing === 'disputed') {
@@ -37,6 +40,8 @@ export function copyFinding(
   const copy = { id, host, uuid, name, outdatedAt };
   const isOnKvm = vmxOfCopy(id) === undefined;
   const isCurrentOnKvm = entry.current === undefined || vmxOfCopy(entry.current.copy.id) === undefined;
+  // A copy's ID is the mark in its definition, or the path of its `.vmx`. If the VM has lost or changed that,
+  // it looks like an outdated copy on the same platform.
   if (isOnlyCopy && isOnKvm === isCurrentOnKvm)
     about.cause += ` No host has that copy now. If this is it, after ${isOnKvm ? '"virsh define" or a return to a snapshot' : 'a move of its files'}, make it the VM again.`;
   if (power === 'on') {
@@ -64,6 +69,7 @@ export function interruptedFinding(
   { name, current }: CopyEntry,
   { id, cause, host, next }: CopyOrder,
 ): Finding {
+  // An order has `next` while its switch is undecided. After the switch, `current` has the ID of the order.
   const unswitched =
     next === undefined ? `${name} was not replaced.` : `${name} keeps the disks with which it starts next.`;
   return {
@@ -112,7 +118,7 @@ export const unlistedCopyLost = ({ name, host }: { name: string; host: string })
   remedy: `Bring ${host} back, or restore ${name}.`,
 });
 
-/** The finding for one of two hosts that cannot catch up with its partner: see `partner.ts`. */
+/** The finding for one of two hosts that cannot catch up with its partner: see `store/catchUp.ts`. */
 export const uncheckedFinding = (host: string, partner: string, cause: string): Finding => ({
   id: 'copies-unchecked',
   severity: 'error',

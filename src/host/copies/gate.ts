@@ -29,7 +29,12 @@ import { rememberAutostart } from './rememberedAutostart.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
 import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
 
-/** The only code that starts or registers a VM, or gives it autostart. Lint refuses these calls elsewhere. */
+/**
+ * The only code that starts or registers a VM, or gives it autostart. Lint refuses these calls elsewhere. It
+ * judges a copy by its standing in the record: `current` (it is the VM), `pending` (an order is switching to
+ * it), `outdated` or `disputed` (it has a rival). An order has `next` only while it switches, and the
+ * generation that it makes gets the ID of the order.
+ */
 
 /**
  * Rejects with `conflict` unless this copy is the VM, and with `busy` while that is not known. Resolves with
@@ -60,7 +65,8 @@ async function judged(
   if (order?.next !== undefined && standingOf(entry, copy.id) !== 'outdated') {
     if (await isInProgress(host, entry.uuid, order)) throw hasOrder(entry.name, order);
     const adopt = order.next.copy.id === copy.id;
-    entry = await changeOrder(host, entry, order.id, (now) => settled(now, adopt));
+    entry = await changeOrder(host, entry, order.id, (latest) => settled(latest, adopt));
+    // Another order may have replaced the interrupted one, and be switching now.
     if (entry.order?.next !== undefined) throw hasOrder(entry.name, entry.order);
   }
   if (standingOf(entry, copy.id) !== 'current') throw notCurrent(entry, copy, done);
@@ -74,6 +80,7 @@ async function judged(
  */
 async function mustRunNowhereElse(host: Host, { uuid, name }: NamedVm, copy: Copy): Promise<void> {
   const { copies } = await locateCopies(host, uuid, { hurried: true });
+  // A host defines a UUID only once, so a copy on KVM on the same host is the one that is to start.
   const isThisStart = (other: Sighting): boolean =>
     other.host === copy.host && vmxOfCopy(other.id) === undefined;
   const other = copies.find(
@@ -144,6 +151,7 @@ export async function mustBeStartable(
   const { current } = (await judged(host, entry, copy, 'started')) ?? {};
   await mustRunNowhereElse(host, vm, copy);
   await mustBeNoExport(host, vm.uuid, current);
+  // Only a VM with an entry can have a replica, which other hosts may start on the strength of our pledge.
   if (entry !== undefined) await mustKeepPledge(host, vm.name);
   return entry;
 }
@@ -219,15 +227,12 @@ export async function mustBeReceivable(host: Host, vm: NamedVm, from: string): P
   if (entry === undefined) return;
   // A move with a replica is itself an order of this host, whose switch loses nothing. That order must not
   // refuse its own migration.
-  if (
-    entry.order?.next?.lostS === 0 &&
-    entry.current?.copy.host === from &&
-    (await isOrderedHere(host, vm.uuid))
-  )
-    return await saveOutdatedHere(host, entry);
+  const isMoveWithReplica = entry.order?.next?.lostS === 0 && entry.current?.copy.host === from;
+  if (isMoveWithReplica && (await isOrderedHere(host, vm.uuid))) return await saveOutdatedHere(host, entry);
   await mustHaveNoOrder(host, vm);
   const { copyMarks } = await host.peers.call(from, 'survey', {}, surveying);
-  // A host that is not updated yet reports no marks.
+  // The mark in the definition on `from` tells which copy arrives, and `judged` rejects unless that is the
+  // VM. A host that is not updated yet reports no marks.
   if (copyMarks !== undefined)
     await judged(
       host,
@@ -242,7 +247,8 @@ const surveying = { timeoutMs: 10_000 };
 
 /**
  * True if a clean-up may remove this host's definition of a VM because the host `holder` has the VM. Always
- * true for a VM without an entry. See `isRedundant`.
+ * true for a VM without an entry. Otherwise `holder` must have the same copy, or a roll-back must have
+ * overwritten the one here.
  */
 export async function isRedundantHere(host: Host, vm: NamedVm, holder: string): Promise<boolean> {
   const entry = await readEntry(host, vm);
@@ -252,11 +258,13 @@ export async function isRedundantHere(host: Host, vm: NamedVm, holder: string): 
   );
 }
 
+/** A connection to the VMware host that is named `known.name`. `host` is this Linux host. */
 type VmwareAt = Pick<Reached, 'host' | 'vmware'> & { known: { name: string } };
 /**
  * A copy on VMware. `uuid` must be the VM's even if the registration is invalid, and so reports an empty one.
  */
 type VmwareCopy = NamedVm & { vmx: string };
+/** A registered copy, with the ID that its VMware host has given it. */
 type Registered = VmwareCopy & { id: string };
 
 const copyAt = ({ known }: VmwareAt, { vmx }: VmwareCopy): Copy => ({

@@ -31,7 +31,8 @@ export interface Located {
 
 /**
  * Returns the VMs on VMware as the keeper last saw them, each with its UUID. Empty unless this host is the
- * keeper. `isLive` is true if the VM's host has answered this keeper's last call.
+ * keeper. `isLive` is true if the VM's host has answered this keeper's last call. A host is `unasked` while
+ * its state is still that of an earlier keeper.
  */
 export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm & { isLive: boolean })[]> {
   const { keeper } = await readVmwareStatus(host);
@@ -47,6 +48,9 @@ export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm &
   );
 }
 
+/**
+ * Describes a VM that is registered on a VMware host. If its registration is invalid, its power is unknown.
+ */
 const vmwareSighting = (
   host: string,
   { vmx, valid, power, autostart }: VmwareVm | VmwareVmView,
@@ -141,12 +145,13 @@ export async function locateCopies(
   { hurried = false, everyVmwareHost = false }: LocateOptions = {},
 ): Promise<Located> {
   const notUpdated: string[] = [];
+  // `living` also asks the hosts that are no members, unless they are confirmed to run nothing.
   const asked = await poll(host, hurried ? 'members' : 'living', (other) =>
     askHost(host, other, uuid, hurried ? 3000 : 15_000, notUpdated),
   );
   const seen = [...asked.answers.values()].flat();
   const ofVmware = seen.filter(({ id }) => vmxOfCopy(id) !== undefined);
-  const names = new Set(
+  const vmwareHostsToAsk = new Set(
     everyVmwareHost
       ? (await readVmwareSettings(host)).hosts.map(({ name }) => name)
       : ofVmware.filter(({ power, silent }) => power === 'on' && silent !== true).map((copy) => copy.host),
@@ -163,12 +168,16 @@ export async function locateCopies(
       silentVmware.push(name);
       return known.filter((copy) => copy.host === name).map((copy) => ({ ...copy, silent: true }));
     }
+    // An invalid registration reports no UUID, so it is recognized by the `.vmx` of a known copy.
     return state.vms
       .filter((vm) => (vm.valid ? vm.uuid === uuid : known.some(({ id }) => id === vmwareCopyId(vm.vmx))))
       .map((vm) => vmwareSighting(name, vm));
   };
-  const fresh = (await Promise.all([...names].map(askVmware))).flat();
-  const copies = [...seen.filter((copy) => !ofVmware.includes(copy) || !names.has(copy.host)), ...fresh];
+  const fresh = (await Promise.all([...vmwareHostsToAsk].map(askVmware))).flat();
+  const copies = [
+    ...seen.filter((copy) => !ofVmware.includes(copy) || !vmwareHostsToAsk.has(copy.host)),
+    ...fresh,
+  ];
   return {
     copies: copies.sort((a, b) => a.host.localeCompare(b.host)),
     silent: unconfirmed(asked).map((name) => ({ host: name, cause: asked.silent.get(name) })),

@@ -19,6 +19,7 @@ export async function oldHostNotes(
   wasOnVmware: boolean,
 ): Promise<string[]> {
   const seen = (await lastSeenVms(host)).get(uuid);
+  // These hosts have sent a list of their VMs at some time.
   const listed = off.length === 0 ? [] : await listedHosts(host);
   const fateOn = (other: string): string => {
     if (!listed.includes(other))
@@ -61,7 +62,11 @@ export async function replicaNotes(
   const { answers, silent } = await pollReplicas(host);
   const sent = [...answers.values()].flatMap((each) => each.sent).filter((each) => each.uuid === uuid);
   // No warning is needed while a Linux host still renews the replica from the VM's own disks.
-  if (sent.some(({ from, error }) => from === undefined && (error?.kind ?? 'busy') === 'busy')) return [];
+  // `from` is set only for a VM on ESXi. A last pass that was merely `busy` does not count as failed.
+  const isRenewed = sent.some(({ from, error }) => from === undefined && (error?.kind ?? 'busy') === 'busy');
+  if (isRenewed) return [];
+  // This map has the seconds of writes that each replica lacks, by its host. Each host reports the replicas
+  // that it keeps (`held`), and the keeper also those of VMs on ESXi. One without `lossS` cannot start.
   const losses = new Map<string, number>();
   for (const [other, { held, onEsxi = {} }] of answers)
     for (const { host: holder = other, lossS } of [
@@ -72,23 +77,16 @@ export async function replicaNotes(
   const isOnKvm = entry?.current !== undefined && vmxOfCopy(entry.current.copy.id) === undefined;
   // If no VMware host lists the VM, only a start searches the datastores for its replica. So here we know
   // only that the settings ask for one.
-  if (
-    losses.size === 0 &&
-    !isOnKvm &&
-    [...answers.values()].some(({ settings }) => settings.vmware?.[uuid] !== undefined)
-  )
+  const isWishedOnEsxi = [...answers.values()].some(({ settings }) => settings.vmware?.[uuid] !== undefined);
+  if (losses.size === 0 && !isOnKvm && isWishedOnEsxi)
     return [
       `${name} may have a replica with newer data, which is given up with this. "vmcl replica start" shows its age.`,
     ];
   const unasked = [...silent.keys()].filter((other) => other !== entry?.current?.copy.host);
   // While the VM's host still has its disks, they are newer than any replica.
   const hasDisks = sent.some(({ error }) => error?.kind !== 'not-found');
-  if (
-    losses.size === 0 &&
-    unasked.length > 0 &&
-    !hasDisks &&
-    [...answers.values()].some(({ settings }) => uuid in settings.vms)
-  )
+  const isWishedOnKvm = [...answers.values()].some(({ settings }) => uuid in settings.vms);
+  if (losses.size === 0 && unasked.length > 0 && !hasDisks && isWishedOnKvm)
     return [
       `${unasked.join(' or ')} may have a replica of ${name} with newer data, which is given up with this. Bring it back first, if you can.`,
     ];
@@ -125,6 +123,8 @@ export function discardedPointNotes(
   const current = entry?.current;
   // A generation with `lostS` continues from a replica or from old disks, not from a restore point.
   if (current === undefined || current.lostS !== undefined || isPointOf(current, point)) return [];
+  // The fork is the restore point of the generation, and the names of points sort by time. If it has no
+  // point, the time counts until which the oldest known copy was the VM.
   const isAfterFork =
     current.point === undefined ? point.at >= (entry?.former.at(-1)?.until ?? 0) : point.name > current.point;
   return isAfterFork

@@ -13,8 +13,10 @@ import { interruptedFinding } from './findings.ts';
 import { generationText, hasOrder, orderLost, ranMeanwhile, switchInDoubt } from './words.ts';
 
 /**
- * Orders are the only work that makes another copy the VM. Their stages are listed at `orderSchema` in
- * `contract/vm/copies.ts`.
+ * Orders are the only work that makes another copy the VM. An order is first entered in the VM's entry. While
+ * it switches, it has the new generation as `next`, and no copy starts. `settled` ends the switch: it adopts
+ * `next` as the `current` generation, which has the ID of the order, or drops it. All stages are listed at
+ * `orderSchema` in `contract/vm/copies.ts`.
  */
 
 export interface CopySwitch {
@@ -101,7 +103,8 @@ export async function withOrder<T>(
     const own: CopyOrder = { id: randomUUID(), cause, host: self };
     const { hosts: members = [] } = (await clusterHosts(host)) ?? {};
     await takeOver(host, vm, own);
-    const change = (edit: (entry: CopyEntry, order: CopyOrder) => CopyEntry): Promise<CopyEntry> => {
+    /** Edits the entry, or rejects if another host has replaced this order or marked it as interrupted. */
+    const changeOwn = (edit: (entry: CopyEntry, order: CopyOrder) => CopyEntry): Promise<CopyEntry> => {
       const checked = (entry: CopyEntry): CopyEntry => {
         if (entry.order?.id !== own.id || entry.order.interruptedAt !== undefined)
           throw orderLost(vm.name, own);
@@ -109,8 +112,8 @@ export async function withOrder<T>(
       };
       return changeEntry(host, vm, checked);
     };
-    const add = async (fields: Partial<CopyOrder>): Promise<void> =>
-      void (await change((entry, order) => ({ ...entry, order: { ...order, ...fields } })));
+    const addToOrder = async (fields: Partial<CopyOrder>): Promise<void> =>
+      void (await changeOwn((entry, order) => ({ ...entry, order: { ...order, ...fields } })));
     const warn = (error: unknown): void =>
       host.log.warn({ error, vm: vm.name }, `cannot record the end of a ${cause}; the agent does`);
     /**
@@ -129,19 +132,21 @@ export async function withOrder<T>(
         lostS: copy.lostS,
       };
       try {
-        await change((entry, order) => {
+        await changeOwn((entry, order) => {
           if (order.ranOn !== undefined) throw ranMeanwhile(vm.name, order);
           return { ...entry, order: { ...order, next, ...(copy.toStart === true && { startsNext: true }) } };
         });
         await mustNotHaveLeftSince(host, vm, members);
         await copy.make();
       } catch (error) {
+        // The switch has failed. The new copy still becomes the VM if its definition has replaced the old
+        // one.
         await wasDefinedHere(host, vm.uuid, next)
-          .then((adopt) => change((entry) => settled(entry, adopt)))
+          .then((adopt) => changeOwn((entry) => settled(entry, adopt)))
           .catch(warn);
         throw error;
       }
-      await change((entry) => settled(entry, true)).catch((error: unknown) => {
+      await changeOwn((entry) => settled(entry, true)).catch((error: unknown) => {
         isInDoubt = true;
         throw switchInDoubt(vm.name, own, toErrorInfo(error));
       });
@@ -154,13 +159,14 @@ export async function withOrder<T>(
     try {
       return await work({
         mark: own.id,
-        wishStart: () => add({ startWishedAt: host.clock.now() }),
+        wishStart: () => addToOrder({ startWishedAt: host.clock.now() }),
         leaveToAgent: () => {
           isInDoubt = true;
         },
         switchTo,
       });
     } finally {
+      // The order is removed, unless its switch is undecided or it is left to the agent.
       await changeOrder(host, vm, own.id, (entry) =>
         entry.order?.next === undefined && !isInDoubt ? { ...entry, order: undefined } : entry,
       ).catch(warn);
@@ -173,13 +179,16 @@ export async function withOrder<T>(
  * The caller holds this host's lock `order-UUID`, so an earlier order of this host has ended.
  */
 async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
+  // This is the order that earlier work has left in the entry, if any.
   const left = (await readEntry(host, vm))?.order;
   if (left !== undefined && left.host !== own.host && (await isInProgress(host, vm.uuid, left)))
     throw hasOrder(vm.name, left);
   const adopt = left?.next !== undefined && (await wasDefinedHere(host, vm.uuid, left.next));
   const enter = (entry: CopyEntry): CopyEntry => {
+    // An order that is neither the one that was left nor ours has come in between.
     if (entry.order !== undefined && ![left?.id, own.id].includes(entry.order.id))
       throw hasOrder(vm.name, entry.order);
+    // `enter` may be called again with its own result. The generation was then compared already.
     if (entry.order?.id !== own.id && vm.generation !== undefined && vm.generation !== generationIdOf(entry))
       throw new MinimeError({
         kind: 'conflict',
@@ -209,6 +218,7 @@ export const changeOrder = (
  * back. A copy that was there before the order proves nothing. Rejects if libvirt does not answer.
  */
 export async function wasDefinedHere(host: Host, uuid: string, { id, copy }: Generation): Promise<boolean> {
+  // A copy that an order has made on KVM has the ID of that order as the mark in its definition.
   if (copy.id !== kvmCopyId(id)) return false;
   return (await host.hypervisor.vms()).some((vm) => vm.uuid === uuid && vm.spec.copyMark === id);
 }
@@ -238,7 +248,8 @@ export async function isInProgress(host: Host, uuid: string, order: CopyOrder): 
 export async function noteStart(host: Host, entry: CopyEntry, at: string): Promise<void> {
   if (entry.order === undefined) return;
   const { id, host: orderedOn, interruptedAt } = entry.order;
-  if (orderedOn === at || id === entry.current?.id || interruptedAt !== undefined) return;
+  const hasSwitched = id === entry.current?.id;
+  if (orderedOn === at || hasSwitched || interruptedAt !== undefined) return;
   await changeOrder(host, entry, id, (now, order) => ({ ...now, order: { ...order, ranOn: at } })).catch(
     (error: unknown) => host.log.warn({ error, vm: entry.name }, 'cannot record a start during an order'),
   );
@@ -262,6 +273,7 @@ export async function startWishes(host: Host): Promise<string[]> {
   );
 }
 
+/** Removes the wish to start the VM from its order, if this host knows of such a wish. */
 export async function dropStartWish(host: Host, vm: NamedVm): Promise<void> {
   const known = (await knownCopies(host)).get(vm.uuid)?.order;
   if (known?.startWishedAt === undefined) return;

@@ -16,6 +16,7 @@ import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
 const locksOf = (uuid: string): ExclusiveWork[] =>
   [1, 2, 3, 4].map((slot) => `power-on-${uuid}-${slot}` as const);
 
+/** Runs `work` under the first of the VM's locks that is free. Rejects with `conflict` if all are taken. */
 export async function whilePoweringOn(host: Host, uuid: string, work: () => Promise<void>): Promise<void> {
   const occupied = new MinimeError({ kind: 'conflict', message: 'It is being powered on already.' });
   for (const lock of locksOf(uuid)) {

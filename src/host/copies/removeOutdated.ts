@@ -4,6 +4,8 @@ import { kvmCopyId, type NamedVm, standingOf } from '../store/register/entry.ts'
 import { readEntry } from '../store/register/register.ts';
 import { saveDefinition } from './saveDefinition.ts';
 
+const lockWaitS = 2;
+
 /**
  * Saves and removes this host's definition of a copy, if the copy is still outdated and off. Resolves with
  * true if it was removed. Only an order of this host can make the copy the VM again, so this takes the order
@@ -14,6 +16,7 @@ export const removeOutdated = (host: Host, named: NamedVm, copyId: string): Prom
     `order-${named.uuid}`,
     async () => {
       const entry = await readEntry(host, named);
+      // An order with `next` is switching copies, so it is not decided yet which copy is the VM.
       if (standingOf(entry, copyId) !== 'outdated' || entry?.order?.next !== undefined) return false;
       const vm = (await host.hypervisor.vms()).find(({ uuid }) => uuid === named.uuid);
       if (vm === undefined || kvmCopyId(vm.spec.copyMark) !== copyId || !isOff(vm.state)) return false;
@@ -21,5 +24,5 @@ export const removeOutdated = (host: Host, named: NamedVm, copyId: string): Prom
       await host.hypervisor.undefine(vm.uuid);
       return true;
     },
-    2,
+    lockWaitS,
   );

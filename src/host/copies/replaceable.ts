@@ -10,7 +10,11 @@ import { type Located, locateCopies } from './locate.ts';
 import { discardedPointNotes, oldHostNotes, replicaNotes } from './notes.ts';
 import { mustNotHaveLeftSince } from './order.ts';
 
-/** The checks that decide whether another copy may become the VM. */
+/**
+ * The checks that decide whether another copy may become the VM. A copy is on KVM if `vmxOfCopy` finds no
+ * `.vmx` in its ID. A copy is `silent` if its VMware host does not answer, so that only its last state is
+ * known.
+ */
 
 const notReplaced = 'its disks are not replaced';
 /**
@@ -83,7 +87,8 @@ export async function mustBeReplaceable(
     return { ...all, copies: all.copies.filter((copy) => !(mayRunHere && isHere(copy))) };
   };
   let found = await locate();
-  if (found.copies.some(({ id, power }) => power === 'on' && vmxOfCopy(id) === undefined)) {
+  const seemsToRunOnKvm = found.copies.some(({ id, power }) => power === 'on' && vmxOfCopy(id) === undefined);
+  if (seemsToRunOnKvm) {
     await host.clock.sleep(failingStartMs);
     found = await locate();
   }
@@ -112,6 +117,7 @@ export async function mustBeReplaceable(
     ...(await silentVmwareNotes(host, vm, found)),
   ];
   const seen = (await lastSeenVms(host)).get(vm.uuid);
+  // No host has the VM, no list of VMs names it, and the record does not place it anywhere.
   const isUnknown =
     !isDefinedHere && others.length === 0 && seen === undefined && entry?.current === undefined;
   if (isUnknown && backedUpOn !== undefined && ![self, ...members].includes(backedUpOn))

@@ -2,6 +2,8 @@ import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
 import type { Copy, CopyEntry, CopyOrder, Generation } from '../../contract/vm/copies.ts';
 import { headsOf, standingOf } from '../store/register/entry.ts';
 
+/* This file has the sentences and errors that admins get about copies and orders. */
+
 /** Formats a time for messages. It is in UTC, since hosts and admins may be in any zone. */
 export const utcTime = (at: number): string =>
   `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
@@ -21,6 +23,7 @@ export function notCurrent(entry: CopyEntry, copy: Copy, done: string): MinimeEr
   return new MinimeError({
     kind: 'conflict',
     message: `${entry.name} was not ${done} on ${copy.host}, because ${isDisputed ? 'two of its copies claim to be the VM' : 'this copy of it is outdated'}.`,
+    // The heads are the current generation and its rivals.
     cause: headsOf(entry).map(generationText).join(' '),
     remedy: `To use this copy, ${chooseRemedy}`,
   });

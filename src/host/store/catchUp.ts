@@ -33,19 +33,22 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
   const asked = await fetchEntries(host);
   const { members, silent, answers } = asked;
   const isMember = members.includes(await nodeNameOf(host));
+  // `members` is empty if this host has no quorum, or is the only host.
   if (members.length === 0 && (await missesQuorumDisks(host))) await setFlag(host, 'copies-unchecked');
-  const cause = await check(host, asked, isMember);
+  const cause = await fetchMirrorsAndEndUnchecked(host, asked, isMember);
   if (cause !== undefined) onFailure?.(cause);
   if (await hasMissedPartner(host, asked)) return false;
   // A host without quorum is not current, unless it is the only one: the others may take it to be off, and
   // write without it.
-  if (!isMember && answers.size + silent.size > 1) {
+  const hasOtherHosts = answers.size + silent.size > 1;
+  if (!isMember && hasOtherHosts) {
     await clearFlag(host, 'copies-current');
     return false;
   }
   // This host needs the entries of a current host, or of all members. A majority is not enough: hosts that
   // were just added may form one, and know nothing.
-  if (![...answers.values()].includes(true) && members.some((name) => silent.has(name))) return false;
+  const hasHeardCurrentHost = [...answers.values()].includes(true);
+  if (!hasHeardCurrentHost && members.some((name) => silent.has(name))) return false;
   if (!(await isCurrent(host))) await setFlag(host, 'copies-current');
   return true;
 }
@@ -54,20 +57,23 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
  * Fetches the copied quorum disks after the record of copies, and ends the state "unchecked" if this host now
  * has both. Resolves with the cause if either fetch has failed.
  */
-async function check(
+async function fetchMirrorsAndEndUnchecked(
   host: Host,
   { silent, answers }: Poll<unknown>,
   isMember: boolean,
 ): Promise<string | undefined> {
-  if (answers.size <= 1 && silent.size > 0) return [...silent.values()].join(' ');
+  // One of the answers is this host's own.
+  const hasHeardOthers = answers.size > 1;
+  if (!hasHeardOthers && silent.size > 0) return [...silent.values()].join(' ');
   try {
     // In a larger cluster a fetch takes calls to all hosts, so only a host that is joining does it.
     const needsMirrors =
-      answers.size > 1 &&
+      hasHeardOthers &&
       (await hasMirrors(host)) &&
       ((await isOfTwo(host)) || (isMember && !(await isCurrent(host))));
     if (needsMirrors) await fetchMirrors(host);
-    // Until this host joins, its partner writes the quorum disks without it.
+    // `goOnUnchecked` ends the state "unchecked". A host with mirrors must be a member for that: until it
+    // joins, its partner writes the quorum disks without it.
     if (isMember || !needsMirrors) await goOnUnchecked(host);
     return undefined;
   } catch (error) {
@@ -89,6 +95,7 @@ async function missesQuorumDisks(host: Host): Promise<boolean> {
     host.log.info({ error }, 'cannot tell whether the engine is stopped');
     return undefined;
   });
+  // `trouble` names the parts that could not be asked. If Corosync is one, the engine may only look stopped.
   return state?.engine === 'stopped' && !state.trouble.some(({ part }) => part === 'corosync');
 }
 
@@ -126,7 +133,8 @@ export class CatchUpWatch {
   /** Marks one of two hosts as unchecked, unless it has rejoined or caught up since its boot. */
   async begin(): Promise<void> {
     const host = this.#host;
-    if (this.#aloneAt !== undefined || !(await isOfTwo(host))) return;
+    const hasLooked = this.#aloneAt !== undefined;
+    if (hasLooked || !(await isOfTwo(host))) return;
     if (!(await hasFlag(host, 'rejoined')) && !(await isCurrent(host)))
       await setFlag(host, 'copies-unchecked');
   }

@@ -27,18 +27,19 @@ export async function commit<T>(
   { home, lock }: Writing,
   change: (disk: WritableDisk | undefined) => Promise<T>,
 ): Promise<T> {
-  const of = home ?? (await configOf(host)).nodeName;
+  const diskHome = home ?? (await configOf(host)).nodeName;
   let isMounted = false;
   const write = async (): Promise<T> => {
-    const disk = await diskOf(host, of);
+    const disk = await diskOf(host, diskHome);
     isMounted = disk !== undefined;
     return await change(disk && writable(disk));
   };
   try {
     return await (lock === undefined ? write() : host.exclusively(lock, write));
   } finally {
-    // This comes after the lock, so that writers who wait for it share one round of calls.
-    if (isMounted) await host.quorumDisks.publish?.(of);
+    // `publish` sends the change to the mirrors. A disk on shared storage has no such method. The call comes
+    // after the lock is released, so that writers who wait for the lock share one round of calls.
+    if (isMounted) await host.quorumDisks.publish?.(diskHome);
   }
 }
 

@@ -11,23 +11,25 @@ import { poll } from './voters.ts';
 
 /*
  * A pledge tells the other hosts whether SBD would reset this host if it lost quorum. This file sends pledges
- * and withdraws them; `cluster/survey/pledges.ts` stores them.
+ * and withdraws them; `cluster/survey/pledges.ts` stores them. A pledge has the form of a heartbeat:
+ * `canBeFenced` is the promise, and `vms` is 1 if VMs may run here, or 0 if none does.
  */
 
 const publishEveryMs = 2 * minuteMs;
 
-/** Sends the pledge that `now` returns to the hosts. Resolves with the hosts that have stored it. */
+/** Sends the pledge that `makePledge` returns to the hosts. Resolves with those that have stored it. */
 function tell(
   host: Host,
   whom: 'members' | 'living',
-  now: () => Promise<Omit<Beat, 'at'>>,
+  makePledge: () => Promise<Omit<Beat, 'at'>>,
 ): Promise<string[]> {
   return host.exclusively('mount-.pledging', async () => {
     const self = await nodeNameOf(host);
     const pledge = {
-      ...(await now()),
+      ...(await makePledge()),
       at: nextStamp(host.clock.now(), (await storedPledge(host, self))?.at),
     };
+    // Each host answers with the time of the latest pledge that it has from us.
     const { answers } = await poll(
       host,
       whom,
@@ -86,12 +88,13 @@ export class DiskCopiesWatch {
 
   async look(): Promise<void> {
     const { engine, quorumDisks } = this.#host;
-    const pledges = needsPledges(await this.#host.config());
-    if (!pledges && quorumDisks.publish === undefined) return;
+    const mustPledge = needsPledges(await this.#host.config());
+    // Only quorum disks that a majority keeps have `publish`, which sends their files to the mirrors.
+    if (!mustPledge && quorumDisks.publish === undefined) return;
     // If the engine does not answer, the list is empty. Its next answer is then a change of members, so
     // everything is sent again.
     const members = await onlineMembers(engine).catch((): string[] => []);
-    if (pledges) await this.#pledge(members);
+    if (mustPledge) await this.#pledge(members);
     const now = this.#host.clock.elapsed();
     if (members.join() === this.#members && now - this.#publishedAt < publishEveryMs) return;
     for (const { home } of await quorumDisks.mounted()) await quorumDisks.publish?.(home);
@@ -100,16 +103,15 @@ export class DiskCopiesWatch {
   }
 
   async #pledge(members: readonly string[]): Promise<void> {
-    let pledge = await this.#state();
+    let pledge = await this.#currentPledge();
     if (JSON.stringify([pledge, members]) === this.#told) return;
     const told = await tell(this.#host, 'members', async () => {
-      pledge = await this.#state();
+      pledge = await this.#currentPledge();
       return pledge;
     });
-    this.#told =
-      told.length > 1 && members.every((name) => told.includes(name))
-        ? JSON.stringify([pledge, members])
-        : '';
+    // This host stores its own pledge too, which alone is not enough.
+    const haveAllStored = told.length > 1 && members.every((name) => told.includes(name));
+    this.#told = haveAllStored ? JSON.stringify([pledge, members]) : '';
   }
 
   /**
@@ -117,9 +119,11 @@ export class DiskCopiesWatch {
    * only once it has had quorum in this run of SBD. A host that loses quorum after that is reset, so its
    * pledge stays.
    */
-  async #state(): Promise<Omit<Beat, 'at'> & { run?: string | undefined }> {
+  async #currentPledge(): Promise<Omit<Beat, 'at'> & { run?: string | undefined }> {
     const host = this.#host;
     const path = hadQuorumPath(host);
+    // `run` identifies this run of SBD and Pacemaker, and is undefined unless both run. The file at `path`
+    // holds the run in which this host has had quorum.
     const run = await host.heartbeats.fencedRun?.();
     if (run !== undefined && run !== (await readIfExists(path))) {
       // If the engine does not answer, this host pledges nothing, which is the safe side.

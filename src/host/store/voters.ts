@@ -41,8 +41,8 @@ export async function poll<T>(
   const members =
     state?.quorate === true ? state.members.filter(({ online }) => online).map(({ name }) => name) : [];
   const absent = hosts.filter((name) => name !== self && !members.includes(name));
-  const living = whom === 'living' ? await mayRunVms(host, absent) : absent;
-  const off = absent.filter((name) => !living.includes(name));
+  const maybeLiving = whom === 'living' ? await mayRunVms(host, absent) : absent;
+  const off = absent.filter((name) => !maybeLiving.includes(name));
   const skipped = whom === 'members' && members.length > 0 ? absent : off;
   const answers = new Map<string, T>();
   const silent = new Map(skipped.map((name) => [name, `${name} is not online.`]));
@@ -68,6 +68,7 @@ export function isMajority(
   counted: readonly string[] = [...answers.keys()],
 ): boolean {
   if (2 * counted.length > answers.size + silent.size) return true;
+  // A member in neither map has a release that does not know the call, and has no vote.
   const voters = members.filter((name) => answers.has(name) || silent.has(name));
   return voters.length > 0 && voters.every((name) => counted.includes(name));
 }
@@ -94,8 +95,11 @@ export const goOnUnchecked = (host: Host): Promise<void> => clearFlag(host, 'cop
 export const hasMissedPartner = async (
   host: Host,
   { silent, answers, members }: Poll<unknown>,
-): Promise<boolean> =>
-  members.length > 0 && answers.size === 1 && silent.size === 1 && (await isUnchecked(host));
+): Promise<boolean> => {
+  const hasQuorum = members.length > 0;
+  const isOneOfTwoSilent = answers.size === 1 && silent.size === 1;
+  return hasQuorum && isOneOfTwoSilent && (await isUnchecked(host));
+};
 
 /** Returns the silent hosts that are not confirmed to run nothing. */
 export const unconfirmed = ({ silent, off }: Poll<unknown> & { off: string[] }): string[] =>

@@ -37,7 +37,10 @@ export interface HomeKnowledge {
   record: Pick<RunRecord, 'at' | 'vms'> | undefined;
   /** The list of VMs that the home has sent last. */
   listed: readonly ListedVm[];
-  /** By UUID, the host that began to run the VM last. Outdated copies are left out. */
+  /**
+   * By UUID, the host that began to run the VM last. Outdated copies are left out. `isListedTwice` is true if
+   * two hosts list the VM, and it has run on both.
+   */
   lastSeen: ReadonlyMap<string, { host: string; isListedTwice: boolean }>;
   /** The UUIDs of the definitions on the home's quorum disk. Undefined if the home is this host. */
   saved: readonly string[] | undefined;
@@ -57,6 +60,8 @@ export interface HomeKnowledge {
 export function missedStartsOf({ home, record, listed, lastSeen, saved }: HomeKnowledge): MissedStart[] {
   const recorded = new Set(record?.vms.map(({ uuid }) => uuid));
   return listed.flatMap(({ uuid, since, unsaved }) => {
+    // `unsaved` is the entry that the home could not write to its run record. `since` is the time of the
+    // start.
     if (unsaved === undefined || recorded.has(uuid) || since <= (record?.at ?? 0)) return [];
     const last = lastSeen.get(uuid);
     if (last?.host !== home || (last.isListedTwice && saved?.includes(uuid) === false)) return [];

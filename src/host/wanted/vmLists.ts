@@ -17,7 +17,8 @@ import { vmMark } from '../util/vmMark.ts';
 
 /**
  * This host keeps on its own disk the list of VMs that each Linux host has last sent. The list of a host that
- * has left the cluster stays.
+ * has left the cluster stays. The `stamp` of a list is the time of its last change, and only the host that it
+ * describes sets it.
  */
 
 const fileSchema = vmListSchema.extend({ format: z.literal(1) });
@@ -32,28 +33,28 @@ export const vmListsFolder = async (host: Host): Promise<string> =>
 const parsed = new Map<string, { text: string; list: VmList | undefined }>();
 
 /**
- * Returns the list of the host `of`, or undefined if it is missing or damaged. The result is cached, so the
+ * Returns the list of the host `home`, or undefined if it is missing or damaged. The result is cached, so the
  * caller must not change it.
  */
-export async function storedVmList(host: Host, of: string): Promise<VmList | undefined> {
-  const text = await readIfExists(join(await vmListsFolder(host), `${of}.json`));
+export async function storedVmList(host: Host, home: string): Promise<VmList | undefined> {
+  const text = await readIfExists(join(await vmListsFolder(host), `${home}.json`));
   if (text === undefined) return undefined;
-  const known = parsed.get(of);
+  const known = parsed.get(home);
   if (known?.text === text) return known.list;
   const found = fileSchema.safeParse(parseJson(text)).data;
   const list = found && { vms: found.vms, stamp: found.stamp };
-  parsed.set(of, { text, list });
+  parsed.set(home, { text, list });
   return list;
 }
 
-export const readVmList = async (host: Host, of: string): Promise<ListedVm[]> =>
-  (await storedVmList(host, of))?.vms ?? [];
+export const readVmList = async (host: Host, home: string): Promise<ListedVm[]> =>
+  (await storedVmList(host, home))?.vms ?? [];
 
-async function saveVmList(host: Host, of: string, { vms, stamp }: VmList): Promise<void> {
-  if (isSameJson(await storedVmList(host, of), { vms, stamp })) return;
+async function saveVmList(host: Host, home: string, { vms, stamp }: VmList): Promise<void> {
+  if (isSameJson(await storedVmList(host, home), { vms, stamp })) return;
   const folder = await vmListsFolder(host);
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  await writeStored(join(folder, `${of}.json`), fileSchema, { format: 1, vms, stamp });
+  await writeStored(join(folder, `${home}.json`), fileSchema, { format: 1, vms, stamp });
 }
 
 export async function saveOwnVmList(host: Host, vms: ListedVm[]): Promise<void> {
@@ -81,19 +82,19 @@ export const hasOwnVmList = async (host: Host): Promise<boolean> =>
   (await storedVmList(host, await nodeNameOf(host))) !== undefined;
 
 /**
- * Marks a VM as not wanted in the stored list of the host `of`, after an admin has left the VM off. A host
+ * Marks a VM as not wanted in the stored list of the host `home`, after an admin has left the VM off. A host
  * that is down cannot correct its list itself. Never rejects.
  */
-export async function listAsOff(host: Host, of: string, uuid: string): Promise<void> {
+export async function listAsOff(host: Host, home: string, uuid: string): Promise<void> {
   try {
-    const { vms = [], stamp = 0 } = (await storedVmList(host, of)) ?? {};
+    const { vms = [], stamp = 0 } = (await storedVmList(host, home)) ?? {};
     if (vms.some((vm) => vm.uuid === uuid && vm.wanted))
-      await saveVmList(host, of, {
+      await saveVmList(host, home, {
         stamp,
         vms: vms.map((vm) => (vm.uuid === uuid ? { ...vm, wanted: false, unsaved: undefined } : vm)),
       });
   } catch (error) {
-    host.log.info({ error }, `cannot change the list of the VMs of ${of}`);
+    host.log.info({ error }, `cannot change the list of the VMs of ${home}`);
   }
 }
 
@@ -131,14 +132,16 @@ export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> 
   try {
     if ((await host.config()) === undefined) return seen;
     const record = await knownCopies(host);
-    for (const of of await listedHosts(host)) {
-      for (const vm of await readVmList(host, of)) {
+    for (const home of await listedHosts(host)) {
+      for (const vm of await readVmList(host, home)) {
         if (standingOf(record.get(vm.uuid), vm.copyId) === 'outdated') continue;
         const other = seen.get(vm.uuid);
+        // `since` is when the VM last became wanted on that host, and 0 if it has never run there. A VM with
+        // `movedTo` has moved to a host whose own list does not show it yet.
         const last =
-          other === undefined || vm.since > other.since ? { ...vm, host: vm.movedTo ?? of } : other;
-        const isListedTwice =
-          other !== undefined && (other.isListedTwice || Math.min(other.since, vm.since) > 0);
+          other === undefined || vm.since > other.since ? { ...vm, host: vm.movedTo ?? home } : other;
+        const hasRunOnBoth = other !== undefined && Math.min(other.since, vm.since) > 0;
+        const isListedTwice = other?.isListedTwice === true || hasRunOnBoth;
         seen.set(vm.uuid, { ...last, isListedTwice });
       }
     }
@@ -155,7 +158,7 @@ export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> 
  */
 export async function missingVms(
   host: Host,
-  mayHaveStarted: (of: string) => boolean = () => false,
+  mayHaveStarted: (home: string) => boolean = () => false,
 ): Promise<(NamedVm & { host: string })[]> {
   const [seen, heard, processes, cluster] = await Promise.all([
     lastSeenVms(host),
@@ -165,6 +168,7 @@ export async function missingVms(
     // A configuration that cannot be read has a finding of its own, and leaves no host to report on.
     clusterHosts(host).catch(() => undefined),
   ]);
+  // A heartbeat names the VMs that run on its host by marks, which are short hashes of their UUIDs.
   const running = new Set([
     ...processes.map(vmMark),
     ...heard.flatMap(({ state, last }) => (state === 'beating' ? (last?.marks ?? []) : [])),
@@ -172,14 +176,11 @@ export async function missingVms(
   const wanted = [...seen.values()].filter((vm) => vm.wanted || mayHaveStarted(vm.host));
   // A VM whose order has completed its switch counts too: the host of a restore may have fallen silent before
   // it sent its next list.
-  const ordered = [...(await knownCopies(host)).values()].flatMap(({ uuid, name, order, current }) =>
-    order !== undefined &&
-    order.id === current?.id &&
-    vmxOfCopy(current.copy.id) === undefined &&
-    !wanted.some((vm) => vm.uuid === uuid)
-      ? { uuid, name, host: order.host }
-      : [],
-  );
+  const ordered = [...(await knownCopies(host)).values()].flatMap(({ uuid, name, order, current }) => {
+    const hasSwitchedToKvm =
+      order !== undefined && order.id === current?.id && vmxOfCopy(current.copy.id) === undefined;
+    return hasSwitchedToKvm && !wanted.some((vm) => vm.uuid === uuid) ? { uuid, name, host: order.host } : [];
+  });
   return [...wanted, ...ordered, ...(await unlistedVms(host))].filter(
     (vm) => !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true,
   );
@@ -188,9 +189,9 @@ export async function missingVms(
 /** Returns all copies in the lists, including outdated ones. Here `on` means that the copy should run. */
 export async function listedCopies(host: Host): Promise<(Sighting & { uuid: string })[]> {
   const copies: (Sighting & { uuid: string })[] = [];
-  for (const of of await listedHosts(host))
-    for (const { uuid, copyId, wanted } of await readVmList(host, of))
-      copies.push({ uuid, id: copyId, host: of, power: wanted ? 'on' : 'off' });
+  for (const home of await listedHosts(host))
+    for (const { uuid, copyId, wanted } of await readVmList(host, home))
+      copies.push({ uuid, id: copyId, host: home, power: wanted ? 'on' : 'off' });
   return copies;
 }
 
@@ -204,7 +205,8 @@ export async function unlistedVms(host: Host): Promise<(NamedVm & { host: string
     if (current === undefined || order !== undefined || vmxOfCopy(current.copy.id) !== undefined) continue;
     // A list that cannot be read counts as too old, so the VM is not overlooked.
     const { stamp = 0 } = (await storedVmList(host, current.copy.host).catch(() => undefined)) ?? {};
-    if (stamp < current.at + minuteMs) found.push({ uuid, name, host: current.copy.host });
+    const mayPredateArrival = stamp < current.at + minuteMs;
+    if (mayPredateArrival) found.push({ uuid, name, host: current.copy.host });
   }
   const seen = found.length === 0 ? undefined : await lastSeenVms(host);
   return found.filter(({ uuid }) => seen?.has(uuid) !== true);

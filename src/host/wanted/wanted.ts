@@ -43,7 +43,8 @@ async function missedStarts(
     host.log.warn({ error }, `cannot read the list of the VMs of ${home}`);
     return [];
   });
-  // Nearly always, the record has missed nothing, and no other file need be read.
+  // A listed VM has `unsaved` if its start could not be written to the run record. Nearly always, the record
+  // has missed nothing, and no other file need be read.
   if (listed.every(({ unsaved }) => unsaved === undefined)) return [];
   const isOwn = home === (await nodeNameOf(host));
   const saved = isOwn ? undefined : (await new DefinitionStore(disk).list()).map(({ uuid }) => uuid);

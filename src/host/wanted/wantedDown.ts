@@ -29,7 +29,8 @@ export async function downButWanted(host: Host): Promise<WantedVm[]> {
   const copies = await knownCopies(host);
   for (const vm of vms) if (isOutdatedOnKvm(copies, vm)) needNoStart.add(vm.uuid);
   // VMs that were shut down here need no start, even if the run record does not show that yet or the disk
-  // cannot be written. A leaving VM was shut down here too, but should still run.
+  // cannot be written. A `leaving` VM is being moved, and its new host has not confirmed that it has the VM.
+  // It was shut down here too, but should still run.
   const leaving = new Set(
     (await movedOrNone(disk)).flatMap(({ uuid, state }) => (state === 'leaving' ? [uuid] : [])),
   );

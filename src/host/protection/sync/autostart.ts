@@ -79,19 +79,23 @@ async function mustNotHaveLeft(host: Host, { uuid, name, spec }: VmRecord): Prom
   const disk = await diskOf(host, self);
   // A disk that cannot be read counts as missing, which only makes the check stricter.
   const moved = disk && (await movedOrNone(disk).catch(() => undefined));
-  const knows = moved !== undefined && (await hasFlag(host, 'rejoined'));
-  // A copy with a mark may have come from VMware. We then ask the VMware hosts directly, because their keeper
-  // may have stopped with this host's program.
+  const knowsItsMoves = moved !== undefined && (await hasFlag(host, 'rejoined'));
+  // A copy with a mark was made by an order, and may have come from VMware. We then ask the VMware hosts
+  // directly, because their keeper may have stopped with this host's program.
   const everyVmwareHost = spec.copyMark !== undefined;
-  const { copies, silent } = await locateCopies(host, uuid, { hurried: knows, everyVmwareHost });
-  const there =
-    moved?.find((vm) => vm.uuid === uuid && vm.state !== 'cleared')?.to ??
-    copies.find((copy) => copy.host !== self && copy.silent !== true && (copy.power === 'on' || !knows))
-      ?.host ??
-    // A VMware host that is silent, or has autostart for its copy, may start that copy at any moment. Nothing
-    // would then keep libvirt from starting the copy here too.
-    copies.find((copy) => vmxOfCopy(copy.id) !== undefined && (copy.silent || copy.autostart))?.host ??
-    (knows ? undefined : silent[0]?.host);
+  const { copies, silent } = await locateCopies(host, uuid, { hurried: knowsItsMoves, everyVmwareHost });
+  // A move is `cleared` once the definition that was left here is removed. A VM that is here again came home.
+  const movedTo = moved?.find((vm) => vm.uuid === uuid && vm.state !== 'cleared')?.to;
+  const seenElsewhere = copies.find(
+    (copy) => copy.host !== self && copy.silent !== true && (copy.power === 'on' || !knowsItsMoves),
+  );
+  // A VMware host that is silent, or has autostart for its copy, may start that copy at any moment. Nothing
+  // would then keep libvirt from starting the copy here too.
+  const mayStartOnVmware = copies.find(
+    (copy) => vmxOfCopy(copy.id) !== undefined && (copy.silent || copy.autostart),
+  );
+  const silentHost = knowsItsMoves ? undefined : silent[0]?.host;
+  const there = movedTo ?? seenElsewhere?.host ?? mayStartOnVmware?.host ?? silentHost;
   if (there === undefined) return;
   throw new MinimeError({
     kind: 'conflict',
@@ -121,6 +125,7 @@ export async function leaveAutostartToHypervisor(
     throw new MinimeError({ kind: 'not-found', message: `There is no VM ${nameOrUuid} on this host.` });
   const path = join(keptFolder(host), vm.uuid);
   if (!isLeft) return await rm(path, { force: true });
+  // A VM is tied to its host if a failover would not even try to start it.
   if (
     !isAlone(await host.config()) &&
     !isTied(judgePortability(vm, await new PortabilityReader(host).view()))

@@ -2,7 +2,7 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 
 /** The resources that hold quorum disks and look after their VMs, as deployment names them. */
-const ours = /^(quorum-disk|vmcl-agent)-(.+)$/;
+const ourResource = /^(quorum-disk|vmcl-agent)-(.+)$/;
 
 /**
  * If storage stalls, stopping a quorum disk fails, and the engine then leaves that disk alone for good,
@@ -13,7 +13,7 @@ export async function releaseBlockedDisks(host: Host): Promise<void> {
   if ((await blocked(host)).size === 0) return;
   // The engine may have mounted a disk again since its last known state.
   for (const resource of await blocked(host, { fresh: true })) {
-    const [, kind, home] = ours.exec(resource) ?? [];
+    const [, kind, home] = ourResource.exec(resource) ?? [];
     if (home === undefined) continue;
     try {
       if (kind === 'quorum-disk') await host.quorumDisks.unmount(home);

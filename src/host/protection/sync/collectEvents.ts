@@ -21,28 +21,30 @@ const sinceSetBackMs = 5 * 60_000;
 export async function collectEvents(host: Host): Promise<void> {
   try {
     const self = await nodeNameOf(host);
-    let failed: ClusterEvent[] = [];
-    let notifies = false;
+    let failedFencings: ClusterEvent[] = [];
+    let mustNotify = false;
     await changeJournal(host, async ({ events, lookedUntil }) => {
       const now = host.clock.now();
+      // The last `settleMs` are left to the next call, because what follows an event may still explain it.
       const until = Math.floor(now - settleMs);
-      // Events from before this host joined the cluster are not noted.
+      // `lookedUntil` is undefined at the first call. Events from before this host joined are not noted.
       if (lookedUntil === undefined) return { events, lookedUntil: until };
       const wasSetBack = lookedUntil > now;
       const since = wasSetBack ? now - sinceSetBackMs : Math.max(lookedUntil, now - oldestMs);
+      // `digest` turns what the engine has seen into events. What came before `since` serves only as context.
       const happenings = await host.engine.happened(since - contextMs);
       if (happenings.length === 0) return { events, lookedUntil };
       const after = digest(events, happenings, since, { self, now, newId: newEventId });
       const known = new Set(events.map(({ id }) => id));
-      failed = after.filter(({ id, kind }) => kind === 'fencing-failed' && !known.has(id));
+      failedFencings = after.filter(({ id, kind }) => kind === 'fencing-failed' && !known.has(id));
       // We ask before the event is saved. Only new events are reported, so if the question failed afterwards,
       // the notification would be lost.
-      notifies = failed.length > 0 && (await isFirstMember(host, self));
+      mustNotify = failedFencings.length > 0 && (await isFirstMember(host, self));
       return { events: after, lookedUntil: wasSetBack ? until : Math.max(until, lookedUntil) };
     });
-    if (notifies)
+    if (mustNotify)
       // Every event of this kind names the host that could not be fenced.
-      for (const target of failed.flatMap((event) => event.host ?? []))
+      for (const target of failedFencings.flatMap((event) => event.host ?? []))
         notifyInBackground(host, withMissingVms(fencingFailedMessage(target), await missingVms(host)));
   } catch (error) {
     host.log.warn({ error }, 'cannot save Pacemaker events to the history');

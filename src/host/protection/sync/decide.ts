@@ -62,8 +62,8 @@ export function decideSync(view: SyncView): SyncDecision {
   const keepHidden = missing.filter(({ uuid }) => view.hidden.has(uuid)).map(({ uuid }) => uuid);
   const gone = missing.map(({ uuid }) => uuid).filter((uuid) => !view.hidden.has(uuid));
   const missingSince = Object.fromEntries(gone.map((uuid) => [uuid, view.missingSince[uuid] ?? view.now]));
-  const many = gone.length > 1 && gone.length * 2 > view.stored.length;
-  const keepMany = many
+  const haveMostGone = gone.length > 1 && gone.length * 2 > view.stored.length;
+  const keepMany = haveMostGone
     ? gone.filter(
         (uuid) =>
           !view.elsewhere.has(uuid) && view.now - (missingSince[uuid] ?? view.now) < massRemovalAfterMs,

@@ -3,6 +3,8 @@ import type { Finding } from '../../../contract/finding.ts';
 import { libvirtLog } from '../../../provision/libvirtDaemons.ts';
 import { findingOf } from '../../util/findingOf.ts';
 
+/* This file has the findings of a sync. A finding is a problem as admins see it. */
+
 type Failure = Pick<Finding, 'id' | 'title' | 'cause' | 'remedy'>;
 
 /** Explains, from a file system error, why something could not be written to a quorum disk. */
@@ -49,12 +51,12 @@ export const notHere = (host: string): Finding => ({
  * Explains why libvirt's autostart could not be taken over. Throws `thrown` again if it is a defect of ours.
  */
 export function autostartNotTakenOver(host: string, thrown: unknown): Finding {
-  const of = { id: 'autostart-not-taken-over', severity: 'warning', host } as const;
-  if (thrown instanceof MinimeError) return findingOf(thrown, of);
+  const about = { id: 'autostart-not-taken-over', severity: 'warning', host } as const;
+  if (thrown instanceof MinimeError) return findingOf(thrown, about);
   const { code, message } = thrown as NodeJS.ErrnoException;
   if (code === undefined) throw thrown;
   return {
-    ...of,
+    ...about,
     title: `${host} cannot write its own files, so libvirt still starts some VMs itself when it boots.`,
     cause: message,
     remedy: `Free space on the system disk of ${host}, or repair it.`,

@@ -38,18 +38,18 @@ async function writeLate(host: Host, moved: readonly MovedVm[]): Promise<void> {
 export async function changeOwnMoved(host: Host, change: Change): Promise<void> {
   await host.exclusively('sync', async () => {
     const disk = await ownDisk(host);
-    const keep = async (): Promise<void> => {
+    const keepAsLate = async (): Promise<void> => {
       await writeLate(host, change(await readLate(host)));
     };
     if (disk === undefined) {
-      await keep();
+      await keepAsLate();
       return;
     }
     try {
       await noteLateMoves(host, disk);
       await commitTo(host, disk, (open) => changeMoved(open, change));
     } catch (error) {
-      await keep();
+      await keepAsLate();
       throw error;
     }
   });

@@ -4,6 +4,12 @@ import type { RunRecord } from '../../cluster/quorum-disk/runRecord.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { type CopyRecord, wasMadeHereSince } from '../../store/register/entry.ts';
 
+/*
+ * The list of moved VMs on a host's quorum disk names the VMs that have gone to other hosts. An entry is
+ * `leaving` until the new host confirms that it has the VM, then `away`, and `cleared` once the definition
+ * that was left here is removed. Only the entry of a guest, which belongs to another host, has a `home`.
+ */
+
 /**
  * Compares the VMs of the hypervisor with the list of moved VMs. `home` has the UUIDs of the moved VMs that
  * have come home, and `stale` those of which only a leftover definition is here. The returned `vms` are all

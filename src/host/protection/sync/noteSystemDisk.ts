@@ -12,6 +12,7 @@ import { diskTroubles, systemDiskFinding, systemDiskTrouble } from './systemDisk
 export async function noteSystemDisk(host: Host): Promise<void> {
   const self = await nodeNameOf(host);
   const found = await systemDiskTrouble(host);
+  // Each kind of trouble is an outage of its own in the history, and all but the one that was found are over.
   for (const trouble of diskTroubles) {
     const { severity, title, cause = '', remedy = '' } = systemDiskFinding(trouble, self);
     const { told, news } = await noteOutage(
@@ -26,6 +27,7 @@ export async function noteSystemDisk(host: Host): Promise<void> {
       },
       { over: trouble !== found },
     );
+    // `told` resolves once the other hosts have the event. `news` is false if it was known already.
     await told;
     if (news && trouble === found) notifyInBackground(host, systemDiskMessage(title, [cause, remedy]));
   }

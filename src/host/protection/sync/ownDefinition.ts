@@ -36,6 +36,7 @@ export async function ownDefinition(
  */
 export function withKnownStorage(own: Definition, former: Definition, state: VmState): Definition {
   if (isActive(state) || former.content.xml !== own.content.xml) return own;
+  // A device of the kind `file` is a disk file on shared storage. It has the path (`at`) and the file system.
   const devices = own.content.devices ?? [];
   const isMissing = ({ kind, at }: PassedDevice): boolean =>
     kind === 'file' && !devices.some((device) => device.kind === kind && device.at === at);

@@ -35,6 +35,7 @@ export async function notePaused(host: Host): Promise<void> {
         { kind: 'vms-paused', severity: 'error', host: self, subject, text, details: stuck },
         { over: stuck.length === 0 },
       );
+      // `told` resolves once the other hosts have the event. `news` is false if it was known already.
       await told;
       if (news && stuck.length > 0) notifyInBackground(host, pausedMessage(text, stuck));
     }

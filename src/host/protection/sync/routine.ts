@@ -38,6 +38,7 @@ export async function syncRoutine(host: Host): Promise<SyncReport> {
   }
 }
 
+/** Records in the history that syncs fail or, without a `problem`, that they work again. */
 async function noteSync(host: Host, problem: Pick<Finding, 'title' | 'cause'> | undefined): Promise<void> {
   const self = await nodeNameOf(host);
   const event: NewEvent = {
@@ -48,5 +49,6 @@ async function noteSync(host: Host, problem: Pick<Finding, 'title' | 'cause'> | 
     details: [problem?.title, problem?.cause].filter((line) => line !== undefined),
   };
   const { told } = await noteOutage(host, event, { over: problem === undefined });
+  // This waits until the other hosts have the event, or did not answer.
   await told;
 }

@@ -13,12 +13,14 @@ const unknownMs = 24 * 3600_000;
 export async function restoreSnapshots(host: Host): Promise<void> {
   const { hypervisor, clock, log } = host;
   try {
+    // The snapshots of a VM that arrives are kept aside until the VM runs here.
     const waiting = await hypervisor.snapshots.waiting();
     if (waiting.length === 0) return;
     const vms = new Map((await hypervisor.vms()).map((vm) => [vm.uuid, vm]));
     for (const { uuid, since } of waiting) {
       const vm = vms.get(uuid);
       if (vm?.state === 'running') await restoreOf(host, vm);
+      // The VM has never arrived, or has gone. Keeping an empty list drops its snapshots.
       else if (
         vm === undefined &&
         clock.now() - since > unknownMs &&
@@ -35,6 +37,7 @@ async function restoreOf(host: Host, { uuid, name }: VmRecord): Promise<void> {
   const { snapshots } = host.hypervisor;
   try {
     // The lock keeps us from restoring snapshots while the VM migrates away, which they would prevent.
+    // With a wait of 0 s, a lock that is taken leaves the work to the next sync.
     const refused = await host.exclusively(`snapshots-${uuid}`, () => snapshots.restore(uuid), 0);
     if (refused.length > 0) await noteRefused(host, name, refused);
   } catch (error) {
@@ -58,5 +61,6 @@ async function noteRefused(host: Host, vm: string, refused: readonly RefusedSnap
       ...refused.slice(0, mostNamed).map(({ kind, name, reason }) => `${kind} ${name}: ${reason}`),
     ],
   });
+  // This waits until the other hosts have the event, or did not answer.
   await told;
 }

@@ -84,14 +84,20 @@ class SyncRun {
   #unchanged = 0;
   /** True once the sync has come as far as taking over libvirt's autostart. */
   #hasSeenAutostart = false;
-  /** The stamp of the run record, which is also that of the cluster's last note about the disk. */
+  /**
+   * The stamp of the run record, which is also that of the cluster's last note about the disk. That note is
+   * in the CIB, and shows when old data was put back on the disk.
+   */
   #stamp = 0;
   /**
    * What the sync has found for this host's list of VMs. Undefined if the hypervisor was asked for its VMs
    * and did not answer.
    */
   #seen: Synced | undefined = {};
-  /** The times for `SyncView.missingSince`: first those of the last sync, then those for the next. */
+  /**
+   * When each VM whose definition is still kept was first found missing, by UUID. These are first the times
+   * of the last sync, and then those for the next.
+   */
   missingSince: Record<string, number>;
 
   constructor(host: Host, config: HostConfig, missingSince: Record<string, number>) {
@@ -114,7 +120,7 @@ class SyncRun {
       // An error that is no `MinimeError` and has no code is a defect of ours. A disk that cannot even be
       // listed gives an error with a code.
       if (!(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
-      this.#problem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
+      this.#addProblem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
       // The next holder of the disk would not find this run record, so the list of VMs must stand in for it.
       if (error instanceof UncountedError && this.#seen !== undefined) this.#seen.recorded = undefined;
     }
@@ -132,31 +138,36 @@ class SyncRun {
   async #syncDisk(disk: WritableDisk | undefined): Promise<void> {
     const { nodeName } = this.#config;
     if (disk === undefined) {
-      this.#problem(notHere(nodeName));
+      this.#addProblem(notHere(nodeName));
       return;
     }
     const store = new DefinitionStore(disk);
-    await this.#guard('the folders', () => store.prepare());
+    await this.#tryWrite('the folders', () => store.prepare());
     // The list of moved VMs must be read before the hypervisor's VMs. Otherwise a VM that leaves in between
     // would look as if it had come home.
-    await this.#guard('the list of moved VMs', () => noteLateMoves(this.#host, disk));
+    await this.#tryWrite('the list of moved VMs', () => noteLateMoves(this.#host, disk));
     const listedAsMoved = await movedOrNone(disk);
+    // If the hypervisor does not answer, `#seen` stays undefined, and `run` then goes by the processes of
+    // VMs.
     this.#seen = undefined;
     const all = await this.#host.hypervisor.vms();
     this.#seen = {};
-    const back = madeHereSinceMove(await knownCopies(this.#host), nodeName, all, listedAsMoved);
-    await this.#guard('the list of moved VMs', () => this.#forgetMoved(disk, back));
-    const moved = listedAsMoved.filter(({ uuid }) => !back.has(uuid));
-    const isRecorded = await this.#guard('the run record', () => noteRunning(this.#host, disk, all));
+    const madeHere = madeHereSinceMove(await knownCopies(this.#host), nodeName, all, listedAsMoved);
+    await this.#tryWrite('the list of moved VMs', () => this.#forgetMoved(disk, madeHere));
+    const moved = listedAsMoved.filter(({ uuid }) => !madeHere.has(uuid));
+    const isRecorded = await this.#tryWrite('the run record', () => noteRunning(this.#host, disk, all));
     const { record } = await wantedOn(this.#host, disk);
     this.#stamp = record?.stamp ?? 0;
+    // Of the moved VMs, those in `home` have come back. Of those in `stale`, only a leftover definition is
+    // here.
     const { vms, home, stale } = splitMoved(all, moved);
     this.#seen = { recorded: isRecorded ? record?.vms : undefined, all, moved };
     for (const vm of vms)
-      if (vm.unreadable !== undefined) this.#problem(notRead(nodeName, vm.name, vm.unreadable));
+      if (vm.unreadable !== undefined) this.#addProblem(notRead(nodeName, vm.name, vm.unreadable));
+    // A guest is a VM that belongs to another host.
     const settled = new Set([...home, ...goneGuests(moved, record)]);
-    await this.#guard('the list of moved VMs', () => this.#forgetMoved(disk, settled));
-    await this.#guard('the homes of guests', () => noteGuests(this.#host, disk, vms));
+    await this.#tryWrite('the list of moved VMs', () => this.#forgetMoved(disk, settled));
+    await this.#tryWrite('the homes of guests', () => noteGuests(this.#host, disk, vms));
     const listed = await store.list();
     const stored = listed.filter(({ uuid }) => !stale.has(uuid));
     this.#hasSeenAutostart = true;
@@ -168,17 +179,21 @@ class SyncRun {
     await this.#noteDisk(disk, present, isUnchanged ? listed : undefined);
     const complete = ![...this.#problems.values()].some(({ severity }) => severity === 'error');
     if (complete)
-      await this.#guard('the time of the sync', () => markSynced(disk.folder, this.#host.clock.now()));
+      await this.#tryWrite('the time of the sync', () => markSynced(disk.folder, this.#host.clock.now()));
   }
 
+  /**
+   * Updates the cluster's note about the disk, and reports a disk that was older than that note. `listed` has
+   * the definitions on the disk, unless this sync has changed them.
+   */
   async #noteDisk(
     disk: DiskKey,
     present: ReadonlySet<string>,
     listed: readonly Stored[] | undefined,
   ): Promise<void> {
     try {
-      await this.#guard('the run record', async () => {
-        if (await noteDisk(this.#host, disk, { present, listed })) this.#problem(diskWasOld(disk.home));
+      await this.#tryWrite('the run record', async () => {
+        if (await noteDisk(this.#host, disk, { present, listed })) this.#addProblem(diskWasOld(disk.home));
       });
     } catch (error) {
       if (!(error instanceof MinimeError)) throw error;
@@ -212,17 +227,20 @@ class SyncRun {
       const vms = listed ?? (await this.#host.hypervisor.vms());
       const view = await new PortabilityReader(this.#host).view();
       const kept = await keptAutostart(this.#host);
+      const isSpared = (vm: VmRecord): boolean =>
+        kept.includes(vm.uuid) && isTied(judgePortability(vm, view));
       await replaceAutostart(
         this.#host,
-        vms.filter((vm) => !kept.includes(vm.uuid) || !isTied(judgePortability(vm, view))),
+        vms.filter((vm) => !isSpared(vm)),
       );
     } catch (error) {
-      this.#problem(autostartNotTakenOver(this.#config.nodeName, error));
+      this.#addProblem(autostartNotTakenOver(this.#config.nodeName, error));
     }
   }
 
   async #decide(vms: readonly VmRecord[], stored: readonly Stored[]): Promise<SyncDecision> {
     const listed = new Set(vms.map(({ uuid }) => uuid));
+    // A VM is hidden if libvirt does not list it although its definition is on this host.
     const hidden = new Set<string>();
     for (const { uuid } of stored) {
       if (!listed.has(uuid) && (await this.#host.hypervisor.hasHiddenDefinition(uuid))) hidden.add(uuid);
@@ -256,7 +274,8 @@ class SyncRun {
     };
     const decision = decideSync(view);
     if (decision.keepMany.length === 0) return decision;
-    // The VMs may have left while the quorum disk was not mounted, so that this could not be recorded.
+    // Most VMs have disappeared at once, so the other hosts are asked what they run. The VMs may have left
+    // while the quorum disk was not mounted, so that this could not be recorded.
     return decideSync({ ...view, elsewhere: await runningElsewhere(this.#host) });
   }
 
@@ -272,20 +291,20 @@ class SyncRun {
       return known?.state === 'good' ? known.definition.name : uuid;
     };
     for (const vm of vms.filter(({ uuid }) => decision.write.includes(uuid))) {
-      const own = await this.#own(vm);
+      const own = await this.#readDefinition(vm);
       const former = stored.find(({ uuid }) => uuid === vm.uuid);
       const definition =
         own !== undefined && former?.state === 'good'
           ? withKnownStorage(own, former.definition, vm.state)
           : own;
-      if (definition !== undefined && (await this.#guard(vm.name, () => this.#write(store, definition))))
+      if (definition !== undefined && (await this.#tryWrite(vm.name, () => this.#write(store, definition))))
         this.#written++;
     }
     for (const uuid of decision.remove) {
-      if (await this.#guard(nameOf(uuid), () => store.remove(uuid))) this.#removed++;
+      if (await this.#tryWrite(nameOf(uuid), () => store.remove(uuid))) this.#removed++;
     }
-    for (const uuid of decision.keepHidden) this.#problem(keptHidden(nodeName, nameOf(uuid)));
-    for (const uuid of decision.keepMany) this.#problem(keptMany(nodeName, nameOf(uuid)));
+    for (const uuid of decision.keepHidden) this.#addProblem(keptHidden(nodeName, nameOf(uuid)));
+    for (const uuid of decision.keepMany) this.#addProblem(keptMany(nodeName, nameOf(uuid)));
     this.#unchanged = decision.unchanged.length;
     this.missingSince = decision.missingSince;
   }
@@ -299,13 +318,13 @@ class SyncRun {
    * Returns the VM's current definition. If that cannot be read, reports a problem and returns undefined.
    * Rejects if the hypervisor does not answer at all or in time, since that affects the whole sync.
    */
-  async #own(vm: VmRecord): Promise<Definition | undefined> {
+  async #readDefinition(vm: VmRecord): Promise<Definition | undefined> {
     try {
       return await ownDefinition(this.#host, this.#config, vm);
     } catch (error) {
       if (error instanceof MinimeError && ['unreachable', 'timeout'].includes(error.kind)) throw error;
       const { message } = toErrorInfo(error);
-      this.#problem(notRead(this.#config.nodeName, vm.name, message));
+      this.#addProblem(notRead(this.#config.nodeName, vm.name, message));
       return undefined;
     }
   }
@@ -314,7 +333,7 @@ class SyncRun {
    * True if `work` succeeded. If the disk refused it, or a newer release wrote the file, the report gets a
    * problem about `subject`. Other errors are passed on.
    */
-  async #guard(subject: string, work: () => Promise<unknown>): Promise<boolean> {
+  async #tryWrite(subject: string, work: () => Promise<unknown>): Promise<boolean> {
     try {
       await work();
       return true;
@@ -323,27 +342,31 @@ class SyncRun {
       if (error instanceof UncountedError) return false;
       if (error instanceof NewerError) {
         const host = this.#config.nodeName;
-        this.#problem({ ...findingOf(error, { id: 'sync-newer', severity: 'error', host }), subject });
+        this.#addProblem({ ...findingOf(error, { id: 'sync-newer', severity: 'error', host }), subject });
         return false;
       }
       if (error instanceof MinimeError || (error as NodeJS.ErrnoException).code === undefined) throw error;
-      this.#problem(writeFailure(this.#config.nodeName, subject, error as NodeJS.ErrnoException));
+      this.#addProblem(writeFailure(this.#config.nodeName, subject, error as NodeJS.ErrnoException));
       return false;
     }
   }
 
+  /**
+   * Tells the other hosts what this host offers to VMs, so that they can judge whether theirs could start
+   * here.
+   */
   async #publishFacts(): Promise<void> {
     try {
       await publishFacts(this.#host);
     } catch (error) {
       if (!(error instanceof MinimeError)) throw error;
       const { nodeName } = this.#config;
-      this.#problem(findingOf(error, { id: 'facts-not-published', severity: 'warning', host: nodeName }));
+      this.#addProblem(findingOf(error, { id: 'facts-not-published', severity: 'warning', host: nodeName }));
     }
   }
 
   /** A problem that recurs when the sync is retried counts once. */
-  #problem(finding: Finding): void {
+  #addProblem(finding: Finding): void {
     this.#problems.set(`${finding.id} ${finding.subject ?? ''}`, finding);
     this.#host.log.warn({ finding }, finding.title);
   }

@@ -31,7 +31,8 @@ import { keepUnsentRecord, unsentRecord } from './unsentRecords.ts';
 
 /**
  * What the holder has last sent of a quorum disk, kept in a file beside the working folder. `told` lists the
- * members that have stored it.
+ * members that have stored it. `ballot` ranks this mount above earlier ones, `number` counts what it has
+ * sent, and `files` has the hash of each file by path.
  */
 const sentSchema = z.object({
   ballot: ballotSchema,
@@ -65,7 +66,7 @@ class CopiedDisks implements QuorumDisks {
   }
 
   mount(home: string): Promise<void> {
-    return this.#alone(home, async () => {
+    return this.#withSendingLock(home, async () => {
       if (await this.#isMounted(home)) return;
       const host = this.#host;
       const folder = workingFolder(host, home);
@@ -82,8 +83,9 @@ class CopiedDisks implements QuorumDisks {
         await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
         await writeAtomically(join(folder, path), bytes);
       }
-      const later = content && (await unsentRecord(host, home, content));
-      if (later !== undefined) await writeAtomically(join(folder, runRecordFile), later);
+      // The last holder may have left a later run record in the CIB, because no majority had stored it.
+      const laterRecord = content && (await unsentRecord(host, home, content));
+      if (laterRecord !== undefined) await writeAtomically(join(folder, runRecordFile), laterRecord);
       if (syncedAt !== null) await markSynced(folder, syncedAt);
       await claimDisk(
         folder,
@@ -103,7 +105,7 @@ class CopiedDisks implements QuorumDisks {
       await this.publish(home).catch((error: unknown) =>
         this.#host.log.warn({ error, home }, 'cannot pass on the last changes of a quorum disk'),
       );
-    await this.#alone(home, async () => {
+    await this.#withSendingLock(home, async () => {
       await this.#mounts.detach(home);
       await rm(workingFolder(this.#host, home), { recursive: true, force: true });
     });
@@ -122,7 +124,7 @@ class CopiedDisks implements QuorumDisks {
   }
 
   publish(home: string): Promise<void> {
-    return this.#alone(home, async () => {
+    return this.#withSendingLock(home, async () => {
       const last = (await this.#isMounted(home))
         ? await readJsonIfExists(`${workingFolder(this.#host, home)}.json`, sentSchema)
         : undefined;
@@ -147,6 +149,7 @@ class CopiedDisks implements QuorumDisks {
       // the epoch is at least the present time, which outranks those ballots. A wrong clock loses only that
       // advantage.
       const ballot = { epoch: Math.max(epoch + 1, Math.floor(host.clock.now())), writer: randomUUID() };
+      // Each host returns its mirror's list, and promises our ballot unless it has promised a higher one.
       const asked = await poll(host, 'members', (other) => copyOn(host, other, home, ballot));
       if (isMajority(asked) && (await hasMissedPartner(host, asked))) throw mayBeOld(home, asked);
       const copies = [...asked.answers.values()];
@@ -174,34 +177,32 @@ class CopiedDisks implements QuorumDisks {
     const folder = workingFolder(host, home);
     const byPath = await filesBelow(folder);
     const byName = new Map([...byPath.values()].map(({ name, bytes }) => [name, bytes]));
-    const now = {
+    const present = {
       ...last,
       files: Object.fromEntries([...byPath].map(([path, { name }]) => [path, name])),
       syncedAt: await readLastSync(folder),
     };
-    if (
-      isSameJson(now, last) &&
-      told.length > 0 &&
-      (await onlineMembers(host.engine)).every((name) => told.includes(name))
-    )
-      return;
-    const content = { ...now, number: last.number + 1 };
+    // `told` is empty unless a majority has stored what was sent last.
+    const countsAlready = isSameJson(present, last) && told.length > 0;
+    if (countsAlready && (await onlineMembers(host.engine)).every((name) => told.includes(name))) return;
+    const content = { ...present, number: last.number + 1 };
     const note = (hosts: string[]): Promise<void> =>
       writeUntilReboot(`${folder}.json`, JSON.stringify({ ...content, told: hosts }));
     const signed = await signDiskCopy(host, { format: 1, home, promised: last.ballot, content });
     const known = new Set(Object.values(last.files));
     const sendTo = async (other: string): Promise<void> => {
-      let wanted = [...byName.keys()].filter((name) => !known.has(name));
+      // The first call brings the files that are new. Each answer names those that the mirror still lacks.
+      let toSend = [...byName.keys()].filter((name) => !known.has(name));
       for (let calls = 0; calls <= byName.size; calls++) {
         const { isOutvoted, lacking } = await host.peers.call(
           other,
           'diskCopy.store',
-          { home, signed, files: firstBatch(wanted.flatMap((name) => byName.get(name) ?? [])) },
+          { home, signed, files: firstBatch(toSend.flatMap((name) => byName.get(name) ?? [])) },
           answering,
         );
         if (isOutvoted) break;
         if (lacking.length === 0) return;
-        wanted = lacking;
+        toSend = lacking;
       }
       throw new MinimeError({
         kind: 'conflict',
@@ -224,7 +225,7 @@ class CopiedDisks implements QuorumDisks {
     return (await this.mounted()).some((disk) => disk.home === home);
   }
 
-  #alone(home: string, work: () => Promise<void>): Promise<void> {
+  #withSendingLock(home: string, work: () => Promise<void>): Promise<void> {
     return this.#host.exclusively(`mount-${home}.sending`, work, 40);
   }
 }

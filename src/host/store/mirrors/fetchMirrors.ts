@@ -12,6 +12,11 @@ import {
   storeDiskCopy,
 } from './mirrorFiles.ts';
 
+/*
+ * This file reads the mirrors of other hosts. Each mount of a quorum disk has a ballot, which ranks it above
+ * earlier mounts. A mirror names each file by the hash of its content.
+ */
+
 /**
  * The time limit of a call to a mirror. A member that has just died must not hold up a failover's journal,
  * which waits 10 s.
@@ -31,6 +36,7 @@ export async function copyOn(
   home: string,
   promised = noBallot,
 ): Promise<DiskCopy | undefined> {
+  // A call to store that brings no content stores only the ballot, and answers with the mirror's list.
   const { signed } = await host.peers.call(
     other,
     'diskCopy.store',
@@ -70,12 +76,14 @@ export async function fetchMirrors(host: Host, leaving?: string): Promise<void> 
   const errors: ErrorInfo[] = [];
   for (const home of hosts.filter((name) => name !== leaving && !held.includes(name))) {
     const holder = state?.quorumDisks.find((disk) => disk.home === home)?.mountedOn ?? undefined;
+    // The holder's mirror is the latest. If the disk is mounted nowhere, any voter may have the latest.
     for (const source of holder === undefined ? voters : [holder])
       if (source !== self)
         await fetchCopy(host, source, home).catch((error: unknown) => errors.push(toErrorInfo(error)));
   }
   const [first] = errors;
   if (first === undefined) return;
+  // The first text is the message of `first`, which the error has already.
   const [, ...causes] = new Set(errors.flatMap(({ message, cause }) => (cause ? [message, cause] : message)));
   throw new MinimeError({ ...first, cause: causes.join(' ') });
 }
@@ -101,6 +109,7 @@ async function tryFetch(host: Host, source: string, home: string): Promise<boole
   const [theirs, own] = await Promise.all([copyOn(host, source, home), copyOn(host, self, home)]);
   if (theirs === undefined || !isLaterContent(theirs.content, own?.content)) return true;
   const signed = await signDiskCopy(host, theirs);
+  // This first call brings no files. Its answer names those that our mirror lacks.
   let stored = await storeDiskCopy(host, { home, signed, files: [] });
   const { lacking } = stored;
   const files: string[] = [];

@@ -21,9 +21,13 @@ import { openWhole } from '../signedBody.ts';
 
 /*
  * This host's mirror of each copied quorum disk, in a cluster without shared storage. A mirror is a folder
- * with a signed list of the disk's files, and each file under its SHA-256.
+ * with a signed list of the disk's files, and each file under its SHA-256. Each mount of the disk has a
+ * ballot, which ranks it above earlier mounts, and whose random `writer` identifies it.
  */
 
+/**
+ * A relative path on a quorum disk. None of its parts begins with a dot, so it cannot lead out of the disk.
+ */
 const diskPath = z
   .string()
   .max(500)
@@ -91,7 +95,7 @@ export async function openDiskCopy(
 /**
  * Stores a holder's ballot and any content in this host's mirror, unless the mirror has promised a higher
  * ballot. The list changes only once all files of the content are here. Until then, `lacking` names the files
- * to send.
+ * to send. A call without content gets the mirror's list back as `signed`.
  */
 export async function storeDiskCopy(
   host: Host,

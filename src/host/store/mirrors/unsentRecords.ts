@@ -10,7 +10,8 @@ import type { DiskContent } from './mirrorFiles.ts';
 /**
  * Holds the signed run records that no majority has stored, by home host. A host continues to start and stop
  * VMs while other members cannot store its quorum disk, so its run record then travels by Corosync. An entry
- * counts only against an earlier content of the same mount, so no entry has to be removed.
+ * counts only against an earlier content of the same mount, so no entry has to be removed. `ballot.writer`
+ * identifies the mount, and `number` counts its changes.
  */
 const unsentRecords = new SharedDocument(
   'unsent-run-records',

@@ -9,7 +9,11 @@ import {
 import { copyMarkIn } from '../../adapters/linux/libvirt/definitions/copyMark.ts';
 import type { VmContent, VmRecord } from '../../ports/hypervisor.ts';
 
-/** What an entry in the record of copies means, and how it changes. All functions here are pure. */
+/**
+ * What an entry in the record of copies means, and how it changes. All functions here are pure. An entry has
+ * the `current` generation and its `rivals`, the IDs of superseded generations (`ancestors`), and the copies
+ * that were the VM before (`former`). The last two are listed newest first.
+ */
 
 export interface NamedVm {
   uuid: string;
@@ -19,6 +23,10 @@ export interface NamedVm {
 /** The entries of the record of copies, by the UUID of their VM. */
 export type CopyRecord = ReadonlyMap<string, CopyEntry>;
 
+/**
+ * Returns the ID of a copy on KVM. An order puts its own ID as a mark into the definition of each copy that
+ * it makes. The original copy of a VM has no mark.
+ */
 export const kvmCopyId = (mark: string | undefined): string => `kvm:${mark ?? ''}`;
 export const vmwareCopyId = (vmx: string): string => `vmware:${vmx}`;
 /** Returns the path of the `.vmx` in the ID of a copy on VMware, and undefined for a copy on KVM. */
@@ -60,6 +68,10 @@ export const isOutdatedOnVmware = (
 export const outdatedSince = ({ former }: CopyEntry, id: string): number | undefined =>
   (former.find((each) => each.id === id) ?? former.at(-1))?.until;
 
+/**
+ * A ballot ranks writes: the higher `epoch` wins, and the random `writer` breaks ties. This one is lower than
+ * that of any write.
+ */
 export const noBallot: Ballot = { epoch: 0, writer: '' };
 
 export const isHigher = (one: Ballot, other: Ballot): boolean =>
@@ -88,17 +100,17 @@ export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined)
   const later = isHigher(other.ballot, one.ballot) ? other : one;
   const earlier = later === one ? other : one;
   const known = new Set([...later.ancestors, ...headsOf(later).map(({ id }) => id), later.order?.next?.id]);
-  const unknown = headsOf(earlier).filter(({ id }) => !known.has(id));
-  if (unknown.length === 0) return later;
-  const own = headsOf(later).filter(({ id }) => !earlier.ancestors.includes(id));
+  const missedHeads = headsOf(earlier).filter(({ id }) => !known.has(id));
+  if (missedHeads.length === 0) return later;
+  const survivingHeads = headsOf(later).filter(({ id }) => !earlier.ancestors.includes(id));
   // Sorting by ID makes every host pick the same rival as `current`.
-  const [current, ...rivals] = [...own, ...unknown].sort((a, b) => (a.id < b.id ? -1 : 1));
+  const [current, ...rivals] = [...survivingHeads, ...missedHeads].sort((a, b) => (a.id < b.id ? -1 : 1));
   return {
     ...later,
     current,
     rivals: rivals.slice(0, keptFormerCopies),
     ancestors: [...new Set([...later.ancestors, ...earlier.ancestors])].slice(0, keptAncestors),
-    former: own.length === 0 ? earlier.former : later.former,
+    former: survivingHeads.length === 0 ? earlier.former : later.former,
   };
 }
 
@@ -113,8 +125,13 @@ export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
   const superseded = adopt ? headsOf(entry) : [next];
   const ancestors = [...superseded.map(({ id }) => id), ...entry.ancestors].slice(0, keptAncestors);
   if (!adopt) return { ...entry, order, ancestors };
+  // `startsNext` asks that the new copy runs on the order's host. It now becomes the order's wish to start.
   if (startsNext === true) order.startWishedAt = next.at;
+  // Before the first generation, the record names no copy. An item without an ID stands for whatever was
+  // there.
   const ids = superseded.length === 0 ? [undefined] : superseded.map(({ copy }) => copy.id);
+  // A copy whose definition the switch has overwritten is listed once, as `overwritten`. The others are
+  // marked as `replicated` if the new copy was a replica, which `lostS` shows.
   const former = [
     ...(next.overwrote === undefined
       ? []

@@ -17,7 +17,8 @@ import { type CopyRecord, isHigher, merged, noBallot } from './entry.ts';
 
 /**
  * This host's own files of the record of copies, one for each UUID. Hosts send each other the same signed
- * texts.
+ * texts. A ballot ranks the writes of an entry, as in Paxos. The flag `copies-current` says that this host
+ * has missed no change, and may trust these files.
  */
 
 const fileSchema = z.object({
@@ -89,6 +90,7 @@ interface OwnRecord {
 export const revisionPath = (host: Host): string => join(host.paths.run, 'copies', 'revision');
 const cache = new WeakMap<StatePaths, { revision: string; record: OwnRecord }>();
 
+/** Reads all entries that this host has. With `fresh`, it reads the files even if the cache looks valid. */
 export async function ownRecord(host: Host, { fresh = false } = {}): Promise<OwnRecord> {
   const record = { entries: new Map<string, CopyEntry>(), unreadable: new Map<string, ErrorInfo>() };
   if ((await configIfGood(host)) === undefined) return record;
@@ -167,6 +169,7 @@ async function changeFile(
 export async function saveUnsaved(host: Host): Promise<void> {
   for (const name of await namesIn(unsavedFolder(host))) {
     const uuid = uuidOfFile(name);
+    // `changeFile` writes only if it gets a new object back.
     if (uuid !== undefined) await changeFile(host, uuid, (file) => ({ ...file }));
   }
 }
@@ -200,8 +203,8 @@ export async function answerWrite(host: Host, signed: string): Promise<DispatchC
     };
   } catch (error) {
     host.log.error({ error, uuid }, 'cannot write the record of copies');
-    // The answer `failed` promises that this host asks the others from now on. That holds only if the flag
-    // was cleared.
+    // The answer `failed` promises that this host asks the others from now on. That holds only if
+    // `changeFile` could clear the flag.
     if (await hasFlag(host, 'copies-current')) throw error;
     return { outcome: 'failed' };
   }
@@ -222,6 +225,7 @@ export const digestOf = (record: CopyRecord): string =>
     )
     .digest('hex');
 
+/** Returns all entries to a host that catches up, or none if its `digest` shows that it has the same. */
 export async function answerList(host: Host, digest: string): Promise<DispatchCallResult<'copies.list'>> {
   const hasCaughtUp = await hasFlag(host, 'copies-current');
   const { entries, unreadable } = await ownRecord(host);

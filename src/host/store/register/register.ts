@@ -27,7 +27,10 @@ import {
   verifyFile,
 } from './entryFiles.ts';
 
-/** Reads and writes the record of copies on a majority of the Linux hosts. */
+/**
+ * Reads and writes the record of copies on a majority of the Linux hosts. Each write has a ballot, and the
+ * ballot with the higher `epoch` wins. A host that has `promised` a ballot refuses lower ones.
+ */
 
 const reading = { timeoutMs: 3000 };
 /** The time limit of a write allows for a new SSH connection and a flush to disk, on a busy host. */
@@ -35,7 +38,7 @@ const writing = { timeoutMs: 20_000 };
 const throughEngineMs = 10_000;
 const tries = 5;
 
-const together = (files: Iterable<EntryFile | undefined>): CopyEntry | undefined =>
+const mergedEntryOf = (files: Iterable<EntryFile | undefined>): CopyEntry | undefined =>
   [...files].map((file) => file?.entry).reduce(merged, undefined);
 
 /**
@@ -49,22 +52,24 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
   if ((await host.config()) === undefined) return undefined;
   const hasCaughtUp = await isCurrent(host);
   // An unreadable file does not count as "no entry", so the other hosts are asked.
-  const hasNone = await ownFile(host, uuid).then(
+  const hasNoOwnFile = await ownFile(host, uuid).then(
     (file) => file === undefined,
     () => false,
   );
-  if (hasCaughtUp && hasNone) return undefined;
+  if (hasCaughtUp && hasNoOwnFile) return undefined;
   const self = await nodeNameOf(host);
   const asked = await poll(host, 'members', async (other) => {
     if (other === self) return await ownFile(host, uuid);
     const { signed } = await host.peers.call(other, 'copies.read', { uuid }, reading);
     return signed === undefined ? undefined : await verifyFile(host, signed, uuid);
   });
-  const entry = together(asked.answers.values());
+  const entry = mergedEntryOf(asked.answers.values());
   if (entry !== undefined)
     await learn(host, entry).catch((error: unknown) =>
       host.log.warn({ error }, 'cannot write the record of copies'),
     );
+  // This is true only for one of two hosts that has quorum, has not caught up with the other, and gets no
+  // answer from it now. Its quorum then proves nothing, because the other may have written alone.
   const isUnchecked = await hasMissedPartner(host, asked);
   // A current host whose entry has no order needs no majority: each change begins with an order, which this
   // host would have stored.
@@ -72,8 +77,11 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
   if ((isMajority(asked) && !isUnchecked) || isSettled) return entry;
   // Members that cannot be called report the epoch of their entry through the engine. They count towards the
   // majority, unless one has a newer entry than we do.
-  const unasked = asked.members.filter((other) => other !== self && asked.silent.has(other));
-  const indirect = await surveyThroughEngine(host, unasked, { vms: [uuid], timeoutMs: throughEngineMs });
+  const silentMembers = asked.members.filter((other) => other !== self && asked.silent.has(other));
+  const indirect = await surveyThroughEngine(host, silentMembers, {
+    vms: [uuid],
+    timeoutMs: throughEngineMs,
+  });
   if (isUnchecked && indirect.length === 0)
     throw new MinimeError({
       kind: 'busy',
@@ -84,9 +92,11 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
     });
   const isBehind = indirect.some(({ copyEpochs }) => (copyEpochs?.[uuid] ?? 0) > (entry?.ballot.epoch ?? 0));
   const counted = [...asked.answers.keys(), ...indirect.map((answer) => answer.host)];
-  if (!isBehind && ((entry === undefined && asked.answers.has(self)) || isMajority(asked, counted)))
-    return entry;
-  if (!asked.answers.has(self))
+  const couldReadOwnFile = asked.answers.has(self);
+  // A VM for which neither this host nor any that answers has an entry may start without a majority.
+  const hasNoKnownEntry = entry === undefined && couldReadOwnFile;
+  if (!isBehind && (hasNoKnownEntry || isMajority(asked, counted))) return entry;
+  if (!couldReadOwnFile)
     throw new MinimeError({
       kind: 'conflict',
       message: `It is not known which copy of ${name} is the VM: ${self} cannot read ${await entryPath(host, uuid)}.`,
@@ -140,6 +150,7 @@ export async function changeEntry(
     const answers = [...asked.answers.values()];
     epoch = Math.max(epoch, ...answers.map(({ file }) => file?.promised.epoch ?? 0));
     if (answers.some(({ outcome }) => outcome === 'outvoted')) return undefined;
+    // `missing` is a silent host that is not confirmed to run nothing.
     const [missing] = everywhere ? unconfirmed(asked) : [];
     if (missing !== undefined) throw mayRunThere(name, missing, asked.silent.get(missing));
     const stored = [...asked.answers].flatMap(([other, { outcome }]) => (outcome === 'stored' ? other : []));
@@ -156,7 +167,7 @@ export async function changeEntry(
     const ballot = { epoch: epoch + 1, writer: randomUUID() };
     const files = await round(ballot);
     if (files === undefined) continue;
-    const entry = { ...change(together(files) ?? emptyEntry(vm)), ballot };
+    const entry = { ...change(mergedEntryOf(files) ?? emptyEntry(vm)), ballot };
     if ((await round(ballot, entry)) !== undefined) return entry;
   }
   throw new MinimeError({
@@ -168,6 +179,10 @@ export async function changeEntry(
 
 type Vote = { outcome: DispatchCallResult<'copies.write'>['outcome']; file: EntryFile | undefined };
 
+/**
+ * Sends one round of `changeEntry` to the members. With `everywhere`, it goes to all hosts that are not
+ * confirmed to run nothing.
+ */
 async function send(
   host: Host,
   file: EntryFile,

@@ -28,7 +28,8 @@ export async function addWanted(host: Host, vms: readonly WantedVm[]): Promise<b
  */
 export async function leaveOff(host: Host, uuids: readonly string[]): Promise<boolean> {
   const leaveOffAt = async (home: string, disk: WritableDisk | undefined): Promise<boolean> => {
-    // The list is read before it is changed, so that a VM which only the list has is found.
+    // `wantedOn` also reads the home's list of VMs, which has the starts that the record has missed. It comes
+    // before `listAsOff` changes that list, so that a VM which only the list has is found.
     let wanted: Wanted | undefined;
     try {
       wanted = disk && (await wantedOn(host, disk));
@@ -44,12 +45,12 @@ export async function leaveOff(host: Host, uuids: readonly string[]): Promise<bo
     await writeRunRecord(disk, { ...wanted.record, at, vms });
     return true;
   };
-  const known = await Promise.all(
+  const wasChanged = await Promise.all(
     (await host.quorumDisks.mounted()).map(({ home }) =>
       commit(host, { home, lock: 'sync' }, (disk) => leaveOffAt(home, disk)),
     ),
   );
-  return known.includes(true);
+  return wasChanged.includes(true);
 }
 
 /**

@@ -29,9 +29,9 @@ const commitRecord = (host: Host, disk: DiskKey, record: RunRecord): Promise<voi
 export async function freezeRunRecord(host: Host): Promise<void> {
   await host.exclusively('sync', async () => {
     const disk = await ownDisk(host);
-    const frozen = await hasFlag(host, 'shutting-down');
+    const isFrozenAlready = await hasFlag(host, 'shutting-down');
     await setFlag(host, 'shutting-down');
-    if (frozen) return;
+    if (isFrozenAlready) return;
     if (disk === undefined) return await noteOwnVms(host, { isLast: true });
     const before = await trustedRunRecord(disk);
     // Until the rejoin, the record has the VMs of the last boot, which should still run.
@@ -39,6 +39,7 @@ export async function freezeRunRecord(host: Host): Promise<void> {
     if (record === undefined) return;
     await commitRecord(host, disk, { ...record, shutdown: { begunAt: host.clock.now() } }).catch(
       async (error: unknown) => {
+        // The record may not count, so this host's list of VMs must stand in for it.
         await noteOwnVms(host, { isLast: true });
         await unlessUnmounted(host, error);
       },

@@ -16,6 +16,12 @@ import { hasFlag } from '../../../cluster/run-files/flags.ts';
 import type { Host } from '../../../host.ts';
 import { commitTo } from '../../../store/homeState.ts';
 
+/*
+ * A signature does not show that a file on a quorum disk is the latest: someone may put old data back. So the
+ * CIB has a note about each disk. It has a stamp, which is a time that the run record gets too, and short
+ * hashes (marks) of the definitions and of the VMs that should run.
+ */
+
 /** Minimum interval between notes: each change of the CIB makes Pacemaker check the whole cluster again. */
 const leastMs = 10 * 60_000;
 
@@ -37,20 +43,20 @@ export async function noteDisk(
   const record = await trustedRunRecord(disk);
   if (record === undefined) return false;
   const note = await readDiskNote(host.engine, disk.home);
-  const old = isOldRecord(record, note);
-  const isValid = note !== undefined && !old;
-  const since = host.clock.now() - (note?.stamp ?? 0);
-  // `since` is negative if the clock was set back.
-  if (isValid && since >= 0 && since < leastMs) return false;
+  const wasReverted = isOldRecord(record, note);
+  const isValid = note !== undefined && !wasReverted;
+  const noteAgeMs = host.clock.now() - (note?.stamp ?? 0);
+  // The age is negative if the clock was set back.
+  if (isValid && noteAgeMs >= 0 && noteAgeMs < leastMs) return false;
   // The note covers the definitions of present VMs, which the sync has just brought up to date. It covers any
   // other definition only if that is not an old one that was put back.
-  const right = (listed ?? (await new DefinitionStore(disk).list())).filter(
+  const covered = (listed ?? (await new DefinitionStore(disk).list())).filter(
     (one) => present.has(one.uuid) || (one.state === 'good' && !isOldDefinition(one.definition, note)),
   );
-  const definitions = marksOf(right);
+  const definitions = marksOf(covered);
   if (isValid && isSame(note, definitions, runningMark(record))) return false;
   await renewNote(host, disk, { record, note, definitions });
-  return old;
+  return wasReverted;
 }
 
 /**
@@ -76,10 +82,10 @@ export async function updateNoteAfterFailover(host: Host, home: string): Promise
     const record = await trustedRunRecord(disk);
     const note = await readDiskNote(host.engine, disk.home);
     if (record === undefined || isOldRecord(record, note)) return;
-    const right = (await new DefinitionStore(disk).list()).filter(
+    const covered = (await new DefinitionStore(disk).list()).filter(
       (one) => one.state === 'good' && !isOldDefinition(one.definition, note),
     );
-    await renewNote(host, disk, { record, note, definitions: marksOf(right) });
+    await renewNote(host, disk, { record, note, definitions: marksOf(covered) });
   });
 }
 

@@ -67,8 +67,11 @@ export async function presentRecord(
   const { bootId, bootedAt } = await host.machine.identity();
   const portability = await new PortabilityReader(host).view();
   const moved = await movedOrNone(disk);
+  // A VM is stale here if it has moved away, and only a leftover definition remains.
   const { stale } = splitMoved(vms, moved);
   const running = vms.filter(({ state }) => state === 'running').map(({ uuid }) => uuid);
+  // These VMs stay wanted although they may look shut down: their start is in progress or was given up, their
+  // move is not confirmed yet, or an order wishes to start them again.
   const unfinished = await unfinishedStarts(host, new Set(running));
   for (const { uuid, state } of moved) if (state === 'leaving') unfinished.add(uuid);
   for (const uuid of await startWishes(host)) unfinished.add(uuid);
@@ -86,7 +89,8 @@ export async function presentRecord(
     format: 1,
     bootId,
     at: now,
-    // A disk that was created anew is newer than the cluster's note about the old one.
+    // The stamp ties the record to the cluster's note about this disk, which shows when old data was put
+    // back. A disk that was created anew is newer than the note about the old one.
     stamp: before?.stamp ?? Math.floor(now),
     vms: wantedOf({
       usage,

@@ -18,6 +18,7 @@ import { PortabilityReader } from '../../portability/reader.ts';
 import { keptAutostart } from '../autostart.ts';
 import { splitMoved } from '../moved.ts';
 import { wantedOf } from './running.ts';
+
 /** This file makes this host's own list of VMs. `wanted/vmLists.ts` stores the lists of all hosts. */
 
 /** What a sync has found. A field is missing if the sync did not come that far. */
@@ -48,35 +49,39 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
     );
     // The list matters more than its autostart flags. The rejoin reports a file that cannot be read.
     const autostart = await rememberedAutostart(host).catch(() => new Map());
+    // An admin has left the autostart of these VMs to libvirt.
     const kept = await keptAutostart(host);
     const saved = new Set(recorded?.map(({ uuid }) => uuid));
-    const isComplete = recorded !== undefined && (await hasFlag(host, 'rejoined'));
+    const doesRecordDecide = recorded !== undefined && (await hasFlag(host, 'rejoined'));
     const active = recorded === undefined ? await activeOf(host, vms) : [];
     const migrations = (await readMoves(host))?.vms ?? [];
     const isLeaving = (uuid: string): boolean =>
       migrations.some((vm) => vm.uuid === uuid && vm.state === 'moving');
-    const listed = vms.map(({ uuid, name, spec, state, off, autostart: isOwn }): ListedVm => {
+    const listed = vms.map(({ uuid, name, spec, state, off, autostart: hasLibvirtAutostart }): ListedVm => {
       const old = before.get(uuid);
       const wasWanted = old?.wanted === true;
       // Once the host has rejoined and could write its run record, that record says which stopped VMs should
       // run. Otherwise a VM that was wanted stays so until someone shuts it down. The hypervisor shows a VM
       // that is migrating away as shut down too, which does not count.
-      const wanted = isComplete
+      const wanted = doesRecordDecide
         ? saved.has(uuid) || isActive(state)
         : shouldRun(
             { state, off },
             { wasWanted: wasWanted || saved.has(uuid), isUnfinished: isLeaving(uuid) },
           );
+      // This is the entry that the run record lacks, if any. A VM that was wanted before keeps what it had.
       const entry = wasWanted ? old.unsaved : active.find((vm) => vm.uuid === uuid);
       return {
         uuid,
         name,
         copyId: kvmCopyId(spec.copyMark),
         wanted,
+        // This is when the VM last became wanted here, and 0 if it has never run here.
         since: wanted && !wasWanted ? host.clock.now() : (old?.since ?? 0),
-        autostart: isOwn || autostart.has(uuid),
-        startsByItself: (isOwn && kept.includes(uuid)) || undefined,
+        autostart: hasLibvirtAutostart || autostart.has(uuid),
+        startsByItself: (hasLibvirtAutostart && kept.includes(uuid)) || undefined,
         unsaved: wanted && !saved.has(uuid) ? entry : undefined,
+        // `noteOwnProcesses` makes `unsaved` from this size if the VM starts and libvirt then fails.
         needs: wanted
           ? undefined
           : { memory: memoryNeeded(ordinaryMemory(spec), undefined), vcpus: spec.vcpus },
@@ -85,16 +90,17 @@ export async function noteOwnVms(host: Host, { all, recorded, moved = [], isLast
     // A wanted VM that has moved away stays in this list until the list of its new host shows it.
     for (const old of before.values()) {
       if (!old.wanted || listed.some(({ uuid }) => uuid === old.uuid)) continue;
-      const movedTo =
-        moved.find(({ uuid }) => uuid === old.uuid)?.to ??
-        (recorded === undefined
+      // If the quorum disk could not be written, its list of moved VMs may lack the move.
+      const unrecordedTarget =
+        recorded === undefined
           ? (old.movedTo ?? migrations.find(({ uuid }) => uuid === old.uuid)?.to)
-          : undefined);
-      if (
-        movedTo !== undefined &&
-        !(await readVmList(host, movedTo)).some(({ uuid, since }) => uuid === old.uuid && since > old.since)
-      )
-        listed.push({ ...old, movedTo, unsaved: undefined });
+          : undefined;
+      const movedTo = moved.find(({ uuid }) => uuid === old.uuid)?.to ?? unrecordedTarget;
+      if (movedTo === undefined) continue;
+      const isListedThere = (await readVmList(host, movedTo)).some(
+        ({ uuid, since }) => uuid === old.uuid && since > old.since,
+      );
+      if (!isListedThere) listed.push({ ...old, movedTo, unsaved: undefined });
     }
     const after = new Map(listed.map((vm) => [vm.uuid, vm]));
     // The last list before a shutdown keeps every VM that was wanted, because a migration that the shutdown

@@ -7,9 +7,11 @@ import { shouldRun } from '../../../wanted/rules.ts';
 import { judgePortability, type PortabilityView, usesReplica } from '../../portability/findings.ts';
 import { requirementsOf } from '../../portability/requirements.ts';
 
+/** All that `wantedOf` needs to make the entries of a run record. */
 export interface RunningView {
   vms: readonly VmRecord[];
   usage: UsageSample;
+  /** What decides whether other hosts could start a VM, such as what each of them (`peers`) offers. */
   portability: PortabilityView;
   /** The VMs of the previous record. */
   before: readonly WantedVm[];
@@ -61,7 +63,7 @@ function fitness(vm: VmRecord, view: PortabilityView): Pick<WantedVm, 'unprotect
   const needs = requirementsOf(vm.spec);
   // A host that lacks something is judged as if it were the only other one.
   const unfit = [...view.peers]
-    .filter(([, facts]) => needs.some(({ isOn }) => !isOn(facts)))
+    .filter(([, facts]) => needs.some(({ isOn: isMetBy }) => !isMetBy(facts)))
     .map(([host, facts]) => ({ host, reason: errors(new Map([[host, facts]])).join('; ') }))
     .filter(({ reason }) => reason !== '')
     .map(({ host, reason }) => ({ host, reason: reason.replace(/^No other host has/, 'It lacks') }));
@@ -86,5 +88,9 @@ export function hasChanged(before: RunRecord | undefined, after: RunRecord): boo
 const coarse = (vm: WantedVm): string =>
   JSON.stringify({ ...vm, cpuPercent: undefined, memory: Math.round(vm.memory / 2 ** 24) });
 
+/**
+ * True if the CPU use, in percent, is known for the first time, or has changed by more than 10 plus a
+ * quarter.
+ */
 const changedMuch = (before: number | undefined, after: number | undefined): boolean =>
   after !== undefined && (before === undefined || Math.abs(after - before) > 10 + before / 4);

@@ -58,20 +58,21 @@ export async function sendOwnList(
   // We send nothing rather than an empty list, which would replace what the others know from before this host
   // was deployed again.
   if (list === undefined) return new Map();
-  const now: SentList = { ...summaryOf(list), at: host.clock.elapsed() };
+  const latest: SentList = { ...summaryOf(list), at: host.clock.elapsed() };
   const { answers } = await poll(host, 'members', async (other, members) => {
-    if (other === self) return now;
-    const has = sent?.get(other);
-    if (has?.whole === now.whole) return has;
+    if (other === self) return latest;
+    const received = sent?.get(other);
+    if (received?.whole === latest.whole) return received;
+    // `hearsEachChange` is true for all members of a small cluster, and for the first few of a large one.
     // A VM that has become wanted is reported to every member at once, because any of them may be the last
     // one that can name the VMs that are down.
     const canWait =
-      !hearsEachChange(other, members) && [...now.wanted].every((uuid) => has?.wanted.has(uuid));
-    if (canWait && has?.urgent === now.urgent && now.at - has.at < seriesMs) return has;
+      !hearsEachChange(other, members) && [...latest.wanted].every((uuid) => received?.wanted.has(uuid));
+    if (canWait && received?.urgent === latest.urgent && latest.at - received.at < seriesMs) return received;
     // A member that the last call did not reach may be new, so it also gets the lists of absent hosts.
-    const absent = sent === undefined || has !== undefined ? [] : await listsOfAbsent(host);
+    const absent = sent === undefined || received !== undefined ? [] : await listsOfAbsent(host);
     await host.peers.call(other, 'host.vms', { ...list, absent }, { timeoutMs: 5000 });
-    return now;
+    return latest;
   });
   return answers;
 }
