@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { MinimeError } from '../../contract/errors.ts';
 import { changeMoved } from '../cluster/quorum-disk/movedVms.ts';
 import { ownDisk } from '../cluster/quorum-disk/ownDisk.ts';
 import { trustedRunRecord } from '../cluster/quorum-disk/runRecord.ts';
@@ -88,6 +89,15 @@ describe('without a majority', () => {
     expect((await sync(n1.host)).problems).toMatchObject([{ id: 'sync-failed' }]);
     expect((await readVmList(n1.host, 'n1')).flatMap(({ unsaved }) => unsaved?.name ?? [])).toEqual(['db']);
   });
+});
+
+it('the list of VMs has a start whose run record could not even be sent', async () => {
+  const { n1 } = await withoutSharedStorage();
+  n1.define(db.uuid, db.name);
+  n1.host.quorumDisks.publish = () =>
+    Promise.reject(new MinimeError({ kind: 'busy', message: 'It is locked.' }));
+  await sync(n1.host);
+  expect((await readVmList(n1.host, 'n1')).flatMap(({ unsaved }) => unsaved?.name ?? [])).toEqual(['db']);
 });
 
 it('a change does not count if the disk leaves before a majority has it', async () => {

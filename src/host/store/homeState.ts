@@ -4,11 +4,13 @@
  * that writes to a quorum disk does so through this file, and learns whether its change counts.
  */
 
+import { toErrorInfo } from '../../contract/errors.ts';
 import { FileHomeDisk } from '../cluster/quorum-disk/fileHomeDisk.ts';
 import { gone, type HomeDisk } from '../cluster/quorum-disk/homeDisk.ts';
 import { diskOf } from '../cluster/quorum-disk/ownDisk.ts';
 import type { DiskKey, WritableDisk } from '../cluster/quorum-disk/signedFile.ts';
 import { configOf, type ExclusiveWork, type Host } from '../host.ts';
+import { UncountedError } from './voters.ts';
 
 interface Writing {
   /** The home whose state changes. The default is this host. */
@@ -34,13 +36,11 @@ export async function commit<T>(
     isMounted = disk !== undefined;
     return await change(disk && writable(disk));
   };
-  try {
-    return await (lock === undefined ? write() : host.exclusively(lock, write));
-  } finally {
-    // `publish` sends the change to the mirrors. A disk on shared storage has no such method. The call comes
-    // after the lock is released, so that writers who wait for the lock share one round of calls.
-    if (isMounted) await host.quorumDisks.publish?.(diskHome);
-  }
+  const changed = lock === undefined ? write() : host.exclusively(lock, write);
+  const [outcome] = await Promise.allSettled([changed]);
+  // This comes after the lock is released, so that writers who wait for the lock share one round of calls.
+  if (isMounted) await publish(host, diskHome, outcome);
+  return await changed;
 }
 
 /**
@@ -52,10 +52,24 @@ export async function commitTo<T>(
   disk: DiskKey,
   change: (disk: WritableDisk) => Promise<T>,
 ): Promise<T> {
+  const changed = change(writable(disk));
+  const [outcome] = await Promise.allSettled([changed]);
+  if (disk.isLocal !== true) await publish(host, disk.home, outcome);
+  return await changed;
+}
+
+/**
+ * Sends the quorum disk of `home` to the mirrors. A disk on shared storage has none, and needs nothing more.
+ * A change that has failed may have written a part, so it is sent too.
+ */
+async function publish(host: Host, home: string, change: PromiseSettledResult<unknown>): Promise<void> {
   try {
-    return await change(writable(disk));
-  } finally {
-    if (disk.isLocal !== true) await host.quorumDisks.publish?.(disk.home);
+    await host.quorumDisks.publish?.(home);
+  } catch (error) {
+    // The caller must learn that nothing counts, so an error of the change itself is only logged.
+    if (change.status === 'rejected')
+      host.log.warn({ error: change.reason, home }, 'cannot change a quorum disk');
+    throw new UncountedError(toErrorInfo(error), { cause: error });
   }
 }
 

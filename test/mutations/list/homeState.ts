@@ -29,7 +29,7 @@ export const homeState: Mutation[] = [
     name: 'commit-after-unmount',
     promise: 'A change does not count if its quorum disk has left before it was sent.',
     file: 'src/host/store/mirrors/copiedDisks.ts',
-    from: 'throw new UncountedError(gone(home).info)',
+    from: 'throw gone(home)',
     to: 'return',
     caughtBy: { file: commits, name: 'a change does not count if the disk leaves before a majority has it' },
   },

@@ -17,7 +17,7 @@ import { writeAtomically, writeUntilReboot } from '../../util/atomicFile.ts';
 import { mkdir, readFile, rm, stat } from '../../util/files.ts';
 import { isMissing, namesIn, readJsonIfExists } from '../../util/filesIfThere.ts';
 import { noBallot } from '../register/entry.ts';
-import { hasMissedPartner, isMajority, type Poll, poll, UncountedError } from '../voters.ts';
+import { hasMissedPartner, isMajority, type Poll, poll } from '../voters.ts';
 import { answering, copyOn, fileFrom } from './fetchMirrors.ts';
 import {
   type DiskContent,
@@ -128,7 +128,7 @@ class CopiedDisks implements QuorumDisks {
       const last = (await this.#isMounted(home))
         ? await readJsonIfExists(`${workingFolder(this.#host, home)}.json`, sentSchema)
         : undefined;
-      if (last === undefined) throw new UncountedError(gone(home).info);
+      if (last === undefined) throw gone(home);
       await this.#send(home, last);
     });
   }
@@ -170,7 +170,7 @@ class CopiedDisks implements QuorumDisks {
 
   /**
    * Sends the working folder to the mirrors of the members, unless all of them have this content already.
-   * Rejects with `UncountedError` unless a majority has stored it.
+   * Rejects with `storage` unless a majority has stored it.
    */
   async #send(home: string, { told, ...last }: z.infer<typeof sentSchema>): Promise<void> {
     const host = this.#host;
@@ -281,7 +281,7 @@ const mayBeOld = (home: string, { silent }: Poll<unknown>): MinimeError =>
   });
 
 const noMajorityFor = (home: string, { silent }: Poll<unknown>): MinimeError =>
-  new UncountedError({
+  new MinimeError({
     kind: 'storage',
     message: `The definitions of ${home} cannot be saved on a majority of the hosts.`,
     cause: [...silent]
