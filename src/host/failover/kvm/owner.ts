@@ -14,7 +14,7 @@ const pollEveryMs = 2000;
 /**
  * The longest wait for notifications at the end. Sending gives up earlier if the admins cannot be reached.
  */
-const tellMs = 90_000;
+const notifyMs = 90_000;
 
 /**
  * The main loop of a failover's owner. It takes care of the VMs of all other hosts whose quorum disks are
@@ -31,6 +31,7 @@ export async function ownFailovers(
 ): Promise<void> {
   const begunAt = world.clock.now();
   // True if another process of this host ended the journal's failover while we waited for its lock.
+  // A journal that has not ended gets the time 0, which is before any wait.
   const wasHandledHere = ({ owners, endedAt = 0 }: JournalState): boolean =>
     owners.at(-1)?.host === world.self && endedAt >= (waitingSince ?? begunAt) && endedAt < begunAt;
   const watch = new HomeWatch(world);
@@ -40,12 +41,12 @@ export async function ownFailovers(
   const open = new Set<Round>();
   /** Rounds that have ended, and have nothing left to do unless an admin wants one of their VMs to run. */
   const closed = new Set<Round>();
-  const sort = (round: Round): void => {
+  const fileAsOpenOrClosed = (round: Round): void => {
     (round.isOpen ? open : closed).add(round);
     (round.isOpen ? closed : open).delete(round);
   };
   const waits = new WaitNotifier(world);
-  const noting: Promise<void>[] = [];
+  const diskNoteUpdates: Promise<void>[] = [];
   let unreadable: Finding[] = [];
   /** True once a round has work left here, but another host continues its record. */
   let beginsAnew = false;
@@ -55,13 +56,16 @@ export async function ownFailovers(
     const down = [...open].flatMap((round) => round.down);
     await world.show(running, [...watch.problems, ...unreadable, ...problems, ...down]);
   };
-  const carryOn = async (round: Round): Promise<void> => {
-    const before = open.has(round) ? round.running : undefined;
+  const runRound = async (round: Round): Promise<void> => {
+    // This is undefined at the first run of a round, so that run always counts as a change.
+    const runningBefore = open.has(round) ? round.running : undefined;
     const ended = await round.run();
-    // The cluster's notes about the disks are updated in the background; only the end of `ownFailovers` waits
-    // for that. A retry that got no further VM running has changed no disk, and needs no new note.
-    if (ended && round.running !== before) for (const disk of round.disks) noting.push(world.noteDisk(disk));
-    sort(round);
+    // The cluster keeps a note of what each quorum disk holds, to detect an old state. The notes are updated
+    // in the background; only the end of `ownFailovers` waits for that. A retry that got no further VM
+    // running has changed no disk, and needs no new note.
+    if (ended && round.running !== runningBefore)
+      for (const disk of round.disks) diskNoteUpdates.push(world.noteDisk(disk));
+    fileAsOpenOrClosed(round);
     beginsAnew = !ended && round.isOpen;
     await show();
   };
@@ -81,6 +85,7 @@ export async function ownFailovers(
           signal,
           handover,
           watch,
+          // If a run record is unusable, a failover starts all VMs of that home, so that none is missing.
           readOptions: ({ settled }: ReadyHome) => ({ withoutRecord: 'all', settled }),
           wasHandledHere,
           show,
@@ -99,25 +104,26 @@ export async function ownFailovers(
                 rounds.delete(round);
                 await round.replaced();
               }
-          await carryOn(begun.round);
+          await runRound(begun.round);
           continue;
         }
       }
       for (const round of closed) if (await round.hasAdminRequest()) open.add(round);
       const due = await firstDue(open);
       if (due !== undefined) {
-        await carryOn(due);
+        await runRound(due);
         continue;
       }
-      for (const round of open) sort(round);
+      for (const round of open) fileAsOpenOrClosed(round);
       const idle = ready.length === 0 && watch.waiting === 0 && open.size === 0;
+      // `clearing` is true while other hosts are still being told of the VMs that were handed over.
       if (idle && !handover.clearing) break;
       await pause(world.clock, pollEveryMs, { signal });
     }
   } finally {
     // This also runs after an error, since the next try must be the only one that writes to the disks.
     await handover.stop();
-    await Promise.all(noting);
+    await Promise.all(diskNoteUpdates);
     await Promise.all(states.map((state) => withdraw(state)));
     await Promise.all(states.map(({ sender }) => sender.close()));
     await world.show([], []);
@@ -126,7 +132,7 @@ export async function ownFailovers(
   if (beginsAnew && !signal.aborted) return await ownFailovers(world, signal, waitingSince ?? begunAt);
   // Waits until the notifications are sent, unless this failover is being stopped. In that case the caller is
   // waiting for it, and the next owner notifies the admins.
-  if (!signal.aborted) await pause(world.clock, tellMs, { signal, woken: world.notified() });
+  if (!signal.aborted) await pause(world.clock, notifyMs, { signal, woken: world.notified() });
 }
 
 async function firstDue(rounds: ReadonlySet<Round>): Promise<Round | undefined> {

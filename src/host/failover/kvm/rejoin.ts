@@ -30,11 +30,12 @@ import { Round } from './round/round.ts';
 import { worldOf } from './world.ts';
 
 const retryMs = 2000;
+/** How often the rejoin looks again for stale definitions, and for VMs that are down. */
 const lookAgainMs = 30_000;
 /**
  * The longest wait for notifications at the end. Sending gives up earlier if the admins cannot be reached.
  */
-const tellMs = 90_000;
+const notifyMs = 90_000;
 /**
  * How long this host's VMs wait while it fetches the records that it missed. Records that arrive later are
  * still kept.
@@ -42,6 +43,8 @@ const tellMs = 90_000;
 const fetchMs = 5000;
 /** A booting host may need this long until all of its services answer. */
 const bootMs = 60_000;
+/** How long to wait for another rejoin of this host to end. */
+const lockWaitS = 5;
 
 /**
  * Takes care of the VMs of this host while it has its own quorum disk. Starts every VM that should run and
@@ -50,7 +53,7 @@ const bootMs = 60_000;
  * Rejects with `not-found` if the disk is not mounted here.
  */
 export async function rejoin(host: Host, { signal }: { signal: AbortSignal }): Promise<void> {
-  await host.exclusively('rejoin', () => new Rejoin(host, signal).run(), 5);
+  await host.exclusively('rejoin', () => new Rejoin(host, signal).run(), lockWaitS);
 }
 
 type World = Awaited<ReturnType<typeof worldOf>>;
@@ -62,13 +65,13 @@ class Rejoin {
   readonly #host: Host;
   readonly #signal: AbortSignal;
   /** Findings about stale definitions that were kept, or could not be removed. */
-  #kept: Finding[] = [];
+  #staleDefinitions: Finding[] = [];
   /** What the VMs wait for: libvirt, or other hosts. */
   #waiting: Finding[] = [];
   #waits: WaitNotifier | undefined;
   readonly #states: RoundState[] = [];
   #round: Round | undefined;
-  #options: ReadOptions = { withoutRecord: 'none' };
+  #readOptions: ReadOptions = { withoutRecord: 'none' };
   #fetching: Promise<void> | undefined;
 
   constructor(host: Host, signal: AbortSignal) {
@@ -84,10 +87,10 @@ class Rejoin {
     const handover = new Handover(world);
     try {
       if (await this.#hypervisorAnswers(world)) {
-        this.#kept = await clearMoved(this.#host, world.self);
+        this.#staleDefinitions = await clearMoved(this.#host, world.self);
         // The missed records are fetched before any start: they show on which hosts VMs run that could not be
         // handed over.
-        await this.#fetch(world);
+        await this.#fetchMissed(world);
         await this.#startOwn(world, disk, handover);
         await this.#finish(world, disk, handover);
       }
@@ -100,7 +103,7 @@ class Rejoin {
       await world.show([], []);
     }
     if (!this.#signal.aborted)
-      await pause(world.clock, tellMs, { signal: this.#signal, woken: world.notified() });
+      await pause(world.clock, notifyMs, { signal: this.#signal, woken: world.notified() });
   }
 
   async #show(world: World): Promise<void> {
@@ -109,7 +112,7 @@ class Rejoin {
     await this.#waits?.reconcile(this.#waiting);
     await world.show(running, [
       ...this.#waiting,
-      ...this.#kept,
+      ...this.#staleDefinitions,
       ...(problems?.values() ?? []),
       ...(this.#round?.down ?? []),
     ]);
@@ -157,18 +160,21 @@ class Rejoin {
         return this.#show(world);
       },
     });
+    // There are no options if the rejoin was stopped while it waited for other hosts.
     if (options === undefined) return;
-    this.#options = options;
+    this.#readOptions = options;
     // A round expects each home to come with the loss of its host. This host is a member, and if it has
     // already rejoined since its boot, its VMs went down while it was up.
     const loss = { state: 'member' as const, ...(hasRejoined ? { how: 'it was up' } : {}) };
     const home = { disk, loss, mountedAt: world.clock.now() };
+    // A round that still has work left reads the disk again, and takes on the VMs that have gone down since.
     if (this.#round?.isOpen === true) {
       await this.#round.addHomes([home]);
       await this.#round.run();
       return;
     }
     const endDrill = await prepareDrillEnd(this.#host, world.self);
+    // This runs as soon as nothing is left to start, with or without a round.
     const onSettled = async (): Promise<void> => {
       await this.#noteWanted();
       if (hasRejoined) return;
@@ -190,18 +196,22 @@ class Rejoin {
     const hasNothingToStart = vms.every(({ phase }) => phase === 'not-wanted' || phase === 'handed');
     const finishWithoutRound = async (): Promise<void> => {
       await onSettled();
+      // An alarm is the cluster's note that the admins were told of VMs being down. Without one, they need no
+      // message that all is well.
       const reported = await world.endAlarm(world.self);
       if (reported !== undefined)
         await notifyEndOfAlarm(world, [world.self], reported, () =>
           backMessage(world.self, view.record.state === 'good'),
         );
       if (!hasRejoined) await this.#noteBack(world, unusableRecord);
+      // The owner of the last failover may have died before it completed its record.
       await closeEnded(world, journal);
       // If the quorum disk failed during an earlier rejoin, that rejoin could not report its end.
       await closeOrphans(world, world.self, undefined, await onlineMembers(world.engine));
     };
     // If no VM needs a start, a round is needed only for a journal that has not ended.
-    if (hasNothingToStart && journal?.ended !== false) {
+    const hasOpenJournal = journal?.ended === false;
+    if (hasNothingToStart && !hasOpenJournal) {
       await finishWithoutRound();
       return;
     }
@@ -218,7 +228,7 @@ class Rejoin {
         policyProblems: problems,
         signal: this.#signal,
         handover,
-        readOptions: () => this.#options,
+        readOptions: () => this.#readOptions,
         show: () => this.#show(world),
         onBegin: (state) => {
           this.#states.push(state);
@@ -247,6 +257,7 @@ class Rejoin {
         ? { severity: 'info', text: `${self} is back in service; it had no VM of its own to start.` }
         : { severity: 'error', text: `${self} is back in service. ${unusableRecord.title}` }),
     });
+    // `told` resolves once the event was sent to the other hosts.
     await told;
   }
 
@@ -273,7 +284,7 @@ class Rejoin {
    * Fetches the history and the entries of the record of copies that this host missed. Waits at most
    * `fetchMs`; the rest arrives in the background.
    */
-  async #fetch(world: World): Promise<void> {
+  async #fetchMissed(world: World): Promise<void> {
     const others = (await onlineMembers(world.engine)).filter((name) => name !== world.self);
     if (this.#signal.aborted) return;
     const failed =
@@ -296,7 +307,8 @@ class Rejoin {
       const round = this.#round;
       if (round?.isOpen === true && (await round.isDue())) await round.run();
       if (world.clock.elapsed() >= lookAt) {
-        this.#kept = await clearMoved(this.#host, world.self);
+        this.#staleDefinitions = await clearMoved(this.#host, world.self);
+        // `clearMoved` goes by the list of moved VMs. `forgetStrays` handles the VMs that this list lacks.
         areStraysGone ||= await forgetStrays(this.#host);
         const down = await downButWanted(this.#host);
         if (down.some(({ uuid }) => round?.isResponsibleFor(uuid) !== true))
@@ -304,9 +316,10 @@ class Rejoin {
         lookAt = world.clock.elapsed() + lookAgainMs;
       }
       await this.#show(world);
-      const open = this.#round?.isOpen === true;
-      if (!open && !handover.clearing && this.#kept.length === 0 && areStraysGone) return;
-      await pause(world.clock, open ? retryMs : lookAgainMs, { signal: this.#signal });
+      const isRoundOpen = this.#round?.isOpen === true;
+      const isAllCleared = !handover.clearing && this.#staleDefinitions.length === 0 && areStraysGone;
+      if (!isRoundOpen && isAllCleared) return;
+      await pause(world.clock, isRoundOpen ? retryMs : lookAgainMs, { signal: this.#signal });
     }
   }
 }

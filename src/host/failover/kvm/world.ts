@@ -26,6 +26,7 @@ import { withoutOutdated } from './read/outdated.ts';
 
 /** A quorum disk that takes longer than this to answer is treated as failed. */
 const diskMs = 10_000;
+/** How long `takeTurn` waits while another failover or rejoin of this host is planning. */
 const turnWaitS = 2;
 
 /** Connects a failover to a real host. `ownDisk` returns this host's own disk, which the rejoin uses. */
@@ -66,7 +67,8 @@ export async function worldOf(
       }
     },
     missingVms: () => missingVms(host),
-    // A flag that cannot be read counts as not set. That affects only notifications, and no start.
+    // The flag says that this host has reported VMs as down which the cluster's alarm still lacks. A flag
+    // that cannot be read counts as not set. That affects only notifications, and no start.
     endAlarm: async (home) =>
       home === nodeName && (await hasFlag(host, 'alarm-unshared').catch(() => false))
         ? undefined
@@ -111,27 +113,29 @@ export async function worldOf(
  * Returns a quorum disk as failovers and rejoins see it: with a time limit, checked against the cluster's
  * note about it, and without outdated copies.
  *
- * `own` is true for this host's own disk. The sync also writes that disk's list of moved VMs, so a handover
+ * `isOwn` is true for this host's own disk. The sync also writes that disk's list of moved VMs, so a handover
  * takes the sync's lock there.
  */
-function diskAt(host: Host, key: DiskKey, own: boolean): HomeDisk {
+function diskAt(host: Host, key: DiskKey, isOwn: boolean): HomeDisk {
   const disk = committingDisk(host, key);
+  // The cluster notes what each disk holds. A disk that is behind its note holds an old state.
   const note = () => readDiskNote(host.engine, key.home);
-  const guarded: HomeDisk = {
+  const judged: HomeDisk = {
     ...disk,
     definitions: async () => judgeDefinitions(await disk.definitions(), await note()),
     runRecord: async () => {
       const found = judgeRecord(await disk.runRecord(), await note());
-      // The rejoin adds this host's own missed starts later, once it has asked the members about them.
-      if (own || found.state !== 'good') return found;
+      // `wantedOn` adds the starts that the run record has missed. For this host's own disk, the rejoin does
+      // that later, once it has asked the members about them.
+      if (isOwn || found.state !== 'good') return found;
       return { ...found, value: { ...found.value, vms: (await wantedOn(host, key, found)).vms } };
     },
   };
-  const patient = withTimeLimit(host.clock, diskMs, withoutOutdated(host, guarded));
+  const timeLimited = withTimeLimit(host.clock, diskMs, withoutOutdated(host, judged));
   // For other hosts' disks, the list of moved VMs has a lock of its own: a host that records where a VM moved
   // must not wait for a failover, which may wait for an admin.
-  const lock = own ? 'sync' : movedLock(key.home);
-  return { ...patient, handOver: (vm) => host.exclusively(lock, () => patient.handOver(vm)) };
+  const lock = isOwn ? 'sync' : movedLock(key.home);
+  return { ...timeLimited, handOver: (vm) => host.exclusively(lock, () => timeLimited.handOver(vm)) };
 }
 
 /** Sends the messages of a failover, each as soon as it is created. */

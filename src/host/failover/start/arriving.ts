@@ -37,13 +37,14 @@ export async function reasonToKeepArriving(host: Host, uuid: string): Promise<st
       // then asked too.
       if (isFenced && loss.doubtful !== true) return [];
       const survey = await surveyOf(host, name);
+      // If such a host does not answer, its fencing counts.
       return isFenced && survey === undefined ? [] : [{ name, online, survey }];
     }),
   );
   const asked = answers.flat();
   const silent = asked.filter(({ survey }) => survey === undefined);
-  const online = silent.filter((one) => one.online).map(({ name }) => name);
-  const indirect = await surveyThroughEngine(host, online, { vms: [uuid], timeoutMs: answerMs });
+  const silentMembers = silent.filter((one) => one.online).map(({ name }) => name);
+  const indirect = await surveyThroughEngine(host, silentMembers, { vms: [uuid], timeoutMs: answerMs });
   const surveys = [...asked.flatMap(({ survey }) => survey ?? []), ...indirect];
   const sender = surveys.find(({ running }) => running.some((vm) => vm.uuid === uuid));
   if (sender !== undefined) return `${sender.host} is moving it there.`;

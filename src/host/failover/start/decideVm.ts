@@ -29,6 +29,7 @@ export async function decideVm(
   host: Host,
   { uuid, what }: DispatchCallParams<'vm.decide'>,
 ): Promise<DispatchCallResult<'vm.decide'>> {
+  // The other decision is to try the VM again. `known` tells the caller that the VM is wanted on a disk here.
   if (what !== 'leave-off') {
     const known = await isWanted(host, uuid);
     if (known) await requestRetry(host, uuid);
@@ -45,7 +46,7 @@ export async function decideVm(
     // VM last may be another one.
     const last = (await lastSeenVms(host)).get(uuid);
     if (last !== undefined) await listAsOff(host, last.host, uuid);
-    // The process that tries to start the VM then sees the decision at once.
+    // `recheckOnly` starts no VM. It makes the process that tries to start the VM see the decision at once.
     if (known) await requestRetry(host, recheckOnly);
   }
 }

@@ -12,6 +12,7 @@ export async function expectSnapshots(
   { uuid, definition: file }: { uuid: string; definition?: string | undefined },
 ): Promise<void> {
   if (file === undefined) return await host.hypervisor.snapshots.keep(uuid, []);
+  // The result is a string, the reason, if the definition is not trusted.
   const definition = await verifyDefinition(host, from, Buffer.from(file, 'base64'));
   const refusal = typeof definition === 'string' ? definition : 'It is the definition of another VM.';
   if (typeof definition === 'string' || definition.uuid !== uuid) {

@@ -34,6 +34,8 @@ export async function mustBeLost(host: Host, { name }: NamedVm, from: string): P
     return {
       warning: `${from} has left the cluster with ${name}, which may still run there. Make sure that it is off, and stays off: otherwise it runs twice.`,
     };
+  // The host's run record, if its quorum disk is mounted here, may show that it has stopped all VMs for a
+  // shutdown.
   const fate = await (await fatesOf(host)).of(from, { record: (await fateSeenHere(host, from)).record });
   if (runsNothing(fate)) return { fate };
   throw new MinimeError({
@@ -56,10 +58,10 @@ export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string
   if (entry.current === undefined) throw new Error(`${name} has no current copy that could be released`);
   const { id, host: from } = entry.current.copy;
   // We refuse if the current copy is on VMware, or on another host than the record of copies names.
-  const elsewhere =
-    vmxOfCopy(id) === undefined
-      ? (await locateCopies(host, uuid)).copies.find((copy) => copy.id === id && copy.host !== from)?.host
-      : from;
+  const isOnKvm = vmxOfCopy(id) === undefined;
+  const elsewhere = isOnKvm
+    ? (await locateCopies(host, uuid)).copies.find((copy) => copy.id === id && copy.host !== from)?.host
+    : from;
   if (elsewhere !== undefined)
     throw new MinimeError({
       kind: 'conflict',
@@ -68,6 +70,7 @@ export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string
     });
   if (from === (await nodeNameOf(host))) return await giveUp(host, { uuid, mark });
   return await mustBeLost(host, entry, from).catch(async (notLost: unknown) => {
+    // The host is not lost. If it is a member, it can be asked to give the VM up.
     if ((await host.engine.lossOf(from)).state !== 'member') throw notLost;
     return await host.peers
       .call(from, 'replica.handOver', { uuid, mark }, { timeoutMs: 2 * minuteMs })
@@ -109,6 +112,7 @@ async function giveUp(
       remedy: 'Look at "vmcl copies list", and try again.',
     });
   const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
+  // The sender of a replica notes it if it finds the VM's own disks faulty.
   const diskFault = (await readSending(host)).find((each) => each.uuid === uuid)?.diskFault;
   const runs = (vm !== undefined && !isOff(vm.state)) || (await host.hypervisor.processes()).includes(uuid);
   if (runs && diskFault === undefined)

@@ -17,8 +17,10 @@ export async function noteHome(host: Host, { uuid, home }: { uuid: string; home:
   const remembered = isOurs ? forgetHome(host, uuid) : rememberHome(host, uuid, home);
   // This host may have no room for its own files. Then the quorum disk must do.
   const [disk] = await Promise.all([ownDisk(host), remembered.catch(() => undefined)]);
+  // Without the quorum disk, a failure of the system disk does count.
   if (disk === undefined) return await remembered;
   // We read first, because taking the lock costs a process, and the VM's start has usually noted its home.
+  // The disk lists only guests, which are VMs of other hosts, so a VM of this host needs no entry.
   if ((await readGuests(disk)).get(uuid) === (home === disk.home ? undefined : home)) return;
   const guest = { uuid, home, at: Math.floor(host.clock.now()) };
   await host.exclusively('guests', () => commitTo(host, disk, (open) => writeGuest(open, guest)));

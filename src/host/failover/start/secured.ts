@@ -43,7 +43,8 @@ async function look(host: Host): Promise<Look | undefined> {
   const config = await host.config();
   if (config === undefined) return undefined;
   const { problems } = await sync(host);
-  // Nothing is secured by a state of the disk that does not count, and this commit rejects for such a state.
+  // A commit that changes nothing returns this host's own disk, and rejects if the disk's state does not
+  // count yet. Such a state secures nothing.
   const disk = await commit(host, {}, async (own) => own);
   const vms = await host.hypervisor.vms();
   // A start that only the list of VMs has is not secured.
@@ -65,7 +66,7 @@ async function look(host: Host): Promise<Look | undefined> {
  */
 export async function secured(
   host: Host,
-  { uuid, wanted: should, home: belongsTo }: DispatchCallParams<'vm.secured'>,
+  { uuid, wanted: isWantedByCaller, home: belongsTo }: DispatchCallParams<'vm.secured'>,
 ): Promise<Answer> {
   const no = (reason: string): Answer => ({ secured: false, reason });
   try {
@@ -85,15 +86,16 @@ export async function secured(
       if (await hasFlag(host, 'shutting-down')) return no(`${home} is shutting down.`);
       if (!isOff(vm.state)) return no(notYet);
       const { memory, vcpus } = vm.spec;
-      const add = should && vm.off !== 'by-will' ? [{ uuid, name: vm.name, memory, vcpus }] : [];
-      if (add.length > 0 && !(await addWanted(host, add))) return no(notYet);
+      // A VM is off `by-will` if its owner or an admin has shut it down.
+      const shouldRun = isWantedByCaller && vm.off !== 'by-will';
+      if (shouldRun && !(await addWanted(host, [{ uuid, name: vm.name, memory, vcpus }]))) return no(notYet);
     }
     if (belongsTo !== undefined) await noteHome(host, { uuid, home: belongsTo });
-    const failed = problems.find(({ severity }) => severity === 'error');
+    const syncError = problems.find(({ severity }) => severity === 'error');
     // A booting VM keeps writing to its NVRAM, so its hash may have changed again. A sync without errors is
     // recent enough.
-    if (failed === undefined || verdict.definition.hash === vm.definitionHash) return { secured: true };
-    return no(failed.title);
+    if (syncError === undefined || verdict.definition.hash === vm.definitionHash) return { secured: true };
+    return no(syncError.title);
   } catch (error) {
     // The disk is missing or full: a reason to retry later, not a defect.
     return no(toErrorInfo(error).message);

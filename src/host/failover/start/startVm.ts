@@ -48,6 +48,7 @@ export async function startVm(
   { home, belongsTo, definition: file, timeoutS, until, replicated }: DispatchCallParams<'vm.start'>,
 ): Promise<StartOutcome> {
   const verdict = await verifyDefinition(host, home, Buffer.from(file, 'base64'));
+  // The verdict is the definition, or a sentence that says why it is not trusted.
   if (typeof verdict === 'string') return { outcome: 'refused', reason: verdict };
   // The shutdown would stop the VM at once, and no record would show that it should run.
   if (await hasFlag(host, 'shutting-down'))
@@ -55,6 +56,7 @@ export async function startVm(
   // The start does not wait until the VM's home is written to the quorum disk.
   if (belongsTo !== undefined) void noteHomeEarly(host, { uuid: verdict.uuid, home: belongsTo });
   const askedAt = host.clock.now();
+  // If another start of this VM has failed while we waited for the lock, its outcome is ours too.
   const start = async (): Promise<StartOutcome> =>
     (await gaveUpSince(host, verdict.uuid, askedAt)) ??
     (await startAlone(host, home, verdict, { timeoutS, until, replicated }));
@@ -63,6 +65,7 @@ export async function startVm(
   } catch (error) {
     const { kind, message } = toErrorInfo(error);
     host.log.error({ error, vm: verdict.name }, 'cannot start a VM');
+    // `busy` means that another start has kept the lock, so the VM may still come up.
     if (kind !== 'busy') return { outcome: 'failed', reason: message };
     return { outcome: 'hung', reason: 'Another start of it is under way on this host.', stopped: false };
   }
@@ -85,6 +88,7 @@ async function startAlone(
   const { uuid, name, vcpus, content } = definition;
   const memory = ordinaryMemory(definition);
   const since = host.clock.now();
+  // The note shows in this host's surveys that the VM is starting here.
   const note: StartingVm = { uuid, name, memory, vcpus, since, until: since + timeoutS * 1000 + graceMs };
   // We hold the lock of this VM, so a start that has not ended was left behind by a program that died.
   const abandoned = (await startingVms(host)).some((one) => one.uuid === uuid && one.endedAt === undefined);
@@ -101,6 +105,7 @@ async function startAlone(
   let lostS: number | undefined;
   try {
     const isThere = await patiently(host, () => runsHere(host, uuid));
+    // A string says that another host may be migrating the VM here, so it is not confirmed to be off.
     if (typeof isThere === 'string') {
       outcome = { outcome: 'hung', reason: isThere, stopped: false };
       return outcome;
@@ -153,6 +158,7 @@ async function startAlone(
     }
     outcome = await startDefined(host, definition, timeoutS);
     if (outcome.outcome === 'running' && lostS !== undefined) outcome = { ...outcome, lostS };
+    // The replica has become the VM, and is in this host's run record. So this host retries the start itself.
     else if (isFromReplica && outcome.outcome !== 'running')
       await host.agent
         .startOwnVms()
@@ -171,6 +177,7 @@ async function startAlone(
 async function noteEnd(host: Host, note: StartingVm, outcome: StartOutcome | undefined): Promise<void> {
   const endedAt = host.clock.now();
   try {
+    // There is no outcome if the request came too late, or if the start threw an error.
     if (outcome === undefined) await forgetStarting(host, note.uuid);
     else if (outcome.outcome === 'running') await noteStarting(host, { ...note, endedAt });
     else await noteStarting(host, { ...note, endedAt, gaveUp: outcome });
@@ -193,6 +200,7 @@ async function hasOnlyDefinition(host: Host, saved: Definition, replicated = fal
   }
 }
 
+/** Finds the disks of this definition on top of which a snapshot has begun a newer file, a layer. */
 const layersAbove = ({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer[]> =>
   withTimeout(hypervisor.layersAbove(content), prepareMs, { clock });
 
@@ -235,6 +243,7 @@ async function currentContent(host: Host, uuid: string, saved: VmContent): Promi
   const layer = await layerAbove(host, saved);
   if (layer === undefined) return saved;
   const own = await contentHere(host, uuid);
+  // This host's definition is right if it uses the newer file, and no still newer one lies on top.
   if (own?.xml.includes(layer.above) === true && (await layerAbove(host, own)) === undefined) return own;
   throw outdated(layer);
 }
@@ -302,8 +311,8 @@ async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
     const reason = await reasonToKeepArriving(host, uuid);
     if (reason !== undefined) return reason;
     // The VM may have arrived while the other hosts were asked.
-    const now = (await hypervisor.vms()).find((each) => each.uuid === uuid);
-    if (now?.incoming !== true) return now !== undefined && isActive(now.state);
+    const latest = (await hypervisor.vms()).find((each) => each.uuid === uuid);
+    if (latest?.incoming !== true) return latest !== undefined && isActive(latest.state);
     host.log.warn({ vm: vm.name }, 'dropping an incoming VM, so that it can start here');
     await hypervisor.destroy(uuid);
     return false;
@@ -329,6 +338,7 @@ async function tidyUp(
       .exclusively('sync', () => dropDefinition(host, uuid), tidyUpS)
       .catch((error: unknown) => {
         if (toErrorInfo(error).kind !== 'busy') throw error;
+        // A sync keeps the lock, so the VM is only undefined, and the quorum disk is left alone.
         return host.hypervisor.undefine(uuid);
       });
   } catch (error) {

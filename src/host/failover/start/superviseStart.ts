@@ -22,6 +22,7 @@ export const startDefined = (host: Host, { uuid, name }: NamedVm, timeoutS: numb
       host,
       async (isAgain) => {
         if (!isAgain) await mustHaveNewestDisks(host, uuid);
+        // Before a repetition, the earlier start may have succeeded although libvirt ended.
         if (!isAgain || !(await comesUpByItself(host, uuid, signal)))
           await startOnKvm(host, { uuid, name }, signal);
       },
@@ -35,6 +36,7 @@ export const startDefined = (host: Host, { uuid, name }: NamedVm, timeoutS: numb
  * disk.
  */
 async function mustHaveNewestDisks(host: Host, uuid: string): Promise<void> {
+  // `writtenAt` has the times of the disks at a recent pass. Without it, there is nothing to compare with.
   const check = async (): Promise<ErrorInfo | undefined> =>
     (await replicaSources.read(host, uuid))?.writtenAt &&
     (await host.backupWork.do('check-own-disks', { vm: uuid })).fault;

@@ -38,6 +38,7 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
   const self = await nodeNameOf(host);
   const definition = await openDefinition(host, uuid, state.definition);
   const { content } = definition;
+  // The order gives the new copy its `mark`. `switchTo` calls `make`, and records that this copy is the VM.
   await withOrder(host, { uuid, name, generation: current?.id }, state.cause, async ({ mark, switchTo }) => {
     const make = async (): Promise<void> => {
       if (current?.copy.host === self) {
@@ -51,6 +52,7 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
         await state.place(mark);
         await state.release(mark);
       }
+      // A host has one definition per UUID, so that of an outdated copy is saved before it is replaced.
       await saveOutdatedHere(host, entry);
       await host.hypervisor.define(uuid, { ...content, xml: withCopyMark(content.xml, mark) });
     };

@@ -21,7 +21,8 @@ export async function previewOldDisks(
   id: string,
 ): Promise<{ entry: CopyEntry; definition: string; lossS: number; warning: string | undefined }> {
   const [old, entry] = await Promise.all([oldDisks.read(host, vm.uuid), readEntry(host, vm)]);
-  // A set cannot start if an admin has requested its deletion (`until` is 0), or an order is taking it.
+  // A set cannot start if an admin has requested its deletion, which sets the end of its keeping (`until`) to
+  // 0, or if an order is taking it (`takenAs`).
   const state = old?.sets.find(
     (set) => set.state?.id === id && set.until > 0 && set.takenAs === undefined,
   )?.state;
@@ -37,6 +38,7 @@ export async function previewOldDisks(
       message: `Two copies of ${vm.name} claim to be the VM.`,
       remedy: 'Choose one of them first: "vmcl copies list".',
     });
+  // Without a mark, `mustBeReleased` only checks that the VM's host is lost or would give the VM up.
   const warnings = [
     (await mustBeReleased(host, entry)).warning,
     ...(await newerReplicas(host, vm, state.at)),

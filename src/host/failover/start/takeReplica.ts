@@ -26,6 +26,8 @@ export function takeReplica(
 ): Promise<number | undefined> {
   const isCommanded = acceptedS !== undefined;
   return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
+    // An interrupted attempt may have left the replica half placed, and marked as `taken`. This completes or
+    // undoes it.
     if (isCommanded || (await heldReplicas.read(host, uuid))?.taken !== undefined)
       await host.backupWork.do('settle-replica', { vm: uuid });
     // Each read of the entry asks the cluster engine, which is slow just after a fencing. So the checks below
@@ -38,6 +40,7 @@ export function takeReplica(
     // restore is no loss of a replica, so it has no `lostS`.
     if (current?.copy.host === (await nodeNameOf(host)) && !hasChoice) return current.lostS;
     const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, isCommanded);
+    // An obstacle needs an admin's consent to the loss. Without `acceptedS`, even a loss of 0 is refused.
     if (obstacle !== undefined && lossS > (acceptedS ?? -1)) throw notAccepted('Its replica', lossS, entry);
     await switchToState(
       host,
@@ -79,6 +82,7 @@ async function mustBeStartable(
   isCommanded: boolean,
 ): Promise<StartableReplica> {
   const [held, old] = await Promise.all([heldReplicas.read(host, vm.uuid), oldDisks.read(host, vm.uuid)]);
+  // The obstacles are worded for another host ("its replica there"), so that word is dropped.
   const refused = (why: string): MinimeError =>
     new MinimeError({
       kind: 'conflict',
@@ -90,9 +94,12 @@ async function mustBeStartable(
     throw refused('it is from ESXi, so only the host that looks after VMware starts it');
   if (entry?.current === undefined) throw refused('the record of copies does not know it');
   if (entry.rivals.length > 0) throw refused('two of its copies claim to be the VM');
+  // The VM's host is checked only for a replica that is complete and trusted. Any other replica gets no
+  // `lossS` below, and is refused with its obstacle.
   const { fate, warning } = canStart(held)
     ? await (isCommanded ? mustBeReleased(host, entry) : mustBeLost(host, held, held.from))
     : {};
+  // A replica of an earlier generation has `earlierLossS` instead of `lossS`, and only an admin may start it.
   const {
     earlierLossS,
     lossS = isCommanded ? earlierLossS : undefined,

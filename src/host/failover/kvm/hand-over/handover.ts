@@ -27,6 +27,7 @@ const startsFirstMs = 20_000;
 const firstPauseMs = 2000;
 const longestPauseMs = 60_000;
 
+/** The handover of one VM, from its first try until it is done or cancelled. */
 interface Item {
   state: RoundState;
   vm: RoundVm;
@@ -50,8 +51,11 @@ export class Handover {
    * The VMs that run and are on the disk of the host that runs them. They wait here for `#clearStrays`, since
    * other hosts may still have them defined.
    */
-  #handed: { state: RoundState; vm: RoundVm }[] = [];
-  /** VMs that run at home after a start elsewhere failed or was cut off. */
+  #toClear: { state: RoundState; vm: RoundVm }[] = [];
+  /**
+   * The VMs that run at home after a start elsewhere failed or was cut off, and that `#offerAtHome` has
+   * queued already.
+   */
   readonly #atHome = new Set<RoundVm>();
   #clearing: Promise<void> | undefined;
 
@@ -92,10 +96,11 @@ export class Handover {
   #offerAtHome(state: RoundState, vm: RoundVm): void {
     const { host, homes, attempts, definedOn = [], lostFrom = host } = vm;
     if (host === undefined || !homes.includes(host) || !runsSomewhere(vm) || this.#atHome.has(vm)) return;
+    // These hosts may have the VM defined. `lostFrom` is where it ran or was going to run before.
     const others = [lostFrom, ...definedOn, ...attempts.map((attempt) => attempt.host)];
     if (others.every((other) => other === host)) return;
     this.#atHome.add(vm);
-    this.#handed.push({ state, vm });
+    this.#toClear.push({ state, vm });
     if (this.#items.size === 0) this.#clearStrays();
   }
 
@@ -111,11 +116,11 @@ export class Handover {
   }
 
   #begin(item: Item): void {
-    const work = this.#once(item).finally(() => this.#underWay.delete(work));
+    const work = this.#tryOnce(item).finally(() => this.#underWay.delete(work));
     this.#underWay.add(work);
   }
 
-  async #once(item: Item): Promise<void> {
+  async #tryOnce(item: Item): Promise<void> {
     const { state, vm } = item;
     const { signal } = this.#stop;
     if (signal.aborted || !this.#items.has(item)) return;
@@ -125,15 +130,16 @@ export class Handover {
     }
     const done = await this.#handOver(item, vm.host);
     item.tries++;
+    // The item is missing if `forget` has cancelled the handover meanwhile.
     if (done || !this.#items.has(item)) {
       this.#items.delete(item);
       changed(state);
-      if (done) this.#handed.push({ state, vm });
+      if (done) this.#toClear.push({ state, vm });
       if (this.#items.size === 0) this.#clearStrays();
       return;
     }
     changed(state);
-    void this.#later(item, vm);
+    void this.#retryLater(item, vm);
   }
 
   /**
@@ -141,10 +147,10 @@ export class Handover {
    * Only one such run is in progress at a time; VMs that are handed over meanwhile get the next run.
    */
   #clearStrays(): void {
-    const handed = this.#handed;
+    const handed = this.#toClear;
     const [first] = handed;
     if (this.#clearing !== undefined || first === undefined) return;
-    this.#handed = [];
+    this.#toClear = [];
     // A VM has no host if its new host has failed since the handover. There is no holder to name then.
     const held = handed
       .map(({ vm }) => vm)
@@ -158,6 +164,7 @@ export class Handover {
           homes: vm.homes,
         }),
       );
+    // All rounds have the members of the same cluster, so the first one will do.
     const members = (): readonly string[] => first.state.members;
     this.#clearing = Promise.all([
       clearStrays(this.#world, held, members, this.#stop.signal),
@@ -173,7 +180,7 @@ export class Handover {
       });
   }
 
-  async #later(item: Item, vm: RoundVm): Promise<void> {
+  async #retryLater(item: Item, vm: RoundVm): Promise<void> {
     const waitMs = Math.min(longestPauseMs, firstPauseMs * 2 ** (item.tries - 1));
     await pause(this.#world.clock, waitMs, { signal: this.#stop.signal });
     if (homesToHandOver(vm).length === 0) this.#items.delete(item);
@@ -231,6 +238,7 @@ export class Handover {
       if (disk === undefined || !(await this.#world.isMounted(disk))) return false;
       await state.notes.write([home], { what: 'handed', uuid: vm.uuid, name: vm.name, host });
       const at = Math.floor(this.#world.clock.now());
+      // A VM that did not belong to the failed host was its guest, and the entry names its real home.
       const guest = home === belongsTo ? {} : { home: belongsTo };
       await disk.handOver({ uuid: vm.uuid, name: vm.name, to: host, at, state: 'away', ...guest });
     } catch (error) {
@@ -243,6 +251,7 @@ export class Handover {
   }
 }
 
+/** Returns the message of an error as a sentence. A `MinimeError`, which has `info`, is worded already. */
 const reasonOf = (error: unknown): string =>
   error instanceof Error && !('info' in error)
     ? error.message.replace(/\.?$/, '.')
@@ -250,7 +259,7 @@ const reasonOf = (error: unknown): string =>
 
 const tellMs = 10_000;
 const againMs = 10_000;
-const tries = 6;
+const mostTries = 6;
 
 /**
  * Tells the homes of VMs that ran on a failed host, but do not belong to it, where these VMs are now. The
@@ -266,10 +275,10 @@ async function tellHomes(
 ): Promise<void> {
   // The handover has updated the lists of the failed homes, and a VM that runs at home is on no list.
   let left = held.filter(({ home, holder, homes }) => home !== holder && !homes.includes(home));
-  for (let round = 1; left.length > 0 && !signal.aborted; round++) {
-    const known = await Promise.all(left.map((vm) => tell(world, vm, members(), signal)));
-    left = left.filter((_, index) => known[index] === false);
-    if (left.length === 0 || round === tries) break;
+  for (let attempt = 1; left.length > 0 && !signal.aborted; attempt++) {
+    const isUpdated = await Promise.all(left.map((vm) => tell(world, vm, members(), signal)));
+    left = left.filter((_, index) => isUpdated[index] === false);
+    if (left.length === 0 || attempt === mostTries) break;
     await pause(world.clock, againMs, { signal });
   }
   for (const { name, home, holder } of left)

@@ -16,6 +16,8 @@ export function tryLater(vm: RoundVm, now: number, soon = false): void {
     vm.retry = { since, at: now + soonMs };
     return;
   }
+  // A start that failed has excluded its host, and one with an open result has set `mayComeUpOn`. The pause
+  // depends on what is repeated, and grows with the time that the VM has been down.
   const hasTriedStart = vm.excluded.length > 0 || vm.mayComeUpOn !== undefined;
   vm.retry = { since, at: now + retryPauseMs(hasTriedStart ? 'start' : 'plan', now - since) };
 }

@@ -7,10 +7,13 @@ import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
 export function mergeAttempts(one: readonly StartAttempt[], other: readonly StartAttempt[]): StartAttempt[] {
   const merged = [...one];
   for (const attempt of other) {
+    // Only an untouched entry of `one` can match. An entry that this loop has added or merged is another
+    // object.
     const index = merged.findIndex((known) => one.includes(known) && isSame(known, attempt));
     const known = merged[index];
     if (known === undefined) merged.push(attempt);
     else {
+      // The version with an outcome wins.
       const startedAt = Math.min(known.startedAt, attempt.startedAt);
       merged[index] = { ...(known.outcome === undefined ? attempt : known), startedAt };
     }

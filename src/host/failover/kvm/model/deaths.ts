@@ -8,7 +8,7 @@ import type { RoundVm } from './roundVm.ts';
  * Restarted again and again, the VM would bring down one host after the other. So once this many hosts have
  * died just after they began to start it, the VM stays down until an admin starts it.
  */
-const atMost = 2;
+const deathsToStayDown = 2;
 /** A host's death is blamed on a VM only if the other hosts notice it within this time of the VM's start. */
 const suspectMs = 60_000;
 /** Hosts that are lost within this time of each other had a common cause, such as power or a switch. */
@@ -23,7 +23,9 @@ const rememberedMs = 24 * 3600_000;
 export interface PastStarts {
   attempts: readonly StartAttempt[];
   deaths: readonly HostDeath[];
+  /** When the VM crashed, in Unix milliseconds. */
   ends: readonly number[];
+  /** When an admin last asked to try the VM again. Deaths and crashes before that do not count. */
   forgivenAt?: number;
 }
 
@@ -61,11 +63,14 @@ export function deathsOf(
     // die.
     const loss = losses.get(host);
     const at = loss?.state === 'fenced' ? lostAt(loss) : undefined;
-    if (at === undefined || outcome === 'failed' || at < startedAt || at - startedAt > suspectMs) continue;
-    const alone = [...losses].every(
+    const diedSoonAfterStart = at !== undefined && at >= startedAt && at - startedAt <= suspectMs;
+    // A host that has reported a failed start has survived that start.
+    if (!diedSoonAfterStart || outcome === 'failed') continue;
+    // A loss without a time counts as long ago.
+    const diedAlone = [...losses].every(
       ([other, loss]) => other === host || Math.abs((lostAt(loss) ?? 0) - at) > togetherMs,
     );
-    if (alone) add({ host, at: Math.floor(at) });
+    if (diedAlone) add({ host, at: Math.floor(at) });
   }
   const since = Math.max(now - rememberedMs, vm.forgivenAt ?? 0, past?.forgivenAt ?? 0);
   return [...deaths.values()].filter(({ at }) => at > since);
@@ -81,4 +86,5 @@ const lostAt = (loss: HostLoss | undefined): number | undefined => loss?.detecte
 export const diedOf = (uuid: string, deaths: readonly HostDeath[]): JournalEvent[] =>
   deaths.map(({ host, at }) => ({ what: 'host-died', uuid, host, diedAt: at }));
 
-export const bringsHostsDown = ({ deaths = [] }: Pick<RoundVm, 'deaths'>): boolean => deaths.length >= atMost;
+export const bringsHostsDown = ({ deaths = [] }: Pick<RoundVm, 'deaths'>): boolean =>
+  deaths.length >= deathsToStayDown;

@@ -20,6 +20,10 @@ export interface FailoverWorld {
   engine: Pick<ClusterEngine, 'state' | 'lossOf' | 'documents' | 'createDocument' | 'removeDocument'>;
   peers: Peers;
   heartbeats: Heartbeats;
+  /**
+   * Says what is known about a host that may be lost. `runsNothing` decides from that fate whether its VMs
+   * may start elsewhere.
+   */
   fates: { of(host: string, question?: FateQuestion): Promise<Fate> };
   /**
    * Quorum disks of other hosts that are mounted here. Returns the same object for as long as a disk stays
@@ -61,7 +65,7 @@ export interface FailoverWorld {
   records(): Promise<FailoverRecord[]>;
   /**
    * Returns those of these VMs that an admin wants to try again now, each with the host that the admin chose,
-   * or an empty string. Returns each request once. Never rejects.
+   * or an empty string if any host will do. Returns each request once. Never rejects.
    */
   takeRetries(uuids: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /** Uuids of all VMs that an admin wants to try again, and that no failover has taken yet. Never rejects. */
@@ -81,8 +85,9 @@ export interface FailoverWorld {
     question: { vms: readonly string[]; timeoutMs: number },
   ): Promise<HostSurvey[]>;
   /**
-   * Replaces what the rejoin or failover with this id has announced. Once this call has resolved, every
-   * survey of this host shows the change. If the call rejects, none of the VMs may be started.
+   * Replaces what the rejoin or failover with this id has announced: the VMs that it is about to start, which
+   * other owners then leave alone. Once this call has resolved, every survey of this host shows the change.
+   * If the call rejects, none of the VMs may be started.
    */
   announce(id: string, announced: Announcement): Promise<void>;
   /** Reports the ids of the failovers in progress, and the current problems. Never rejects. */

@@ -12,8 +12,9 @@ interface NotesListener {
 }
 
 /**
- * Writes to the journals of a failover. Never rejects: VMs must not stay down because a journal cannot be
- * written. Without a journal, the next owner can still ask all hosts what runs.
+ * Writes to the journals of a failover, from which the next owner continues if this one dies. Never rejects:
+ * VMs must not stay down because a journal cannot be written. Without a journal, the next owner can still ask
+ * all hosts what runs.
  */
 export class Notes {
   readonly #world: Pick<FailoverWorld, 'clock' | 'log'>;
@@ -53,14 +54,14 @@ export class Notes {
     const { clock, log } = this.#world;
     log.info({ failover: this.id, homes, ...event }, `failover: ${event.what}`);
     const line = { id: this.id, at: clock.now(), event };
-    const here = await Promise.all(
+    const areHere = await Promise.all(
       homes.map(async (home) => {
         const isHere = await this.#write(home, (disk) => disk.append(line));
         if (isHere && event.what === 'ended') this.#ended.add(home);
         return isHere;
       }),
     );
-    return here.includes(true);
+    return areHere.includes(true);
   }
 
   /** Returns false if the disk has moved to another host. Any other error is reported, and returns true. */
@@ -69,6 +70,7 @@ export class Notes {
     if (disk === undefined) return false;
     try {
       await work(disk);
+      // A finding is recognized without its cause, so the cause is left empty.
       this.#listener.onSolved(journalNotWritten(home, ''));
     } catch (error) {
       if (error instanceof MinimeError && error.kind === 'not-found') return false;

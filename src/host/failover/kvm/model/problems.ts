@@ -4,6 +4,10 @@ import { hasLostDisk } from '../../../../contract/cluster/lostDisk.ts';
 import type { Finding } from '../../../../contract/finding.ts';
 import type { RoundVm } from './roundVm.ts';
 
+/*
+ * This file words the problems that a failover or rejoin reports. A home is a host whose VMs it looks after.
+ */
+
 export const waitingForFencing = (home: string): Finding => ({
   id: 'failover-waits-for-fencing',
   severity: 'error',
@@ -186,7 +190,7 @@ export const notHandedOver = (vm: string, home: string, to: string, cause: strin
   remedy: `It stays on the quorum disk of ${home}, and it is tried again; nothing is lost.`,
 });
 
-const decide = (vm: string): string =>
+const howToDecide = (vm: string): string =>
   `Then start it or leave it off, on the Overview or with "vmcl try-again ${vm}" or "vmcl leave-off ${vm}" on any host.`;
 
 type Named = Pick<RoundVm, 'uuid' | 'name'>;
@@ -199,7 +203,7 @@ export const vmBringsHostsDown = ({ uuid, name: vm }: Named, hosts: readonly str
   title: `${vm} is no longer started: ${[...new Set(hosts)].join(' and ')} failed just after starting it.`,
   cause:
     'A device passed through to it, or a fault of the hypervisor, may bring down every host that starts it.',
-  remedy: `Find out why these hosts failed. ${decide(vm)}`,
+  remedy: `Find out why these hosts failed. ${howToDecide(vm)}`,
 });
 
 export const vmCrashesRepeatedly = ({ uuid, name: vm }: Named, times: number): Finding => ({
@@ -209,7 +213,7 @@ export const vmCrashesRepeatedly = ({ uuid, name: vm }: Named, times: number): F
   down: [{ uuid, name: vm }],
   title: `${vm} is no longer restarted: it crashed ${times === 1 ? 'once' : `${times} times`} within an hour.`,
   cause: `QEMU crashed or was killed. /var/log/libvirt/qemu/${vm}.log on its host may say why.`,
-  remedy: `Fix the cause first. ${decide(vm)}`,
+  remedy: `Fix the cause first. ${howToDecide(vm)}`,
 });
 
 /**
@@ -217,11 +221,12 @@ export const vmCrashesRepeatedly = ({ uuid, name: vm }: Named, times: number): F
  * monotonic time to get Unix milliseconds.
  */
 export function vmsDown(vms: readonly RoundVm[], unixOffset: number): Finding[] {
-  const homes = new Set(vms.map(({ homes }) => homes[0]));
-  return [...homes].map((home) => {
-    const mine = vms.filter(({ homes }) => homes[0] === home);
-    const next = Math.min(...mine.map(({ retry }) => retry?.at ?? Number.POSITIVE_INFINITY));
-    const down = mine.map(({ uuid, name, attempts, reasons, why }) => ({
+  // A VM that is on several quorum disks counts for the first of them.
+  const firstHomes = new Set(vms.map(({ homes }) => homes[0]));
+  return [...firstHomes].map((home) => {
+    const ofHome = vms.filter(({ homes }) => homes[0] === home);
+    const next = Math.min(...ofHome.map(({ retry }) => retry?.at ?? Number.POSITIVE_INFINITY));
+    const down = ofHome.map(({ uuid, name, attempts, reasons, why }) => ({
       uuid,
       name,
       reason: causeText({ reasons, why }),
@@ -232,7 +237,7 @@ export function vmsDown(vms: readonly RoundVm[], unixOffset: number): Finding[] 
       severity: 'error',
       host: home,
       down,
-      title: `${mine.length === 1 ? '1 VM' : `${mine.length} VMs`} of ${home} could not be started.`,
+      title: `${ofHome.length === 1 ? '1 VM' : `${ofHome.length} VMs`} of ${home} could not be started.`,
       cause: down.map(({ name, reason }) => `${name}: ${reason}`).join('\n'),
       remedy: `Next try at ${new Date(next + unixOffset).toISOString().slice(11, 19)} UTC, or sooner if another host joins.`,
     };

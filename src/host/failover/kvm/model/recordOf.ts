@@ -13,6 +13,11 @@ import { isWaiting } from './again.ts';
 import { homeOf, isHandedOver, type RoundVm, waitsForLock } from './roundVm.ts';
 import { notTrusted } from './why.ts';
 
+/*
+ * This file turns the state of a round into its record, which is what admins see of a failover in the
+ * history.
+ */
+
 /** The parts of a round's state from which its record is made. */
 export interface RecordView {
   id: string;
@@ -44,13 +49,14 @@ export function recordOf(view: RecordView): FailoverRecord {
     return known.length === 0 ? undefined : Math.floor(Math.min(...known));
   };
   // A host that is back no longer counts as lost, but the record must still show the loss.
-  const before = view.earlier?.times;
-  const lost = earliest(losses.map(({ detectedAt }) => detectedAt)) ?? before?.detected;
+  const earlierTimes = view.earlier?.times;
+  const lost = earliest(losses.map(({ detectedAt }) => detectedAt)) ?? earlierTimes?.detected;
   // A host that shuts down cleanly releases its disk before it leaves, so the mount can be the first sign of
   // the loss.
   const detected = lost === undefined ? undefined : earliest([lost, view.mountedAt]);
-  const fenced = earliest(losses.map(({ fencedAt }) => fencedAt)) ?? before?.fenced;
-  const planned = before?.planned ?? view.plannedAt;
+  const fenced = earliest(losses.map(({ fencedAt }) => fencedAt)) ?? earlierTimes?.fenced;
+  const planned = earlierTimes?.planned ?? view.plannedAt;
+  // `seen` says in sentences what the heartbeats of a lost host showed. The earlier record's text wins.
   const seenNow = [...view.losses].flatMap(([host, loss]) =>
     loss.seen === undefined ? [] : [[host, loss.seen] as const],
   );
@@ -65,7 +71,7 @@ export function recordOf(view: RecordView): FailoverRecord {
     owners: view.owners.map(({ host, from }) => ({ host, from: Math.floor(from) })),
     times: {
       begun: Math.floor(view.begunAt),
-      lastSeen: earliest(losses.map(({ lastSeenAt }) => lastSeenAt)) ?? before?.lastSeen,
+      lastSeen: earliest(losses.map(({ lastSeenAt }) => lastSeenAt)) ?? earlierTimes?.lastSeen,
       detected,
       fenced,
       ...(view.mountedAt === undefined ? {} : { mounted: Math.floor(view.mountedAt) }),
@@ -78,8 +84,8 @@ export function recordOf(view: RecordView): FailoverRecord {
     ...(Object.keys(seen).length === 0 ? {} : { seen }),
     vms: [
       ...view.vms.map((vm) => {
-        const told = view.earlier?.vms.find(({ uuid }) => uuid === vm.uuid)?.attempts ?? [];
-        return vmOf(vm, view, told);
+        const reported = view.earlier?.vms.find(({ uuid }) => uuid === vm.uuid)?.attempts ?? [];
+        return vmOf(vm, view, reported);
       }),
       ...handledElsewhere(view),
     ].sort((a, b) => a.tier - b.tier),
@@ -121,9 +127,9 @@ function planFrom(earlier: Plan | undefined, own: Plan | undefined): Plan | unde
 
 /** Says how a host was lost. If the host is back, the text of the earlier record stays in front. */
 function fencingText(loss: HostLoss, before: string | undefined): string {
-  const now = lossText(loss);
-  if (loss.state !== 'member' || before === undefined) return now;
-  return before.endsWith(now) ? before : `${before}; ${now}`;
+  const text = lossText(loss);
+  if (loss.state !== 'member' || before === undefined) return text;
+  return before.endsWith(text) ? before : `${before}; ${text}`;
 }
 
 export function lossText({ state, how, fencedAt }: HostLoss): string {
@@ -147,6 +153,7 @@ export function lossText({ state, how, fencedAt }: HostLoss): string {
  * from those starts, and how they ended will never be known.
  */
 function ownAttempts(vm: RoundVm): StartAttempt[] {
+  // `mayComeUpOn` is the host on which a start may still succeed, although the VM counts as down.
   const awaited = vm.mayComeUpOn ?? (outcomeOf(vm) === 'pending' ? vm.host : undefined);
   const current = vm.attempts.findLast(({ host, outcome }) => host === awaited && outcome === undefined);
   return vm.attempts.map((attempt) =>
@@ -155,14 +162,16 @@ function ownAttempts(vm: RoundVm): StartAttempt[] {
 }
 
 /**
- * Returns the starts of a VM, including those that a previous owner reported in its record (`told`) but could
- * not journal, because the quorum disk was full or had failed.
+ * Returns the starts of a VM, including those that a previous owner `reported` in its record but could not
+ * journal, because the quorum disk was full or had failed.
  */
-function withReportedAttempts(vm: RoundVm, told: readonly StartAttempt[]): StartAttempt[] {
-  const on = (host: string, attempts: readonly StartAttempt[]): number =>
+function withReportedAttempts(vm: RoundVm, reported: readonly StartAttempt[]): StartAttempt[] {
+  const countOn = (host: string, attempts: readonly StartAttempt[]): number =>
     attempts.filter((one) => one.host === host).length;
-  const missing = told.filter(
-    ({ host }, index) => on(host, told.slice(0, index + 1)) > on(host, vm.attempts),
+  // Starts are matched by counting them per host: the third reported start on a host is missing if the VM has
+  // only two starts there.
+  const missing = reported.filter(
+    ({ host }, index) => countOn(host, reported.slice(0, index + 1)) > countOn(host, vm.attempts),
   );
   return [
     ...ownAttempts(vm),
@@ -173,15 +182,17 @@ function withReportedAttempts(vm: RoundVm, told: readonly StartAttempt[]): Start
 function vmOf(
   vm: RoundVm,
   { policy, endedAt, unixOffset }: Pick<RecordView, 'policy' | 'endedAt' | 'unixOffset'>,
-  told: readonly StartAttempt[],
+  reported: readonly StartAttempt[],
 ): FailoverVm {
-  const now = outcomeOf(vm);
+  const outcomeNow = outcomeOf(vm);
   // After the end, only VMs that had stayed down are tried again. During such a try, the VM keeps that
   // outcome and is marked as `trying`.
-  const outcome = now === 'pending' && endedAt !== undefined ? 'stays-down' : now;
+  const isTriedAgain = outcomeNow === 'pending' && endedAt !== undefined;
+  const outcome = isTriedAgain ? 'stays-down' : outcomeNow;
   const runs = outcome === 'running' || outcome === 'running-elsewhere';
-  const why =
-    vm.phase === 'refused' ? notTrusted(vm) : vm.phase === 'down' || waitsForLock(vm) ? vm.why : undefined;
+  // In other phases, `vm.why` may be left over from an earlier try.
+  const currentWhy = vm.phase === 'down' || waitsForLock(vm) ? vm.why : undefined;
+  const why = vm.phase === 'refused' ? notTrusted(vm) : currentWhy;
   return {
     uuid: vm.uuid,
     name: vm.name,
@@ -190,14 +201,14 @@ function vmOf(
     // The tier may be gone, since each new try reads the policy again.
     tierName: policy.tiers[vm.tier]?.name ?? '',
     planned: vm.planned,
-    attempts: withReportedAttempts(vm, told),
+    attempts: withReportedAttempts(vm, reported),
     outcome,
     ...(runs && vm.host !== undefined ? { host: vm.host } : {}),
     ...(runs && vm.runningAt !== undefined ? { runningAt: Math.floor(vm.runningAt) } : {}),
     ...(vm.deaths === undefined || vm.deaths.length === 0 ? {} : { deaths: [...vm.deaths] }),
     ...(vm.ends === undefined || vm.ends.length === 0 ? {} : { ends: [...vm.ends] }),
     ...(vm.forgivenAt === undefined ? {} : { forgivenAt: Math.floor(vm.forgivenAt) }),
-    ...((now === 'pending' && endedAt !== undefined) || isRequested(vm) ? { trying: true as const } : {}),
+    ...(isTriedAgain || isRequested(vm) ? { trying: true as const } : {}),
     ...(isWaiting(vm) && vm.retry !== undefined ? { nextTry: Math.floor(vm.retry.at + unixOffset) } : {}),
     reasons: [...vm.reasons],
     why,

@@ -28,12 +28,16 @@ export interface RoundState {
   readonly notes: Notes;
   /** Wakes the round's loop after a change. */
   readonly bell: Wakeup;
+  /** The hosts that have carried out this failover, oldest first. The last one is this host. */
   readonly owners: FailoverRecord['owners'];
   readonly begunAt: number;
   /** When this owner began to work on the round, in monotonic time. */
   readonly joinedAt: number;
+  /** When the first quorum disk of this round was mounted on an owner. */
   mountedAt: number;
+  /** When this owner made its first plan. Absent until then. */
   plannedAt?: number;
+  /** When the round first ended. It stays set while VMs that stayed down are tried again. */
   endedAt?: number;
   /** What is known about the loss of each home of this round, by the home's name. */
   readonly losses: Map<string, HostLoss>;
@@ -47,7 +51,10 @@ export interface RoundState {
   drill?: Drill;
   /** The record as the previous owner last sent it. */
   readonly earlier?: FailoverRecord;
-  /** The stamp of the last record that this owner made. */
+  /**
+   * The stamp of the last record that this owner made. Stamps rise, so that other hosts can tell which
+   * version of the record is newer.
+   */
   stamp?: number;
   /** All problems so far, for the record. */
   readonly findings: Map<string, Finding>;
@@ -72,7 +79,10 @@ export interface RoundState {
   past: ReadonlyMap<string, PastStarts>;
   /** When all members were last asked what runs there, in monotonic time, and which of them answered. */
   surveyed?: { at: number; hosts: ReadonlySet<string> };
-  /** Set while `Round.run` is in progress. What the round still plans after that is not announced. */
+  /**
+   * Set while `Round.run` is in progress. Only then does the round announce its VMs, which tells other owners
+   * that it is about to start them.
+   */
   runs?: true;
   /** Set once another round or another host continues this round's work. Nothing is announced any more. */
   isOver?: true;

@@ -71,6 +71,7 @@ export interface RoundVm {
   figures: WantedVm;
   /** The content of the VM's definition file. A VM without it is not started. */
   definition?: Buffer;
+  /** The index of the VM's tier in the policy. Tiers start one after the other, beginning with 0. */
   tier: number;
   /** Changed only by `setPhase`. */
   readonly phase: Phase;
@@ -80,9 +81,11 @@ export interface RoundVm {
   position?: number;
   /** The host and the position that the first plan gave the VM. */
   planned?: { host: string; position: number };
+  /** The starts of the VM, oldest first. A start has no `outcome` while its result is open. */
   attempts: StartAttempt[];
   /** The hosts on which the VM is not started again in this try, and why. */
   excluded: { host: string; reason: string }[];
+  /** Sentences that tell the admin what happened to the VM. */
   reasons: string[];
   /**
    * What keeps the VM down. It is valid only in the phases `down` and `refused`, and while the VM waits for a
@@ -173,8 +176,10 @@ export const hasHost = (vm: RoundVm): vm is RoundVm & { host: string } => vm.hos
 
 export const runsSomewhere = ({ phase }: RoundVm): boolean => phase === 'running' || phase === 'elsewhere';
 
-const isElsewhere = (vm: RoundVm): boolean => runsSomewhere(vm) || vm.phase === 'shut-down';
+/** True if a host has the VM now: it runs there, or was shut down there after it had run. */
+const isOnHost = (vm: RoundVm): boolean => runsSomewhere(vm) || vm.phase === 'shut-down';
 
+/** Returns the homes whose quorum disks still have the VM, apart from the host that has the VM now. */
 const homesWithIt = ({ homes, host, handed }: RoundVm): string[] =>
   homes.filter((home) => home !== host && !handed.has(home));
 
@@ -190,7 +195,7 @@ export const homeOf = ({ belongsTo, homes }: Pick<RoundVm, 'belongsTo' | 'homes'
  * and still have the VM, which belongs on the disk of the host that runs it.
  */
 export const homesToHandOver = (vm: RoundVm): string[] =>
-  isElsewhere(vm) && vm.released !== true ? homesWithIt(vm) : [];
+  isOnHost(vm) && vm.released !== true ? homesWithIt(vm) : [];
 
 export const isHandedOver = (vm: RoundVm): boolean =>
-  vm.phase === 'handed' || (isElsewhere(vm) && homesWithIt(vm).length === 0);
+  vm.phase === 'handed' || (isOnHost(vm) && homesWithIt(vm).length === 0);

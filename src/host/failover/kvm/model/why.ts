@@ -29,19 +29,24 @@ export function startsFailed({
   excluded,
 }: Pick<RoundVm, 'attempts' | 'excluded'>): Why | undefined {
   const last = attempts.findLast(({ outcome }) => outcome === 'failed' || outcome === 'hung');
+  // `attempts` also has the starts of earlier tries, but `excluded` has only the hosts that failed in this
+  // try.
   if (last === undefined || !excluded.some(({ host }) => host === last.host)) return undefined;
+  // These words show that the host refused to start a replica that would lose too much.
   if (last.reason?.includes(notAcceptedWords) === true)
     return { cause: last.reason, remedy: acceptLossOn(last.host) };
-  const alike = attempts.filter(({ reason }) => reason === last.reason).map(({ host }) => host);
+  const hostsWithSameReason = attempts.filter(({ reason }) => reason === last.reason).map(({ host }) => host);
   return {
-    cause: `Its start failed on ${listed([...new Set(alike)])}: ${(last.reason ?? 'no reason was given').replace(/\.$/, '')}.`,
+    cause: `Its start failed on ${listed([...new Set(hostsWithSameReason)])}: ${(last.reason ?? 'no reason was given').replace(/\.$/, '')}.`,
     remedy: hasLostDisk(attempts)
       ? 'Bring its disk back, or restore the VM from a backup.'
       : 'Remove that cause. The start is then tried again by itself.',
   };
 }
 
-const lockText = ({ of }: DiskLock): string => (of === undefined ? 'a lock on its disk' : `${of}'s lock`);
+/** `lock.of` is the dead host that left the lock behind, if that is known. */
+const lockText = (lock: DiskLock): string =>
+  lock.of === undefined ? 'a lock on its disk' : `${lock.of}'s lock`;
 
 /** `until` is when the lock should end, in Unix milliseconds. */
 export const lockAwaited = (lock: DiskLock, until: number): Why => ({

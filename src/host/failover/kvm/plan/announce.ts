@@ -2,7 +2,9 @@ import type { VmInDoubt } from '../../../../contract/host-api/survey.ts';
 import type { RoundState } from '../model/roundState.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 
-/** True while a `vm.start` call that got no answer may still be carried out, which is for some seconds. */
+/**
+ * True while a `vm.start` call that got no answer may still be carried out, which is for `check.patientMs`.
+ */
 const mayYetStart = ({ phase, check }: RoundVm, now: number): boolean =>
   phase === 'to-check' && check !== undefined && now - check.since < check.patientMs;
 
@@ -22,6 +24,7 @@ export async function announce(state: RoundState): Promise<ReadonlySet<string>> 
   const { vms, runs, yields, world, notes, isOver } = state;
   if (isOver === true) return new Set();
   const now = world.clock.elapsed();
+  // A round starts nothing between two of its runs, or while it yields to members that start their own VMs.
   const isStarting = runs === true && yields !== true;
   const uuids = isStarting ? vms.filter((vm) => mayStart(vm, now)).map(({ uuid }) => uuid) : [];
   await world.announce(notes.id, { vms: uuids, inDoubt: inDoubt(vms) });
@@ -49,6 +52,8 @@ export async function withdraw(state: RoundState): Promise<void> {
 const inDoubt = (vms: readonly RoundVm[]): VmInDoubt[] =>
   vms.flatMap(({ uuid, phase, released, host, mayComeUpOn }) => {
     const isAsked = phase === 'to-check' || phase === 'starting';
+    // A VM that is down has `mayComeUpOn` if a start may still succeed there. A `released` VM is left to the
+    // host that has its quorum disk now.
     const on = isAsked ? host : mayComeUpOn;
     return released === true || on === undefined ? [] : [{ uuid, host: on }];
   });

@@ -20,6 +20,7 @@ export async function sparePlannedThatRun(state: RoundState, surveyed: Surveyed)
     // If an earlier owner has asked for this start, asking that host again returns its result.
     const isAsked = vm.attempts.some(({ outcome }) => outcome === undefined);
     if (vm.phase === 'planned' && !isAsked && running.has(vm.uuid))
+      // The VM is seen running, so it does not matter which hosts are confirmed to run nothing.
       await apply(state, vm, surveyed, new Set());
   }
 }
@@ -43,15 +44,15 @@ export async function apply(
     .filter(({ defined }) => defined?.includes(uuid) === true)
     .map((one) => one.host);
   const verdict = (await onlyOutdatedRuns(state, vm, surveyed)) ?? check(vm, surveyed, empty, elapsed, self);
-  const open = vm.attempts.find(({ outcome }) => outcome === undefined);
+  const openStart = vm.attempts.find(({ outcome }) => outcome === undefined);
   const startMs = state.policy.failover.startTimeoutS * 1000;
   switch (verdict.kind) {
     case 'runs': {
       const { host, ours } = verdict;
-      let since = now;
+      let runsSince = now;
       if (ours) {
         const attempt = vm.attempts.findLast((one) => one.host === host && one.outcome !== 'failed');
-        if (attempt?.outcome === 'running') since = attempt.endedAt ?? now;
+        if (attempt?.outcome === 'running') runsSince = attempt.endedAt ?? now;
         else if (attempt !== undefined) {
           Object.assign(attempt, { outcome: 'running', endedAt: Math.floor(now) });
         }
@@ -68,7 +69,7 @@ export async function apply(
       vm.runningAt ??= now;
       // If an earlier owner started the VM, the next tier has been waiting since then, so that time counts.
       // It is kept from being negative, because the clock may have been set back.
-      vm.upSince = elapsed - Math.max(0, now - since);
+      vm.upSince = elapsed - Math.max(0, now - runsSince);
       delete vm.check;
       delete vm.mayComeUpOn;
       delete vm.retry;
@@ -89,6 +90,7 @@ export async function apply(
       // returns its result.
       setPhase(world.log, vm, 'planned', `its start on ${verdict.host} is still in progress`);
       vm.host = verdict.host;
+      // Position 0 puts the VM before the others of its tier.
       vm.position ??= 0;
       return;
     case 'free': {
@@ -111,7 +113,7 @@ export async function apply(
       closeOpen(vm, now, undefined, verdict.reason);
       if (host !== undefined) await notes.write(homes, { what: 'lost', uuid, host, reason: verdict.reason });
       free(world.log, vm, verdict.reason);
-      if (open !== undefined) explain(vm, `${verdict.reason} It is planned again.`);
+      if (openStart !== undefined) explain(vm, `${verdict.reason} It is planned again.`);
       return;
     }
     case 'announced': {
@@ -120,21 +122,25 @@ export async function apply(
         setPhase(world.log, vm, 'to-check', verdict.reason);
         vm.host = verdict.host;
         delete vm.hasRun;
+        // We have asked for no start, so the first survey without the VM and its announcement frees it.
         vm.check = { since: elapsed, patientMs: 0 };
       }
       // If a host was asked to start the VM before, we keep watching that host: the VM may still come up
       // there.
       const host = vm.host ?? verdict.host;
-      await wait(state, vm, { host, reason: verdict.reason }, { next: verdict.next, patientMs: startMs });
+      await wait(state, vm, { host, reason: verdict.reason }, { next: verdict.next, giveUpMs: startMs });
       return;
     }
     case 'uncertain': {
       if (vm.phase === 'down') return;
+      // `check.patientMs` is 0 unless a request to start the VM may still be on its way.
+      const mayHaveJustAsked = (vm.check?.patientMs ?? 0) !== 0;
       // A retry does not wait again. An earlier try has waited for this VM already, and other owners need the
       // cluster lock, which we would hold meanwhile.
-      const isRetry = vm.retry !== undefined && (vm.check?.patientMs ?? 0) === 0;
-      const patientMs = vm.phase !== 'to-check' || isRetry ? 0 : (verdict.patientMs ?? startMs);
-      await wait(state, vm, verdict, { next: recheckMs, patientMs });
+      const isRetry = vm.retry !== undefined && !mayHaveJustAsked;
+      const givesUpAtOnce = vm.phase !== 'to-check' || isRetry;
+      const giveUpMs = givesUpAtOnce ? 0 : (verdict.patientMs ?? startMs);
+      await wait(state, vm, verdict, { next: recheckMs, giveUpMs });
     }
   }
 }
@@ -148,33 +154,37 @@ async function onlyOutdatedRuns(
   { uuid }: RoundVm,
   { surveys }: Surveyed,
 ): Promise<Verdict | undefined> {
-  const running = surveys.filter((survey) => survey.running.some((vm) => vm.uuid === uuid));
-  for (const { copyMarks, defined, running: vms } of running) {
+  const whereItRuns = surveys.filter((survey) => survey.running.some((vm) => vm.uuid === uuid));
+  for (const { copyMarks, defined, running: vms } of whereItRuns) {
     // A start or a move that is under way may be about to replace the definition there.
-    const isSettled = vms.some((vm) => vm.uuid === uuid && !vm.starting && vm.paused !== true);
-    if (!isSettled || copyMarks === undefined || defined?.includes(uuid) !== true) return undefined;
+    const runsSteadily = vms.some((vm) => vm.uuid === uuid && !vm.starting && vm.paused !== true);
+    // The mark in the host's definition of the VM says which copy it is.
+    const isCopyKnown = copyMarks !== undefined && defined?.includes(uuid) === true;
+    if (!runsSteadily || !isCopyKnown) return undefined;
     if (!(await world.isOutdated(uuid, copyMarks[uuid]))) return undefined;
   }
-  const host = running[0]?.host;
+  // With `patientMs` 0, the VM is left down at once, without further checks.
+  const host = whereItRuns[0]?.host;
   return host === undefined
     ? undefined
     : { kind: 'uncertain', host, reason: `An outdated copy of it runs on ${host}.`, patientMs: 0 };
 }
 
 /**
- * Schedules the next check of the VM in `next` milliseconds. Once it has been checked for `patientMs`, the
+ * Schedules the next check of the VM in `next` milliseconds. Once it has been checked for `giveUpMs`, the
  * round gives up for now: the VM stays down, because it may come up on `host`, and is tried again later.
  */
 async function wait(
   { world, notes, members, mute }: RoundState,
   vm: RoundVm,
   { host, reason }: { host: string; reason: string },
-  { next, patientMs }: { next: number; patientMs: number },
+  { next, giveUpMs }: { next: number; giveUpMs: number },
 ): Promise<void> {
   const elapsed = world.clock.elapsed();
   vm.check ??= { since: elapsed, patientMs: 0 };
   vm.check.next = elapsed + next;
-  if (elapsed - vm.check.since < patientMs) return;
+  if (elapsed - vm.check.since < giveUpMs) return;
+  // A mute member answers neither calls nor questions through the engine.
   const isMute = members.includes(host) && mute.has(host);
   const until = isMute ? ` until ${host} answers or is fenced (vmcl fence ${host})` : '';
   explain(vm, reason, `So it is not started anywhere else${until}.`);

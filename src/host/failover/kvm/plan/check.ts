@@ -73,6 +73,7 @@ export function check(
 ): Verdict {
   // Several hosts may show the VM, so the clearest sighting comes first. The least clear is `mayBeHalf`: a
   // process on the target of a migration, where libvirt cannot say whether the migration has finished.
+  // A survey has no `defined` if libvirt does not answer on that host.
   const found = surveys
     .flatMap(({ host, running, defined }) =>
       running
@@ -88,21 +89,23 @@ export function check(
     return { kind: 'uncertain', host: best.host, reason };
   }
   if (best !== undefined) {
-    const last = vm.attempts.findLast(({ host }) => host === best.host);
-    if (best.one.paused === true && last?.outcome === 'hung') {
+    const lastStartThere = vm.attempts.findLast(({ host }) => host === best.host);
+    if (best.one.paused === true && lastStartThere?.outcome === 'hung') {
       return {
         kind: 'uncertain',
         host: best.host,
         reason: `Its start on ${best.host} hangs, and it cannot be stopped there.`,
+        // More checks would not help, so the VM is left down at once.
         patientMs: 0,
       };
     }
     // The owner that started it there may have died before it journaled the result.
-    const comesUp = best.one.starting && last?.outcome !== 'running';
+    const comesUp = best.one.starting && lastStartThere?.outcome !== 'running';
     const ours = vm.attempts.some(({ host, outcome }) => host === best.host && outcome !== 'failed');
     // If a living home reports the VM as active, the round has no definition of it, and so cannot ask for its
     // start again.
-    return comesUp && vm.phase === 'to-check' && ours && vm.definition !== undefined
+    const canAskAgain = vm.phase === 'to-check' && ours && vm.definition !== undefined;
+    return comesUp && canAskAgain
       ? { kind: 'coming-up', host: best.host }
       : { kind: 'runs', host: best.host, ours };
   }
@@ -111,6 +114,8 @@ export function check(
     const next = isBefore(self, other) ? afterOthersMs.first : afterOthersMs.second;
     return { kind: 'announced', host: other.host, reason: `${other.host} is about to start it.`, next };
   }
+  // Owners report the starts whose results they have not learned. Such a start matters if its host neither
+  // answers nor is confirmed to run nothing.
   const doubt = surveys
     .flatMap(({ inDoubt = [] }) => inDoubt)
     .find(
@@ -120,18 +125,22 @@ export function check(
     const reason = `Another failover asked ${doubt.host} to start it, and ${doubt.host} does not answer.`;
     return { kind: 'uncertain', host: doubt.host, reason };
   }
+  // Only a VM in `to-check` has a host on which it may run. The rest of this function rules that host out.
   const { host } = vm;
   if (vm.phase !== 'to-check' || host === undefined) return { kind: 'free', reason: 'It runs nowhere.' };
   if (empty.has(host)) return { kind: 'free', reason: `${host} is down.` };
   const answer = surveys.find((one) => one.host === host);
   const since = vm.check?.since ?? now;
-  if (answer?.rejoining === true && answer.announced?.rejoin === undefined && now - since < rejoinMs) {
+  const isYetToAnnounce = answer?.rejoining === true && answer.announced?.rejoin === undefined;
+  if (isYetToAnnounce && now - since < rejoinMs) {
     return { kind: 'uncertain', host, reason: `${host} is about to start its own VMs.`, patientMs: rejoinMs };
   }
   if (vm.hasRun === true && answer?.shutDown?.includes(vm.uuid) === true) return { kind: 'shut-down', host };
-  if (answer !== undefined && answer.defined === undefined && vm.hasRun !== true)
+  const libvirtHangs = answer !== undefined && answer.defined === undefined;
+  if (libvirtHangs && vm.hasRun !== true)
     return { kind: 'uncertain', host, reason: `Its start may yet begin on ${host}, where libvirt hangs.` };
   if (answer !== undefined) {
+    // A request to start the VM may still be on its way, so the VM must stay unseen for `check.patientMs`.
     const waited = now - since >= (vm.check?.patientMs ?? 0);
     return waited
       ? { kind: 'free', reason: `It does not run on ${host}.` }
@@ -163,6 +172,7 @@ const isBefore = (one: Owner, other: Owner): boolean =>
 export const hostsInDoubt = (vms: readonly RoundVm[], members: ReadonlySet<string>): string[] => [
   ...new Set(
     vms
+      // A VM that is down has `mayComeUpOn` if a start may still succeed on that host.
       .map(({ phase, host, mayComeUpOn }) =>
         ['to-check', 'planned', 'running', 'elsewhere'].includes(phase) ? host : mayComeUpOn,
       )

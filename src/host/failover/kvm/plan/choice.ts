@@ -13,14 +13,16 @@ export function obstacleOn(
   inRound: readonly RoundVm[],
   { surveyed, policy, failed }: PlaceView,
 ): string | undefined {
-  const own = failed.includes(host) ? undefined : surveyed.surveys.find((one) => one.host === host);
-  if (own === undefined)
+  const surveyOfHost = failed.includes(host) ? undefined : surveyed.surveys.find((one) => one.host === host);
+  if (surveyOfHost === undefined)
     return (
       surveyed.silent.find((one) => one.host === host)?.unavailable ?? 'it is not a member of the cluster'
     );
   const others = inRound.filter(({ uuid, phase }) => uuid !== vm.uuid && phase !== 'to-plan');
-  // When `retry` is set, `placeByPlan` ignores failed trials.
+  // A failed trial must not overrule an admin. `placeByPlan` ignores trials if `retry` is set, whatever its
+  // times.
   const candidate: RoundVm = { ...vm, phase: 'to-plan', retry: vm.retry ?? { since: 0, at: 0 } };
+  // `placedByHand` allows only this host, and lifts the thresholds and rules.
   const { placed, plan } = placeByPlan(
     [...others, candidate],
     surveyed,
@@ -30,6 +32,7 @@ export function obstacleOn(
   if (placed.some((one) => one.uuid === vm.uuid && one.outcome === 'start')) return undefined;
   const made = plan?.vms.find(({ uuid }) => uuid === vm.uuid);
   const refused = made?.refused.find((one) => one.host === host);
+  // The text begins with the host's name, a colon and a space, which are cut off.
   if (refused !== undefined) return refusalText(refused).slice(host.length + 2);
   return made?.outcome === 'stays-down' && made.detail !== undefined ? made.detail : 'it cannot take the VM';
 }
@@ -48,8 +51,8 @@ export function placeChosen(
   for (const [index, vm] of inRound.entries()) {
     const { uuid, chosen: host } = vm;
     if (vm.phase !== 'to-plan' || host === undefined) continue;
-    const before = vm.excluded.find((one) => one.host === host)?.reason;
-    const obstacle = before ?? obstacleOn(vm, host, inRound, view);
+    const failedStart = vm.excluded.find((one) => one.host === host)?.reason;
+    const obstacle = failedStart ?? obstacleOn(vm, host, inRound, view);
     if (obstacle !== undefined) {
       reasons.set(uuid, `An admin chose ${host}, which cannot take it: ${obstacle}.`);
       continue;

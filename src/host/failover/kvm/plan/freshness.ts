@@ -30,10 +30,13 @@ export const isAgeing = ({ surveyed, world }: RoundState): boolean =>
  */
 export async function refresh(state: RoundState, due: readonly RoundVm[]): Promise<void> {
   const { world, surveyed: before } = state;
+  // `back` has the failed hosts that are members again.
   const asked = [...state.members, ...state.back];
   const ask = throughEngine(state, due);
   const [answered, booted] = await Promise.all([
     survey(world.peers, world.clock, asked, {
+      // No silent host gets a second call. It is asked through the engine instead, unless that has failed
+      // before.
       hurried: new Set(asked),
       otherwise: (hosts) => ask(hosts.filter((host) => !state.mute.has(host))),
     }),
@@ -41,11 +44,12 @@ export async function refresh(state: RoundState, due: readonly RoundVm[]): Promi
   ]);
   const surveyed = { ...answered, surveys: [...answered.surveys, ...answered.indirect, ...booted] };
   const now = world.clock.elapsed();
-  const missing = surveyed.silent.filter(({ host }) => before?.hosts.has(host) === true);
-  if (missing.length > 0 && now - (before?.at ?? 0) < silentMs) {
+  const newlySilent = surveyed.silent.filter(({ host }) => before?.hosts.has(host) === true);
+  if (newlySilent.length > 0 && now - (before?.at ?? 0) < silentMs) {
     await pause(world.clock, againMs);
     return;
   }
+  // `ahead` says how far each host's clock is ahead of ours.
   state.ahead = new Map([...state.ahead, ...surveyed.ahead]);
   state.surveyed = { at: answered.at, hosts: new Set(answered.surveys.map(({ host }) => host)) };
   await sparePlannedThatRun(state, surveyed);

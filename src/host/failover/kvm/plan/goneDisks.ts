@@ -29,6 +29,7 @@ export async function releaseVmsWithoutDisk(state: RoundState): Promise<void> {
     // A VM that is starting is not released yet: the record must still show how its start ends.
     if (vm.released === true || vm.phase === 'starting') continue;
     const [first, ...others] = vm.homes.filter((home) => notes.disks.has(home));
+    // A VM that is also on a remaining disk stays in the round.
     if (first !== undefined) vm.homes = [first, ...others];
     else {
       release(state, vm);
@@ -39,6 +40,9 @@ export async function releaseVmsWithoutDisk(state: RoundState): Promise<void> {
   if (isAnyReleased) await announce(state);
 }
 
+/**
+ * Leaves the VM to the host that has its quorum disk now. This round neither retries it nor hands it over.
+ */
 function release(state: RoundState, vm: RoundVm): void {
   // The VM and its new host identify the problem, so its home and its cause are left empty.
   if (vm.host !== undefined) clear(state, notHandedOver(vm.name, '', vm.host, ''));

@@ -11,8 +11,8 @@ import type { RoundVm } from '../model/roundVm.ts';
  * Keeps VMs down that bring down their hosts or crash again and again, and reports them. A VM that crashed
  * waits until its next start is due.
  */
-export async function holdBack(state: RoundState, mine: readonly RoundVm[]): Promise<void> {
-  const due = mine.filter(({ phase }) => phase === 'to-plan');
+export async function holdBack(state: RoundState, vms: readonly RoundVm[]): Promise<void> {
+  const due = vms.filter(({ phase }) => phase === 'to-plan');
   const losses = await lossesOf(state, due);
   for (const vm of due) {
     delete vm.heldBack;
@@ -22,6 +22,7 @@ export async function holdBack(state: RoundState, mine: readonly RoundVm[]): Pro
     explain(vm, finding.title);
     vm.why = { cause: finding.title, remedy: finding.remedy };
     setPhase(state.world.log, vm, 'down', finding.title);
+    // Without `retry`, the VM is tried again only when an admin asks for it.
     vm.heldBack = true;
     delete vm.retry;
     await state.notes.write(vm.homes, { what: 'down', uuid: vm.uuid, reason: finding.title });
@@ -51,10 +52,10 @@ async function killsHosts(
   vm: RoundVm,
   losses: ReadonlyMap<string, HostLoss>,
 ): Promise<Finding | undefined> {
-  const before = new Set(vm.deaths?.map(({ host, at }) => `${host} ${at}`));
+  const knownDeaths = new Set(vm.deaths?.map(({ host, at }) => `${host} ${at}`));
   vm.deaths = deathsOf(vm, past.get(vm.uuid), losses, world.clock.now());
-  const news = vm.deaths.filter(({ host, at }) => !before.has(`${host} ${at}`));
-  for (const event of diedOf(vm.uuid, news)) await notes.write(vm.homes, event);
+  const newDeaths = vm.deaths.filter(({ host, at }) => !knownDeaths.has(`${host} ${at}`));
+  for (const event of diedOf(vm.uuid, newDeaths)) await notes.write(vm.homes, event);
   if (!bringsHostsDown(vm)) return undefined;
   return vmBringsHostsDown(
     vm,
@@ -69,6 +70,8 @@ async function killsHosts(
  */
 function crashesRepeatedly({ world, past, policy }: RoundState, vm: RoundVm): Finding | undefined {
   const now = world.clock.now();
+  // `past` has what earlier records say. `ends` are the times of crashes, and those before `forgivenAt`, when
+  // an admin last asked for a new try, do not count.
   const before = past.get(vm.uuid);
   const known = {
     ends: [...(before?.ends ?? []), ...(vm.ends ?? [])],
@@ -79,6 +82,7 @@ function crashesRepeatedly({ world, past, policy }: RoundState, vm: RoundVm): Fi
   if (hasCrashed(vm.ends, known.attempts))
     explain(vm, 'It had stopped unexpectedly: QEMU crashed or was killed.');
   delete vm.crashedAt;
+  // There is no time for the next start if the VM has used up its restarts for this hour.
   const at = nextRestartAt(vm.ends, policy.failover.restartsPerHour);
   if (at === undefined) return vmCrashesRepeatedly(vm, vm.ends.length);
   if (at <= now) return undefined;

@@ -14,6 +14,7 @@ const homeFirstMs = 5 * 60_000;
  * definition is outdated does not wait that long, because only another host can have the right definition.
  */
 export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): boolean {
+  // `retry` is set once a try has left the VM down, and `retry.since` is when that first happened.
   if (phase !== 'to-plan' || retry === undefined) return false;
   return (
     now - retry.since >= homeFirstMs || attempts.some(({ reason }) => reason?.startsWith(outdatedDefinition))
@@ -28,6 +29,7 @@ export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): 
 export function place(vms: readonly RoundVm[], view: PlaceView): Placement {
   const { placed: chosen, reasons } = placeChosen(vms, view);
   const hosts = new Map(chosen.flatMap((one) => (one.outcome === 'start' ? [[one.uuid, one.host]] : [])));
+  // The VMs with a chosen host count as planned there, so that they take up room.
   const inRound = vms.map((vm): RoundVm => {
     const host = hosts.get(vm.uuid);
     return host === undefined ? vm : { ...vm, phase: 'planned', host };
@@ -40,6 +42,7 @@ export function place(vms: readonly RoundVm[], view: PlaceView): Placement {
   return { ...rest, placed: [...chosen, ...explained] };
 }
 
+/** Places the VMs without an admin's choice: on their home if it is up, and otherwise by the planner. */
 function placeOthers(vms: readonly RoundVm[], { surveyed, policy, failed, up, now }: PlaceView): Placement {
   const atHome = new Map<string, Placed>();
   const inRound = vms.map((vm, index): RoundVm => {
@@ -58,14 +61,16 @@ function placeOthers(vms: readonly RoundVm[], { surveyed, policy, failed, up, no
   });
   if (inRound.every(({ phase }) => phase !== 'to-plan')) return { placed: [...atHome.values()] };
   const { placed, plan: made } = placeByPlan(inRound, surveyed, policy, failed);
-  const isUp = new Set(
+  const withHomeUp = new Set(
     vms.filter(({ homes }) => homes.some((home) => up.includes(home))).map(({ uuid }) => uuid),
   );
   return {
     placed: [
       ...atHome.values(),
       // A VM whose home is up is tried there again, even if all other hosts are ruled out for good.
-      ...placed.map((one) => (one.outcome === 'down' && isUp.has(one.uuid) ? { ...one, final: false } : one)),
+      ...placed.map((one) =>
+        one.outcome === 'down' && withHomeUp.has(one.uuid) ? { ...one, final: false } : one,
+      ),
     ],
     plan: made,
   };

@@ -43,16 +43,17 @@ export function placeByPlan(
   policy: Policy,
   failed: readonly string[],
 ): Placement {
+  // Silent hosts are passed on too. The planner cannot use them, and its refusals say so.
   const { hosts, vms: running } = fromSurveys(surveyed.surveys, surveyed.silent);
   const inRound = new Map(vms.map((vm) => [vm.uuid, vm]));
   const alive = new Set(hosts.map(({ name }) => name));
   const others = running.filter(({ uuid }) => !inRound.has(uuid));
   const seen = new Map(running.map((vm) => [vm.uuid, vm]));
-  const tried = trialsOf(surveyed.surveys);
-  const ours = vms.flatMap((vm): PlanVm[] => {
+  const trialsOfVm = trialsOf(surveyed.surveys);
+  const roundVms = vms.flatMap((vm): PlanVm[] => {
     if (vm.phase === 'to-plan') {
-      const made = candidate(vm, failed, tried(vm.uuid, vm.figures.replicated));
-      return [vm.figures.replicated === true ? tiedToReplica(made, surveyed.surveys) : made];
+      const planVm = candidate(vm, failed, trialsOfVm(vm.uuid, vm.figures.replicated));
+      return [vm.figures.replicated === true ? tiedToReplica(planVm, surveyed.surveys) : planVm];
     }
     const there = seen.get(vm.uuid);
     if (there !== undefined) return [there];
@@ -60,13 +61,12 @@ export function placeByPlan(
     // The VM ran before the hosts were asked, and no longer does. So it was shut down, and needs no room.
     if (runsSomewhere(vm) && surveyed.at - (vm.upSince ?? 0) > surveyMs) return [];
     // The survey does not show the VM, but it may be about to run on its host, so its room there is taken.
-    const holds = ['planned', 'starting', 'running', 'elsewhere', 'to-check'].includes(vm.phase);
-    const { devices } = tried(vm.uuid);
+    const takesRoom = ['planned', 'starting', 'running', 'elsewhere', 'to-check'].includes(vm.phase);
+    const { devices } = trialsOfVm(vm.uuid);
     const taken = devices === undefined ? {} : { devices };
-    return holds ? [{ ...candidate(vm, failed), ...taken, host: vm.host, starting: true }] : [];
+    return takesRoom ? [{ ...candidate(vm, failed), ...taken, host: vm.host, starting: true }] : [];
   });
-  const made = plan({ hosts, vms: [...others, ...ours], policy, failed });
-  // The planner cannot use a host that did not report its state. The refusals say so.
+  const made = plan({ hosts, vms: [...others, ...roundVms], policy, failed });
   return {
     placed: made.vms
       .map(placedOf)
@@ -82,6 +82,7 @@ function candidate(vm: RoundVm, failed: readonly string[], trials?: TrialsOfVm):
   return {
     uuid: vm.uuid,
     name: vm.name,
+    // The planner places the VMs of failed hosts, and those whose host is null.
     host: failed.includes(home) ? home : null,
     memory,
     vcpus,
@@ -89,6 +90,7 @@ function candidate(vm: RoundVm, failed: readonly string[], trials?: TrialsOfVm):
     unprotected,
     excludedHosts: [
       ...vm.excluded,
+      // These hosts lack something that the VM needs.
       ...(unfit ?? []),
       // A failed trial excludes a host only until the VM is tried again, because the host may have been fixed
       // since the trial. So a VM that stays down because of a failed trial gets a real start at the next try.
@@ -128,12 +130,8 @@ function placedOf(vm: Plan['vms'][number]): Placed {
  */
 function withReplica(placed: Placed, { surveys }: Surveyed): Placed {
   const best = bestReplica(placed.uuid, surveys);
-  if (
-    placed.outcome === 'start' ||
-    placed.why === undefined ||
-    placed.final === true ||
-    (best !== undefined && best.obstacle === undefined)
-  )
+  const hasUsableReplica = best !== undefined && best.obstacle === undefined;
+  if (placed.outcome === 'start' || placed.why === undefined || placed.final === true || hasUsableReplica)
     return placed;
   const remedy =
     best === undefined

@@ -17,11 +17,19 @@ import { place } from './place.ts';
 import type { Placed, PlaceView } from './placeByPlan.ts';
 import { reportSilentHosts } from './silentHosts.ts';
 
+/*
+ * This file makes one plan of a round: it asks the hosts what they run, and finds a host for each VM that
+ * runs nowhere.
+ */
+
 /** A fenced host needs at least this long to boot, so `surveyBooted` does not ask it earlier. */
 const bootMs = 30_000;
 /** How long VMs wait for hosts that are starting their own VMs. */
 const rejoinPatienceMs = 120_000;
 
+/**
+ * True if the VM needs a host, or is to be looked for now. A VM without `check.next` is looked for at once.
+ */
 const isDue = ({ phase, check }: RoundVm, now: number): boolean =>
   phase === 'to-plan' || (phase === 'to-check' && (check?.next ?? 0) <= now);
 
@@ -39,8 +47,9 @@ const isAway = ({ losses, notes, atHome }: RoundState, host: string): boolean =>
 };
 
 /**
- * Reads the members and the heartbeats again, and sorts the hosts into `members`, `back` and `absent`. The
- * failed hosts whose VMs this round handles do not count as `members`. In a rejoin, this host does.
+ * Reads the members and the heartbeats again, and sorts the hosts. The failed hosts whose VMs this round
+ * handles are `back` if they are online again, and otherwise in no list. All other hosts are `members` if
+ * they are online, and otherwise `absent`. In a rejoin, this host is one of the `members`.
  */
 export async function refreshMembers(state: RoundState): Promise<void> {
   const [{ members }, heard] = await Promise.all([
@@ -71,22 +80,27 @@ export async function planNow(
 ): Promise<'done' | 'again' | 'later'> {
   const { world, notes } = state;
   await refreshMembers(state);
-  const inRound = state.vms.length;
-  const mine = state.vms.filter(
+  const vmCountBefore = state.vms.length;
+  // A VM that is down because a start may still succeed on some host is looked for in every survey.
+  const examined = state.vms.filter(
     (vm) => isDue(vm, world.clock.elapsed()) || (vm.phase === 'down' && vm.mayComeUpOn !== undefined),
   );
   const announced = await announce(state);
-  const otherwise = throughEngine(state, mine);
+  const otherwise = throughEngine(state, examined);
+  // Silent hosts are also asked through the engine (`otherwise`). The `hurried` ones get no second call.
   const [surveyed, back, booted, absent] = await Promise.all([
     survey(world.peers, world.clock, state.members, { hurried: silentBefore, otherwise }),
     survey(world.peers, world.clock, state.back, { hurried: new Set(state.back), otherwise }),
     surveyBooted(state),
-    lookForAbsent(state, mine),
+    lookForAbsent(state, examined),
   ]);
   noteSilence(state, surveyed, silentBefore);
+  // `ahead` says how far each host's clock is ahead of ours.
   state.ahead = new Map([...state.ahead, ...surveyed.ahead]);
   state.surveyed = { at: surveyed.at, hosts: new Set(surveyed.surveys.map(({ host }) => host)) };
   if (waitsForRejoin(state, surveyed)) {
+    // While the round yields, `announce` withdraws its VMs, since those members may have to start some of
+    // them.
     state.yields = true;
     await announce(state);
     return 'later';
@@ -97,13 +111,14 @@ export async function planNow(
   if (state.plannedAt === undefined) {
     await addArrivedHomes();
     // The round's periodic poll may also have added VMs while the hosts were being asked.
-    if (state.vms.length > inRound) return 'again';
+    if (state.vms.length > vmCountBefore) return 'again';
   }
+  // Only the survey for the first plan is journaled.
   if (state.plannedAt === undefined) {
     const silent = surveyed.silent.map(({ host }) => host);
     await notes.write([...state.losses.keys()], { what: 'surveyed', silent });
   }
-  // Hosts that get no VMs still report which VMs run there.
+  // Hosts that get no VMs still report which VMs run there. `indirect` has the answers through the engine.
   const seen = {
     ...surveyed,
     surveys: [
@@ -116,12 +131,12 @@ export async function planNow(
     ],
   };
   await sparePlannedThatRun(state, seen);
-  for (const vm of mine) await apply(state, vm, seen, absent.empty);
+  for (const vm of examined) await apply(state, vm, seen, absent.empty);
   // This survey may have freed a VM that we had not announced. Another owner may have asked the hosts before
   // us, and not know that we want that VM too. So we announce it, and ask again.
-  if (mine.some(({ uuid, phase }) => phase === 'to-plan' && !announced.has(uuid))) return 'again';
-  await holdBack(state, mine);
-  await placeAll(state, mine, surveyed);
+  if (examined.some(({ uuid, phase }) => phase === 'to-plan' && !announced.has(uuid))) return 'again';
+  await holdBack(state, examined);
+  await placeAll(state, examined, surveyed);
   reportSilentHosts(state, surveyed);
   await announce(state);
   changed(state);
@@ -221,27 +236,32 @@ export function placeView({ losses, members, policy, world }: RoundState, survey
   };
 }
 
-/** Places those VMs of `mine` that need a host, and writes the plan to the journal of each home. */
-async function placeAll(state: RoundState, mine: readonly RoundVm[], surveyed: Surveyed): Promise<void> {
+/** Places those VMs of `examined` that need a host, and writes the plan to the journal of each home. */
+async function placeAll(state: RoundState, examined: readonly RoundVm[], surveyed: Surveyed): Promise<void> {
   const { world, notes } = state;
-  const due = mine.filter(({ phase }) => phase === 'to-plan');
+  const due = examined.filter(({ phase }) => phase === 'to-plan');
   // VMs added to the round after the hosts were asked are not placed by those answers.
   const known = state.vms.filter((vm) => vm.phase !== 'to-plan' || due.includes(vm));
-  const first = state.plannedAt === undefined;
-  const { placed, plan } = place(known, placeView(state, first ? surveyed : excludingRejoining(surveyed)));
+  const isFirstPlan = state.plannedAt === undefined;
+  // The first plan has already waited for hosts that are starting their own VMs. Later plans avoid these
+  // hosts.
+  const { placed, plan } = place(
+    known,
+    placeView(state, isFirstPlan ? surveyed : excludingRejoining(surveyed)),
+  );
   state.plannedAt ??= Math.floor(world.clock.now());
-  if (first && plan !== undefined) state.plan = plan;
+  if (isFirstPlan && plan !== undefined) state.plan = plan;
   const byUuid = new Map(due.map((vm) => [vm.uuid, vm]));
   const changes = placed.flatMap((one) => {
     const vm = byUuid.get(one.uuid);
     return vm === undefined ? [] : [{ vm, one }];
   });
-  for (const { vm, one } of changes) enter(world.log, vm, one, world.clock.elapsed());
-  await Promise.all([...state.losses.keys()].map((home) => noteHome(home)));
+  for (const { vm, one } of changes) applyPlacement(world.log, vm, one, world.clock.elapsed());
+  await Promise.all([...state.losses.keys()].map((home) => journalPlanOf(home)));
 
-  async function noteHome(home: string): Promise<void> {
+  async function journalPlanOf(home: string): Promise<void> {
     const ofHome = changes.filter(({ vm }) => vm.homes.includes(home));
-    if (ofHome.length === 0 && !first) return;
+    if (ofHome.length === 0 && !isFirstPlan) return;
     await notes.write([home], {
       what: 'planned',
       vms: ofHome.map(({ vm, one }) =>
@@ -254,11 +274,12 @@ async function placeAll(state: RoundState, mine: readonly RoundVm[], surveyed: S
 }
 
 /** Applies a placement to the VM: it becomes `planned` on its host, or `down` with the reasons. */
-function enter(log: Log, vm: RoundVm, placed: Placed, now: number): void {
+function applyPlacement(log: Log, vm: RoundVm, placed: Placed, now: number): void {
   if (placed.outcome === 'down') {
     setPhase(log, vm, 'down', 'no host can take it');
     vm.noHost = true;
     vm.why = startsFailed(vm) ?? placed.why ?? { cause: placed.reasons.join(' ') };
+    // If no host may ever take the VM, it gets no further try.
     if (placed.final === true) delete vm.retry;
     else tryLater(vm, now);
     explain(vm, ...placed.reasons);

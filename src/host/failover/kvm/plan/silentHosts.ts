@@ -8,6 +8,8 @@ import { clear, type RoundState, report } from '../model/roundState.ts';
  * each survey.
  */
 export function reportSilentHosts(state: RoundState, { surveys }: Pick<Surveyed, 'surveys'>): void {
+  // `back` has the failed hosts that are members again, and `absent` the other hosts that are not members.
+  // `mute` has the members that answered neither a call nor a question through the engine.
   const { members, back, absent, mute, vms } = state;
   for (const { host } of surveys) mute.delete(host);
   for (const host of [...members, ...back, ...absent]) {

@@ -13,9 +13,11 @@ const harmless: ReadonlySet<RefusalReason['kind']> = new Set(['preferred-elsewhe
 /** What speaks for and against starting a stopped VM on each of these hosts. Pure. */
 export function startTargets(vm: RoundVm, hosts: readonly string[], view: PlaceView): StartTarget[] {
   const candidate: RoundVm = { ...vm, phase: 'to-plan' };
+  // An admin starts this VM, so its rules about restarts after a failure do not apply.
   const policy = startedByHand(view.policy, [vm.uuid]);
   const made = placeByPlan([candidate], view.surveyed, policy, view.failed).plan;
   const planned = made?.vms.find(({ uuid }) => uuid === vm.uuid);
+  // A trial of the VM has succeeded on these hosts.
   const { provedHosts } = trialsOf(view.surveyed.surveys)(vm.uuid);
   return hosts.map((host) => {
     const obstacle = obstacleOn(vm, host, [], view);
@@ -37,5 +39,6 @@ function concernAbout(host: string, planned: Plan['vms'][number] | undefined): s
   }
   const refused: Refusal | undefined = planned?.refused.find((one) => one.host === host);
   const reasons = refused?.reasons.filter(({ kind }) => !harmless.has(kind)) ?? [];
+  // The text begins with the host's name, a colon and a space, which are cut off.
   return reasons.length === 0 ? undefined : refusalText({ host, reasons }).slice(host.length + 2);
 }

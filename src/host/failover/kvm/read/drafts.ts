@@ -33,10 +33,10 @@ const weight: Record<Phase, number> = {
  * definition and the figures come from the disk with the newer definition.
  */
 export function merge(one: DatedDraft, other: DatedDraft): DatedDraft {
-  const heavier = weight[other.vm.phase] > weight[one.vm.phase];
-  const newer = other.savedAt > one.savedAt && other.vm.definition !== undefined;
-  const [lead, rest] = heavier ? [other, one] : [one, other];
-  const source = newer || one.vm.definition === undefined ? other : one;
+  const isOtherHeavier = weight[other.vm.phase] > weight[one.vm.phase];
+  const isOtherNewer = other.savedAt > one.savedAt && other.vm.definition !== undefined;
+  const [lead, rest] = isOtherHeavier ? [other, one] : [one, other];
+  const source = isOtherNewer || one.vm.definition === undefined ? other : one;
   const { definition } = source.vm;
   const homes = unionOf(source.vm.homes, [...one.vm.homes, ...other.vm.homes]);
   const deaths = [...(lead.vm.deaths ?? []), ...(rest.vm.deaths ?? [])];

@@ -38,6 +38,7 @@ export function firstPhase(evidence: Evidence): Judgement | undefined {
  */
 function judge({ isWanted, definition, journaled }: Evidence): Judgement | undefined {
   if (journaled?.handedTo !== undefined) return { phase: 'handed', host: journaled.handedTo };
+  // In any state but `free`, the journal says that the VM runs on that host, or may come up there.
   if (journaled !== undefined && journaled.state !== 'free' && journaled.host !== undefined) {
     const { host, state } = journaled;
     return { phase: 'to-check', host, ...(state === 'running' ? { hasRun: true } : {}) };

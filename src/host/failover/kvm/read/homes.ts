@@ -38,19 +38,20 @@ interface Watched {
 }
 
 /**
- * Decides whether the VMs of a home host may start here, or what they wait for. `leave` is true if the policy
- * leaves the VMs of a host down after its clean shutdown.
+ * Decides whether the VMs of a home host may start here, or what they wait for. `fate` is what the hosts know
+ * about the home, and `stored` is its run record. `leavesDown` is true if the policy leaves the VMs of a host
+ * down after its clean shutdown.
  */
 function judgeHome(
   home: string,
   fate: Fate,
   stored: RunRecord | undefined,
-  leave: boolean,
+  leavesDown: boolean,
 ): { ready: true } | { ready: false; finding: Finding } {
   const { record } = fate;
   const wait = (finding: Finding) => ({ ready: false as const, finding });
   if (!runsNothing(fate)) return wait(namingVms(whyNotConfirmed(home, fate), stored));
-  return record?.shutdown !== undefined && leave ? wait(problems.leftByPolicy(home)) : { ready: true };
+  return record?.shutdown !== undefined && leavesDown ? wait(problems.leftByPolicy(home)) : { ready: true };
 }
 
 /**
@@ -64,6 +65,9 @@ function namingVms(finding: Finding, record: RunRecord | undefined): Finding {
     : { ...finding, cause: `${finding.cause} This affects ${firstOf(names, 10)}.` };
 }
 
+/**
+ * Says why the home is not confirmed to run nothing. `answer` is the home's own survey, if it still answers.
+ */
 function whyNotConfirmed(home: string, { loss, answer, heard = [] }: Fate): Finding {
   if (loss.state === 'unfenced') return problems.waitingForFencing(home);
   const heartbeat = heartbeatVerdictOf(heard);
@@ -115,6 +119,7 @@ export class HomeWatch {
   done({ disk, loss }: ReadyHome): void {
     const known = this.#known.get(disk);
     if (known === undefined) return;
+    // A home that is up stays watched, because more of its VMs may go down.
     if (loss.state === 'member') known.begun = known.lacking;
     else known.done = true;
   }
@@ -169,6 +174,7 @@ export class HomeWatch {
     known: Watched,
     { record, answer }: { record: RunRecord | undefined; answer: Fate['answer'] },
   ): Promise<Judged> {
+    // There is no `defined` if the home or its libvirt does not answer.
     if (answer?.defined === undefined) return { finding: problems.homeIsSilent(disk.home) };
     // The home may be about to get its disk.
     if (answer.rejoining === true) return { finding: problems.waitingForRejoin(disk.home) };
@@ -180,37 +186,43 @@ export class HomeWatch {
       .map(({ uuid }) => uuid)
       .filter((uuid) => !settled.has(uuid) && !moved.has(uuid));
     known.begun = known.begun.filter((uuid) => known.lacking.includes(uuid));
+    // `begun` is a part of `lacking`, so equal lengths mean that no further VM needs a start.
     if (known.lacking.length === known.begun.length) return { finding: problems.homeIsAlive(disk.home) };
     return { loss: { state: 'member', how: 'it is up, but does not get its quorum disk' }, settled };
   }
 
+  /**
+   * Checks one home by its run record and its fate. An old run record, of which the cluster knows a newer
+   * one, starts nothing.
+   */
   async #judge(disk: HomeDisk, known: Watched): Promise<Judged> {
     const { clock } = this.#world;
     let record: RunRecord | undefined;
-    let old = false;
+    let isOld = false;
     try {
       const found = await disk.runRecord();
-      old = found.state === 'old';
+      isOld = found.state === 'old';
       record = found.state === 'good' ? found.value : undefined;
     } catch (error) {
       return { finding: problems.diskUnreadable(disk.home, toErrorInfo(error).message) };
     }
     let fate: Fate;
-    const quiet = clock.elapsed() - known.seenAt < leavingMs;
+    const mayBeLeaving = clock.elapsed() - known.seenAt < leavingMs;
     try {
-      fate = await this.#world.fates.of(disk.home, { record, members: !quiet });
+      // `members` has the home asked what it runs even if it is still a member.
+      fate = await this.#world.fates.of(disk.home, { record, members: !mayBeLeaving });
     } catch (error) {
       const { message } = toErrorInfo(error);
       return { finding: { ...problems.waitingForFencing(disk.home), cause: message } };
     }
     if (fate.loss.state === 'member') {
-      if (quiet) return {};
-      return old
+      if (mayBeLeaving) return {};
+      return isOld
         ? { finding: problems.waitingForDisk(disk.home) }
         : await this.#judgeLiving(disk, known, { record, answer: fate.answer });
     }
-    const leave = (await this.#world.policy()).policy.failover.hostShutdown === 'leave';
-    const verdict = judgeHome(disk.home, fate, record, leave);
+    const leavesDown = (await this.#world.policy()).policy.failover.hostShutdown === 'leave';
+    const verdict = judgeHome(disk.home, fate, record, leavesDown);
     if (!verdict.ready) {
       // For some seconds, the heartbeat of a host that has just died looks like that of a living host.
       const isSure = clock.elapsed() - known.seenAt > 2 * stoppedAfterMs;
@@ -218,7 +230,8 @@ export class HomeWatch {
         known.wasAlive = `${disk.home} was cut off from the network, but alive.`;
       return { finding: verdict.finding };
     }
-    if (old) return { finding: problems.waitingForDisk(disk.home) };
+    if (isOld) return { finding: problems.waitingForDisk(disk.home) };
+    // These sentences tell the admin, in the record, what the home's heartbeats showed.
     const seen = [known.wasAlive, heartbeatVerdictText(heartbeatVerdictOf(fate.heard ?? []))]
       .filter(Boolean)
       .join(' ');

@@ -16,10 +16,11 @@ import { wantedOn } from '../../../wanted/wanted.ts';
 export async function missedOwnStarts(host: Host, found: FoundRecord): Promise<string[]> {
   const self = await nodeNameOf(host);
   const disk = await ownDisk(host);
+  // `missed` has the starts that only this host's list of VMs shows, and its run record does not.
   const vms = disk === undefined ? [] : (await wantedOn(host, disk, found)).missed.map(({ vm }) => vm);
   const unsaved = vms.map(({ uuid }) => uuid);
   if (unsaved.length === 0) return [];
-  const record = await knownCopies(host);
+  const copies = await knownCopies(host);
   const runningElsewhere = new Set<string>();
   const others = await poll(host, 'members', async (name) => {
     if (name === self) return [];
@@ -30,22 +31,23 @@ export async function missedOwnStarts(host: Host, found: FoundRecord): Promise<s
       running,
     } = await host.peers.call(name, 'survey', {}, { timeoutMs: 10_000 });
     for (const { uuid } of running) runningElsewhere.add(uuid);
+    // An outdated copy is not the VM, so it does not count. Without `copyMarks`, any copy may be the VM.
     return defined.filter(
       (uuid) =>
-        copyMarks === undefined || standingOf(record.get(uuid), kvmCopyId(copyMarks[uuid])) !== 'outdated',
+        copyMarks === undefined || standingOf(copies.get(uuid), kvmCopyId(copyMarks[uuid])) !== 'outdated',
     );
   });
-  const elsewhere = [...others.answers.values()].flat();
-  const left = vms.flatMap(({ uuid, name }) =>
-    elsewhere.includes(uuid) && !runningElsewhere.has(uuid) ? name : [],
+  const definedElsewhere = [...others.answers.values()].flat();
+  const leftDown = vms.flatMap(({ uuid, name }) =>
+    definedElsewhere.includes(uuid) && !runningElsewhere.has(uuid) ? name : [],
   );
-  if (left.length > 0)
+  if (leftDown.length > 0)
     notifyInBackground(host, {
       kind: 'vms-down',
-      title: `VMs that ran on ${self} before its boot may be down: ${firstOf(left, 100)}.`,
+      title: `VMs that ran on ${self} before its boot may be down: ${firstOf(leftDown, 100)}.`,
       lines: [
         'Their start was not saved on its quorum disk, and another host has them too. Start those that are off and should run.',
       ],
     });
-  return unsaved.filter((uuid) => !elsewhere.includes(uuid));
+  return unsaved.filter((uuid) => !definedElsewhere.includes(uuid));
 }

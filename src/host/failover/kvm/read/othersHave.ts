@@ -33,30 +33,33 @@ export async function vmsOfOthers(
     const { members } = await world.engine.state();
     const others = members.filter(({ name }) => name !== world.self);
     const online = others.filter((one) => one.online).map(({ name }) => name);
-    const asks = questions.areDue(online, world.clock.elapsed());
-    const options = asks ? { otherwise } : {};
+    const asksEngine = questions.areDue(online, world.clock.elapsed());
+    const options = asksEngine ? { otherwise } : {};
+    // `indirect` has the answers that silent members gave through the engine.
     const { surveys, silent, indirect } = await survey(world.peers, world.clock, online, options);
     const answers = [...surveys, ...indirect];
-    const missing = silent
+    const unanswered = silent
       .map(({ host }) => host)
       .filter((name) => !indirect.some(({ host }) => host === name));
+    // An answer has no `defined` if libvirt hangs on that host.
     const hanging = indirect.filter(({ defined }) => defined === undefined).map(({ host }) => host);
-    if (asks) unclear = [...missing, ...hanging];
-    if (asks && silent.length > 0) questions.asked(world.clock.elapsed());
-    const unsure = missing.filter((name) => unclear.includes(name));
-    for (const { host, defined } of answers) if (defined === undefined) unsure.push(host);
+    if (asksEngine) unclear = [...unanswered, ...hanging];
+    if (asksEngine && silent.length > 0) questions.asked(world.clock.elapsed());
+    // The rejoin waits for these hosts, because it does not know which VMs they have.
+    const awaited = unanswered.filter((name) => unclear.includes(name));
+    for (const { host, defined } of answers) if (defined === undefined) awaited.push(host);
     for (const { name } of others.filter((one) => !one.online)) {
       const { state } = await world.engine.lossOf(name);
-      if (state !== 'fenced') unsure.push(name);
+      if (state !== 'fenced') awaited.push(name);
     }
-    if (unsure.length === 0 && missing.length > 0) {
+    if (awaited.length === 0 && unanswered.length > 0) {
       // Every silent member answered the last question through the engine. But those answers may be minutes
       // old, so the members are asked again now.
       questions.askNow();
       continue;
     }
-    await onWait(unsure.length === 0 ? undefined : waitingForOthers(world.self, unsure));
-    if (unsure.length === 0)
+    await onWait(awaited.length === 0 ? undefined : waitingForOthers(world.self, awaited));
+    if (awaited.length === 0)
       return new Set(
         answers.flatMap(({ running, defined }) => [...running.map(({ uuid }) => uuid), ...(defined ?? [])]),
       );

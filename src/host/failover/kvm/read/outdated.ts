@@ -13,35 +13,38 @@ import { lastSeenVms } from '../../../wanted/vmLists.ts';
  * missed that change. The VM is then still wanted, but its definition counts as unreadable.
  */
 export function withoutOutdated(host: Host, disk: HomeDisk): HomeDisk {
-  const isOutdated = (record: CopyRecord, definition: HomeDefinition): boolean =>
+  const isOutdated = (copies: CopyRecord, definition: HomeDefinition): boolean =>
     definition.state === 'good' &&
-    standingOf(record.get(definition.uuid), kvmCopyId(definition.copyMark)) === 'outdated';
+    standingOf(copies.get(definition.uuid), kvmCopyId(definition.copyMark)) === 'outdated';
   // Returns the VMs whose current copy is on the disk's own home.
-  const missed = async (record: CopyRecord): Promise<Set<string>> => {
-    if (record.size === 0) return new Set();
+  const currentAtHome = async (copies: CopyRecord): Promise<Set<string>> => {
+    if (copies.size === 0) return new Set();
     const seen = await lastSeenVms(host);
+    // The home has the current copy if it ran the VM last, or if a restore there has overwritten the old
+    // definition.
     const isAtHome = ({ uuid, current }: CopyEntry): boolean =>
       seen.get(uuid)?.host === disk.home ||
       (current?.copy.host === disk.home && current.overwrote !== undefined);
-    return new Set([...record.values()].filter(isAtHome).map(({ uuid }) => uuid));
+    return new Set([...copies.values()].filter(isAtHome).map(({ uuid }) => uuid));
   };
   const cause = `It is from before the last restore, which ${disk.home} could not save. Bring ${disk.home} back, or restore the VM again.`;
   return {
     ...disk,
     definitions: async () => {
-      const record = await knownCopies(host);
-      const atHome = await missed(record);
+      const copies = await knownCopies(host);
+      const atHome = await currentAtHome(copies);
       return (await disk.definitions()).flatMap((each): HomeDefinition[] => {
-        if (!isOutdated(record, each)) return [each];
+        if (!isOutdated(copies, each)) return [each];
         return atHome.has(each.uuid) ? [{ state: 'unreadable', uuid: each.uuid, cause }] : [];
       });
     },
     runRecord: async () => {
-      const [found, record] = await Promise.all([disk.runRecord(), knownCopies(host)]);
-      if (!('value' in found) || !found.value.vms.some(({ uuid }) => record.has(uuid))) return found;
-      const atHome = await missed(record);
+      const [found, copies] = await Promise.all([disk.runRecord(), knownCopies(host)]);
+      // Only a VM with an entry in the record of copies can have an outdated copy.
+      if (!('value' in found) || !found.value.vms.some(({ uuid }) => copies.has(uuid))) return found;
+      const atHome = await currentAtHome(copies);
       const gone = (await disk.definitions()).filter(
-        (each) => isOutdated(record, each) && !atHome.has(each.uuid),
+        (each) => isOutdated(copies, each) && !atHome.has(each.uuid),
       );
       const vms = found.value.vms.filter((vm) => !gone.some(({ uuid }) => uuid === vm.uuid));
       return { ...found, value: { ...found.value, vms } };

@@ -34,7 +34,7 @@ export async function ownReadOptions(
   host: Host,
   world: FailoverWorld,
   disk: HomeDisk,
-  { back, signal, onWait }: OwnHome,
+  { back: hasRejoined, signal, onWait }: OwnHome,
 ): Promise<ReadOptions | undefined> {
   const found = await disk.runRecord();
   const elsewhere =
@@ -44,23 +44,25 @@ export async function ownReadOptions(
   if (elsewhere === undefined) return undefined;
   const common = {
     elsewhere,
+    // If the run record is unusable, a rejoin starts only the VMs of `alsoWanted`.
     withoutRecord: 'none' as const,
     ownDefinition: (uuid: string) => definitionHere(host, uuid),
   };
-  if (back) {
+  if (hasRejoined) {
     const down = new Set((await downButWanted(host)).map(({ uuid }) => uuid));
     const record = await disk.runRecord();
     const wanted = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
     const crashed = (await host.hypervisor.vms()).filter(({ off }) => off === 'crashed');
     return {
       ...common,
+      // The settled VMs need nothing, and are left out of the round.
       settled: new Set(wanted.filter((uuid) => !down.has(uuid))),
       crashed: new Map(crashed.map(({ uuid }) => [uuid, world.clock.now()])),
     };
   }
   try {
-    const autostart = [...(await rememberedAutostart(host)).keys(), ...(await missedOwnStarts(host, found))];
-    return { ...common, alsoWanted: new Set(autostart.filter((uuid) => !elsewhere.has(uuid))) };
+    const alsoWanted = [...(await rememberedAutostart(host)).keys(), ...(await missedOwnStarts(host, found))];
+    return { ...common, alsoWanted: new Set(alsoWanted.filter((uuid) => !elsewhere.has(uuid))) };
   } catch (error) {
     // The VMs that ran before the boot must start even if the autostart settings cannot be read.
     host.log.error({ error }, 'cannot read which VMs start with this host');

@@ -19,6 +19,7 @@ export interface HomeContents {
 export interface ReadOptions {
   /** VMs that are wanted even if the run record does not have them. */
   alsoWanted?: ReadonlySet<string>;
+  /** Which VMs are wanted if the run record is unusable: `all` of them, or `none` except `alsoWanted`. */
   withoutRecord: HomeView['withoutRecord'];
   /** By uuid, the host on which a VM ran without having been handed over to it. */
   lastKnown?: ReadonlyMap<string, string>;
@@ -44,9 +45,10 @@ export interface ReadOptions {
 
 /** Reads everything that a failover needs from a quorum disk. Rejects if the disk cannot be read. */
 export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<HomeContents> {
+  // `rejected` has the lines of the journal that are not trusted.
   const { lines, rejected } = await disk.journal();
   const journal = replay(lines);
-  const [stored, read, moved, guests, lastSync] = await Promise.all([
+  const [stored, storedRecord, moved, guests, lastSync] = await Promise.all([
     disk.definitions(),
     disk.runRecord(),
     disk.moved(),
@@ -56,7 +58,11 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
     disk.lastSync(),
   ]);
   const { elsewhere } = options;
-  const found = read.state === 'old' && elsewhere !== undefined ? without(read.value, elsewhere) : read;
+  // A record is `old` if the cluster knows of a newer one. A rejoin uses it without the VMs of other hosts.
+  const found =
+    storedRecord.state === 'old' && elsewhere !== undefined
+      ? without(storedRecord.value, elsewhere)
+      : storedRecord;
   const record =
     found.state === 'good' && options.settled !== undefined ? without(found.value, options.settled) : found;
   const ran = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
@@ -83,15 +89,15 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
     findings: [
       ...(options.findings ?? []),
       ...rejected.map(({ line, cause }) => journalRejected(disk.home, line, cause)),
-      ...(read.state === 'old' ? [diskWasOld(disk.home)] : []),
+      ...(storedRecord.state === 'old' ? [diskWasOld(disk.home)] : []),
     ],
   };
 }
 
 /** Returns the run record without these VMs. The result counts as good, even if the record was old. */
-const without = (record: RunRecord, elsewhere: ReadonlySet<string>): FoundRecord => ({
+const without = (record: RunRecord, uuids: ReadonlySet<string>): FoundRecord => ({
   state: 'good',
-  value: { ...record, vms: record.vms.filter(({ uuid }) => !elsewhere.has(uuid)) },
+  value: { ...record, vms: record.vms.filter(({ uuid }) => !uuids.has(uuid)) },
 });
 
 /** Returns the stored definitions, completed by `ownDefinition` for each wanted VM that has no good one. */

@@ -17,7 +17,7 @@ interface World extends Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'missin
 /** One problem that VMs wait for. Times are monotonic. */
 interface Wait {
   since: number;
-  /** The VMs that the notifications of this problem have named. Undefined before the first notification. */
+  /** The UUIDs of the VMs that notifications of this problem have named. Undefined before the first one. */
   named?: Set<string>;
   /** Since when a VM has been missing that no notification has named. */
   newsSince?: number | undefined;
@@ -52,10 +52,10 @@ export class WaitNotifier {
     const now = this.#world.clock.elapsed();
     const waiting = problems.filter(({ severity }) => severity === 'error');
     const keys = new Set(waiting.map(keyOf));
-    const untold = [...this.#known.values()].flatMap(({ since, named }) =>
+    const unreportedSince = [...this.#known.values()].flatMap(({ since, named }) =>
       named === undefined ? since : [],
     );
-    const since = this.#isOneWait ? Math.min(now, ...untold) : now;
+    const since = this.#isOneWait ? Math.min(now, ...unreportedSince) : now;
     for (const key of this.#known.keys()) if (!keys.has(key)) this.#known.delete(key);
     for (const finding of waiting) {
       const wait = this.#known.get(keyOf(finding)) ?? { since };
@@ -71,14 +71,17 @@ export class WaitNotifier {
     const vms = (await this.#world.missingVms()).filter((vm) => isOfAll || vm.host === host);
     const missing = vms.map(({ uuid }) => uuid);
     const { named } = wait;
+    // If the admins know of this problem already, they are notified again only once a VM that no notification
+    // has named has been missing for `#patienceMs`.
     if (named !== undefined) {
-      for (const name of named) if (!missing.includes(name)) named.delete(name);
+      for (const uuid of named) if (!missing.includes(uuid)) named.delete(uuid);
       wait.newsSince = missing.length > named.size ? (wait.newsSince ?? now) : undefined;
       if (now - (wait.newsSince ?? now) < this.#patienceMs) return;
     }
     wait.named = new Set(missing);
     wait.newsSince = undefined;
     this.#world.notify(withMissingVms(waitsMessage(title, cause, remedy), vms), vms);
+    // The alarm notes in the cluster that these VMs were reported, so that their return is reported too.
     if (host !== undefined)
       void raiseAlarm(
         this.#world,

@@ -139,6 +139,7 @@ function identityOf(
     uuid,
     name,
     homes: [view.home],
+    // A VM that is neither wanted nor has a good definition gets placeholder figures.
     figures: figures ?? { uuid, name, memory: good?.memory ?? 0, vcpus: good?.vcpus ?? 1 },
     ...(belongsTo === undefined ? {} : { belongsTo }),
     ...(good === undefined ? {} : { definition: good.file }),
@@ -175,8 +176,9 @@ const handedOver = (vm: Draft, home: string, journaled: JournaledVm | undefined)
 });
 
 /**
- * True if the journal has nothing about the VM but the deaths of hosts. A journal that was begun again keeps
- * no more than that about a VM that has left the disk. The failover's record has the rest.
+ * True if the journal has nothing about the VM but the deaths of hosts. Its state `free` means that the VM
+ * runs nowhere. A journal that was begun again keeps no more than that about a VM that has left the disk. The
+ * failover's record has the rest.
  */
 const hasOnlyDeaths = (vm: JournaledVm | undefined): boolean =>
   vm?.state === 'free' && vm.handedTo === undefined && vm.attempts.length === 0;
@@ -200,15 +202,16 @@ function wantedIn(view: HomeView): Map<string, WantedVm> {
   const figuresOf = (uuid: string): WantedVm | undefined => {
     const definition = definitions.find((each) => each.uuid === uuid);
     if (definition === undefined) return undefined;
+    // Such a VM is refused later, so these figures are only placeholders.
     if (definition.state !== 'good') return { uuid, name: uuid, memory: 0, vcpus: 1 };
     const { name, memory, vcpus } = definition;
     return { uuid, name, memory, vcpus };
   };
-  const entries = new Map(awayOnly(moved).map((entry) => [entry.uuid, entry]));
+  const movedAway = new Map(awayOnly(moved).map((entry) => [entry.uuid, entry]));
   // A VM that is listed as moved counts as away, unless its definition is here and the move was before
   // `since`.
   const isAway = (uuid: string, since: number): boolean => {
-    const entry = entries.get(uuid);
+    const entry = movedAway.get(uuid);
     return entry !== undefined && (!defined.has(uuid) || entry.at >= since);
   };
   if (record.state === 'good') {
@@ -217,7 +220,7 @@ function wantedIn(view: HomeView): Map<string, WantedVm> {
   const also = new Set(view.alsoWanted);
   if (record.state !== 'good' && view.withoutRecord === 'all') for (const uuid of defined) also.add(uuid);
   for (const uuid of also) {
-    const figures = wanted.has(uuid) || entries.has(uuid) ? undefined : figuresOf(uuid);
+    const figures = wanted.has(uuid) || movedAway.has(uuid) ? undefined : figuresOf(uuid);
     if (figures !== undefined) wanted.set(uuid, figures);
   }
   return wanted;
@@ -243,6 +246,7 @@ function findingsOf({ home, record, definitions, withoutRecord }: HomeView): Fin
           },
         ],
   );
+  // A rejoin, which passes `none`, does not report a run record that is merely missing.
   if (record.state === 'good' || (record.state === 'missing' && withoutRecord === 'none')) return findings;
   findings.push({
     id: 'run-record-unusable',

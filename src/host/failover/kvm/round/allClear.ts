@@ -4,6 +4,11 @@ import { survey } from '../../../cluster/survey/survey.ts';
 import type { NamedVm } from '../../../store/register/entry.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 
+/*
+ * An alarm is the cluster's note that the admins were told of VMs being down. This file checks that these VMs
+ * really run again before the admins get the all-clear.
+ */
+
 type World = Pick<FailoverWorld, 'peers' | 'clock' | 'engine'>;
 
 /**

@@ -56,16 +56,19 @@ export async function beginRound(
   const readOptions = (home: ReadyHome): ReadOptions => ({ ...options.readOptions(home), lastKnown });
   const read = await readReady(homes, readOptions, (home, finding) => {
     unreadable.push(finding);
+    // The watch offers this home again at its next poll.
     watch?.again(home);
   });
+  // The owner of an earlier failover may have died before it completed its record.
   for (const { contents } of read) await closeEnded(world, contents.journal);
-  const wished = await world.pendingRetries();
-  const due = read.filter((one) => !isIdle(one, { policy, wasHandledHere, requestedByAdmin: wished }));
+  const requested = await world.pendingRetries();
+  const due = read.filter((one) => !isIdle(one, { policy, wasHandledHere, requestedByAdmin: requested }));
   for (const { home } of read) if (!due.some((one) => one.home === home)) watch?.done(home);
   if (due.length === 0) return { unreadable };
   const begun = await newOrContinued(options, due);
   const { state } = begun;
-  if (due.every((one) => isByRequest(one, policy, wished))) state.byAdmin = true;
+  // A round that only serves requests of admins is not reported to them as a new failover.
+  if (due.every((one) => isByRequest(one, policy, requested))) state.byAdmin = true;
   for (const finding of [...policyProblems, ...unreadable]) report(state, finding);
   state.past = pastStarts(records);
   return { begun, unreadable };
@@ -82,6 +85,7 @@ async function newOrContinued(
   const owners = previousOwners(journal?.owners, stored?.owners);
   const isContinued = owners.at(-1)?.host === world.self;
   const state = newRoundState(world, {
+    // A rejoin may continue a failover. The record then stays that of a failover, but the VMs start at home.
     kind: journal?.kind ?? kind,
     atHome: kind === 'rejoin',
     policy,
@@ -102,9 +106,9 @@ async function newOrContinued(
 
 /**
  * Returns the longer list of owners, since either may be incomplete. The journal lacks owners that could not
- * write to it. The record (`told`) lacks owners that died before they sent it.
+ * write to it. The record (`recorded`) lacks owners that died before they sent it.
  */
 const previousOwners = (
   journaled: FailoverRecord['owners'] = [],
-  told: FailoverRecord['owners'] = [],
-): FailoverRecord['owners'] => (told.length > journaled.length ? told : journaled);
+  recorded: FailoverRecord['owners'] = [],
+): FailoverRecord['owners'] => (recorded.length > journaled.length ? recorded : journaled);

@@ -8,6 +8,11 @@ import type { FailoverWorld } from '../model/deps.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import type { HomeContents } from '../read/readHome.ts';
 
+/*
+ * This file completes the records of failovers that their owners could not finish, so that the history does
+ * not show them as in progress for ever.
+ */
+
 const timeoutMs = 5000;
 
 /**
@@ -26,16 +31,16 @@ export function closedRecord(
     stamp: nextStamp(now, record.stamp),
     times: { ...record.times, ended: record.times.ended ?? ended },
     vms: record.vms.map((vm) => {
-      const known = journal.vms.get(vm.uuid);
-      const host = known?.handedTo ?? known?.host;
-      const runs = known?.handedTo !== undefined || known?.state === 'running';
+      const journaled = journal.vms.get(vm.uuid);
+      const host = journaled?.handedTo ?? journaled?.host;
+      const runs = journaled?.handedTo !== undefined || journaled?.state === 'running';
       const pending = vm.outcome === 'pending';
-      const attempts = settledAttempts(vm.attempts, known?.attempts ?? [], ended);
+      const attempts = settledAttempts(vm.attempts, journaled?.attempts ?? [], ended);
       const runningAt = attempts.findLast(({ outcome }) => outcome === 'running')?.endedAt;
       return {
         ...vm,
         attempts,
-        handedOver: vm.handedOver || known?.handedTo !== undefined,
+        handedOver: vm.handedOver || journaled?.handedTo !== undefined,
         ...(pending ? { outcome: runs ? ('running' as const) : ('stays-down' as const) } : {}),
         ...(pending && runs && host !== undefined ? { host } : {}),
         ...(pending && runs && runningAt !== undefined ? { runningAt } : {}),
@@ -46,21 +51,22 @@ export function closedRecord(
 }
 
 /**
- * Merges the starts of a VM from the record (`told`) and from the journal, since either may be behind. The
- * record may have been sent before the last journal lines were written, and the journal may not have been
- * writable at the end. An outcome that neither has is `unknown`.
+ * Merges the starts of a VM from the record and from the journal, since either may be behind. The record may
+ * have been sent before the last journal lines were written, and the journal may not have been writable at
+ * the end. An outcome that neither has is `unknown`.
  */
 function settledAttempts(
-  told: readonly StartAttempt[],
+  recorded: readonly StartAttempt[],
   journaled: readonly StartAttempt[],
   ended: number,
 ): StartAttempt[] {
-  const longer = journaled.length >= told.length ? journaled : told;
+  const longer = journaled.length >= recorded.length ? journaled : recorded;
   return longer.map((attempt, index) => {
     // Each try after the end of a failover begins the journal anew, so the journal may have only the last
     // try.
     const last = journaled.findLast(({ startedAt }) => startedAt >= attempt.startedAt);
-    const known = [attempt, told[index], last].find(
+    // The first version of this start that has an outcome counts.
+    const known = [attempt, recorded[index], last].find(
       (one) => one?.host === attempt.host && one.outcome !== undefined,
     );
     return known ?? { ...attempt, outcome: 'unknown', endedAt: ended };
@@ -160,6 +166,7 @@ export async function closeOrphans(
   members: readonly string[],
 ): Promise<void> {
   for (const record of await world.records()) {
+    // A record belongs to the first of its failed hosts.
     if (isComplete(record) || record.id === continuedId || record.failed[0] !== home) continue;
     const finding: Finding = {
       id: 'failover-broken-off',
@@ -170,6 +177,7 @@ export async function closeOrphans(
     };
     // A failover that has ended gets no warning, because only a later try was cut off.
     const why = record.times.ended === undefined ? finding : undefined;
+    // An empty journal stands in for the missing one, so the pending VMs count as having stayed down.
     await sendFinalRecord(world, closedRecord(record, { vms: new Map() }, world.clock.now(), why), members);
   }
 }

@@ -47,6 +47,7 @@ export async function takeClusterLock(
       return () => engine.removeDocument(documentName, text);
     }
     const held = (await engine.documents(documentName)).get(documentName);
+    // The document is gone if its owner has released the lock meanwhile.
     if (held === undefined) continue;
     const holder = parse(held);
     if (holder === undefined || holder.owner === mine.owner || (await isVoid(engine, holder))) {

@@ -17,6 +17,11 @@ import { type ReadOptions, readHome } from '../read/readHome.ts';
 import { readHomes } from '../read/wanted.ts';
 import { closedRecord, isComplete, type ReadReady, sendFinalRecord } from './closeRecord.ts';
 
+/*
+ * This file adds the homes whose quorum disks have arrived to a round, and decides whether a home needs a
+ * round at all.
+ */
+
 /**
  * If the last sync of a failed host was longer than this before its loss, its definitions are reported as
  * outdated. A host syncs every two minutes, and a sync may take a while.
@@ -77,7 +82,9 @@ export async function join(state: RoundState, read: readonly ReadReady[]): Promi
     state.mountedAt = Math.min(state.mountedAt, home.mountedAt);
     for (const finding of contents.findings) report(state, finding);
     const lostAt = home.loss.detectedAt ?? home.mountedAt;
-    if (!state.atHome && home.loss.state !== 'member' && lostAt - (contents.lastSync ?? 0) > outdatedMs)
+    const hasFailed = !state.atHome && home.loss.state !== 'member';
+    // `lastSync` is null if the home has never synced, which counts as long ago.
+    if (hasFailed && lostAt - (contents.lastSync ?? 0) > outdatedMs)
       report(state, definitionsOutdated(home.disk.home, lostAt, contents.lastSync));
   }
   const homes = [...state.losses.keys()];
@@ -85,6 +92,7 @@ export async function join(state: RoundState, read: readonly ReadReady[]): Promi
     const { disk, loss } = home;
     const begun: JournalEvent = { what: 'begun', owner: world.self, kind, homes, loss: lossText(loss) };
     const { journal } = contents;
+    // The journal of this very failover continues. Any other journal is replaced.
     if (journal?.ended === false && journal.id === notes.id) {
       await notes.write([disk.home], begun);
       continue;
@@ -97,9 +105,10 @@ export async function join(state: RoundState, read: readonly ReadReady[]): Promi
     policy,
   );
   for (const finding of findings) report(state, finding);
+  // If this host was the last owner of an open journal, only its process has restarted.
   const restarted = read.some(({ contents }) => contents.view.journal?.owners.at(-1)?.host === world.self);
   const check = { since: world.clock.elapsed(), patientMs: restarted ? restartPatientMs : 0 };
-  const up = [...state.losses].flatMap(([home, { state: is }]) => (is === 'member' ? [home] : []));
+  const up = [...state.losses].flatMap(([home, loss]) => (loss.state === 'member' ? [home] : []));
   state.vms = merge(state.world.log, state.vms, vms, { check, up });
   await finishHandovers(state, read);
   changed(state);
@@ -115,6 +124,8 @@ function carriedOver(journal: JournalState | undefined): JournalEvent[] {
     ({ uuid, name, host, state, handedTo, deaths }): JournalEvent[] => {
       if (handedTo !== undefined) return [{ what: 'handed', uuid, name, host: handedTo }];
       const died = diedOf(uuid, deaths);
+      // A VM that is `free` runs nowhere. Any other VM is entered as starting, so that the next owner looks
+      // for it.
       return state === 'free' || host === undefined
         ? died
         : [...died, { what: 'starting', uuid, name, host }];
@@ -150,7 +161,7 @@ function merge(
   arrived: readonly RoundVm[],
   { check, up }: { check: NonNullable<RoundVm['check']>; up: readonly string[] },
 ): RoundVm[] {
-  // A quorum disk that left and came back knows more than we do about the VMs that we released with it.
+  // A VM is `released` when its quorum disk leaves. A disk that comes back knows more about it than we do.
   const kept = before.filter((vm) => vm.released !== true || !arrived.some(({ uuid }) => uuid === vm.uuid));
   const known = new Map(kept.map((vm) => [vm.uuid, vm]));
   const fresh: RoundVm[] = [];
@@ -166,9 +177,10 @@ function merge(
     for (const home of vm.homes) if (!old.homes.includes(home)) old.homes.push(home);
     for (const home of vm.handed) old.handed.add(home);
     const cameToRun = runsSomewhere(old) || old.phase === 'handed';
+    // If the disk that has arrived is that of the host on which the VM ran, the VM has stopped there.
     if (cameToRun && old.host !== undefined && vm.homes.includes(old.host)) {
       setPhase(log, old, vm.phase, `it no longer runs on ${old.host}`);
-      hasStopped(old, vm, up.includes(old.host));
+      resetStopped(old, vm, up.includes(old.host));
       continue;
     }
     const idle = old.phase === 'down' || old.phase === 'refused' || old.phase === 'not-wanted';
@@ -188,7 +200,7 @@ function merge(
  * there. `old` takes over what that disk says (`vm`), and keeps its history. `isUp` is true if that host is
  * up.
  */
-function hasStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
+function resetStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
   const { host, attempts, reasons, homes, tier, excluded, handed } = old;
   delete old.runningAt;
   delete old.upSince;
@@ -213,9 +225,9 @@ function hasStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
  */
 async function finishHandovers(state: RoundState, read: readonly ReadReady[]): Promise<void> {
   for (const { home, contents } of read) {
-    const left = new Set(contents.view.definitions.map(({ uuid }) => uuid));
+    const stillOnDisk = new Set(contents.view.definitions.map(({ uuid }) => uuid));
     for (const vm of contents.view.journal?.vms.values() ?? []) {
-      if (vm.handedTo === undefined || !left.has(vm.uuid)) continue;
+      if (vm.handedTo === undefined || !stillOnDisk.has(vm.uuid)) continue;
       const { uuid, name, handedTo, handedAt = state.world.clock.now() } = vm;
       const belongsTo = contents.view.guests.get(uuid);
       try {
@@ -268,13 +280,14 @@ interface Question {
  */
 export function isIdle(
   { contents }: ReadReady,
-  { policy, wasHandledHere, requestedByAdmin: wished }: Question,
+  { policy, wasHandledHere, requestedByAdmin }: Question,
 ): boolean {
   const { journal } = contents;
   if (journal?.ended !== true || journal.kind !== 'failover') return false;
   const { vms } = readHomes([contents.view], policy);
-  if (vms.some(({ uuid, phase }) => phase === 'to-plan' && wished.includes(uuid))) return false;
+  if (vms.some(({ uuid, phase }) => phase === 'to-plan' && requestedByAdmin.includes(uuid))) return false;
   const wanted = vms.filter((vm) => vm.phase !== 'not-wanted' && !isLeftDown(policy, vm));
   if (!wasHandledHere(journal)) return wanted.length === 0;
+  // `unprotected` says why a VM cannot start on another host.
   return wanted.every(({ phase, figures }) => phase === 'refused' || figures.unprotected !== undefined);
 }

@@ -10,6 +10,7 @@ import { lookForAbsent } from '../plan/planning.ts';
  * has that disk continues the failover's record, so this host needs a new record for the remaining homes.
  */
 export const isRecordElsewhere = ({ losses, notes }: RoundState): boolean => {
+  // `losses` has the homes in the order in which they joined the round.
   const [first] = losses.keys();
   return first === undefined || (!notes.disks.has(first) && !notes.hasEndedFor(first));
 };
@@ -22,13 +23,14 @@ export const isRecordElsewhere = ({ losses, notes }: RoundState): boolean => {
 export async function replanLost(state: RoundState, handover: Handover): Promise<boolean> {
   const { vms, notes, members, world } = state;
   await abandonStarts(state);
-  const doubtful = hostsInDoubt(vms, new Set(members));
-  if (doubtful.length === 0) return false;
+  // These hosts are not members, and VMs of the round run, may start or are planned there.
+  const nonMembers = hostsInDoubt(vms, new Set(members));
+  if (nonMembers.length === 0) return false;
   const { empty: runNothing } = await lookForAbsent(state, vms);
   let hasLostRunningVm = false;
   for (const vm of vms) {
     const { host, phase } = vm;
-    if (host === undefined || !doubtful.includes(host)) continue;
+    if (host === undefined || !nonMembers.includes(host)) continue;
     // With `patientMs` 0, the first answer that does not show the VM proves that it has not started there.
     if (phase === 'planned') unplan(world.log, vm, { since: world.clock.elapsed(), patientMs: 0 });
     // A VM that ran there starts anew only once its host is confirmed to run nothing. If it was handed over

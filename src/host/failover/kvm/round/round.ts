@@ -54,7 +54,7 @@ export class Round {
   /** True while `planNow` or `refresh` is in progress. Only one of them runs at a time. */
   #planning = false;
   /** The run of `#joinArrived` that is in progress, if any. */
-  #takingIn: Promise<void> | undefined;
+  #joining: Promise<void> | undefined;
   #polledAt = Number.NEGATIVE_INFINITY;
   /** True if another host failed while VMs were being retried: its VMs come first. */
   yieldsToNewFailure = false;
@@ -106,6 +106,7 @@ export class Round {
     const round = new Round(options, state);
     await refreshMembers(state).catch((error: unknown) => round.#tasks.failed(error));
     await options.onBegin(state);
+    // Earlier failovers of these homes may have left their records open.
     for (const { home } of due) await closeOrphans(world, home.disk.home, state.notes.id, state.members);
     await round.#join(due);
     const record = recordNow(state);
@@ -130,7 +131,7 @@ export class Round {
    */
   get isOpen(): boolean {
     const { notes, vms } = this.#state;
-    return notes.disks.size > 0 && (this.#cutShort || vms.some((vm) => this.#isLeft(vm)));
+    return notes.disks.size > 0 && (this.#cutShort || vms.some((vm) => this.#hasWorkLeft(vm)));
   }
 
   /** True if an admin has a request for VMs that this round has given up. Never rejects. */
@@ -140,10 +141,10 @@ export class Round {
 
   /** True if this round must still start the VM or hand it over. */
   isResponsibleFor(uuid: string): boolean {
-    return this.#state.vms.some((vm) => vm.uuid === uuid && this.#isLeft(vm));
+    return this.#state.vms.some((vm) => vm.uuid === uuid && this.#hasWorkLeft(vm));
   }
 
-  #isLeft(vm: RoundVm): boolean {
+  #hasWorkLeft(vm: RoundVm): boolean {
     return isDown(this.#state, vm) || homesToHandOver(vm).length > 0;
   }
 
@@ -177,9 +178,11 @@ export class Round {
     this.#end.reopen();
     // Old plans are withdrawn: since the last run ended, nothing was announced, and other owners may have
     // planned.
+    // With `patientMs` 0, the first answer that does not show a VM proves that it has not started there.
     const check = { since: world.clock.elapsed(), patientMs: 0 };
     for (const vm of this.#state.vms) if (vm.phase === 'planned') unplan(this.#state.world.log, vm, check);
     this.yieldsToNewFailure = false;
+    // The run counts as cut short until it has reached its end.
     this.#cutShort = true;
     this.#state.runs = true;
     try {
@@ -201,6 +204,7 @@ export class Round {
       await this.#tasks.finish();
       return false;
     } finally {
+      // Without `runs`, `announce` withdraws the VMs that this round was about to start.
       delete this.#state.runs;
       await announce(this.#state).catch((error: unknown) => this.#tasks.failed(error));
       await this.#clusterLock.giveBack();
@@ -221,9 +225,9 @@ export class Round {
     const { atHome, vms, world } = this.#state;
     if (this.#end.isSettled) return true;
     const now = world.clock.elapsed();
-    const leaves = (vm: RoundVm): boolean =>
+    const mayGoElsewhere = (vm: RoundVm): boolean =>
       mayLeaveHome(vm, now) || (vm.chosen !== undefined && vm.chosen !== world.self);
-    this.#contested ||= !atHome || vms.some(leaves);
+    this.#contested ||= !atHome || vms.some(mayGoElsewhere);
     return !this.#contested || (await this.#clusterLock.take());
   }
 
@@ -244,10 +248,10 @@ export class Round {
 
   /** Adds the homes that have arrived. Concurrent callers share one run. */
   #addNewHomes(): Promise<void> {
-    this.#takingIn ??= this.#joinArrived().finally(() => {
-      this.#takingIn = undefined;
+    this.#joining ??= this.#joinArrived().finally(() => {
+      this.#joining = undefined;
     });
-    return this.#takingIn;
+    return this.#joining;
   }
 
   async #joinArrived(): Promise<void> {
@@ -297,10 +301,12 @@ export class Round {
           }),
       );
     }
-    const open = openTiers(vms, policy, this.#agents, world.clock.elapsed());
-    const due = nextStarts(vms, open, policy.failover.startsPerHost);
+    // The VMs of a tier may start only once all earlier tiers are ready.
+    const tiers = openTiers(vms, policy, this.#agents, world.clock.elapsed());
+    const due = nextStarts(vms, tiers, policy.failover.startsPerHost);
     if (due.length > 0 && !isFresh(this.#state)) this.#askAgain(due);
     else {
+      // `withoutHeard` leaves down the VMs that another host may be running, going by its heartbeat.
       for (const vm of withoutHeard(this.#state, due))
         this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
       // The hosts are asked early, while the current starts are in progress, so that the next starts need not
@@ -309,7 +315,7 @@ export class Round {
       if (next.length > 0 && isAgeing(this.#state)) this.#askAgain(next);
     }
     this.#options.handover.offer(this.#state);
-    for (const asked of [this.#agents.ask(this.#state, open, signal), this.#locks.poll(this.#state, signal)])
+    for (const asked of [this.#agents.ask(this.#state, tiers, signal), this.#locks.poll(this.#state, signal)])
       if (asked !== undefined) this.#tasks.add(asked);
   }
 

@@ -34,9 +34,9 @@ interface RoundEndOptions extends Pick<RoundOptions, 'onSettled'> {
 /** Finds out when a round is over, and writes that down. */
 export class RoundEnd {
   readonly #options: RoundEndOptions;
-  readonly #news = new EndNotifier();
+  readonly #notifier = new EndNotifier();
   #settledAt: number | undefined;
-  #toldSettled = false;
+  #hasCalledOnSettled = false;
   #retriedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: RoundEndOptions) {
@@ -65,17 +65,18 @@ export class RoundEnd {
       return false;
     }
     const now = world.clock.elapsed();
-    const first = state.endedAt === undefined;
-    if (first && this.#mayGetHosts(now)) return false;
+    const isFirstEnd = state.endedAt === undefined;
+    if (isFirstEnd && this.#mayGetHosts(now)) return false;
     if (this.#settledAt === undefined) {
       // Nothing more will be planned, so other owners need not wait until everything is handed over.
       this.#settledAt = now;
       await releaseLock();
-      if (!this.#toldSettled) await onSettled?.();
-      this.#toldSettled = true;
+      if (!this.#hasCalledOnSettled) await onSettled?.();
+      this.#hasCalledOnSettled = true;
     }
     if (vms.some((vm) => homesToHandOver(vm).length > 0) && now - this.#settledAt < handoverMs) return false;
-    if (first) state.lookedAt = now;
+    // The periodic checks of the VMs after the end count from now.
+    if (isFirstEnd) state.lookedAt = now;
     state.endedAt ??= Math.floor(world.clock.now());
     // The record is saved on this host before the journals say `ended`, so that an ended failover is not
     // examined again (see `closeEnded`).
@@ -83,12 +84,14 @@ export class RoundEnd {
     // A journal stays open while one of its VMs may still come up on some host. The next owner must know of
     // such starts, and it disregards a journal that has ended.
     const inDoubt = vms.filter(({ phase, mayComeUpOn }) => phase === 'down' && mayComeUpOn !== undefined);
-    const over = [...losses.keys()].filter((home) => !inDoubt.some(({ homes }) => homes.includes(home)));
-    if (over.length > 0) await notes.write(over, { what: 'ended' });
+    const endedHomes = [...losses.keys()].filter(
+      (home) => !inDoubt.some(({ homes }) => homes.includes(home)),
+    );
+    if (endedHomes.length > 0) await notes.write(endedHomes, { what: 'ended' });
     changed(state);
     const record = recordNow(state);
-    await this.#news.tell(state, record, first);
-    if (first && record.drill !== undefined) await endDrill(world.engine, record.failed);
+    await this.#notifier.tell(state, record, isFirstEnd);
+    if (isFirstEnd && record.drill !== undefined) await endDrill(world.engine, record.failed);
     return true;
   }
 
@@ -128,10 +131,11 @@ class EndNotifier {
   #told: ReadonlySet<string> = new Set();
 
   /**
-   * Sends the message that is due, if any, and raises or ends the alarms of the failed hosts. `first` is true
-   * if the failover ends for the first time.
+   * Sends the message that is due, if any, and raises or ends the alarms of the failed hosts. An alarm is the
+   * cluster's note of the VMs that were reported as down. `isFirstEnd` is true if the failover ends for the
+   * first time.
    */
-  async tell(state: RoundState, record: FailoverRecord, first: boolean): Promise<void> {
+  async tell(state: RoundState, record: FailoverRecord, isFirstEnd: boolean): Promise<void> {
     const { vms, world } = state;
     const now = world.clock.elapsed();
     // Only a rejoin may put off its message for `quietMs`, because it is sure to try again and to get here
@@ -141,7 +145,7 @@ class EndNotifier {
       (!state.atHome || !isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
     const down = vms.filter((vm) => isDown(state, vm));
     const message = outcomeMessage(record, {
-      isFirstEnd: first && state.byAdmin !== true,
+      isFirstEnd: isFirstEnd && state.byAdmin !== true,
       hasNewlyDown: down.some(isNews),
     });
     if (message !== undefined) world.notify(message);
@@ -160,14 +164,19 @@ class EndNotifier {
       return;
     }
     this.#told = new Set();
-    const over = await Promise.all(record.failed.map((home) => world.endAlarm(home)));
-    if (message !== undefined || over.every((each) => each === undefined)) return;
+    // No VM is down any more. Each ended alarm has the VMs that it named; a home without an alarm gives
+    // undefined.
+    const endedAlarms = await Promise.all(record.failed.map((home) => world.endAlarm(home)));
+    if (message !== undefined || endedAlarms.every((each) => each === undefined)) return;
+    // The VMs that this round has started are known to run. The other VMs of the alarms must be checked.
     const started = new Set(vms.filter(({ phase }) => phase === 'running').map(({ uuid }) => uuid));
-    const unsure = over.flatMap((each) => each ?? []).filter(({ uuid }) => !started.has(uuid));
+    const reportedDown = endedAlarms.flatMap((each) => each ?? []).filter(({ uuid }) => !started.has(uuid));
     const heirs = await heirsWithVmsDown(state, record);
-    for (const heir of heirs) await raiseAlarm(world, heir, unsure);
+    for (const heir of heirs) await raiseAlarm(world, heir, reportedDown);
     if (heirs.length === 0)
-      await notifyEndOfAlarm(world, record.failed, unsure, (running) => runAgainMessage(record, running));
+      await notifyEndOfAlarm(world, record.failed, reportedDown, (running) =>
+        runAgainMessage(record, running),
+      );
   }
 }
 

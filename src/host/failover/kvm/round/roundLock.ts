@@ -35,12 +35,12 @@ export class RoundLock {
     const { state, signal, show, onTrouble } = this.#options;
     if (this.#unlock !== undefined) return true;
     const { world, notes, losses } = state;
-    let waited: Finding | undefined;
+    let shownWait: Finding | undefined;
     const onWait = (owner: string | undefined): void => {
       const finding = owner === undefined ? undefined : waitingForOwner(owner);
-      if (waited !== undefined && waited.host !== finding?.host) clear(state, waited);
+      if (shownWait !== undefined && shownWait.host !== finding?.host) clear(state, shownWait);
       if (finding !== undefined) report(state, finding);
-      waited = finding;
+      shownWait = finding;
       void show();
     };
     const mine = { owner: world.self, id: notes.id, homes: [...losses.keys()] };
@@ -51,6 +51,7 @@ export class RoundLock {
         this.#unlock = await takeClusterLock(mine, { engine, clock, signal, onWait });
         if (this.#unlock !== undefined) return true;
       } catch (error) {
+        // `busy` means that another failover or rejoin of this host has the turn.
         if (toErrorInfo(error).kind === 'busy') onWait(world.self);
         else onTrouble(error);
         await pause(clock, retryMs, { signal });

@@ -17,7 +17,7 @@ import { placeView, refreshMembers } from '../plan/planning.ts';
 import { reportSilentHosts } from '../plan/silentHosts.ts';
 import { takeAdminRequests } from './wishes.ts';
 
-const noReasons: ReadonlyMap<string, Placed> = new Map();
+const noPlacements: ReadonlyMap<string, Placed> = new Map();
 /**
  * How many earlier starts are kept per VM, so that its record does not grow for as long as the VM cannot be
  * started.
@@ -41,34 +41,38 @@ const pollEveryMs = 60_000;
  */
 export async function tryAgain(state: RoundState): Promise<boolean> {
   const { world, atHome } = state;
-  const before = new Set(state.members);
+  const membersBefore = new Set(state.members);
   await dropGoneDisks(state);
   await refreshMembers(state);
   const now = world.clock.elapsed();
   await freeFromDeadHosts(state, now);
-  const joined = !atHome && state.members.some((host) => !before.has(host));
+  const hasHostJoined = !atHome && state.members.some((host) => !membersBefore.has(host));
   const { policy } = await world.policy();
-  const isChanged = joined || policy.revision !== state.policy.revision;
+  const isChanged = hasHostJoined || policy.revision !== state.policy.revision;
   state.policy = policy;
-  const asked = await takeAdminRequests(state);
-  const look = asked || now - (state.lookedAt ?? 0) >= pollEveryMs;
-  if (look) {
+  const hasRequest = await takeAdminRequests(state);
+  const isPollDue = hasRequest || now - (state.lookedAt ?? 0) >= pollEveryMs;
+  if (isPollDue) {
     state.lookedAt = now;
     await askSilentHosts(state, now);
   }
   const isDue = (vm: RoundVm): boolean => isWaiting(vm) && (isChanged || (vm.retry?.at ?? 0) <= now);
-  const isOver = (look || state.vms.some(isDue)) && (await withdraw(state));
-  const missing = await missingVms(state, look);
+  const isNoneLeftDown = (isPollDue || state.vms.some(isDue)) && (await dropUnwanted(state));
+  const missing = await missingVms(state, isPollDue);
   const due = state.vms.filter(isDue);
-  const { able, soon, refused } =
-    atHome || due.length === 0 ? { able: due, soon: false, refused: noReasons } : await withHost(state, due);
+  // A rejoin needs no test, since its VMs are tried on this host first.
+  const { able, soon, placements } =
+    atHome || due.length === 0
+      ? { able: due, soon: false, placements: noPlacements }
+      : await placeAsTest(state, due);
   for (const vm of due) {
     if (able.includes(vm)) continue;
     tryLater(vm, now, soon);
-    const placed = refused.get(vm.uuid);
+    const placed = placements.get(vm.uuid);
     // The VM's first obstacle may be gone, and the admin must learn of the next one. But if a start has
     // failed, that stays the better reason.
-    if (placed?.outcome === 'down' && placed.why !== undefined && vm.attempts.length === 0 && !soon) {
+    const mayReplaceReasons = vm.attempts.length === 0 && !soon;
+    if (mayReplaceReasons && placed?.outcome === 'down' && placed.why !== undefined) {
       vm.reasons = placed.reasons;
       vm.why = placed.why;
     }
@@ -76,11 +80,13 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     // The admin who chose that host sees why it could not take the VM.
     delete vm.chosen;
     vm.reasons = placed?.reasons ?? vm.reasons;
-    if (refused.has(vm.uuid)) delete vm.why;
+    if (placements.has(vm.uuid)) delete vm.why;
   }
   if (able.length < due.length) changed(state);
-  if (able.length === 0 && missing.length === 0) return isOver;
+  if (able.length === 0 && missing.length === 0) return isNoneLeftDown;
   await reopenJournals(state);
+  // No start is on its way, so with `patientMs` 0 the first answer without the VM proves that it is not
+  // there.
   for (const vm of missing) {
     setPhase(world.log, vm, 'to-check', `it no longer runs on ${vm.host}`);
     vm.hasRun = true;
@@ -90,6 +96,7 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     vm.reasons = [];
     vm.excluded = [];
     vm.attempts = vm.attempts.slice(-keptAttempts);
+    // If an earlier start may still succeed on some host, the VM is looked for there first.
     const { mayComeUpOn: host } = vm;
     setPhase(world.log, vm, host === undefined ? 'to-plan' : 'to-check', 'it is tried again');
     if (host === undefined) continue;
@@ -129,8 +136,8 @@ async function askSilentHosts({ world, vms, members, mute }: RoundState, now: nu
   const silent = members.filter((host) => mute.has(host) && waiting.some((vm) => vm.mayComeUpOn === host));
   const { surveys } = await survey(world.peers, world.clock, silent, { hurried: new Set(silent) });
   for (const vm of waiting) {
-    const answers = surveys.some(({ host }) => host === vm.mayComeUpOn);
-    if (answers && vm.retry !== undefined) vm.retry = { ...vm.retry, at: now };
+    const hasAnswered = surveys.some(({ host }) => host === vm.mayComeUpOn);
+    if (hasAnswered && vm.retry !== undefined) vm.retry = { ...vm.retry, at: now };
   }
 }
 
@@ -149,6 +156,8 @@ async function missingVms({ world, vms, members }: RoundState, ask: boolean): Pr
   const { surveys } = await survey(world.peers, world.clock, asked, { hurried: new Set(asked) });
   return left.filter(({ uuid, host }) => {
     const answer = surveys.find((one) => one.host === host);
+    // A host that is still starting its own VMs may yet start this one. A host without an answer proves
+    // nothing.
     const stopped = answer?.rejoining !== true && answer?.running.some((vm) => vm.uuid === uuid) === false;
     return gone.has(host) || stopped;
   });
@@ -158,7 +167,7 @@ async function missingVms({ world, vms, members }: RoundState, ask: boolean): Pr
  * Gives up VMs that are no longer in any run record: an admin has decided meanwhile that they stay off. True
  * if this leaves no VM that is down.
  */
-async function withdraw(state: RoundState): Promise<boolean> {
+async function dropUnwanted(state: RoundState): Promise<boolean> {
   const down = state.vms.filter((vm) => isDown(state, vm));
   if (down.length === 0) return false;
   const records = await Promise.all([...state.notes.disks.values()].map((disk) => disk.runRecord()));
@@ -166,25 +175,25 @@ async function withdraw(state: RoundState): Promise<boolean> {
   const wanted = new Set(
     records.flatMap((record) => (record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [])),
   );
-  const over = down.filter(({ uuid }) => !wanted.has(uuid));
-  for (const vm of over) {
+  const unwanted = down.filter(({ uuid }) => !wanted.has(uuid));
+  for (const vm of unwanted) {
     setPhase(state.world.log, vm, 'not-wanted', 'it is no longer in the run record');
     vm.reasons = ['It was shut down, removed or taken over since.'];
     delete vm.retry;
     changed(state);
   }
-  return over.length === down.length;
+  return unwanted.length === down.length;
 }
 
 /**
  * Asks the members again, and has the `due` VMs placed as a test. `able` has those that can be tried now:
- * they get a host, or have turned out to run. `refused` has the placement of each VM with its reasons, by
+ * they get a host, or have turned out to run. `placements` has the placement of each VM with its reasons, by
  * UUID. `soon` is true if some hosts are still starting their own VMs.
  */
-async function withHost(
+async function placeAsTest(
   state: RoundState,
   due: readonly RoundVm[],
-): Promise<{ able: RoundVm[]; soon: boolean; refused: ReadonlyMap<string, Placed> }> {
+): Promise<{ able: RoundVm[]; soon: boolean; placements: ReadonlyMap<string, Placed> }> {
   const { world, members, vms } = state;
   const ask = throughEngine(state, due);
   const surveyed = await survey(world.peers, world.clock, members, {
@@ -206,7 +215,7 @@ async function withHost(
   return {
     able: certain.filter((vm) => startable.has(vm.uuid) || hasComeUp(vm)),
     soon: surveyed.surveys.some(({ rejoining }) => rejoining === true),
-    refused: new Map(placed.map((each) => [each.uuid, each])),
+    placements: new Map(placed.map((each) => [each.uuid, each])),
   };
 }
 
@@ -220,10 +229,13 @@ async function isCertain(
   const answer = surveys.find((one) => one.host === host);
   if (answer !== undefined) {
     const there = answer.running.find((one) => one.uuid === uuid);
+    // There is no `defined` if libvirt does not answer. A process on the target of a migration may then be
+    // only its receiving half.
     if (migratingTo === host && answer.defined === undefined) return there === undefined;
     // A hypervisor that does not answer may still carry out the start.
-    const answers = answer.defined !== undefined || there !== undefined;
-    return answers && answer.rejoining !== true && there?.starting !== true && there?.paused !== true;
+    const isKnown = answer.defined !== undefined || there !== undefined;
+    const mayYetComeUp = answer.rejoining === true || there?.starting === true || there?.paused === true;
+    return isKnown && !mayYetComeUp;
   }
   return !members.includes(host) && runsNothing(await world.fates.of(host));
 }

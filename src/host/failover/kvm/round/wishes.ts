@@ -14,18 +14,22 @@ const mayBeWanted = ({ phase, definition, released }: RoundVm): boolean =>
  * before, and first on the host that the admin chose. True if there was any request.
  */
 export async function takeAdminRequests({ world, vms }: RoundState): Promise<boolean> {
-  const able = vms.filter(mayBeWanted);
-  if (able.length === 0) return false;
-  const asked = await world.takeRetries([recheckOnly, ...able.map(({ uuid }) => uuid)]);
-  for (const vm of able) {
-    const on = asked.get(vm.uuid);
-    if (on === undefined) continue;
+  const candidates = vms.filter(mayBeWanted);
+  if (candidates.length === 0) return false;
+  // `recheckOnly` stands for no VM. It is a request to check which VMs should still run.
+  const asked = await world.takeRetries([recheckOnly, ...candidates.map(({ uuid }) => uuid)]);
+  for (const vm of candidates) {
+    const chosenHost = asked.get(vm.uuid);
+    if (chosenHost === undefined) continue;
+    // The deaths of hosts and the crashes (`ends`) that were held against the VM no longer count.
     vm.forgivenAt = world.clock.now();
     vm.deaths = [];
     vm.ends = [];
     delete vm.heldBack;
-    if (on === '') delete vm.chosen;
-    else vm.chosen = on;
+    // The host is empty if the admin has chosen none.
+    if (chosenHost === '') delete vm.chosen;
+    else vm.chosen = chosenHost;
+    // A VM that is about to be planned needs no more. Any other VM gets a retry that is due now.
     if (vm.phase === 'to-plan') continue;
     setPhase(world.log, vm, 'down', 'an admin asked to try it again');
     const elapsed = world.clock.elapsed();

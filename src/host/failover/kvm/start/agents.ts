@@ -12,8 +12,8 @@ export class Agents implements TierReadiness {
   #asking = false;
 
   /**
-   * Asks each awaited guest agent once. Returns undefined if there is no agent to ask, or if some are being
-   * asked already.
+   * Asks each awaited guest agent once. `open` has the tiers whose VMs may start. Returns undefined if there
+   * is no agent to ask, or if some are being asked already.
    */
   ask(
     { vms, policy, world }: RoundState,
@@ -25,7 +25,7 @@ export class Agents implements TierReadiness {
     this.#asking = true;
     const askOne = async (uuid: string, host: string): Promise<void> => {
       const { agent } = await world.peers.call(host, 'vm.ready', { uuid }, { timeoutMs });
-      // A VM without an agent counts as ready: there is nothing better to go by.
+      // `agent` is null if the VM has none. Such a VM counts as ready: there is nothing better to go by.
       if (agent !== false) this.answered.add(uuid);
     };
     // A call that fails counts as no answer. The agent is asked again, and the next tier waits only until the

@@ -13,12 +13,12 @@ import { mayRunOn } from '../model/why.ts';
  */
 export function withoutHeard(state: RoundState, due: readonly RoundVm[]): RoundVm[] {
   const { world, heard, surveyed, members, back } = state;
-  const beating = heard.filter(
-    ({ host, state: is }) => is === 'beating' && surveyed?.hosts.has(host) !== true,
-  );
+  // For a host that has answered the survey, that answer counts instead.
+  const beating = heard.filter((one) => one.state === 'beating' && surveyed?.hosts.has(one.host) !== true);
+  // `back` has the failed hosts that are members again.
   const isGone = (host: string): boolean => !members.includes(host) && !back.includes(host);
-  // A host may run the VM if its heartbeat has the VM's mark. A home of the VM that is outside the cluster
-  // may also run it if its heartbeat counts any VM at all.
+  // A host may run the VM if its `last` heartbeat has the VM's mark, a short hash of its UUID. A home of the
+  // VM that is outside the cluster may also run it if its heartbeat counts any VM at all.
   const mayRun = (vm: RoundVm, { host, last }: Heard): boolean =>
     last?.marks?.includes(vmMark(vm.uuid)) === true ||
     (vm.homes.includes(host) && isGone(host) && (last?.vms ?? 0) > 0);

@@ -30,9 +30,10 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   }
   // A previous owner may have asked this host already. Asking again continues that attempt, and is no new
   // one.
-  const open = vm.attempts.find((one) => one.host === host && one.outcome === undefined);
-  const attempt: StartAttempt = open ?? { host, startedAt: Math.floor(world.clock.now()) };
+  const openAttempt = vm.attempts.find((one) => one.host === host && one.outcome === undefined);
+  const attempt: StartAttempt = openAttempt ?? { host, startedAt: Math.floor(world.clock.now()) };
   setPhase(world.log, vm, 'starting', `on ${host}`);
+  // The write returns false if all quorum disks with this VM have moved to other hosts.
   const isOurs = await notes.write(homes, { what: 'starting', uuid: vm.uuid, name: vm.name, host });
   if (!isOurs || !mayStart()) {
     // The disks that are gone must be forgotten while the VM is still `starting`. If it were `planned` during
@@ -45,11 +46,12 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
     if (!isOurs) await releaseVmsWithoutDisk(state);
     return;
   }
-  if (open === undefined) vm.attempts.push(attempt);
+  if (openAttempt === undefined) vm.attempts.push(attempt);
   changed(state);
   const { startTimeoutS } = policy.failover;
   const dead = new AbortController();
   state.starts.set(vm.uuid, dead);
+  // The other host checks this limit by its own clock, which is `ahead` of ours by so many milliseconds.
   const until = Math.floor(world.clock.now() + (state.ahead.get(host) ?? 0) + patientMs);
   const belongsTo = homeOf(vm);
   const request = {
@@ -113,6 +115,7 @@ async function settle(
     case 'hung':
       end('hung', result.reason);
       await notes.write(homes, { what: 'hung', uuid, host, reason: result.reason, stopped: result.stopped });
+      // `stopped` means that the host has confirmed the VM to be off.
       if (result.stopped) {
         exclude(vm, host, 'hung', result.reason);
         setPhase(world.log, vm, 'to-plan', `its start hung on ${host} and was stopped`);

@@ -5,6 +5,11 @@ import { changed, explain, type RoundState, unixOffset } from '../model/roundSta
 import { type DiskLock, type RoundVm, waitsForLock } from '../model/roundVm.ts';
 import { lockAwaited, lockStays } from '../model/why.ts';
 
+/*
+ * The storage keeps the locks of a dead host until their lease ends, and a VM cannot start while its disk is
+ * locked. This file lets such a VM wait for that.
+ */
+
 /** The default lease of NFS 4. It is assumed for storage that does not report its own lease. */
 const usualLeaseS = 90;
 /** How long a VM waits beyond the lease, because a server looks for expired leases only now and then. */
@@ -41,6 +46,7 @@ export function awaitLock(state: RoundState, vm: RoundVm, reason: string): void 
   // names no file, or if the last query found no lock on this file and the start has still met one. Only
   // another start can tell then, so we wait `startEveryMs` first.
   const isQueryUseless = path === undefined || path === vm.lock?.path;
+  // A lease counts from the death of the host that has the lock (`of`), or from now if that is not known.
   vm.lock = {
     since: lostAt === undefined ? now : Math.min(now, lostAt - unixOffset(state)),
     of: deadHost,
@@ -103,19 +109,20 @@ async function lookAt(state: RoundState, due: readonly RoundVm[], signal: AbortS
       : await peers.call(host, 'disk.locked', { path: lock.path }, { timeoutMs: answerMs }).catch(() => ({}));
   // The locks of one dead host end together. So one query stands for all VMs that are alike, and these then
   // continue at once, in their sequence.
-  const firsts = due.filter((vm) => vm === due.find((other) => isAlike(vm, other)));
-  const answers = await Promise.all(firsts.map(ask));
+  const representatives = due.filter((vm) => vm === due.find((other) => isAlike(vm, other)));
+  const answers = await Promise.all(representatives.map(ask));
   let isChanged = false;
   for (const vm of due) {
     const { lock } = vm;
     if (lock === undefined || !waitsForLock(vm)) continue;
-    const answer = answers[firsts.findIndex((first) => isAlike(first, vm))];
+    const answer = answers[representatives.findIndex((first) => isAlike(first, vm))];
     const isLocked = answer?.locked === true;
     const leaseS = answer?.leaseS;
     isChanged ||= !isLocked || (leaseS !== undefined && leaseS !== lock.leaseS);
     if (leaseS !== undefined) lock.leaseS = leaseS;
     if (isLocked) keepWaiting(state, vm, lock);
     else lock.isHeld = false;
+    // `keepWaiting` may have given up.
     isChanged ||= vm.phase === 'down';
   }
   if (isChanged) changed(state);

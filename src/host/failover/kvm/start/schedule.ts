@@ -2,6 +2,11 @@ import type { Policy } from '../../../../contract/cluster/policy.ts';
 import { lastOpenTier, type TierMember, withinStartLimit } from '../../shared/tiers.ts';
 import { hasHung, isSettled, type RoundVm, runsSomewhere, waitsForLock } from '../model/roundVm.ts';
 
+/*
+ * This file decides which planned VMs start now. The policy sorts VMs into tiers, and a tier is open, so that
+ * its VMs may start, once all earlier tiers are ready.
+ */
+
 /** What is known about the readiness of a tier. */
 export interface TierReadiness {
   /** Uuids of VMs whose guest agent answered, or that have no agent. */
@@ -44,8 +49,8 @@ export function agentsToAsk(
   open: ReadonlySet<number>,
   { answered }: TierReadiness,
 ): RoundVm[] {
-  const waits = vms.some((vm) => vm.phase === 'planned' && !open.has(vm.tier));
-  if (!waits) return [];
+  const isLaterTierWaiting = vms.some((vm) => vm.phase === 'planned' && !open.has(vm.tier));
+  if (!isLaterTierWaiting) return [];
   return vms.filter(
     (vm) =>
       open.has(vm.tier) &&

@@ -15,10 +15,12 @@ export type StartResult = StartOutcome | { outcome: 'unknown'; reason: string };
 
 export interface StartRequest {
   host: string;
+  /** The host from whose quorum disk the definition comes. */
   home: string;
   /** The host that the VM belongs to, which may be neither `host` nor `home`. See `vm.start`. */
   belongsTo: string;
   definition: Buffer;
+  /** Set if the VM's disks are local, so that another host than `home` starts it only from a replica. */
   replicated?: true | undefined;
   timeoutS: number;
   /** The latest time to start, in Unix milliseconds by the clock of `host`. See `vm.start`. */
@@ -59,9 +61,9 @@ export async function startOn(peers: Peers, clock: Clock, request: StartRequest)
 /** Rejects once `dead` is aborted. */
 function untilDead(dead: AbortSignal): Promise<never> {
   const died = new Promise<never>((_resolve, reject) => {
-    const give = (): void => reject(new Error('it died'));
-    if (dead.aborted) give();
-    else dead.addEventListener('abort', give, { once: true });
+    const onDeath = (): void => reject(new Error('it died'));
+    if (dead.aborted) onDeath();
+    else dead.addEventListener('abort', onDeath, { once: true });
   });
   // This only keeps the rejection from counting as unhandled. The caller still gets it from `died`.
   died.catch(() => undefined);
