@@ -23,20 +23,23 @@ import { isClone } from './origins.ts';
 import { fetchReplicaSettings, replicaDocument, replicaSettings } from './settings.ts';
 import { mustHaveOwnDisks } from './status.ts';
 
-/** Checks an admin's request to add, change or end replications, stores it, and notes it in the history. */
+/**
+ * Checks an admin's request to add, change or end replications, stores it, and notes it in the history. `vms`
+ * has the wishes for VMs on KVM, and `vmware` those for VMs on ESXi, by UUID. A null ends a replication.
+ */
 export async function changeReplicaSettings(
   host: Host,
   { vms, vmware = {}, limit }: ReplicaChange,
   by: string | undefined,
 ): Promise<void> {
-  const wishes = Object.values(vms).filter((wish) => wish !== null);
+  const kvmWishes = Object.values(vms).filter((wish) => wish !== null);
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
-  for (const wish of wishes) mustBePossible(wish, hosts);
+  for (const wish of kvmWishes) mustBePossible(wish, hosts);
   for (const [uuid, wish] of Object.entries(vmware)) await mustSuitVmware(host, uuid, wish, hosts);
-  const all = [...wishes, ...Object.values(vmware).filter((wish) => wish !== null)];
-  for (const wish of all) mustAllowLoss(wish);
+  const allWishes = [...kvmWishes, ...Object.values(vmware).filter((wish) => wish !== null)];
+  for (const wish of allWishes) mustAllowLoss(wish);
   await mustHaveQuorum(host, 'change replicas');
-  if (all.length > 0) await mustAllKnowReplicas(host, hosts);
+  if (allWishes.length > 0) await mustAllKnowReplicas(host, hosts);
   const before = await replicaDocument.read(host.engine);
   for (const uuid of Object.keys(vms).filter((each) => vms[each] === null))
     await mustBeDeletable(host, { uuid, name: before.vms[uuid]?.name ?? uuid }, hosts);
@@ -49,6 +52,7 @@ export async function changeReplicaSettings(
       now.origins &&
       Object.fromEntries(Object.entries(now.origins).filter(([uuid]) => vmware[uuid] !== null)),
   }));
+  // This host reads the settings from a file of its own, which must show the change at once.
   await fetchReplicaSettings(host);
   const lines = Object.entries({ ...vms, ...vmware }).map(([uuid, wish]) =>
     wish === null
@@ -57,13 +61,13 @@ export async function changeReplicaSettings(
   );
   if (limit !== undefined && limit !== before.limit)
     lines.push(`Replication is ${limit === 0 ? 'not limited' : `limited to ${limit} MiB/s`}.`);
-  const [only] = lines;
-  if (only !== undefined)
+  const [firstLine] = lines;
+  if (firstLine !== undefined)
     await noteEvent(host, {
       kind: 'backups-changed',
       severity: 'info',
       by,
-      ...(lines.length === 1 ? { text: only } : { text: 'The replicas were changed.', details: lines }),
+      ...(lines.length === 1 ? { text: firstLine } : { text: 'The replicas were changed.', details: lines }),
     });
 }
 
@@ -109,6 +113,7 @@ async function mustSuitVmware(
   const vm = (await keptVms(host, replicas.origins)).find((each) => each.uuid === uuid);
   if (wish === null) {
     // We look for a host that has the replicated VM, and that is silent or cannot reach the VM's files.
+    // ESXi reports no UUID for a VM whose files it cannot read, so `lastUuid` stands in.
     const home = all.find((each) =>
       each.state?.vms.some(
         (one) =>

@@ -10,6 +10,8 @@ import { configOf, type Host } from '../host.ts';
 import { type VmContent, type VmRecord } from '../ports/hypervisor.ts';
 import { diskTargetSchema, type Held, heldSchema, type LocalDiskFile } from './records.ts';
 
+/* Signs and checks the definition that is stored with a replica, for VMs on KVM and on ESXi. */
+
 /**
  * Returns the signed definition with which the replica of a VM is started. It leaves out the VM's snapshots.
  * An unchanged VM gives the same text (so `savedAt` is 0), which a pass then need not send again.
@@ -102,6 +104,7 @@ export async function definedDisks(
   uuid: string,
   signed = '',
 ): Promise<Pick<Held, 'name' | 'vmware'> & { disks: LocalDiskFile[] }> {
+  // Only the definition of a VM on ESXi begins like this, since `seal` has made it.
   if (signed.startsWith('{"body":')) return await openVmwareDefinition(host, uuid, signed);
   const { name, content } = await openDefinition(host, uuid, signed);
   return {

@@ -7,14 +7,20 @@ import { type VmRecord } from '../ports/hypervisor.ts';
 import { kvmCopyId, vmxOfCopy } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
 
+/*
+ * A replica belongs to one generation of its VM. A failover starts it only while that generation is current.
+ */
+
 /** Begins a new generation of the same copy, so that no earlier replica starts. */
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {
   const to = { id: kvmCopyId(vm.spec.copyMark), host: await nodeNameOf(host) };
   const entry = await mustBeTheVm(host, vm, to, 'replicated');
   const current = entry?.current;
+  // An admin may have copied the VM to this host by hand. Such a copy has the same ID as its original.
   if (await isNewHere(host, vm, current)) await mustBeOnlyCopy(host, vm, current);
   const generation = generationIdOf(entry);
   await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
+    // The copy exists already, so the order has nothing to make.
     order.switchTo({ to, make: async () => undefined }),
   );
 }

@@ -17,6 +17,7 @@ export interface LocalDisks {
  * `isShared` says whether a path is on shared storage. Pure.
  */
 export function localDisksOf(spec: VmSpec, isShared: (path: string) => boolean): LocalDisks {
+  // Only a disk that is a local file has a `path` here.
   const all = disksByPlace(spec, isShared);
   const disks = all.flatMap(({ target, path }) => (path === undefined ? [] : { target, path }));
   const other = all.find(({ path }) => path === undefined);

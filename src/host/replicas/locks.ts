@@ -11,6 +11,7 @@ type Lock = `backup-${string}`;
 
 /** libvirt runs one job for each VM, so backups, passes, snapshots and moves take turns. */
 export const disksLock = (uuid: string): Lock => `backup-${uuid}`;
+/** Guards the replica and the old disks that this host stores of a VM. */
 export const replicaLock = (uuid: string): Lock => `backup-replica-${uuid}`;
 
 /** How often a pass checks whether other work wants its lock. Most passes end before the first check. */

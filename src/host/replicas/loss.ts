@@ -35,7 +35,7 @@ export async function momentNow({ clock, machine }: Host): Promise<Moment> {
  * The allowance for errors of clocks, which is added to a loss. The time of a boot is known to about a
  * second, so only a larger change of it shows that the clock was set.
  */
-const stepMs = 2000;
+const clockErrorMs = 2000;
 /** Stands for an age that cannot be calculated. It is more than any loss limit. */
 const unknownMs = 365 * dayMs;
 
@@ -45,9 +45,10 @@ const unknownMs = 365 * dayMs;
  * corrected by the step. If `then` lies in the future, the age is unknown. Pure.
  */
 export function timeBetween(then: Moment, now: Moment, end = now.at): number {
+  // Within one boot, the time of that boot shifts by as much as the clock was set.
   const step = then.bootId === now.bootId ? now.bootedAt - then.bootedAt : 0;
-  if (Math.abs(step) > stepMs) return now.at - then.at - step + stepMs;
-  return then.at > now.at + stepMs ? unknownMs : Math.max(0, Math.min(end, now.at) - then.at);
+  if (Math.abs(step) > clockErrorMs) return now.at - then.at - step + clockErrorMs;
+  return then.at > now.at + clockErrorMs ? unknownMs : Math.max(0, Math.min(end, now.at) - then.at);
 }
 
 /**
@@ -79,7 +80,10 @@ export const momentOf = async (host: Host, held: Held): Promise<Moment> =>
  * stopped. `since` is the time of the replica's state.
  *
  * An isolated host keeps writing until it is fenced, and longer if no SBD has reset it. The times in a fate
- * are in whole seconds and come from the clock of any member, so `stepMs` is added.
+ * are in whole seconds and come from the clock of any member, so `clockErrorMs` is added.
+ *
+ * The fate is what a member knows of the VM's host: `loss` is the engine's view, `record` comes from its run
+ * record, and `heard` has its heartbeats, each with the number of VMs that ran at the last beat.
  */
 function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): number | undefined {
   const { stoppedAt } = record?.shutdown ?? {};
@@ -89,7 +93,7 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
   if (stoppedAt !== undefined)
     return stoppedAt < since - 2 * minuteMs
       ? undefined
-      : Math.max(stoppedAt, since, ...beats.map(({ at, vms }) => (vms > 0 ? at : 0))) + stepMs;
+      : Math.max(stoppedAt, since, ...beats.map(({ at, vms }) => (vms > 0 ? at : 0))) + clockErrorMs;
   const { state, fencedAt = 0, how, doubtful } = loss;
   // A fencing counts if an admin has confirmed it, or if neither the engine nor the verdict of the heartbeats
   // leaves a doubt.
@@ -97,7 +101,7 @@ function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): num
     how === confirmedByHand ||
     (doubtful !== true && ['stopped', 'none'].includes(heartbeatVerdictOf(heard).kind));
   return state === 'fenced' && isProved && fencedAt >= since
-    ? Math.max(fencedAt, record?.at ?? 0, ...beats.map(({ at }) => at)) + stepMs
+    ? Math.max(fencedAt, record?.at ?? 0, ...beats.map(({ at }) => at)) + clockErrorMs
     : undefined;
 }
 
@@ -149,6 +153,7 @@ function judged(
   if (generationIn(copies.get(uuid)) !== held.generation)
     return {
       ...replica,
+      // An admin may still choose this earlier state, unless an order has taken it already.
       ...(held.taken === undefined && { at, earlierLossS: Math.ceil(timeBetween(moment, now) / 1000) }),
       obstacle: 'its replica there is from before a restore, a move, a failover or a return to a snapshot',
     };
@@ -156,10 +161,11 @@ function judged(
   const lossS = Math.ceil(timeBetween(moment, now, lastWrite) / 1000);
   // A clean shutdown must lose nothing. The VM's host records which replicas have its last writes, and a
   // failover starts only those.
+  // `stoppedAt` is when that shutdown had stopped all VMs. `replicas` names the receivers of those replicas.
   const { stoppedAt, replicas } = fate?.record?.shutdown ?? {};
   if (stoppedAt !== undefined) {
     // This is false if the stop was an earlier one, or if a later heartbeat has shown running VMs.
-    const hasStayedOff = lastWrite === Math.max(stoppedAt, at) + stepMs;
+    const hasStayedOff = lastWrite === Math.max(stoppedAt, at) + clockErrorMs;
     if (replicas?.[uuid] === self && hasStayedOff) return { ...replica, at, lossS: 0 };
     if (replicas !== undefined || !looksLikeLastPass(held, lossS))
       return {
@@ -169,6 +175,7 @@ function judged(
         obstacle: `its replica there may lack its last writes, and ${from} was only shut down`,
       };
   }
+  // A VM that is no longer replicated has no wish, so a failover accepts no loss.
   const { mostLossS = 0 } = wishFor(settings, { uuid, from: vmware?.host }) ?? {};
   const obstacle =
     lossS > mostLossS
@@ -180,6 +187,7 @@ function judged(
 /**
  * True if the replica seems to have the last writes before a clean shutdown. A host of release 0.4.1 does not
  * record which replicas have them, but its sender renews the replicas until the host is off.
+ * `isAll` says that the VM was off at the last pass, and had no snapshots.
  */
 const looksLikeLastPass = ({ base }: Held, lossS: number): boolean =>
   base?.isAll === true && !base.isBehind && lossS <= 3 * shortestIntervalS;
@@ -189,7 +197,7 @@ const looksLikeLastPass = ({ base }: Held, lossS: number): boolean =>
  * counts until `fencedAt`. If that is absent or older than the replica, it counts until now. Pure.
  */
 export const lossUntil = (then: Moment, now: Moment, fencedAt = 0): number =>
-  Math.ceil((timeBetween(then, now, fencedAt >= then.at ? fencedAt : undefined) + stepMs) / 1000);
+  Math.ceil((timeBetween(then, now, fencedAt >= then.at ? fencedAt : undefined) + clockErrorMs) / 1000);
 
 /**
  * Judges all replicas that this host stores, without asking another host. Never rejects: a survey must not
@@ -201,6 +209,7 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
   try {
     const all = await heldReplicas.all(host);
     if (all.length === 0) return [];
+    // Only a Linux host has a fate. For a VM on ESXi, `from` names the keeper, not the VM's host.
     const sources = [...new Set(all.flatMap(({ from, vmware }) => (vmware === undefined ? from : [])))];
     // If a fate cannot be read in time, the loss counts until now. A start judges the replica again, with the
     // fate (`failover/start/takeReplica.ts`).

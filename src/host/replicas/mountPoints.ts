@@ -38,11 +38,11 @@ export async function mustBeMounted(host: Host, path: string): Promise<void> {
     const own = await machine.mountAt(point);
     const above = await machine.mountAt(posix.dirname(point));
     if (own?.folder !== above?.folder) continue;
-    const forGood = planned.includes(point) ? 'remove it from /etc/fstab, and ' : '';
+    const fstabAdvice = planned.includes(point) ? 'remove it from /etc/fstab, and ' : '';
     throw new MinimeError({
       kind: 'storage',
       message: `Nothing is mounted at ${point} on ${await nodeNameOf(host)}.`,
-      remedy: `Mount its disk, or a new one. If that folder is to stay on the system disk, ${forGood}delete the replicas in it and add them again.`,
+      remedy: `Mount its disk, or a new one. If that folder is to stay on the system disk, ${fstabAdvice}delete the replicas in it and add them again.`,
     });
   }
 }

@@ -17,6 +17,7 @@ export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Prom
     readEntry(host, vm),
     locateCopies(host, vm.uuid, { everyVmwareHost: true }),
   ]);
+  // `holder` is a host that has the VM itself, or the VM's ESXi host if that is silent and so may have it.
   const holder =
     copies.find(
       ({ id }) => standingOf(entry, id) === 'current' && !isClone(settings, { ...vm, vmx: vmxOfCopy(id) }),
@@ -28,6 +29,7 @@ export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Prom
       remedy:
         'Start it there. If that host has failed, start the replica in the console, or on the host that looks after VMware.',
     });
+  // Any copy that still counts as current is a clone: another VM on ESXi with the same UUID.
   const clones = copies.filter(({ id }) => standingOf(entry, id) === 'current');
   const running = clones.find(({ power, silent }) => power === 'on' && silent !== true);
   if (running !== undefined)

@@ -71,6 +71,7 @@ export async function writeOnDatastore({ host, vmware }: Reached, folder: string
   return held;
 }
 
+/** Returns the datastores that only this ESXi host has, as the keeper last saw them. */
 export async function datastoresForReplicas({ host, known }: Reached): Promise<Datastore[]> {
   const { hosts = [] } = (await readVmwareStatus(host)).keeper ?? {};
   return hosts.flatMap((each) => (each.name === known.name ? ownDatastores(each, hosts) : []));
@@ -95,11 +96,12 @@ export async function findOnDatastores(
 
 /**
  * Completes or undoes the taking of a replica, however far the order has come. If the record of copies has
- * made it the VM, its folder gets the VM's name and it is registered. If the order still has it as `next`,
- * nothing changes. Otherwise it is a replica again. The caller holds `replicaLock`.
+ * made it the VM, its folder gets the VM's name and it is registered. If the order has not decided yet (the
+ * copy is its `next`), nothing changes. Otherwise it is a replica again. The caller holds `replicaLock`.
  */
 export async function settleOnDatastore(reached: Reached, folder: string, held: Held): Promise<void> {
   const entry = await readEntry(reached.host, held);
+  // The generation that an order makes has the order's mark as its ID. It may be current, or a rival.
   const made = entry && headsOf(entry).find(({ id }) => id === held.taken?.mark);
   const vmx = made && vmxOfCopy(made.copy.id);
   if (vmx !== undefined) {
@@ -124,14 +126,11 @@ export async function tendReplicaFolders(reached: Reached, folders: readonly str
     if (held?.taken !== undefined) return await settleOnDatastore(reached, folder, held);
     const newest = await findOnDatastores(reached, uuid);
     const hasNewerFolder = canStart(newest?.held) && newest?.folder !== folder;
-    if (
-      !(
-        hasNewerFolder ||
-        (await isGivenUp(host, uuid, true)) ||
-        (held !== undefined && (await isReplaced(host, held, name)))
-      )
-    )
-      return;
+    const isUnneeded =
+      hasNewerFolder ||
+      (await isGivenUp(host, uuid, true)) ||
+      (held !== undefined && (await isReplaced(host, held, name)));
+    if (!isUnneeded) return;
     await mustStillBeKeeper(host);
     await vmware.removeOwnFolder(folder);
   };
@@ -141,9 +140,10 @@ export async function tendReplicaFolders(reached: Reached, folders: readonly str
     if (uuid === undefined) continue;
     try {
       const sent = (await readSending(host)).find((each) => each.uuid === uuid);
-      // Skip a replica that gets its passes, unless the VM has a second folder on this host.
-      if (sent?.peer === name && sent.error === undefined && uuids.indexOf(uuid) === uuids.lastIndexOf(uuid))
-        continue;
+      const getsPasses = sent?.peer === name && sent.error === undefined;
+      const isOnlyFolder = uuids.indexOf(uuid) === uuids.lastIndexOf(uuid);
+      if (getsPasses && isOnlyFolder) continue;
+      // This does not wait for the lock: a replica that is in use is left for the next call.
       await host.exclusively(replicaLock(uuid), () => tend(uuid, folder), 0);
     } catch (error) {
       logTrouble(host)(error);

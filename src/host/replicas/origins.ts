@@ -41,6 +41,7 @@ function originOf(
     const vmx = vmxOfCopy(entry.current.copy.id);
     return vmx === undefined ? before : { vmx, clones: clones.filter((path) => path !== vmx) };
   }
+  // While the origin is registered, or its datastore is lost, every other path is a clone.
   if (before !== undefined && (paths.includes(before.vmx) || isLost(before.vmx)))
     return { vmx: before.vmx, clones: paths.filter((path) => path !== before.vmx).slice(0, mostClones) };
   // The VM is new or has moved. Its path is the one that is no known clone, if there is exactly one.
@@ -56,6 +57,7 @@ export function originsIn(
 ): Record<string, ReplicaOrigin> {
   const states = hosts.flatMap(({ state }) => state ?? []);
   const paths = new Map(Object.keys(vmware).map((uuid) => [uuid, new Set<string>()]));
+  // ESXi reports no UUID for a VM whose files it cannot read, so `lastUuid` stands in.
   for (const vm of states.flatMap(({ vms }) => vms)) paths.get(vm.lastUuid ?? vm.uuid)?.add(vm.vmx);
   const isLost = (vmx: string): boolean =>
     !states.some((state) => datastoreOf(state, vmx)?.accessible === true);

@@ -33,7 +33,7 @@ export const passBaseSchema = z.object({
     .nullable(),
   /** The disks that the checkpoint covers, each with its image. */
   tracked: z.record(diskTargetSchema, z.string().max(4200)),
-  /** Changes when the VM is started; see `WriteMark`. */
+  /** Identifies one run of the VM, from a start to the next. On ESXi, each pass has a new one. */
   run: z.string().max(100),
   /** The block that a comparison in progress has reached, counted through all disks. */
   cursor: count.optional(),
@@ -142,6 +142,7 @@ const oldStateSchema = z.object({
 });
 export type OldState = z.infer<typeof oldStateSchema>;
 
+/** What a host records of a replicated VM of its own, so that it knows the disks after a failover or move. */
 const sourceSchema = vm.extend({
   copyId: z.string(),
   disks: z.array(disk),
@@ -155,7 +156,8 @@ const sourceSchema = vm.extend({
   retiring: oldStateSchema.optional(),
   /**
    * Set during a move, from before the disks get overlays. `mark` is that of the new copy on the host `to`,
-   * and `definition` is the VM's at its departure.
+   * and `definition` is the VM's at its departure. `xml` describes the VM without overlays. `moment` and
+   * `base` describe the disks below the overlays, which become the replica.
    */
   move: z
     .object({
@@ -199,7 +201,7 @@ export const replicasFolder = (host: Host): string => join(host.paths.state, 're
 class Records<T extends { uuid: string }> {
   readonly #kind: string;
   readonly #schema: z.ZodType<T>;
-  readonly #known = new WeakMap<Host['paths'], { mtimeMs: number; all: readonly T[] }>();
+  readonly #cache = new WeakMap<Host['paths'], { mtimeMs: number; all: readonly T[] }>();
 
   constructor(kind: string, schema: z.ZodType<T>) {
     this.#kind = kind;
@@ -220,15 +222,16 @@ class Records<T extends { uuid: string }> {
     const now = host.clock.now();
     // If `stat` fails, NaN matches no cached time, so the records are read anew.
     const { mtimeMs = Number.NaN } = (await stat(replicasFolder(host)).catch(() => undefined)) ?? {};
-    const known = this.#known.get(host.paths);
+    const known = this.#cache.get(host.paths);
     if (known?.mtimeMs === mtimeMs) return known.all;
     const all = await this.#readAll(host);
-    if (now - mtimeMs > 2000) this.#known.set(host.paths, { mtimeMs, all });
+    if (now - mtimeMs > 2000) this.#cache.set(host.paths, { mtimeMs, all });
     return all;
   }
 
   async #readAll(host: Host): Promise<T[]> {
     const names = (await namesIn(replicasFolder(host)))
+      // A UUID has 36 characters.
       .filter((name) => name.slice(36) === `.${this.#kind}.json`)
       .sort();
     return (await Promise.all(names.map((name) => this.read(host, name.slice(0, 36))))).filter(

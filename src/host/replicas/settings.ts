@@ -11,6 +11,11 @@ import { writeStored } from '../util/storedFile.ts';
 import { validJson } from '../util/validJson.ts';
 import { replicasFolder } from './records.ts';
 
+/*
+ * The settings say which VMs are replicated, and how. They are a document in the CIB, and each host keeps
+ * them in a file too.
+ */
+
 export const replicaDocument = new SharedDocument(
   'replicas',
   replicaSettingsSchema,
@@ -31,7 +36,10 @@ async function ownSettings(host: Host): Promise<ReplicaSettings | Error> {
   }
 }
 
-/** Returns the settings in the cluster's document, as far as they apply to this host. */
+/**
+ * Returns the settings in the cluster's document. A single host has no peer for VMs on KVM, so it drops
+ * those.
+ */
 const clusterSettings = async (host: Host): Promise<ReplicaSettings> => ({
   ...(await replicaDocument.read(host.engine)),
   ...(isAlone(await host.config()) && { vms: {} }),
@@ -86,6 +94,7 @@ export async function getsPasses(host: Host, uuid: string): Promise<boolean> {
 export async function isGivenUp(host: Host, uuid: string, ofVmware = false): Promise<boolean> {
   const { quorate, alone } = await host.engine.state();
   const settings = await replicaDocument.read(host.engine);
+  // `read` returns this very object, `noReplicas`, if the cluster has no document.
   if (quorate !== true || settings === noReplicas) return false;
   return ofVmware ? settings.vmware?.[uuid] === undefined : alone !== true && !(uuid in settings.vms);
 }

@@ -23,6 +23,11 @@ import { judgeReplicas, replicasRunPath } from './loss.ts';
 import { oldDisks, replicasFolder } from './records.ts';
 import { replicaSettings } from './settings.ts';
 
+/*
+ * The status of replicas. The sender is a process of its own, and publishes it in files in `/run/minime`.
+ * Consoles and the checks of protection read it from there.
+ */
+
 /**
  * The sender's status of each VM. The replica has all that the VM wrote before `at`. `failures` counts the
  * passes that have failed in a row.
@@ -80,6 +85,7 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
     onEsxi: Object.fromEntries((await replicatedOnEsxi(host)).map(({ uuid, replica }) => [uuid, replica])),
     old: (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) =>
       sets.flatMap(({ disks, until, keptBecause, state, takenAs }) =>
+        // Old disks that an order is making the VM are not listed.
         takenAs !== undefined
           ? []
           : {
@@ -99,6 +105,9 @@ export async function readReplicasSection(host: Host): Promise<ReplicasSection> 
 /**
  * Returns why a failover would not start the VM by itself, or why its replica cannot be renewed. The texts
  * contain no figure that changes. Pure.
+ *
+ * `lossS` is absent while no replica could start. `uncheckedS` is set while the VM is off and its host cannot
+ * tell whether it has failed over. `isRenewed` says that only the pass to a new peer has failed.
  */
 export function replicaTrouble(
   { mostLossS }: ReplicaWish,
@@ -108,7 +117,9 @@ export function replicaTrouble(
     cause: [error.message, error.cause].filter(Boolean).join(' '),
     remedy: error.remedy,
   };
-  if (lossS === undefined && uncheckedS !== undefined && (error?.kind ?? 'busy') === 'busy')
+  // An error of the kind `busy` only says that the pass has to wait.
+  const hasFailed = error !== undefined && error.kind !== 'busy';
+  if (lossS === undefined && uncheckedS !== undefined && !hasFailed)
     return {
       id: 'vm-replica-copying',
       severity: 'warning',
@@ -116,7 +127,7 @@ export function replicaTrouble(
       remedy: 'Do not start it with virsh. Bring the other hosts back, or the network to them.',
     };
   if (lossS === undefined)
-    return error === undefined || error.kind === 'busy'
+    return !hasFailed
       ? {
           id: 'vm-replica-copying',
           severity: 'warning',
@@ -134,7 +145,7 @@ export function replicaTrouble(
           ...why,
         };
   if (lossS + fencingS <= mostLossS)
-    return error !== undefined && error.kind !== 'busy' && isRenewed !== true
+    return hasFailed && isRenewed !== true
       ? {
           id: 'vm-replica-missing',
           severity: 'warning',
@@ -224,7 +235,8 @@ export async function replicaTroubles(
 
 /**
  * Lists the replicated VMs on ESXi. Empty unless this host is the keeper. The list includes VMs that their
- * host calls invalid, as after the loss of a datastore.
+ * host calls invalid, as after the loss of a datastore. Only those have a `lastUuid`, and get their name from
+ * the wish. `isShared` is true if each datastore of the VM is also on another host.
  */
 export async function replicatedOnEsxi(
   host: Host,

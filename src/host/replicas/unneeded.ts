@@ -21,14 +21,10 @@ export async function isReplaced(host: Host, held: Held, holder: string): Promis
   const ageMs = host.clock.now() - (await momentOf(host, held)).at;
   if (ageMs < (held.generation === '' ? keptMs : unusedMs)) return false;
   const current = (await knownCopies(host)).get(held.uuid)?.current;
-  if (
-    held.vmware !== undefined &&
-    current !== undefined &&
-    current.id !== held.generation &&
-    host.clock.now() - current.at > keptMs &&
-    ageMs > keptMs
-  )
-    return true;
+  const isLongOutdated =
+    current !== undefined && current.id !== held.generation && host.clock.now() - current.at > keptMs;
+  if (held.vmware !== undefined && isLongOutdated && ageMs > keptMs) return true;
+  // The other replica must be complete, get its passes without an error, and lose less than this one.
   const { answers } = await pollReplicas(host);
   return [...answers.values()]
     .flatMap(({ sent }) => sent)

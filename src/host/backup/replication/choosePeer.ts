@@ -32,8 +32,9 @@ export function plannedHosts(
 ): Map<string, string | null> {
   const { hosts, vms: all } = fromSurveys(surveys);
   const vms = all.map((vm) => {
+    const peer = assigned.get(vm.uuid);
     const excludedHosts = hosts.flatMap(({ name }) =>
-      (assigned.get(vm.uuid) ?? name) === name ? [] : { host: name, reason: '' },
+      peer === undefined || peer === name ? [] : { host: name, reason: '' },
     );
     // For a replicated VM only its peer limits the choice, so what the surveys say of its trials is dropped.
     return assigned.has(vm.uuid) ? { ...vm, excludedHosts, provedHosts: [] } : vm;
@@ -86,6 +87,7 @@ export async function choosePeer(
       const { free, has } = await links
         .to(name)
         .ask('room', { uuid: vm.uuid, paths: disks.map(({ path }) => path) });
+      // A host that `has` the VM's data already needs no room for it again.
       if (free < (has ? 0 : needed)) throw noRoomForReplica(name);
       const memory = memoryFree - ordinaryMemory(vm.spec);
       const merits = [

@@ -34,6 +34,7 @@ export async function sendUnderOverlays(
   const { host, images, replication } = platform;
   const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
   const source = await replicaSources.read(host, uuid);
+  // The VM's record must show no earlier move, and must name the disks that the VM has now.
   if (
     vm === undefined ||
     source === undefined ||
@@ -96,6 +97,7 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     if (vm === undefined || isOff(vm.state)) return;
     await mustBeTheVm(host, source, { id: source.copyId, host: await nodeNameOf(host) }, 'moved');
   }
+  // The move has a mark once the new host has placed its replica. The mark is the ID of the new generation.
   const { mark: generation } = move;
   // The VM has left only if the new host had placed its replica, and the record of copies says that another
   // copy has overwritten this one.
@@ -115,6 +117,7 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     const isAdopted = before?.generation === generation;
     if (isAdopted || !(await areFlattened(platform, source, before)))
       return await replicaSources.remove(host, uuid);
+    // The disks become a replica, whose passes come from the VM's new host.
     const held = await adoptImages(platform, source, disks, (disk, to) => moveFile(images, disk.path, to));
     const { to: from, moment, base, definition } = move;
     await heldReplicas.write(host, {
@@ -124,6 +127,7 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
       moment,
       base,
       definition,
+      // The definition is recorded only after the migration. Without it, the replica cannot start.
       isReady: definition !== undefined,
     });
     await replicaSources.remove(host, uuid);
@@ -144,7 +148,7 @@ async function areFlattened(
 ): Promise<boolean> {
   for (const disk of disks) {
     const { path } = disk;
-    // An earlier try has moved this disk into the replica that it had begun.
+    // An earlier try has moved this disk into the replica that it had begun, which has no generation yet.
     if (held?.generation === '' && (await hasFile(images, imagePathOf(held, disk)))) continue;
     const isThere = await hasFile(images, path);
     try {

@@ -55,7 +55,7 @@ export class DiskSending {
   async sendChanges(): Promise<void> {
     const view = await this.#open('changes');
     const sections = sectionsOf(view, 'changes', (first, count) => this.#dataInReplica(first, count));
-    await transfer({ ...view, pace }, this.#to(true), sections, this.#options);
+    await transfer({ ...view, pace }, this.#asJobTarget(true), sections, this.#options);
   }
 
   /**
@@ -64,13 +64,15 @@ export class DiskSending {
    */
   async compareFrom(first: number): Promise<number> {
     const ranges: Range[] = [];
-    let left = stepBlocks;
+    let blocksLeft = stepBlocks;
     for (const { start, end } of await this.#withData(first)) {
-      if (left > 0) ranges.push({ start, end: Math.min(end, start + left) });
-      left -= end - start;
+      if (blocksLeft > 0) ranges.push({ start, end: Math.min(end, start + blocksLeft) });
+      blocksLeft -= end - start;
     }
     await this.#compare(first, ranges);
-    return Math.min(this.blocks, first + (left < 0 ? (ranges.at(-1)?.end ?? 0) : windowBlocks));
+    // If the window has more data than one step takes, the next step continues within it.
+    const blocksCovered = blocksLeft < 0 ? (ranges.at(-1)?.end ?? 0) : windowBlocks;
+    return Math.min(this.blocks, first + blocksCovered);
   }
 
   /**
@@ -109,14 +111,14 @@ export class DiskSending {
   async #compare(first: number, ranges: readonly Range[]): Promise<void> {
     await transfer(
       { ...(await this.#open('all')), pace },
-      this.#to(false),
+      this.#asJobTarget(false),
       [{ first, ranges }],
       this.#options,
     );
   }
 
   /** Returns the replica as the target of a transfer. `areChanges` is false for a comparison. */
-  #to(areChanges: boolean): JobTarget {
+  #asJobTarget(areChanges: boolean): JobTarget {
     const { peer, uuid, beforeSending } = this.#options;
     const disk = { uuid, target: this.target };
     return {
@@ -126,6 +128,8 @@ export class DiskSending {
           blocks.length,
         ),
       write: async (job) => {
+        // A mark says what to write of a block, and 0 means nothing. Its bit `learned` concerns only a cache
+        // of fingerprints, and is not sent.
         const wanted = job.marks.map((mark, index) =>
           this.#sent.has(job.blocks[index] ?? 0) ? 0 : mark & ~marks.learned,
         );

@@ -35,6 +35,8 @@ export async function esxiSource(
   // The file names contain a part of the generation's ID, because the disks of an earlier stay on KVM are
   // still there.
   const stem = `${domainName(name)}-${(entry?.current?.id ?? uuid).slice(-6)}`;
+  // The pass calls this to take its snapshot. `base.tracked` has the disks whose changes ESXi tracks since
+  // the last pass. `repositoryId` and `last` are not needed for that.
   const freeze = async (base: PassBase | undefined): Promise<FrozenVm> => {
     const reached = await reach(host, vm.host);
     const tracked = new Map(Object.entries(base?.tracked ?? {}));
@@ -51,6 +53,7 @@ export async function esxiSource(
     });
     const targets = snapshot.disks.map(({ target }) => target);
     const describe: FrozenVm['describe'] = async () => {
+      // `gap` is a disk of the VM that the snapshot lacks.
       const gap = definition.disks.find((target) => !targets.includes(target)) ?? snapshot.leftOut[0]?.target;
       if (gap !== undefined)
         throw new MinimeError({
@@ -63,7 +66,7 @@ export async function esxiSource(
         path: isForKvm ? `${folder}/${stem}-${target}.qcow2` : `${target}.vmdk`,
       }));
       const files = new Map(definition.files.map(({ path, bytes }) => [path, bytes]));
-      // `run` is new each time, so that each pass compares a sample.
+      // A pass compares a sample of blocks if `run` has changed. It is new each time, so each pass does.
       return {
         definition: await signedVmwareDefinition(host, {
           uuid,
@@ -78,8 +81,9 @@ export async function esxiSource(
       };
     };
     // A comparison is cut into slices only if changes are tracked. Otherwise the next pass could not continue
-    // where this one stops.
-    const canGoOn =
+    // where this one stops. The host's probe must have shown that tracking works, and NFC, the protocol that
+    // reads disks. If a comparison is in progress, the changes since its last slice must be known.
+    const canContinueLater =
       hasPassed(reached.known.probe, 'tracking') &&
       hasPassed(reached.known.probe, 'nfc') &&
       targets.every((target) =>
@@ -89,7 +93,7 @@ export async function esxiSource(
       snapshot,
       targets,
       describe,
-      sliceMs: canGoOn ? 1000 * shortestVmwareIntervalS : Number.POSITIVE_INFINITY,
+      sliceMs: canContinueLater ? 1000 * shortestVmwareIntervalS : Number.POSITIVE_INFINITY,
     };
   };
   return { vm, generation, freeze };

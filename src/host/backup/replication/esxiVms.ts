@@ -33,6 +33,9 @@ const graceMs = 10_000;
 /** The replicated VMs of the ESXi hosts, while this host is their keeper. */
 export class EsxiVms implements ReplicatedVms {
   readonly #platform: Replicating;
+  /**
+   * When this host became the keeper, by `clock.elapsed`. Undefined while it is not, or no VM is replicated.
+   */
   #keeperSince: number | undefined;
 
   constructor(platform: Replicating) {
@@ -52,6 +55,9 @@ export class EsxiVms implements ReplicatedVms {
     );
   }
 
+  /**
+   * Returns the replicated VMs as they are now. It also tells their senders of a peer that is unfit or gone.
+   */
   async sight(
     { vmware: wishes = {}, origins }: ReplicaSettings,
     senders: ReadonlyMap<string, VmSender>,
@@ -60,7 +66,7 @@ export class EsxiVms implements ReplicatedVms {
     const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
     this.#keeperSince = keeper && (this.#keeperSince ?? host.clock.elapsed());
     if (this.#keeperSince === undefined) return [];
-    const isNew = host.clock.elapsed() - this.#keeperSince < graceMs;
+    const isNewKeeper = host.clock.elapsed() - this.#keeperSince < graceMs;
     const [kept, settings, copies, cluster, { policy }] = await Promise.all([
       keptVms(host, origins),
       readVmwareSettings(host),
@@ -83,6 +89,7 @@ export class EsxiVms implements ReplicatedVms {
           peer.name !== vm.host &&
           whyNoPeer(vm, peer, all) === undefined,
       );
+      // The peer that an admin has chosen does not count while the VM itself is on that host.
       const wanted = wish.peer === vm.host ? undefined : wish.peer;
       const roomOn = (peer: SiteHost): Room =>
         roomAfterFailure(vm, peer, { kept, senders, groups: policy.rules.groups });
@@ -94,13 +101,17 @@ export class EsxiVms implements ReplicatedVms {
         );
       if (
         sender !== undefined &&
+        // If the peer has been removed, the sender forgets it, and counts on no replica there.
         ![...linux, ...all.map(({ name }) => name)].some((name) => name === sender.status.peer)
       )
         Object.assign(sender.status, { peer: undefined, at: undefined });
       const generation = generationIn(copies.get(vm.uuid));
       const waits: ErrorInfo | undefined =
-        isNew || vm.isSwitching
-          ? { kind: 'busy', message: isNew ? 'Its replication is starting.' : 'It is being moved to KVM.' }
+        isNewKeeper || vm.isSwitching
+          ? {
+              kind: 'busy',
+              message: isNewKeeper ? 'Its replication is starting.' : 'It is being moved to KVM.',
+            }
           : undefined;
       return {
         vm,
@@ -109,11 +120,13 @@ export class EsxiVms implements ReplicatedVms {
         // A replica made from another `.vmx` cannot start, just like one of another generation.
         generation: `${generation} ${vm.vmx}`,
         wanted,
+        // Half a round is taken off, so that the pass begins in the round that is nearest to the interval.
         restMs: 1000 * (shortestVmwareIntervalS - shortestIntervalS / 2),
         obstacle:
           waits ??
           all.find(({ name }) => name === vm.host)?.silent?.error ??
           whyNoReplica(vm, wish, { ...settings, all, linux }),
+        // If any of these changes, the next pass begins at once.
         run: [vm.vmx, vm.name, generation, wanted, wish.folder].join(),
         // The mark is always new, so the VM never counts as unchanged: ESXi has no write counters, and a VM
         // that is off may have run between two looks.
@@ -163,14 +176,14 @@ function roomAfterFailure(
   );
   // If two VMs that must stay apart have their replicas on one peer, only one replica must leave: that of the
   // VM with the higher UUID.
-  const met = [
+  const neighbours = [
     ...others.filter(({ host }) => host === peer.name),
     ...coming.filter(({ uuid }) => uuid < vm.uuid),
   ];
   const { memoryFree, memoryTotal } = planHost(peer);
   return {
     spare: [vm, ...coming].reduce((left, { memory }) => left - memory, memoryFree - 0.1 * memoryTotal),
-    isKeptApart: met.some(({ uuid }) => apart.includes(uuid)),
+    isKeptApart: neighbours.some(({ uuid }) => apart.includes(uuid)),
   };
 }
 

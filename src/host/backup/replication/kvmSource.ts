@@ -18,7 +18,9 @@ import { type Replicating } from './ports.ts';
 interface KvmVm {
   vm: VmRecord;
   disks: readonly LocalDiskFile[];
-  /** The `run` of the VM's `WriteMark`, read before the pass. Undefined if the VM is off. */
+  /**
+   * A text that changes with each start of the VM. It was read before the pass. Undefined if the VM is off.
+   */
   run: string | undefined;
   /** The VM's definition without overlays. It is set only while the disks have the overlays of a move. */
   xmlBeforeOverlays?: string;
@@ -56,10 +58,10 @@ export const replicaXml = (
 /** Prepares a VM of this host as the source of one pass to the host `to`. */
 export async function kvmSource(
   { host, source, images, replication }: Replicating,
-  of: KvmVm,
+  kvmVm: KvmVm,
   to: string,
 ): Promise<PassSource> {
-  const { vm, disks, xmlBeforeOverlays } = of;
+  const { vm, disks, xmlBeforeOverlays } = kvmVm;
   const content = await host.hypervisor.content(vm.uuid);
   mustBeReplicable(content.xml, disks, images.vmFormat);
   if (xmlBeforeOverlays === undefined) await replication.mustWriteTo(vm.uuid, disks);
@@ -74,6 +76,7 @@ export async function kvmSource(
       {
         repositoryId: trackingId(await nodeNameOf(host), to),
         last: base?.checkpoint ?? null,
+        // In a move, the tracking continues in the overlays.
         tracked: new Map(
           xmlBeforeOverlays === undefined
             ? Object.entries(base?.tracked ?? {})
@@ -85,23 +88,24 @@ export async function kvmSource(
       },
     );
     const describe: FrozenVm['describe'] = async () => {
-      await mustBeOneMoment(host, of, content, snapshot);
-      const run = of.run ?? (await offStamp(images, disks));
+      await mustBeOneMoment(host, kvmVm, content, snapshot);
+      const run = kvmVm.run ?? (await offStamp(images, disks));
+      const isOffAtBothPasses = run.startsWith(stampPrefix) && base?.run.startsWith(stampPrefix) === true;
       return {
         definition,
         run,
+        // After a move, the overlays are merged, so the next pass finds the plain disks again.
         tracked: Object.fromEntries(
           xmlBeforeOverlays === undefined
             ? snapshot.tracked
             : disks.map(({ target, path }) => [target, path]),
         ),
-        isAll: of.run === undefined && !hasSnapshots,
+        // The replica lacks nothing at all if the VM is off and has no snapshots.
+        isAll: kvmVm.run === undefined && !hasSnapshots,
         // No bitmap shows a return to a snapshot, or a file that was copied over the image. The first is
         // possible if a VM with snapshots has another `run`; the second if the files of a VM that is off have
         // changed.
-        mayBeReverted:
-          base?.run !== run &&
-          (hasSnapshots || (run.startsWith(stampPrefix) && base?.run.startsWith(stampPrefix) === true)),
+        mayBeReverted: base?.run !== run && (hasSnapshots || isOffAtBothPasses),
       };
     };
     return { snapshot, describe, targets: disks.map(({ target }) => target), sliceMs: 10_000 };

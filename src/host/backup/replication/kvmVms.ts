@@ -38,6 +38,7 @@ export class KvmVms implements ReplicatedVms {
    * that VM are written again.
    */
   readonly #damaged = new Map<string, { writes: string; fault: ErrorInfo }>();
+  /** When `#judgePeers` last asked the other hosts, by `clock.elapsed`. */
   #askedAt: number;
   /** The assignment of VMs to peers that `#judgePeers` has judged last, as text. */
   #judged = '';
@@ -74,18 +75,20 @@ export class KvmVms implements ReplicatedVms {
       this.#judgePeers(senders).catch((error: unknown) =>
         host.log.info({ error }, 'cannot judge the hosts that keep replicas'),
       );
-    // A peer that is no longer a host of this cluster is unfit too.
+    // A peer that is no longer a host of this cluster is unfit too. `dispatch` lists the hosts.
     for (const sender of senders.values())
       sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
     const marks = await replication.writeMarks(own);
     const wished = await wishedPeers(host);
-    const isChecked = await isCurrent(host);
+    // A host that is current knows whether its VMs have failed over.
+    const isHostCurrent = await isCurrent(host);
     const sight = async (vm: VmRecord, wish: ReplicaWish): Promise<Sighted> => {
       const { disks, obstacle } = localDisksOf(vm.spec, (path) =>
         isSharedPath(path, { mounts, sharedFolders }),
       );
-      // A VM that is off has no mark, so its files stand in. If they cannot be read, `writes` is empty, and
-      // `lostDisk` reports why.
+      // `run` changes with each start of the VM, and `writes` with each write. A VM that is off has no `run`,
+      // and its files stand in for `writes`. If they cannot be read, `writes` is empty, and `lostDisk`
+      // reports why.
       const { run, writes = await offStamp(images, disks).catch(() => '') } = marks.get(vm.name) ?? {};
       const generation = copies.get(vm.uuid)?.current?.id;
       if (this.#damaged.get(vm.uuid)?.writes !== writes) this.#damaged.delete(vm.uuid);
@@ -115,7 +118,8 @@ export class KvmVms implements ReplicatedVms {
           (name) => name !== undefined && name !== nodeName && dispatch?.hosts[name] !== undefined,
         ),
         restMs: 0,
-        uncheckedS: isChecked || run !== undefined ? undefined : await unwrittenS(platform, disks),
+        // This is set only for a VM that is off, and may run from its replica without this host knowing.
+        uncheckedS: isHostCurrent || run !== undefined ? undefined : await unwrittenS(platform, disks),
         choosePeer: (links, among) => choosePeer(platform, links, { vm, disks }, among),
         source: async (to) =>
           this.#notingDamage(await kvmSource(platform, { vm, disks, run }, to), vm.uuid, writes),
@@ -126,6 +130,7 @@ export class KvmVms implements ReplicatedVms {
     return await Promise.all(own.map((vm) => sight(vm, wishes[vm.uuid] as ReplicaWish)));
   }
 
+  /** Returns the same source, except that a damaged image that its snapshot finds is noted in `#damaged`. */
   #notingDamage(source: PassSource, uuid: string, writes: string): PassSource {
     const freeze: PassSource['freeze'] = (base) =>
       source.freeze(base).catch((error: unknown) => {
@@ -185,6 +190,7 @@ async function unwrittenS(
   return Math.ceil(Math.abs(host.clock.now() - Math.max(0, ...times)) / 1000) + shortestIntervalS;
 }
 
+/** Returns why the VM's present state allows no pass. */
 function whyNotNow(
   { spec, state, pause: paused, unreadable }: VmRecord,
   run: string | undefined,
@@ -192,9 +198,10 @@ function whyNotNow(
   if (unreadable !== undefined) return { kind: 'storage', message: unreadable };
   if (disksFromPoints(spec.disks).length > 0)
     return { kind: 'busy', message: 'It still runs from its restore point.' };
-  return paused?.reason === 'busy' || isOff(state) !== (run === undefined)
-    ? { kind: 'busy', message: 'It is being started, stopped or saved.' }
-    : undefined;
+  // Only a VM that runs has a `run`. If that contradicts `state`, the VM has changed between the two
+  // readings.
+  const isChanging = paused?.reason === 'busy' || isOff(state) !== (run === undefined);
+  return isChanging ? { kind: 'busy', message: 'It is being started, stopped or saved.' } : undefined;
 }
 
 /**
@@ -210,6 +217,7 @@ async function record(
   const before = await replicaSources.read(host, uuid);
   if (before?.move !== undefined || disks.some(({ path }) => path.endsWith(overlayOf(''))))
     throw disksInUse(name);
+  // These times later reveal a disk that has been set back to an older state.
   const writtenAt: Record<string, number> = {};
   for (const { path } of disks) {
     const recorded = before?.writtenAt?.[path] ?? 0;

@@ -53,14 +53,16 @@ const skewMs = 5000;
  */
 export async function retireCopy(platform: Replicating, uuid: string): Promise<void> {
   const { host } = platform;
+  // `source` is this host's record of the copy that it has replicated. A move settles its own disks.
   const source = await replicaSources.read(host, uuid);
   if (source === undefined || source.move !== undefined) return;
   const entry = await readEntry(host, source);
   if (entry === undefined || standingOf(entry, source.copyId) !== 'outdated') return;
+  // `former.until` is when this copy stopped being the VM.
   const former = entry.former.find(({ id }) => id === source.copyId);
   const vms = await host.hypervisor.vms();
   const vm = vms.find((each) => each.uuid === uuid && kvmCopyId(each.spec.copyMark) === source.copyId);
-  const used = vms
+  const usedByOthers = vms
     .filter((each) => each !== vm)
     .flatMap(({ spec }) => [
       ...localDisksOf(spec, () => false).disks.map(({ path }) => path),
@@ -68,19 +70,17 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
     ]);
   // If no replica or old disks have replaced this copy, or another VM uses its files, the files are left
   // alone, and only their record is dropped.
-  if (former?.replicated !== true || source.disks.some(({ path }) => used.includes(path)))
+  if (former?.replicated !== true || source.disks.some(({ path }) => usedByOthers.includes(path)))
     return await replicaSources.remove(host, uuid);
+  // `retiring` is set if an earlier call has saved what these disks need to start, and was then interrupted.
   let state = source.retiring;
   if (vm !== undefined) {
     const times = await Promise.all(source.disks.map(({ path }) => lastWriteTo(platform, path)));
     if (!isOff(vm.state) || entry.order?.next !== undefined || Math.max(...times) > former.until + skewMs)
       return;
-    if (
-      !(await locateCopies(host, uuid, { hurried: true })).copies.some(
-        ({ id }) => id === entry.current?.copy.id,
-      )
-    )
-      return;
+    const { copies } = await locateCopies(host, uuid, { hurried: true });
+    const isNewCopyFound = copies.some(({ id }) => id === entry.current?.copy.id);
+    if (!isNewCopyFound) return;
     state = await stateOf(platform, vm, source.disks);
     await replicaSources.write(host, { ...source, retiring: state });
     if (!(await removeOutdated(host, source, source.copyId))) return;
@@ -165,6 +165,7 @@ async function setAside(
   const toMove = [];
   for (const disk of disks) if (await hasFileOnItsDisk(platform, disk.path)) toMove.push(disk);
   if (toMove.length === 0) return [];
+  // Each failover leaves one set of old disks. Only the latest set may seed a replica.
   const earlier = ((await oldDisks.read(host, uuid))?.sets ?? [])
     .filter((each) => !isSameJson(each.disks, disks))
     .map((each) => ({ ...each, isSeed: false }));
@@ -195,6 +196,7 @@ export async function adoptImages<Disk extends LocalDiskFile>(
   if (before !== undefined && !isBegun) await deleteReplica(platform, before);
   const held = await heldReplicas.write(host, {
     ...(isBegun ? before : newReplica(vm, await momentNow(host))),
+    // The sizes stay 0 until all images are in place, so that nothing checks or uses them before.
     disks: disks.map(({ target, path }) => ({ target, path, size: 0 })),
   });
   const sized: Held['disks'] = [];

@@ -31,6 +31,8 @@ import type { Replicating } from './ports.ts';
 /*
  * Disks that were set aside end in one of three ways: they seed a replica, so that passes need to send only
  * the differences; they become the VM again; or they are deleted. The caller holds `replicaLock`.
+ *
+ * Each failover leaves one set of old disks. A disk of a set lies at `file`, and had `path` in the VM.
  */
 
 const writeSets = (host: Host, old: OldDisks, sets: OldSet[]): Promise<unknown> =>
@@ -42,7 +44,7 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
   await settleOldDisks(platform, uuid);
   const old = await oldDisks.read(host, uuid);
   if (old === undefined) return;
-  // While the VM is still in `replicaSources`, its disks may be only partly set aside.
+  // While this host still records the VM as one of its own, its disks may be only partly set aside.
   const isLeaving = (await replicaSources.read(host, uuid)) !== undefined;
   const hasReplica = (await heldReplicas.read(host, uuid))?.isReady === true;
   const sets: OldSet[] = [];
@@ -55,7 +57,9 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
     // A set without any file is dropped. Disks are recorded before they are renamed, and a failed disk may
     // have been replaced in between.
     if (!isLeaving && !areThere.includes(true)) continue;
+    // `isSeed` is true while a replica is yet to be made from this set.
     if (set.isSeed && !hasReplica && (await isReplicated(host, uuid))) {
+      // The seed has to wait. Returning leaves the record as it is, so that the next call tries again.
       if (isLeaving || !(isOver || (await hasRoomForSeed(platform, set)))) return;
       await adoptImages(
         platform,
@@ -105,11 +109,15 @@ async function hasNewerState(host: Host, uuid: string): Promise<boolean> {
 
 /** True if a VM on this host has one of these files attached, as an admin may do to get the lost writes. */
 async function areInUse({ hypervisor }: Host, { disks }: OldSet): Promise<boolean> {
+  // The name of each file is searched for in the JSON of all disks, so that any path or base image matches.
   const attached = JSON.stringify((await hypervisor.vms()).map(({ spec }) => spec.disks));
   return disks.some(({ file }) => attached.includes(JSON.stringify(posix.basename(file)).slice(1, -1)));
 }
 
-/** Gives old disks their paths back. `settleOldDisks` completes or undoes that. */
+/**
+ * Gives old disks their paths back, for an order that makes them the copy with this `mark`. The set records
+ * the mark first, as `takenAs`, so that `settleOldDisks` can complete or undo this.
+ */
 export async function placeOldDisks(
   platform: Replicating,
   { vm: uuid, id, mark }: BackupWorkParams<'place-old-disks'>,
@@ -173,6 +181,7 @@ export async function settleOldDisks(platform: Replicating, uuid: string): Promi
     );
     return;
   }
+  // The copy has not become the VM, so its disks are set aside again.
   await undoDefinition(host, vm);
   for (const { path, file } of set.disks)
     if (!(await hasFile(images, file)) && (await hasFileOnItsDisk(platform, path)))

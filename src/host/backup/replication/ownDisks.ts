@@ -67,7 +67,8 @@ export class OwnDisks {
     const faults = new Map(
       (await Promise.all(folders.map((each) => this.#faultsIn(each, inFolder(each))))).flat(),
     );
-    for (const { disks } of faults.size === 0 ? [] : await this.#goneElsewhere(vms))
+    const goneVms = faults.size === 0 ? [] : await this.#goneElsewhere(vms);
+    for (const { disks } of goneVms)
       for (const { path } of disks) if (faults.get(path)?.kind === 'not-found') faults.delete(path);
     this.#faults = faults;
   }
@@ -112,6 +113,9 @@ export class OwnDisks {
     }
   }
 
+  /**
+   * Returns the paths that are missing. If any file is there, rejects unless the folder takes a test write.
+   */
   async #missingIn(folder: string, paths: readonly string[]): Promise<string[]> {
     const missing: string[] = [];
     for (const path of paths) if (!(await hasFileOnItsDisk(this.#platform, path))) missing.push(path);
@@ -135,6 +139,8 @@ export async function olderDisk(
   { host, replication }: Replicating,
   { uuid, spec, state }: VmRecord,
 ): Promise<ErrorInfo | undefined> {
+  // The passes record when each disk was last written. Those times hold only for the copy that they have
+  // sent.
   const source = isOff(state) ? await replicaSources.read(host, uuid) : undefined;
   if (source?.copyId !== kvmCopyId(spec.copyMark)) return undefined;
   for (const { path } of localDisksOf(spec, () => false).disks) {

@@ -12,6 +12,11 @@ import { noPass } from '../targets/replica/incomingPass.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { DiskSending } from './diskSending.ts';
 
+/*
+ * The sender's side of one pass. It takes a snapshot, and sends the blocks that change tracking reports. If
+ * tracking proves nothing, and once a week, it compares all blocks, which may take many passes.
+ */
+
 /** All blocks are compared this often, because change tracking is only a hint. */
 const compareEveryMs = 7 * dayMs;
 /** The share of the VM's interval that each pass may spend comparing a replica that is up to date. */
@@ -76,6 +81,7 @@ export async function makePass(host: Host, source: PassSource, request: PassRequ
   const { vm, generation } = source;
   const { peer } = request;
   const { uuid } = vm;
+  // `digest` identifies the definition that the receiver has, so that the same one is not sent again.
   const { base, digest, ageMs, fault } = await peer.ask('begin', { uuid, generation });
   request.onBegun?.(ageMs);
   try {
@@ -85,6 +91,8 @@ export async function makePass(host: Host, source: PassSource, request: PassRequ
     const { share, ...made } = await new Pass(host.clock, { ...request, uuid }, frozen)
       .send(base, digest)
       .catch(async (error: unknown) => {
+        // `release` drops one checkpoint of the tracking: the new one after a failure, the old one after a
+        // commit.
         await snapshot.release?.(false);
         throw error;
       });
@@ -132,6 +140,7 @@ class Pass {
   async send(base: PassBase | undefined, digest: string): Promise<Made> {
     const { signal } = this.#request;
     try {
+      // Only `#read` can resolve. The other three reject when the pass has to end.
       const made = await Promise.race([
         this.#read(base, digest),
         this.#keepOpen(),
@@ -197,18 +206,20 @@ class Pass {
     // of them. Otherwise the replica counts as behind, and all blocks are compared.
     const base =
       keepsBase && targets.every((target) => incremental.has(target)) && !mayBeReverted ? before : undefined;
+    // `comparedAt` is when all blocks were last compared. 0 means never, so that a comparison is due.
     const { isBehind = true, comparedAt = 0 } = base ?? {};
     if (base !== undefined) for (const disk of all) await disk.sendChanges();
     // With another `run`, as after a start of the VM or in each pass on ESXi, a sample checks the tracking.
     if (!isBehind && base?.run !== facts.run) for (const disk of all) await disk.compareSample();
 
-    // Continue the comparison that is in progress, or begin one if it is due.
+    // A `cursor` is the block at which a comparison in progress continues. It is undefined if there is none.
     const from = base?.cursor ?? (Math.abs(clock.now() - comparedAt) > compareEveryMs ? 0 : undefined);
     const reached = from === undefined ? undefined : await this.#compare(all, from, { isBehind, comparedAt });
     // If a replica that counted as up to date differs, earlier passes have missed changes. It is then no
     // state of the VM, and the comparison begins again at the first block.
     const isMixed = !isBehind && all.some(({ hasFoundMore }) => hasFoundMore);
     const cursor = isMixed ? 0 : reached;
+    const hasFinishedComparison = from !== undefined && cursor === undefined;
     return {
       isMixed,
       share: cursor === undefined ? 1 : cursor / all.reduce((sum, { blocks }) => sum + blocks, 0),
@@ -217,7 +228,7 @@ class Pass {
         cursor,
         ...facts,
         isBehind: cursor !== undefined && (isBehind || isMixed),
-        comparedAt: from !== undefined && cursor === undefined ? clock.now() : comparedAt,
+        comparedAt: hasFinishedComparison ? clock.now() : comparedAt,
       },
     };
   }
@@ -234,7 +245,8 @@ class Pass {
     const clock = this.#clock;
     const { sliceMs } = this.#frozen;
     const { intervalS, onShare } = this.#request;
-    const share = comparedAt === 0 ? firstShare : routineShare;
+    const wasNeverCompared = comparedAt === 0;
+    const share = wasNeverCompared ? firstShare : routineShare;
     const end = clock.elapsed() + (isBehind ? sliceMs : Math.min(sliceMs, share * 1000 * intervalS));
     let cursor = from;
     let start = 0;
@@ -249,6 +261,10 @@ class Pass {
     return undefined;
   }
 
+  /**
+   * Opens a disk of the snapshot, once for each `what`. A view that opens after the pass has ended is
+   * destroyed.
+   */
   async #view(target: string, what: 'changes' | 'all'): Promise<DiskView> {
     const view = this.#views.get(`${target} ${what}`) ?? (await this.#snapshot.open(target, what));
     this.#views.set(`${target} ${what}`, view);

@@ -48,6 +48,7 @@ export async function placeReplica(
   await heldReplicas.write(host, { ...held, taken: { mark, isMove, resumes, isPlaced: false } });
   for (const disk of held.disks) {
     await moveFile(images, imagePathOf(held, disk), disk.path);
+    // This lets the VM's QEMU, which is not root, use the file.
     await images.forVms?.handOver(xml, disk.path);
     if (isMove) await replication.addImageOverlay(disk.path);
   }
@@ -95,10 +96,12 @@ export async function settleReplica({ host, images, replication }: Replicating, 
   const vm = (await host.hypervisor.vms()).find(
     (each) => each.uuid === uuid && (each.spec.copyMark === mark || each.incoming === true),
   );
+  // An `incoming` VM is still arriving by migration, so it is too early to settle.
   if (vm?.incoming === true) throw replicaInUse();
   if (await hasBecomeTheVm(host, held, mark, vm)) {
     if (resumes === true && vm?.state === 'paused') await resumeOnKvm(host, uuid);
     if (isMove) await replication.commitOverlays(uuid, disks);
+    // A VM from KVM stays replicated, now from this host. After a move, its old host is its peer.
     if (held.vmware === undefined)
       await replicaSources.write(host, {
         format: 1,
@@ -148,6 +151,7 @@ export async function hasBecomeTheVm(
 ): Promise<boolean> {
   const copy = { id: kvmCopyId(mark), host: await nodeNameOf(host) };
   let entry = await readEntry(host, vm);
+  // A copy is `pending` while its order has not decided.
   if (defined !== undefined && standingOf(entry, copy.id) === 'pending')
     entry = await mustBeTheVm(host, vm, copy, 'started');
   return (

@@ -17,6 +17,7 @@ import { type Replicating } from './ports.ts';
 import { ReplicaUpkeep } from './upkeep.ts';
 import { assignedIn, type ReplicatedVms, type SenderParts, type Sighted, VmSender } from './vmSender.ts';
 
+/** A round is one look at all replicated VMs of a platform. */
 const roundMs = shortestIntervalS * 1000;
 /** A round waits this long for a peer's answer, so that a slow peer delays no other. */
 const answerMs = 2000;
@@ -42,6 +43,7 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
     };
     // KVM and ESXi each have their own rounds and lanes, so that the replicas of one platform do not age
     // while they wait for the other.
+    // Only the status of a VM on ESXi has `from`, which names its host.
     const senders: Sender[] = [
       new Sender(
         shared,
@@ -57,6 +59,7 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
     const repeat = async (work: () => Promise<void>): Promise<void> => {
       while (!signal.aborted) await Promise.all([pause(host.clock, roundMs, { signal }), work()]);
     };
+    // This starts the tidying up that is due, and follows changes of the rate limit.
     const tend = async (): Promise<void> => {
       upkeep.look();
       const { limit: mib } = await replicaSettings(host);
@@ -131,6 +134,7 @@ class Sender {
     const look = async (name: string): Promise<void> => {
       const link = links.to(name);
       const { doubted = [] } = await withTimeout(link.ask('look', {}), answerMs, { clock });
+      // The peer has found the images of these replicas changed or missing.
       for (const uuid of doubted) this.#vms.get(uuid)?.doubtedBy(name);
       looked.set(name, { link, idle: [] });
     };
@@ -141,9 +145,12 @@ class Sender {
     );
     for (const [sender, seen] of await this.#sight()) {
       const peer = sender.status.peer === undefined ? undefined : looked.get(sender.status.peer);
+      // Without the peer's answer the replica cannot be renewed, which makes a real pass due.
       if (peer === undefined && sender.working === undefined) sender.renewed(undefined);
-      const pass = sender.look(seen);
-      if (pass !== undefined) peer?.idle.push({ uuid: seen.vm.uuid, pass });
+      // `look` begins a pass if one is due. For a VM that has not changed, it returns the ID of its last
+      // pass.
+      const lastPass = sender.look(seen);
+      if (lastPass !== undefined) peer?.idle.push({ uuid: seen.vm.uuid, pass: lastPass });
     }
     this.#earlier = [];
     for (const { link, idle: vms } of [...looked.values()].filter(({ idle }) => idle.length > 0)) {
@@ -151,8 +158,10 @@ class Sender {
       const answer = await withTimeout(link.ask('unchanged', { vms }), answerMs, { clock }).catch(
         () => undefined,
       );
-      for (const { uuid } of vms)
-        this.#vms.get(uuid)?.renewed(answer?.lacking.includes(uuid) === false ? at : undefined);
+      for (const { uuid } of vms) {
+        const isRenewed = answer !== undefined && !answer.lacking.includes(uuid);
+        this.#vms.get(uuid)?.renewed(isRenewed ? at : undefined);
+      }
     }
     onChange();
   }
@@ -195,6 +204,7 @@ class Sender {
     const { host } = this.#parts.platform;
     const shown = this.#earlier.find((each) => each.uuid === uuid && each.from === from);
     this.#earlier = this.#earlier.filter((each) => each !== shown);
+    // The peer of a VM on KVM is recorded on disk. For a VM on ESXi, only that status names it.
     const peer = from === undefined ? await recordedPeer(host, uuid) : shown?.peer;
     const sender = new VmSender(this.#parts, {
       uuid,

@@ -35,6 +35,10 @@ import { localStore, type ReplicaStore } from '../targets/replica/store.ts';
 import { placeReplica, settleReplica } from './placing.ts';
 import { type Replicating } from './ports.ts';
 
+/**
+ * The request to start the replica on the host `on`. `vmx` names the original, `fencedAt` is when its host
+ * was fenced, and `allowedS` is the most seconds of writes that may be lost.
+ */
 type Taking = BackupWorkParams<'take-vmware-replica'>;
 
 /**
@@ -137,6 +141,7 @@ const forEsxi =
   async (held, { files }, mark) => {
     const { vmware } = reached;
     const folder = store.folderOf(held);
+    // `base` is the name of the VM's files, without their endings.
     const base = fileStemOf(held.name);
     const [vmx = Buffer.alloc(0), nvram] = [files.get(vmwareFiles.vmx), files.get(vmwareFiles.nvram)];
     const names = new Map(held.disks.map((disk) => [disk.target, posix.basename(store.fileOf(held, disk))]));
@@ -146,6 +151,7 @@ const forEsxi =
         names.get(target) ?? `${target}.vmdk`,
       ]),
     );
+    // Each disk gets the identity of its original, so that the guest recognises it.
     for (const disk of held.disks)
       await writeIdentity(vmware, store.fileOf(held, disk), restoredIdentity(files, disk, false));
     if (nvram !== undefined) await vmware.writeFile(`${folder}/${base}.nvram`, nvram);
@@ -177,6 +183,7 @@ const forKvm =
       files.get(vmwareFiles.vmx) ?? Buffer.alloc(0),
       { vm: { uuid, name }, disks, isTest: false },
     );
+    // `fit` adapts the translated definition to this host.
     const { content = plain } = (await images.forVms?.fit(plain, {})) ?? {};
     const paths = new Map(disks.map(({ target, path }) => [target, { path, format: images.vmFormat }]));
     // A VM without UEFI variables has no path for them, and its definition has no place for one.
@@ -194,6 +201,7 @@ const forKvm =
         await heldReplicas.write(host, { ...placed, base: undefined, log: { bytes: 0, mustApply: true } });
       for (const { target, path } of disks)
         await writePatches(images, imageAt(images, path), patches.get(target));
+      // This host may still define an outdated copy, whose definition the next call replaces.
       await saveOutdatedHere(host, await readEntry(host, held));
       await host.hypervisor.define(uuid, { ...content, xml }, { isRestore: true });
     };

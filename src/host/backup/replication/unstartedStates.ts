@@ -44,6 +44,7 @@ export class UnstartedStates {
   async #isWaiting(vm: VmRecord, entry: CopyEntry | undefined): Promise<boolean> {
     const { host } = this.#platform;
     const { uuid, state, spec } = vm;
+    // A copy without a mark is the original, which no order has made.
     if (!isOff(state) || spec.copyMark === undefined) return false;
     const source = await replicaSources.read(host, uuid);
     const copyId = kvmCopyId(spec.copyMark);
@@ -78,8 +79,9 @@ export class UnstartedStates {
     if (now - (this.#heardOfReplicaAt.get(uuid) ?? Number.NEGATIVE_INFINITY) < minuteMs) return true;
     const { answers, silent } = await pollReplicas(host);
     const held = [...answers.values()].flatMap((each) => each.held);
-    if (silent.size === 0 && !held.some((each) => each.uuid === uuid && each.earlierLossS !== undefined))
-      return false;
+    // Only a whole replica of an earlier generation reports `earlierLossS`.
+    const hasEarlierReplica = held.some((each) => each.uuid === uuid && each.earlierLossS !== undefined);
+    if (silent.size === 0 && !hasEarlierReplica) return false;
     this.#heardOfReplicaAt.set(uuid, now);
     return true;
   }

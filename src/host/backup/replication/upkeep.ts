@@ -102,6 +102,7 @@ export class ReplicaUpkeep {
     const isOffered = (held: Held | undefined): held is Held =>
       held?.isReady === true && held.taken === undefined;
     for (const seen of (await heldReplicas.all(store.host)).filter(isOffered)) {
+      // A doubt says why the images do not match their stamps. The lock is taken only if that has changed.
       if ((await doubtAbout(store, seen)) === seen.doubt) continue;
       await this.#locked(seen.uuid, async () => {
         const held = await store.read(seen.uuid);
@@ -145,12 +146,10 @@ export class ReplicaUpkeep {
         return { key, name, work: () => this.#locked(uuid, () => settleReplica(platform, uuid)) };
       const isReplicated = wishFor(settings, { uuid, from: vmware?.host }) !== undefined;
       const work = async (): Promise<void> => {
-        if (
-          !(await (isReplicated
-            ? isReplaced(host, held, await nodeNameOf(host))
-            : isGivenUp(host, uuid, vmware !== undefined)))
-        )
-          return;
+        const isUnneeded = await (isReplicated
+          ? isReplaced(host, held, await nodeNameOf(host))
+          : isGivenUp(host, uuid, vmware !== undefined));
+        if (!isUnneeded) return;
         // `hasFileOnItsDisk` is called only because it rejects if an image's disk is not mounted. The record
         // then stays, so that the image can be deleted later. If an admin has ended the replication, the
         // record is deleted even so.

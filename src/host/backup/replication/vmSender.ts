@@ -61,7 +61,10 @@ export interface Sighted {
   generation: string | undefined;
   /** This text stays the same as long as there is nothing to send. */
   mark: string;
-  /** See `SentReplica`. */
+  /**
+   * Set while the VM is off and its host cannot tell whether it has failed over: the seconds since its disks
+   * were written.
+   */
   uncheckedS?: number | undefined;
   /** The host on which a move or an admin wants the replica. */
   wanted: string | undefined;
@@ -93,8 +96,11 @@ type LastPass = PassResult & { mark: string | undefined; at: number };
  * too.
  */
 export class VmSender {
+  /** The replica on `status.peer` has all writes before `status.at`. Without `at`, no replica could start. */
   readonly status: SendingStatus;
+  /** The passes that are in progress, if any. */
   working: Promise<void> | undefined;
+  /** The VM as a round last found it. Rounds leave this as it is while passes are in progress. */
   seen: Sighted | undefined;
   /** True if the peer could not run the VM. The next pass then looks for a better peer. */
   isPeerUnfit = false;
@@ -105,9 +111,11 @@ export class VmSender {
    */
   readonly #last = new Map<string, LastPass>();
   /** The peer that is getting a new replica. It becomes `status.peer` once that replica is complete. */
-  #next: string | undefined;
+  #nextPeer: string | undefined;
+  /** Since when passes have kept failing. This time and the next two are those of `clock.elapsed`. */
   #failingSince: number | undefined;
   #renewedAt = Number.NEGATIVE_INFINITY;
+  /** No pass begins before this time, unless the VM's `run` changes. */
   #restUntil = 0;
 
   constructor(parts: SenderParts, status: SendingStatus) {
@@ -116,7 +124,7 @@ export class VmSender {
   }
 
   get peers(): string[] {
-    return [this.status.peer, this.#next].filter((name) => name !== undefined);
+    return [this.status.peer, this.#nextPeer].filter((name) => name !== undefined);
   }
 
   /**
@@ -125,6 +133,7 @@ export class VmSender {
    */
   get peerToAsk(): string | undefined {
     const { peer, error, from } = this.status;
+    // A VM on KVM has no `from`.
     const isHeldUpHere = from === undefined && (error?.kind === 'busy' || this.seen?.obstacle !== undefined);
     return error === undefined || isHeldUpHere ? peer : undefined;
   }
@@ -159,13 +168,14 @@ export class VmSender {
     if (
       last?.mark !== undefined &&
       seen.obstacle === undefined &&
-      this.#next === undefined &&
+      this.#nextPeer === undefined &&
       (seen.wanted ?? peer) === peer &&
       !this.isPeerUnfit &&
       this.status.at !== undefined
     ) {
-      if (last.mark === seen.mark && (seen.run === undefined || clock.elapsed() - last.at < passAtLeastMs))
-        return last.pass;
+      const isOff = seen.run === undefined;
+      if (last.mark === seen.mark && (isOff || clock.elapsed() - last.at < passAtLeastMs)) return last.pass;
+      // The next pass waits for the VM's interval, less half a round, so that it begins in the nearest round.
       if (
         isSameRun &&
         clock.elapsed() - this.#renewedAt < (seen.wish.intervalS - shortestIntervalS / 2) * 1000
@@ -234,21 +244,24 @@ export class VmSender {
       for (const to of this.peers) await this.#pass(seen, to).catch(note);
     }
     const error = errors.at(-1);
+    // After a failure, even one before the snapshot, the next pass waits at least a tenth of `restMs`.
     if (error !== undefined && seen.obstacle === undefined)
       this.#restUntil = Math.max(this.#restUntil, host.clock.elapsed() + seen.restMs / 10);
     if (signal.aborted) return;
+    // An error of the kind `busy` only says that the pass has to wait, so it is neither logged nor counted.
     if (error !== undefined && error.kind !== 'busy' && error.message !== this.status.error?.message)
       host.log.warn({ error: new MinimeError(error), vm: seen.vm.name }, 'cannot renew a replica');
     this.status.error = error;
     if (error?.kind !== 'busy') this.status.failures = error && (this.status.failures ?? 0) + 1;
+    // With two peers, one pass may have renewed the replica although the other has failed.
     this.status.isRenewed = (error !== undefined && this.#renewedAt >= began) || undefined;
     if (error === undefined) this.#failingSince = undefined;
     else if (error.kind !== 'busy') this.#failingSince ??= host.clock.elapsed();
   }
 
   /**
-   * Decides whether another peer is to get a replica, and sets `#next`. A wanted peer always wins. Otherwise
-   * a peer is chosen if the VM has none, if passes keep failing, or if the present peer is unfit.
+   * Decides whether another peer is to get a replica, and sets `#nextPeer`. A wanted peer always wins.
+   * Otherwise a peer is chosen if the VM has none, if passes keep failing, or if the present peer is unfit.
    */
   async #choose(seen: Sighted): Promise<void> {
     const { platform, links, lanes, assigned } = this.#parts;
@@ -259,18 +272,20 @@ export class VmSender {
     // A VM without a replica that could start waits less long for its peer to recover.
     const hasFailed =
       now - (this.#failingSince ?? now) > (this.status.at === undefined ? 2 * minuteMs : replacedAfterMs);
-    if (seen.wanted !== undefined) this.#next = seen.wanted === peer ? undefined : seen.wanted;
-    else if (this.peers.length === 0 || hasFailed || (isPeerUnfit && this.#next === undefined))
+    if (seen.wanted !== undefined) this.#nextPeer = seen.wanted === peer ? undefined : seen.wanted;
+    else if (this.peers.length === 0 || hasFailed || (isPeerUnfit && this.#nextPeer === undefined))
       await lanes.choosing(async () => {
         this.#failingSince = undefined;
-        this.#next = undefined;
+        this.#nextPeer = undefined;
         const best = await seen.choosePeer(links, {
           assigned: assigned(),
+          // After failures, the present peer is left out, unless its own last pass was complete. A peer that
+          // is unfit stays in, and is ranked with the others.
           except: hasFailed && !isPeerUnfit && this.#lastTo(peer)?.mark === undefined ? peer : undefined,
         });
-        if (best !== peer) this.#next = best;
+        if (best !== peer) this.#nextPeer = best;
       });
-    if (this.#next === undefined && this.status.copying?.to !== peer) this.status.copying = undefined;
+    if (this.#nextPeer === undefined && this.status.copying?.to !== peer) this.status.copying = undefined;
   }
 
   #pass(seen: Sighted, to: string): Promise<void> {
@@ -282,6 +297,7 @@ export class VmSender {
     const { platform, links, lanes, pace, signal: end } = this.#parts;
     const { host } = platform;
     const last = this.#last.get(to);
+    // Until this pass has succeeded, the VM must not count as unchanged.
     if (last !== undefined) last.mark = undefined;
     const work = async (signal: AbortSignal): Promise<void> => {
       setMaxListeners(0, signal);
@@ -304,11 +320,12 @@ export class VmSender {
           // This peer already has a replica that could start, which an earlier keeper has made.
           if (this.status.peer === undefined && ageMs !== undefined) {
             this.status.peer = to;
-            this.#next = undefined;
+            this.#nextPeer = undefined;
           }
           if (to === this.status.peer) this.status.at = ageMs === undefined ? undefined : at - ageMs;
         },
       });
+      // A `cursor` shows a comparison in progress, which the next pass must continue.
       this.#last.set(to, { ...made, at: began, mark: made.base.cursor === undefined ? mark : undefined });
       // The pass was only one slice of a comparison, so the next slice follows without a rest.
       if (made.base.isBehind) {
@@ -317,18 +334,19 @@ export class VmSender {
         if (to === this.status.peer && !made.isReady) this.status.at = undefined;
         return;
       }
-      if (to === this.#next) this.#next = undefined;
+      if (to === this.#nextPeer) this.#nextPeer = undefined;
       Object.assign(this.status, {
         peer: to,
         at,
         warnings: made.warnings,
-        copying: this.#next === undefined ? undefined : this.status.copying,
+        copying: this.#nextPeer === undefined ? undefined : this.status.copying,
       });
       this.#renewedAt = began;
       await seen.record?.(this.status.peer);
       await this.endTracking([...this.#last.keys()].filter((name) => !this.peers.includes(name)));
     };
-    const isLong = last?.base.isBehind ?? to === this.#next;
+    // A pass is long if it continues to fill or compare a replica, or is the first to a new peer.
+    const isLong = last?.base.isBehind ?? to === this.#nextPeer;
     return (isLong ? lanes.long : lanes.short)(() =>
       givingWay(host, disksLock(vm.uuid), { occupied: disksInUse(vm.name), signal: end }, work),
     );

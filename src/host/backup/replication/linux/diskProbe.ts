@@ -7,7 +7,7 @@ import { open, rm } from '../../../util/files.ts';
  */
 const noFault: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 
-/** See `Replication.mustTakeWrites`. */
+/** Rejects unless a test write to this folder reaches its storage, or fails only because that is full. */
 export async function mustTakeWrites(folder: string): Promise<void> {
   const path = join(folder, '.minime-probe');
   try {
@@ -27,7 +27,7 @@ export async function mustTakeWrites(folder: string): Promise<void> {
   }
 }
 
-/** See `Replication.keepTimeOf`. */
+/** Syncs the file, so that its time of modification survives a power cut. */
 export async function keepTimeOf(path: string): Promise<void> {
   const file = await open(path, 'r');
   try {

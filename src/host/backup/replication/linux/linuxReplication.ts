@@ -37,6 +37,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     keepTimeOf,
     mustTakeWrites,
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
+      // The checkpoint is a bitmap in each image. While the VM runs, only its QEMU can remove that.
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);
       for (const { path } of localDisksOf(spec, () => false).disks)
         await runner.must(['qemu-img', 'bitmap', '--remove', '-f', 'qcow2', path, checkpoint]);

@@ -28,6 +28,8 @@ import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
 import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
 import { liftWriteDenial } from './appArmorProfile.ts';
 
+/* Adds the overlays of a move to the disks of a VM, and merges them again, with virsh and qemu-img. */
+
 /** The time limit for a tool that may read or write a whole image. */
 export const wholeImageMs = dayMs;
 
@@ -44,7 +46,10 @@ export async function checkpointsOf(virsh: Virsh, uuid: string): Promise<Checkpo
   return new Checkpoints(virsh, { uuid, repositoryId: '', disks });
 }
 
-/** See `Replication.addOverlays`. */
+/**
+ * Puts an overlay on each of these disks of a running VM. Removes all bitmaps that track changes, except
+ * those of the replica, whose names contain `kept`.
+ */
 export async function addOverlays(
   { runner, virsh }: Tools,
   uuid: string,
@@ -97,8 +102,8 @@ export async function addImageOverlay(runner: Runner, path: string): Promise<voi
 }
 
 /**
- * See `Replication.commitOverlays`. An overlay counts only while the VM uses it: after a pivot it is older
- * than the image below.
+ * Merges the overlays into their disks and removes them, whether the VM runs, is off or is gone. If the VM no
+ * longer uses an overlay, that was merged already and is older than the image below, so it is only removed.
  */
 export async function commitOverlays(
   tools: Tools,
@@ -141,6 +146,7 @@ export async function pivot({ host, virsh }: Tools, uuid: string, disk: LocalDis
     now !== undefined;
     now = await overlayInUse(virsh, uuid, disk)
   ) {
+    // libvirt shows a merge in progress as a `mirror` element of the disk.
     const mirror = child(now.element, 'mirror');
     if (mirror === undefined && isBegun)
       throw new MinimeError({
@@ -177,7 +183,10 @@ async function nameInDefinition(virsh: Virsh, uuid: string, { path }: LocalDiskF
   );
 }
 
-/** Any other error rejects: an overlay that passed for missing would be deleted with the guest's writes. */
+/**
+ * False only if the file is missing. Any other error rejects, because an overlay that passed for missing
+ * would be deleted with the guest's writes.
+ */
 const exists = (path: string): Promise<boolean> =>
   stat(path).then(
     () => true,

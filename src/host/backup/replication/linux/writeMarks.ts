@@ -14,15 +14,14 @@ import { type Replication, type WriteMark } from '../ports.ts';
 const settledMs = 30_000;
 
 /**
- * Implements `Replication.writeMarks`. Asking libvirt costs 6 ms for each VM, so a VM whose files are
- * untouched is asked about only once a minute.
+ * Returns a function that reads the write marks of running VMs, which change when a VM is started or writes.
+ * Asking libvirt costs 6 ms for each VM, so a VM whose files are untouched is asked about only once a minute.
  */
 export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replication['writeMarks'] {
   const known = new Map<string, { stamp: string | undefined; mark: WriteMark | undefined }>();
   // The known mark of a VM is used again while this stamp stays the same. Undefined means: ask libvirt.
   const stampOf = async ({ name, spec, state, definitionHash }: VmRecord): Promise<string | undefined> => {
     const now = clock.now();
-    // A file whose time cannot be read counts as just written.
     const times = await Promise.all(
       localDisksOf(spec, () => false).disks.map(({ path }) =>
         stat(path).then(

@@ -7,7 +7,10 @@ import { isMissing } from '../../../util/filesIfThere.ts';
 import { hasExternalData } from '../../images/checkedFiles.ts';
 import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
 
-/** See `Replication.mustWriteTo`. */
+/**
+ * Rejects if the VM's writes go to other files than these disks. The VM would then look idle, and its replica
+ * would look newer than it is.
+ */
 export async function mustWriteTo(
   virsh: Virsh,
   uuid: string,

@@ -29,6 +29,7 @@ const logsFolder = `${hostPaths.state}/replicas`;
 export async function removeOldLogs({ host, images }: ReplicaStorage): Promise<void> {
   const { vmware = {} } = await replicaSettings(host);
   for (const name of await namesIn(images.at(logsFolder))) {
+    // A log is named `UUID.HOST.log`.
     const uuid = name.slice(0, 36);
     if (name.endsWith('.log') && !(uuid in vmware) && (await isGivenUp(host, uuid, true)))
       await removeFile(images, `${logsFolder}/${name}`);
@@ -62,6 +63,7 @@ export class DatastoreStore implements ReplicaStore {
     await mustStillBeKeeper(this.host);
     const [emptiest] = (await datastoresForReplicas(reached)).sort((one, other) => other.free - one.free);
     if (emptiest === undefined) throw noRoomForReplica(reached.known.name);
+    // A VM without a replica gets a folder on the emptiest datastore. `write` creates it.
     const { folder = `${emptiest.path}/${replicaFolderName(reached.prefix, uuid)}`, held } =
       (await findOnDatastores(reached, uuid)) ?? {};
     this.#folders.set(uuid, { path: folder, isNew: held === undefined });
@@ -131,6 +133,8 @@ export class DatastoreStore implements ReplicaStore {
   open(file: string): Promise<Image> {
     const { clock } = this.host;
     let checkedAt = Number.NEGATIVE_INFINITY;
+    // Before each write, this counts its bytes for `room`. Once a second, it checks that this host is the
+    // keeper.
     return FlatImage.open(this.#reached.vmware, file, async (bytes) => {
       if (this.#measured !== undefined) this.#measured.written += bytes;
       if (clock.elapsed() - checkedAt < 1000) return;
@@ -156,6 +160,7 @@ export class DatastoreStore implements ReplicaStore {
       this.#measured = { at, written: 0, state: withHost(host, known, ({ vmware }) => vmware.state()) };
     const { state, written } = this.#measured;
     const datastore = datastoreOf(await state, this.folderOf({ uuid }));
+    // A negative result means that there is no room, as on a datastore that is gone.
     return datastore === undefined ? -1 : datastore.free - written - 2 * reserveOf(datastore);
   }
 
@@ -164,6 +169,7 @@ export class DatastoreStore implements ReplicaStore {
     return Promise.resolve();
   }
 
+  /** Only a Linux host turns an old copy into a replica, so on ESXi a pass has nothing to wait for. */
   mustHaveNoOldCopy(): Promise<void> {
     return Promise.resolve();
   }

@@ -18,17 +18,22 @@ export async function fitReplica(
 ): Promise<Held> {
   const before = await withLogApplied(store, found);
   const fileOf = (disk: HeldDisk): string => store.fileOf(before, disk);
+  // The images that passes write to ("in work") come first. They are those of the next state, if there is
+  // one.
   const images = [...disksInWork(before), ...(before.next === undefined ? [] : before.disks)];
+  // Each wanted disk is paired with the existing image that it reuses, if any.
   const fitting: { disk: HeldDisk; image: HeldDisk | undefined }[] = [];
   for (const disk of wanted.disks) {
     // An image is reused if it has the right file name and is not too large. One that is too small is grown.
+    // A size of 0 marks an image of a seed that is not complete.
     const image = images.find(
       (each) => each.size > 0 && each.size <= disk.size && fileOf(each) === fileOf({ ...disk, id: each.id }),
     );
     if (image !== undefined && (await store.stampOf(fileOf(image))) !== undefined)
       fitting.push({ disk: { ...disk, id: image.id }, image });
     else {
-      // A disk that has shrunk needs a second image beside its old one.
+      // If the file name belongs to the state that can start, as when a disk has shrunk, the new image gets
+      // an `id`, which gives it another name.
       const id = isGuarded(store, before, fileOf(disk)) ? randomBytes(4).toString('hex') : undefined;
       fitting.push({ disk: { ...disk, id }, image: undefined });
     }
@@ -43,7 +48,8 @@ export async function fitReplica(
   const disks = fitting.map(({ disk }) => disk);
   const added = fitting.flatMap(({ disk, image }) => (image === undefined ? disk : []));
   const kept = fitting.flatMap(({ image }) => image ?? []);
-  // Until they are made, the new images count as leftovers, so that no file is ever left without a record.
+  // Leftovers are files that the record lists for deletion. The new images count as such until they are made,
+  // so that no file is ever left without a record.
   // `mustApply` with an empty log has the images stamped anew if this is cut off.
   const cleared = await store.write({
     ...withOnlyImages(store, before, kept, added),
@@ -58,6 +64,7 @@ export async function fitReplica(
     ...disk,
     size: disks.find((each) => fileOf(each) === fileOf(disk))?.size ?? disk.size,
   }));
+  // A replica that is ready keeps its state, and collects the wanted disks as its next state.
   const layout = before.isReady
     ? { disks: grown, next: { generation: wanted.generation, disks } }
     : { ...wanted, disks };

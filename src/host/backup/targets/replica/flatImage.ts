@@ -21,6 +21,7 @@ export class FlatImage implements Image {
   readonly #beforeWrite: (bytes: number) => Promise<void>;
   /** The map of zones as it was when the image was opened, and as it is now. */
   readonly #map: { first: string; now: string };
+  /** The blocks that were written since the image was opened. */
   readonly #written = new BlockSet();
   readonly #inTurn = oneAtATime();
   #disk: Promise<ChangingDisk> | undefined;
@@ -63,6 +64,7 @@ export class FlatImage implements Image {
     );
   }
 
+  /** Describes the rest of the zone at `offset`. `wanted` is true if that zone may hold data. */
   readonly allocation = async (offset: number): Promise<Extent[]> => [
     {
       length: zoneBytes - (offset % zoneBytes),
@@ -71,6 +73,7 @@ export class FlatImage implements Image {
   ];
 
   async read(offset: number, length: number, into: Buffer = Buffer.allocUnsafe(length)): Promise<Buffer> {
+    // In a zone that was unused at the opening, only the blocks that were written since then hold data.
     const isHole =
       partsOf(offset, length, zoneBytes).every((zone) => this.#map.first[zone] === '0') &&
       !partsOf(offset, length, blockBytes).some((block) => this.#written.has(block));
@@ -82,7 +85,7 @@ export class FlatImage implements Image {
   async write(offset: number, data: Buffer): Promise<void> {
     await this.#beforeWrite(data.length);
     for (const zone of partsOf(offset, data.length, zoneBytes))
-      if (this.#map.now[zone] === '0') await this.#inTurn(() => this.#use(zone));
+      if (this.#map.now[zone] === '0') await this.#inTurn(() => this.#markAsUsed(zone));
     this.#written.add(partsOf(offset, data.length, blockBytes));
     await (await this.#open()).write(offset, data);
   }
@@ -103,7 +106,7 @@ export class FlatImage implements Image {
     return this.#disk;
   }
 
-  async #use(zone: number): Promise<void> {
+  async #markAsUsed(zone: number): Promise<void> {
     const { now } = this.#map;
     const next = `${now.slice(0, zone)}1${now.slice(zone + 1)}`;
     if (next !== now) await this.#vmware.writeFile(mapOf(this.#file), Buffer.from(next));

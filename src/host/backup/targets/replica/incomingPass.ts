@@ -23,6 +23,7 @@ export class IncomingPass {
   readonly #of: Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>;
   readonly #steps = new Set<Promise<unknown>>();
   readonly #over = new AbortController();
+  /** Set once `open` has succeeded. `next` has the fields that the commit will put into the record. */
   #open: { replica: OpenReplica; next: Pick<Held, 'name' | 'disks' | 'definition' | 'vmware'> } | undefined;
   #heardAt: number;
   /** True if the latest step allows no other step beside it. */
@@ -52,6 +53,7 @@ export class IncomingPass {
     await this.#open?.replica.close();
   }
 
+  /** Notes a sign of life from the sender. */
   heard(): void {
     this.#heardAt = this.#store.host.clock.elapsed();
   }
@@ -69,9 +71,11 @@ export class IncomingPass {
       const { host } = this.#store;
       const { uuid, from, generation, moment } = this.#of;
       const found = await this.#store.read(uuid);
-      // The snapshot may have taken minutes since the pass began.
+      // The images are checked against their stamps again, since the sender's snapshot may have taken
+      // minutes.
       const { held: before, fault } = found === undefined ? {} : await provedForPass(this.#store, found);
       if (fault !== undefined) throw new MinimeError(fault);
+      // The sender omits a definition that has not changed.
       const definition = sent ?? before?.definition;
       const { name, vmware, disks: defined } = await definedDisks(host, uuid, definition);
       const disks = defined.map((disk) => ({
@@ -80,6 +84,7 @@ export class IncomingPass {
       }));
       if (
         this.#open !== undefined ||
+        // A disk has the size 0 if the sender has not named it.
         disks.some(({ size }) => size === 0) ||
         // The sender must name exactly the disks of the definition, and no two may share a path or target.
         new Set(disks.flatMap(({ path, target }) => [path, target])).size !== 2 * sizes.length
@@ -100,10 +105,9 @@ export class IncomingPass {
       // state (`next`) beside the one that can start, only the new state is deleted. Otherwise the whole
       // replica is.
       const replica = await OpenReplica.open(this.#store, held).catch(async (error: unknown) => {
-        if (
-          /^(The image .* is damaged|QEMU cannot open)/.test(toErrorInfo(error).message) &&
-          toErrorInfo(error).kind === 'storage'
-        )
+        const { kind, message } = toErrorInfo(error);
+        const isDamaged = /^(The image .* is damaged|QEMU cannot open)/.test(message) && kind === 'storage';
+        if (isDamaged)
           await (held.next === undefined ? this.#store.delete(held) : withOnlyItsState(this.#store, held));
         throw error;
       });
@@ -116,6 +120,7 @@ export class IncomingPass {
     });
   }
 
+  /** Runs a step on the open replica. Several of these steps may run at a time. */
   use<T>(work: (replica: OpenReplica) => Promise<T>): Promise<T> {
     return this.#step(
       false,
@@ -144,6 +149,7 @@ export class IncomingPass {
           { ...held, ...state, next: undefined, leftovers: dropped.length > 0 ? dropped : undefined },
           true,
         );
+        // The commit has applied the log already. This call deletes the dropped images.
         await withLogApplied(this.#store, replica.held);
       }
       this.end();
@@ -156,7 +162,8 @@ export class IncomingPass {
    * true, no other step may overlap this one.
    */
   async #step<T>(isAlone: boolean, work: () => Promise<T>): Promise<T> {
-    if (this.#steps.size > (isAlone || this.#isAlone ? 0 : mostSteps)) this.end(garbled());
+    const mostOtherSteps = isAlone || this.#isAlone ? 0 : mostSteps;
+    if (this.#steps.size > mostOtherSteps) this.end(garbled());
     this.#over.signal.throwIfAborted();
     this.#isAlone = isAlone;
     this.heard();

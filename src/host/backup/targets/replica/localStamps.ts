@@ -8,7 +8,9 @@ import { isMissing } from '../../../util/filesIfThere.ts';
 import { mountOf } from '../../../util/proc.ts';
 import type { ReplicaStorage } from './replicaFiles.ts';
 
-/* How a Linux host ties the record of a replica to its images. See `proof.ts`. */
+/*
+ * Reads and sets the stamps of a replica's images on a Linux host. `proof.ts` compares them with the record.
+ */
 
 /**
  * A stamp leaves out the inode's time of change (ctime), because a new owner, label or name sets that without
@@ -20,6 +22,7 @@ const stampIn = ({ size, mtimeMs, ino }: FileStat): ImageStamp => ({
   inode: ino,
 });
 
+/** Returns undefined if the image is gone. Rejects if its disk is not mounted, or is read-only. */
 export async function readStamp(
   { host, images }: ReplicaStorage,
   file: string,

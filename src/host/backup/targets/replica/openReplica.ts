@@ -21,7 +21,7 @@ import { type ReplicaStore } from './store.ts';
 
 interface OpenDisk {
   image: Image;
-  /** True if its writes go through the log. */
+  /** True if the image belongs to the state that can start, so that its writes go through the log. */
   isGuarded: boolean;
   /** The blocks that the log changes. The image does not show their new content yet. */
   logged: BlockSet;
@@ -39,7 +39,7 @@ export class OpenReplica {
   /** The stamps that the images had just after they were opened, by their files. */
   readonly #opened = new Map<string, ImageStamp | undefined>();
   /** Bytes that may be written before the free room is looked at again. */
-  #allowed = 0;
+  #bytesUntilRoomCheck = 0;
   /** The length of the log that a commit may have recorded. Closing drops whatever follows. */
   #keptBytes: number;
 
@@ -77,6 +77,7 @@ export class OpenReplica {
         await replica.#eachLogged('heads', async ({ target, blocks }) =>
           replica.#disk(target, blocks).logged.add(blocks),
         );
+        // Writes that bypass the log destroy stamps. `isWritten` tells the next check that they were ours.
         if ([...replica.#disks.values()].some((disk) => !disk.isGuarded))
           replica.held = await store.write({ ...held, isWritten: true });
       }
@@ -94,6 +95,7 @@ export class OpenReplica {
       logged,
     } = this.#disk(target, [first]);
     const length = Math.min(windowBlocks * blockBytes, size - first * blockBytes);
+    // If the image cannot report its holes, every block may hold data.
     if (extents === undefined) return [{ start: 0, end: blockCount(length) }];
     return union([
       ...(await wantedBlocks({ extents }, first * blockBytes, length)),
@@ -107,11 +109,14 @@ export class OpenReplica {
    */
   async known({ target, blocks, withPrints, areZeros }: ReplicaParams<'known'>): Promise<Known> {
     const { image, logged } = this.#disk(target, blocks);
-    // An image that cannot clear would fill its own holes with written zeros, so that one is compared.
+    // If the source has only zeros here, we read nothing, and return hashes that match no data. The sender
+    // then has the blocks cleared. An image that cannot clear is compared instead, because written zeros
+    // would fill its holes.
     if (areZeros === true && image.clear !== undefined)
       return { hashes: Buffer.alloc(blocks.length * hashBytes, 0xff) };
     return await threads.withBuffer(lengthOf(blocks, image.size), async (data) => {
       await readBlocks(image, blocks, data);
+      // The fingerprints of a block's pieces let the sender send only the pieces that differ.
       const cache = withPrints ? { seed, entries: Buffer.alloc(blocks.length * entryBytes) } : undefined;
       const { hashes, entries } = await threads.scan(data, {
         hashes: Buffer.alloc(blocks.length * hashBytes),
@@ -127,12 +132,13 @@ export class OpenReplica {
   /** Stores one job: in the log if its image belongs to the state that can start, otherwise in the image. */
   async take(job: LoggedJob): Promise<void> {
     const { image, logged, isGuarded: isLogged } = this.#disk(job.target, job.blocks);
-    this.#allowed -= job.marks.filter((mark) => mark !== marks.cleared).length * blockBytes;
-    if (this.#allowed < 0) {
+    // A job has one mark for each block, which says what to do with it. A cleared block takes no room.
+    this.#bytesUntilRoomCheck -= job.marks.filter((mark) => mark !== marks.cleared).length * blockBytes;
+    if (this.#bytesUntilRoomCheck < 0) {
       // Applying the log may take as much room again as the log has.
       if ((await this.#store.room(this.held.uuid, disksInWork(this.held))) < this.#log.bytes)
         throw (this.held.isReady ? noRoomForBoth : noRoomForReplica)(await this.#store.name());
-      this.#allowed = 128 * MiB;
+      this.#bytesUntilRoomCheck = 128 * MiB;
     }
     if (!isLogged) return await this.#write(job);
     // Decode the job as a test: a job that cannot be applied must not be committed.
@@ -152,6 +158,7 @@ export class OpenReplica {
     await this.#mustBeAsOpened();
     const mustApply = isWhole && bytes > 0;
     const record = { ...next, log: { bytes, mustApply } };
+    // If the log is applied next, `#apply` closes and stamps the images.
     const toWrite = mustApply ? record : await this.#closeAndStamp(record);
     // A write of the record that fails may still have taken effect, so the log must be kept from here on.
     this.#keptBytes = bytes;
@@ -161,6 +168,7 @@ export class OpenReplica {
 
   /** Ends a pass without a commit. The images get stamps again, so that any later write by others shows. */
   async giveUp(): Promise<void> {
+    // Nothing is stamped if the images are closed already, or if a commit may have been cut off.
     if (this.#disks.size === 0 || !isSameJson(this.held, await this.#store.read(this.held.uuid))) return;
     if (this.held.log.mustApply) return;
     await this.#mustBeAsOpened();
@@ -194,6 +202,7 @@ export class OpenReplica {
     }
   }
 
+  /** Writes the log into the images, closes and stamps them, and records that the log is empty. */
   async #apply(): Promise<void> {
     await this.#eachLogged('all', (job) => this.#write(job));
     await this.#flush();
@@ -262,10 +271,12 @@ const changedMeanwhile = (what: string): MinimeError =>
 /** Brings the images to the last committed state, and deletes the files that this state no longer has. */
 export async function withLogApplied(store: ReplicaStore, found: Held): Promise<Held> {
   let held = found;
-  // Minime has changed the images directly, as `fitReplica` does. They only need new stamps.
+  // `mustApply` with an empty log says that Minime has changed the images directly, as `fitReplica` does.
+  // They only need new stamps.
   if (held.log.mustApply && held.log.bytes === 0)
     held = await store.write(await stamped(store, { ...held, log: emptyLog }));
   if (held.log.mustApply) {
+    // Opening the replica applies its log.
     const replica = await OpenReplica.open(store, held);
     await replica.close();
     held = replica.held;

@@ -33,13 +33,16 @@ async function firstDifference(
   held: Held,
   disks: readonly HeldDisk[],
 ): Promise<string | undefined> {
+  // A size of 0 marks an image of a seed that is not complete.
   for (const disk of disks.filter(({ size }) => size > 0)) {
     const file = store.fileOf(held, disk);
     const recorded = held.stamps?.[file];
     const found = await store.stampOf(file);
     if (found === undefined) return `${file} is gone.`;
+    // A record of release 0.4.1 has no stamps, so it is enough that the image exists.
     if (held.stamps === undefined || isSameStamp(recorded, found)) continue;
-    // A later time is acceptable only if the record says that Minime itself was writing to this image.
+    // A later time is acceptable only if the record says that Minime itself was writing to this image,
+    // by applying the log (`mustApply`) or by bypassing it (`isWritten`).
     const wasCutOff = held.log.mustApply || (held.isWritten === true && !isGuarded(store, held, file));
     if (!(wasCutOff && isContinued(recorded, found)))
       return `${file} was replaced, set back or written to since the last update.`;
@@ -88,25 +91,30 @@ export async function provedForPass(
   store: ReplicaStore,
   held: Held,
 ): Promise<{ held: Held; fault?: ErrorInfo }> {
-  let inState: string | undefined;
-  let inNext: string | undefined;
+  let differenceInState: string | undefined;
+  let differenceInNext: string | undefined;
   try {
-    inState = await firstDifference(store, held, held.disks);
-    inNext = await firstDifference(store, held, held.next?.disks ?? []);
+    differenceInState = await firstDifference(store, held, held.disks);
+    differenceInNext = await firstDifference(store, held, held.next?.disks ?? []);
   } catch (error) {
     const fault = toErrorInfo(error);
     if (fault.kind !== 'storage') throw error;
     return { held: await withDoubtRecorded(store, held), fault };
   }
-  const isChanged = (inState ?? inNext) !== undefined;
+  const isChanged = (differenceInState ?? differenceInNext) !== undefined;
   if (!isChanged && held.stamps !== undefined && held.doubt === undefined) return { held };
   const next: Held = { ...held, doubt: undefined };
+  // Without a base, the pass compares all blocks. The replica stays ready if only its next state differs.
   if (isChanged)
-    Object.assign(next, { isReady: held.isReady && inState === undefined, base: undefined, log: emptyLog });
+    Object.assign(next, {
+      isReady: held.isReady && differenceInState === undefined,
+      base: undefined,
+      log: emptyLog,
+    });
   // A record of release 0.4.1 has no stamps. Its replica stays in use while all of it is compared once.
   else if (held.stamps === undefined) next.base &&= { ...next.base, cursor: 0, comparedAt: 0 };
   const written = await store.write(await stamped(store, { ...next, stamps: held.stamps ?? {} }));
-  if (held.isReady && inState !== undefined) await reportDifference(store, held, inState);
+  if (held.isReady && differenceInState !== undefined) await reportDifference(store, held, differenceInState);
   return { held: written };
 }
 
@@ -137,6 +145,7 @@ export async function stamped(
   held: Held,
   opened?: ReadonlyMap<string, ImageStamp | undefined>,
 ): Promise<Held> {
+  // A record of release 0.4.1 gets its first stamps only in `provedForPass`.
   if (held.stamps === undefined) return held;
   const stamps: Record<string, ImageStamp> = {};
   const disks = [...held.disks, ...(held.next?.disks ?? [])];
@@ -146,6 +155,7 @@ export async function stamped(
     const isOurs = opened === undefined || (opened.has(file) && opened.get(file)?.inode === found?.inode);
     if (found !== undefined && isOurs)
       stamps[file] = isSameStamp(recorded, found) ? found : await store.stamp(file, found);
+    // An image that was not opened keeps its recorded stamp.
     else if (recorded !== undefined && opened?.has(file) === false) stamps[file] = recorded;
   }
   return { ...held, stamps, isWritten: undefined, mountPoints: await store.mountPointsOf?.(disks) };

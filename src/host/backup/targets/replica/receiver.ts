@@ -35,7 +35,8 @@ export class ReplicaReceiver {
   readonly #store: ReplicaStore;
   readonly #from: string;
   readonly #passes = new Map<string, { pass: IncomingPass; ended: Promise<void> }>();
-  readonly #gone = new AbortController();
+  /** Aborted when this receiver is closed, which ends all its passes. */
+  readonly #closed = new AbortController();
 
   /**
    * This host's time at the sender's last `look` call. The sender then finds out which VMs have written
@@ -66,6 +67,7 @@ export class ReplicaReceiver {
     look: async () => {
       this.#lookedAt = await momentNow(this.#store.host);
       const all = await this.#store.readAll?.();
+      // A record has a `doubt` if its images do not match their stamps, or their storage fails.
       return { doubted: all?.flatMap(({ uuid, doubt }) => (doubt === undefined ? [] : uuid)) };
     },
     unchanged: ({ vms }) => this.#renew(vms),
@@ -81,6 +83,7 @@ export class ReplicaReceiver {
       await done(
         this.#pass(job)
           .use((replica) => replica.take(job))
+          // The job's buffer returns to the pool, to be used again.
           .finally(() => giveBack(job.bytes)),
       ),
     commit: async (params) => {
@@ -100,14 +103,19 @@ export class ReplicaReceiver {
   constructor(store: ReplicaStore, from: string) {
     this.#store = store;
     this.#from = from;
-    setMaxListeners(0, this.#gone.signal);
+    setMaxListeners(0, this.#closed.signal);
   }
 
   async close(): Promise<void> {
-    this.#gone.abort(noPass());
+    this.#closed.abort(noPass());
     await Promise.all([...this.#passes.keys()].map((uuid) => this.#end(uuid)));
   }
 
+  /**
+   * Takes the replica's lock for a pass, and tells the sender what it can build on: the `base`, the `digest`
+   * of the stored definition, and the age of a replica that could start. A `fault` of the storage ends the
+   * pass.
+   */
   async #begin({ uuid, generation }: ReplicaParams<'begin'>): Promise<{
     base: PassBase | undefined;
     digest: string;
@@ -130,7 +138,7 @@ export class ReplicaReceiver {
       const ended = givingWay(
         host,
         replicaLock(uuid),
-        { occupied: replicaInUse(), signal: this.#gone.signal },
+        { occupied: replicaInUse(), signal: this.#closed.signal },
         async (signal) => {
           await this.#mustBeSource(uuid, generation);
           await this.#store.mustHaveNoOldCopy(uuid);
@@ -146,6 +154,7 @@ export class ReplicaReceiver {
     });
     const isStartable = held?.generation === generation && canStart(held);
     return {
+      // The base belongs to the images that passes write to, which may be those of a next state.
       base: held !== undefined && generationInWork(held) === generation ? held.base : undefined,
       digest: definitionDigest(held?.definition),
       ageMs: isStartable ? timeBetween(await momentOf(host, held), moment) : undefined,

@@ -92,7 +92,10 @@ export const replicaCalls = {
     params: blocks.extend({ withPrints: z.boolean(), areZeros: z.boolean().optional() }),
     result: z.object({ bytes }),
   },
-  /** Sends the pieces of these blocks that differ. */
+  /**
+   * Sends the pieces of these blocks that differ. `marks` says for each block which pieces, or that it is
+   * zeros.
+   */
   job: { params: blocks.extend({ marks: z.array(count).max(jobBlocks), bytes }), result: nothing },
   /**
    * Resolves once the pass is on stable storage. `isMixed` is true if the sender has found changes that
@@ -104,6 +107,7 @@ export const replicaCalls = {
   },
   /** Keeps the pass open while the sender still waits for its source. */
   goOn: { params: vm, result: nothing },
+  /** Ends the pass without a commit. */
   end: { params: vm, result: nothing },
 } as const;
 

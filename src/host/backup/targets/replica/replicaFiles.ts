@@ -21,6 +21,10 @@ import { isMissing } from '../../../util/filesIfThere.ts';
 import { type ImageFile } from '../../images/image.ts';
 import { type Images } from '../../images/images.ts';
 
+/*
+ * The files of the replicas on a Linux host: where they lie, how they are moved and deleted, and their room.
+ */
+
 export interface ReplicaStorage {
   host: Host;
   images: Images;
@@ -33,6 +37,7 @@ export interface ReplicaStorage {
 export const besideDisk = (path: string, name: string): string =>
   posix.join(posix.dirname(path), '.minime-replicas', name);
 
+/** An image is named with the `id` of its replica, unless it has one of its own. */
 export const imagePathOf = (
   { uuid, id }: Pick<Held, 'uuid' | 'id'>,
   disk: LocalDiskFile & Pick<HeldDisk, 'id'>,
@@ -49,6 +54,9 @@ export const imageAt = (images: Images, path: string): ImageFile => ({
 
 export const emptyLog: Held['log'] = { bytes: 0, mustApply: false };
 
+/**
+ * Returns the record of a replica without images. `from` and `generation` are empty until a pass sets them.
+ */
 export const newReplica = ({ uuid, name }: NamedVm, moment: Moment): Held => ({
   format: 1,
   uuid,
@@ -97,13 +105,15 @@ export async function moveFile(images: Images, from: string, to: string): Promis
   for (const path of [to, from]) await diskSteps.flushFolder(dirname(images.at(path)));
 }
 
+/** Matches a path in a folder of the system, and any path with a hidden part. */
 const systemFolders =
   /^\/(etc|usr|boot|dev|proc|sys|run|tmp|s?bin|lib\w*|var\/(spool|run|lib\/(minime|pacemaker|corosync|dpkg|rpm)))\/|\/\./;
 
 /** Rejects unless a replica could get this path when it starts. */
 export async function mustBeFreePath({ host, images }: ReplicaStorage, path: string): Promise<void> {
   const self = await nodeNameOf(host);
-  if (!/^\/[^\0\n]*[^/\0\n]$/.test(path) || posix.normalize(path) !== path || systemFolders.test(path))
+  const isPlainAbsolutePath = /^\/[^\0\n]*[^/\0\n]$/.test(path) && posix.normalize(path) === path;
+  if (!isPlainAbsolutePath || systemFolders.test(path))
     throw new MinimeError({
       kind: 'not-permitted',
       message: `${self} keeps no replica at ${path}.`,

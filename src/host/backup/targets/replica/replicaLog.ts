@@ -35,6 +35,7 @@ export const damagedLog = new MinimeError({
  * VM to another.
  */
 export class ReplicaLog {
+  /** The length of the log, including what is not committed yet. */
   bytes: number;
   readonly #file: FileHandle;
 
@@ -63,7 +64,9 @@ export class ReplicaLog {
       createHash('sha256').update(head).update(bytes).digest(),
       head,
     ]);
-    start.writeUInt32BE(bytes.length, start.writeUInt32BE(head.length));
+    start.writeUInt32BE(head.length, 0);
+    start.writeUInt32BE(bytes.length, 4);
+    // The room is reserved before the first wait, because several jobs may be appended at a time.
     const at = this.bytes;
     this.bytes += start.length + bytes.length;
     await writeAll(this.#file, at, start);

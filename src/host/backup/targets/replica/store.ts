@@ -40,6 +40,7 @@ export interface ReplicaStore {
   readAll?(): Promise<readonly Held[]>;
   write(held: Held): Promise<Held>;
   delete(held: Held): Promise<void>;
+  /** Returns the path of the image for this disk. */
   fileOf(held: Held, disk: HeldDisk): string;
   /** Returns the path of the log, which is always a real path on this host. */
   logOf(held: Held): string;
@@ -93,6 +94,7 @@ export function localStore(storage: ReplicaStorage): ReplicaStore {
     remove: (file) => removeFile(images, file),
     open: (file) => images.open(imageAt(images, file), 'r+'),
     room: async (uuid, disks) => {
+      // For a replica that exists, the check of its stamps notices a disk that is not mounted.
       if ((await heldReplicas.read(host, uuid)) === undefined)
         for (const { path } of disks) await mustBeMounted(host, path);
       return await roomBeside(host, disks);
@@ -113,6 +115,7 @@ export function localStore(storage: ReplicaStorage): ReplicaStore {
 async function mustHaveNoOldCopy(storage: ReplicaStorage, uuid: string): Promise<void> {
   const { host } = storage;
   const self = await nodeNameOf(host);
+  // This host has such a record if it has replicated the VM itself, and has not yet set its own copy aside.
   const source = await replicaSources.read(host, uuid);
   if (source?.move !== undefined) throw replicaInUse();
   if (source !== undefined)
@@ -123,6 +126,7 @@ async function mustHaveNoOldCopy(storage: ReplicaStorage, uuid: string): Promise
     });
   const seed = (await oldDisks.read(host, uuid))?.sets.at(-1);
   if (seed?.isSeed !== true) return;
+  // The latest old disks are yet to become the seed. If there is room for that, the sender only has to wait.
   if (await hasRoomForSeed(storage, seed)) throw replicaInUse();
   throw new MinimeError({
     kind: 'storage',
