@@ -60,14 +60,16 @@ export async function ownReadOptions(
       crashed: new Map(crashed.map(({ uuid }) => [uuid, world.clock.now()])),
     };
   }
+  const missed = await missedOwnStarts(host, found);
+  const notElsewhere = (uuids: string[]): Set<string> =>
+    new Set(uuids.filter((uuid) => !elsewhere.has(uuid)));
   try {
-    const alsoWanted = [...(await rememberedAutostart(host)).keys(), ...(await missedOwnStarts(host, found))];
-    return { ...common, alsoWanted: new Set(alsoWanted.filter((uuid) => !elsewhere.has(uuid))) };
+    return { ...common, alsoWanted: notElsewhere([...(await rememberedAutostart(host)).keys(), ...missed]) };
   } catch (error) {
     // The VMs that ran before the boot must start even if the autostart settings cannot be read.
     host.log.error({ error }, 'cannot read which VMs start with this host');
     const about = { id: 'autostart-unreadable', severity: 'error', host: world.self } as const;
-    return { ...common, alsoWanted: new Set(), findings: [findingOf(error, about)] };
+    return { ...common, alsoWanted: notElsewhere(missed), findings: [findingOf(error, about)] };
   }
 }
 
