@@ -12,7 +12,7 @@ import { localCopy, stateFile } from '../cluster/vmware-access/lastState.ts';
 import { isProbeVm } from '../cluster/vmware-access/ownThings.ts';
 import { pendingRestarts } from '../cluster/vmware-access/restarts.ts';
 import { keeperHome, vmwareSettings } from '../cluster/vmware-access/settings.ts';
-import { type Host, nodeNameOf } from '../host.ts';
+import type { Host } from '../host.ts';
 import { poll } from '../store/voters.ts';
 import { rm, stat } from '../util/files.ts';
 import { isMissing, namesIn } from '../util/filesIfThere.ts';
@@ -33,7 +33,7 @@ const keeperStateSchema = z.object({
 });
 type KeeperState = z.infer<typeof keeperStateSchema>;
 
-const askMs = 3000;
+const asking = { timeoutMs: 3000 };
 
 const hostNames = async (host: Host): Promise<string[]> =>
   (await vmwareSettings.read(host.engine)).hosts.map(({ name }) => name);
@@ -67,6 +67,9 @@ export async function readKeeperState(
   }
   return { journal: found.state === 'good' ? found.value : undefined, lastStates };
 }
+
+const readLocalCopy = async (host: Host): Promise<KeeperState> =>
+  await readKeeperState(host, await localCopy(host), await hostNames(host));
 
 /** Changes with the files, without reading them. Not with their folder, which each embedded program sees elsewhere. */
 async function versionOf({ folder }: DiskKey, names: readonly string[]): Promise<string> {
@@ -139,9 +142,6 @@ export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
       await rm(join(disk.folder, name), { recursive: true, force: true });
 }
 
-const signedCopyOf = async (host: Host, name: string): Promise<string> =>
-  (await host.peers.call(name, 'vmware.keeperState', { known: '' }, { timeoutMs: askMs })).signed ?? '';
-
 const stampOf = ({ journal }: KeeperState): number => (journal === undefined ? -1 : (journal.stamp ?? 0));
 
 const newestFirst = (a: KeeperState, b: KeeperState): number =>
@@ -149,28 +149,17 @@ const newestFirst = (a: KeeperState, b: KeeperState): number =>
 
 /** Puts on `disk` what the Linux hosts know better of the VMware hosts. Resolves with their journal, if that is newer. */
 export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<StoredState | undefined> {
-  const [self, names, { members }] = await Promise.all([
-    nodeNameOf(host),
-    hostNames(host),
-    host.engine.state(),
-  ]);
-  const copyOf = async (name: string): Promise<KeeperState[]> => {
-    try {
-      if (name === self) return [await readKeeperState(host, await localCopy(host), names)];
-      return [copyIn(await signedCopyOf(host, name), disk.key, names)];
-    } catch (error) {
-      host.log.info({ error }, `cannot get the state of the VMware hosts from ${name}`);
-      return [];
-    }
-  };
+  const names = await hostNames(host);
   await readSeen(host, await localCopy(host), names)
     .then((seen) => mergeSeen(host, disk, seen))
     .catch((error: unknown) =>
       host.log.warn({ error }, 'cannot take over when the VMware hosts last answered'),
     );
   const own = await readKeeperState(host, disk, names);
-  const copies = await Promise.all(members.filter(({ online }) => online).map(({ name }) => copyOf(name)));
-  const [newest] = copies.flat().sort(newestFirst);
+  const local = await readLocalCopy(host).catch((error: unknown) =>
+    host.log.info({ error }, 'cannot read the copy of the state of the VMware hosts'),
+  );
+  const [newest] = [local ?? [], (await newestOfMembers(host))?.state ?? []].flat().sort(newestFirst);
   if (newest === undefined) return undefined;
   const isNewer = stampOf(newest) > stampOf(own);
   for (const [name, state, uuids] of newest.lastStates)
@@ -184,19 +173,20 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
 async function newestOfMembers(host: Host): Promise<{ signed: string; state: KeeperState } | undefined> {
   const [names, key] = await Promise.all([hostNames(host), host.clusterKey()]);
   if (names.length === 0) return undefined;
-  const { answers } = await poll(host, 'members', async (name) => {
-    const signed = await signedCopyOf(host, name);
+  const { answers, silent } = await poll(host, 'members', async (name) => {
+    const { signed = '' } = await host.peers.call(name, 'vmware.keeperState', { known: '' }, asking);
     return { signed, state: copyIn(signed, key, names) };
   });
+  for (const [name, cause] of silent)
+    host.log.info({ cause }, `cannot get the state of the VMware hosts from ${name}`);
   return [...answers.values()].sort((a, b) => newestFirst(a.state, b.state))[0];
 }
 
 /** Before hosts leave the cluster: their copies are about to be removed, and one may be newer. */
 export async function renewLocalCopy(host: Host): Promise<void> {
   const newest = await newestOfMembers(host);
-  if (newest === undefined) return;
-  const own = await readKeeperState(host, await localCopy(host), await hostNames(host));
-  if (newestFirst(newest.state, own) < 0) await keepLocalCopy(host, newest.signed);
+  if (newest !== undefined && newestFirst(newest.state, await readLocalCopy(host)) < 0)
+    await keepLocalCopy(host, newest.signed);
 }
 
 /** A journal that no keeper continues must not block an admin for good. */
@@ -212,7 +202,7 @@ export async function isStartedByFailover(host: Host, uuid: string): Promise<boo
 
 /** Names of the VMs that should run on VMware, by this host's copy. */
 export async function lastWantedVms(host: Host): Promise<string[]> {
-  const { journal, lastStates } = await readKeeperState(host, await localCopy(host), await hostNames(host));
+  const { journal, lastStates } = await readLocalCopy(host);
   const running = lastStates.flatMap(([, { vms }]) =>
     vms.filter((vm) => vm.power === 'on' && !isProbeVm(vm)),
   );
