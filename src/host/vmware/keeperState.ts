@@ -21,12 +21,13 @@ import { type StoredState, storedStateSchema } from './failover/state.ts';
 import { KeptFiles, keeperDisk } from './keptFiles.ts';
 
 /**
- * What a keeper needs of its predecessor. It is on the quorum disk, and each Linux host keeps a copy on its system disk,
- * where a single host has the original. So it survives a new home, and a cluster that grows or shrinks.
+ * The keeper's state is what a keeper needs of its predecessor. It lies on the quorum disk, and each Linux
+ * host keeps a copy on its system disk, where a single host has the original. So the state survives a new
+ * home, and a cluster that grows or shrinks.
  */
 const keeperStateSchema = z.object({
   journal: storedStateSchema.optional(),
-  /** Name of the host, its state, and `KeptFiles.uuids`. */
+  /** Each entry has the name of a VMware host, its last state, and its `KeptFiles.uuids`. */
   lastStates: z.array(
     z.tuple([z.string(), vmwareStateSchema, z.array(z.tuple([z.string(), z.string()])).optional()]),
   ),
@@ -38,14 +39,17 @@ const asking = { timeoutMs: 3000 };
 const hostNames = async (host: Host): Promise<string[]> =>
   (await vmwareSettings.read(host.engine)).hosts.map(({ name }) => name);
 
-/** Undefined unless this host is the keeper. */
+/** Returns the disk on which the keeper works, or undefined if this host is not the keeper. */
 export async function actingDisk(host: Host): Promise<DiskKey | undefined> {
   if ((await readVmwareStatus(host)).keeper === undefined) return undefined;
   const home = await keeperHome(host, await vmwareSettings.read(host.engine));
   return home === undefined ? undefined : await keeperDisk(host, home);
 }
 
-/** Where the newest journal of this keeper is. Undefined unless this host is the keeper. */
+/**
+ * Returns the disk with this keeper's newest journal, which is the local copy while the quorum disk cannot be
+ * written. The result is undefined if this host is not the keeper.
+ */
 async function journalDisk(host: Host): Promise<DiskKey | undefined> {
   const { problems } = await readVmwareStatus(host);
   return await (problems.some(({ id }) => id === 'vmware-journal-not-saved')
@@ -71,7 +75,10 @@ export async function readKeeperState(
 const readLocalCopy = async (host: Host): Promise<KeeperState> =>
   await readKeeperState(host, await localCopy(host), await hostNames(host));
 
-/** Changes with the files, without reading them. Not with their folder, which each embedded program sees elsewhere. */
+/**
+ * Returns a hash that changes whenever the files do, without reading them. The hash leaves out their folder,
+ * because each embedded program sees that under another path.
+ */
 async function versionOf({ folder }: DiskKey, names: readonly string[]): Promise<string> {
   const hash = createHash('sha256');
   for (const file of [journalFile, ...names.map((name) => join(name, stateFile))]) {
@@ -111,7 +118,7 @@ async function readSeen(host: Host, disk: DiskKey, names: readonly string[]): Pr
   return seen;
 }
 
-/** Keeps the later of two signs of life, of known hosts only. */
+/** Stores each sign of life that is later than the one on `disk`, if its VMware host is known. */
 export async function mergeSeen(host: Host, disk: DiskKey, seen: Seen): Promise<void> {
   const names = await hostNames(host);
   const kept = new Map(await readSeen(host, disk, names));
@@ -147,7 +154,10 @@ const stampOf = ({ journal }: KeeperState): number => (journal === undefined ? -
 const newestFirst = (a: KeeperState, b: KeeperState): number =>
   stampOf(b) - stampOf(a) || b.lastStates.length - a.lastStates.length;
 
-/** Puts on `disk` what the Linux hosts know better of the VMware hosts. Resolves with their journal, if that is newer. */
+/**
+ * Writes to `disk` the last states that the Linux hosts know better, for a keeper that begins. Resolves with
+ * their newest journal, if that is newer than the one on `disk`.
+ */
 export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<StoredState | undefined> {
   const names = await hostNames(host);
   await readSeen(host, await localCopy(host), names)
@@ -156,6 +166,7 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
       host.log.warn({ error }, 'cannot take over when the VMware hosts last answered'),
     );
   const own = await readKeeperState(host, disk, names);
+  // The local copy comes first, to win a tie: what the members send is marked as lacking the last starts.
   const local = await readLocalCopy(host).catch((error: unknown) =>
     host.log.info({ error }, 'cannot read the copy of the state of the VMware hosts'),
   );
@@ -182,7 +193,10 @@ async function newestOfMembers(host: Host): Promise<{ signed: string; state: Kee
   return [...answers.values()].sort((a, b) => newestFirst(a.state, b.state))[0];
 }
 
-/** Before hosts leave the cluster: their copies are about to be removed, and one may be newer. */
+/**
+ * Replaces this host's copy if a member has a newer one. This runs before hosts leave the cluster, because
+ * their copies are about to be removed.
+ */
 export async function renewLocalCopy(host: Host): Promise<void> {
   const newest = await newestOfMembers(host);
   if (newest !== undefined && newestFirst(newest.state, await readLocalCopy(host)) < 0)
@@ -192,7 +206,10 @@ export async function renewLocalCopy(host: Host): Promise<void> {
 /** A journal that no keeper continues must not block an admin for good. */
 const powerOnMs = 15 * minuteMs;
 
-/** ESXi goes on with a power-on when the keeper that asked for it dies. */
+/**
+ * Tells whether a failover may be starting this VM, by the newest journal of the members. ESXi goes on with a
+ * power-on when the keeper that asked for it dies.
+ */
 export async function isStartedByFailover(host: Host, uuid: string): Promise<boolean> {
   const { stamp = 0, down = [] } = (await newestOfMembers(host))?.state.journal ?? {};
   return (
@@ -200,7 +217,7 @@ export async function isStartedByFailover(host: Host, uuid: string): Promise<boo
   );
 }
 
-/** Names of the VMs that should run on VMware, by this host's copy. */
+/** Returns the names of the VMs that should run on VMware, according to this host's copy. */
 export async function lastWantedVms(host: Host): Promise<string[]> {
   const { journal, lastStates } = await readLocalCopy(host);
   const running = lastStates.flatMap(([, { vms }]) =>
@@ -216,7 +233,7 @@ export async function lastWantedVms(host: Host): Promise<string[]> {
   return [...new Set(all.map(({ name }) => name))].sort();
 }
 
-/** True if the failover of this keeper wants the VM to run, or has yet to find out why it is off. */
+/** Tells whether this keeper's failover wants the VM to run, or has yet to find out why it is off. */
 export async function isWantedByFailover(host: Host, vmx: string): Promise<boolean> {
   const disk = await journalDisk(host);
   const {

@@ -14,25 +14,29 @@ import { rm } from '../util/files.ts';
 import { agentDown, notePoll, whatToWatch } from './agentDown.ts';
 import { keepLocalCopy, mergeSeen } from './keeperState.ts';
 
-/** By then, Pacemaker has replaced a keeper whose host has failed. */
+/** A missing keeper is reported after this time, by which Pacemaker has replaced one whose host failed. */
 const reportAfterMs = 90_000;
-/** A quorum disk that comes a little later than the others keeps the role. */
+/** The role moves only after this time, so a quorum disk that comes a little late keeps it. */
 const moveAfterMs = 120_000;
 
-/** On every Linux host: copies the keeper's state, reports if there is no keeper, and takes the role from a broken disk. */
+/**
+ * The standby runs on every Linux host. It copies the keeper's state, reports if there is no keeper, and
+ * takes the role from a broken quorum disk. One call to the keeper both fetches the state and shows that the
+ * keeper works, with older releases too.
+ */
 export class KeeperStandby {
   readonly #host: Host;
   readonly #self: string;
   readonly #withoutAgent: (state: EngineState) => ReadonlySet<string>;
   readonly #status: StatusFile<VmwareStatus>;
-  /** Of the local copy. Undefined once that was removed. */
+  /** This is the keeper's version of what the local copy holds, or undefined once the copy was removed. */
   #version: string | undefined = '';
-  /** Set while there is no keeper. Times are by `clock.elapsed`. */
+  /** A gap lasts while there is no keeper. Its times are by `clock.elapsed`. */
   #gap: { since: number; isNotified?: true; movableSince?: number | undefined } | undefined;
 
   #hasHosts = false;
   #notedAt = 0;
-  /** By `clock.elapsed`. */
+  /** The standby last asked for the VMware hosts' signs of life at this time, by `clock.elapsed`. */
   #seenCopiedAt = Number.NEGATIVE_INFINITY;
 
   constructor(host: Host, self: string, withoutAgent: (state: EngineState) => ReadonlySet<string>) {
@@ -58,7 +62,10 @@ export class KeeperStandby {
     }
   }
 
-  /** When the agent ends. It may be the last, as in a removal of the cluster that is cut short. Never rejects. */
+  /**
+   * Reports that the agent ends, since no other may follow, as in a removal of the cluster that is cut short.
+   * It never rejects.
+   */
   async end(): Promise<void> {
     if (this.#hasHosts) await this.#status.show({ problems: [await agentDown(this.#host, this.#self)] });
   }
@@ -107,7 +114,7 @@ export class KeeperStandby {
     return state.members.flatMap(({ name, online }) => (online && !agentless.has(name) ? name : []));
   }
 
-  /** Undefined if there is one, whose state is then copied. */
+  /** Returns why there is no keeper. If there is one, it copies that keeper's state and returns undefined. */
   async #whyNoKeeper(state: EngineState, home: string): Promise<string | undefined> {
     const { peers, log, clock } = this.#host;
     const holder = holderOf(state, home);
@@ -134,7 +141,10 @@ export class KeeperStandby {
     return undefined;
   }
 
-  /** Both halves of a split cluster of two have quorum, until one is fenced. */
+  /**
+   * Tells whether this host may take the role now. It must wait until absent hosts are fenced, because both
+   * halves of a split cluster of two have quorum until then.
+   */
   async #mayTakeRole(state: EngineState, home: string): Promise<boolean> {
     const successor = this.#working(state).find((name) => holderOf(state, name) === name);
     if (!state.quorate || holderOf(state, home) !== undefined || successor !== this.#self) return false;
@@ -143,7 +153,7 @@ export class KeeperStandby {
     return losses.every((loss) => loss.state !== 'unfenced');
   }
 
-  /** `listed`: the home in the settings, which may have left the cluster. */
+  /** Makes this host the home. `listed` is the home in the settings, which may have left the cluster. */
   async #takeRole(listed: string, home: string): Promise<void> {
     const self = this.#self;
     const after = await vmwareSettings.change(this.#host.engine, (all) =>

@@ -17,10 +17,13 @@ import {
   toStored,
 } from './state.ts';
 
-/** No host's folder can have this name. */
+/** The journal lies beside the folders of the VMware hosts, none of which can have this name. */
 export const journalFile = '_failover.json';
 
-/** A copy is some seconds old, so any of these hosts may have been told to start a VM since, also one that was being shut down. */
+/**
+ * Marks a journal as a copy. A copy is some seconds old, so any of the hosts in `names` may have been told to
+ * start a VM since, even a VM that was being shut down.
+ */
 export const asCopy = (state: StoredState, names: string[]): StoredState => ({
   ...state,
   unheard: names,
@@ -33,12 +36,15 @@ const writeTo = (host: Host, disk: DiskKey, state: StoredState): Promise<void> =
     await writeSigned(open, journalFile, 'vmware', storedStateSchema, state);
   });
 
-/** A slow system disk must not hold up the starts, which wait for the journal. */
+/** A save waits only this long for the local copy, so that a slow system disk holds up no start. */
 const copyMs = 1000;
 
-/** The keeper and the standby of one agent both write the copy. */
+/** The keeper and the standby of one agent both write the local copy, so they take turns. */
 const copyQueues = new WeakMap<Host, Queue>();
-/** Of the last copy by a keeper that still acts. The standby may have read the disk before that. */
+/**
+ * This map has the stamp of the last copy that a keeper wrote here, for as long as that keeper acts. The
+ * standby may have read the quorum disk before that, and must not put its older journal back.
+ */
 const keptStamps = new WeakMap<Host, number>();
 
 export function writeJournalCopy(host: Host, state: StoredState): Promise<void> {
@@ -49,17 +55,20 @@ export function writeJournalCopy(host: Host, state: StoredState): Promise<void> 
   });
 }
 
-/** The state on the quorum disk. */
+/** The journal holds the state of the failover, and saves it on the quorum disk. */
 export class Journal {
   readonly failover: FailoverState;
   problem: Finding | undefined;
-  /** True if no earlier state was found. */
+  /** The journal is new if no earlier state was found. */
   isNew = false;
   readonly #host: Host;
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
   #saved: string;
-  /** The `.vmx` of the VMs that were wanted at the last write. Empty if the local copy may lack them. */
+  /**
+   * This set has the `.vmx` of each VM that was wanted at the last write. It is empty if the local copy may
+   * lack them.
+   */
   #wanted = new Set<string>();
   #stamp: number | undefined;
   #next: Promise<boolean> | undefined;
@@ -74,8 +83,9 @@ export class Journal {
   }
 
   /**
-   * `inherited`: a copy that is newer than the file. Without one, a file that is not trusted begins anew, from the last
-   * states of the hosts with these `names`.
+   * Opens the journal on `disk`, or continues from `inherited`, which is a copy that is newer than the file.
+   * If there is no such copy and the file is not trusted, the journal begins anew from the last states of the
+   * hosts in `names`.
    */
   static async open(
     host: Host,
@@ -98,7 +108,7 @@ export class Journal {
     return journal;
   }
 
-  /** False if the state as it is now did not get there in time. Never rejects. */
+  /** Saves the present state. Resolves with false if it was not stored in time, and never rejects. */
   save(): Promise<boolean> {
     this.#next ??= withTimeout(
       this.#inTurn(() => this.#write()),
@@ -143,7 +153,8 @@ export class Journal {
       throw error;
     }
     this.#saved = text;
-    // The disk may fail before any host has fetched its copy, and nothing else says that such a VM should run.
+    // A newly wanted VM goes into the local copy at once. The quorum disk may fail before any host has
+    // fetched the journal, and nothing else says that this VM should run.
     const wanted = state.hosts.flatMap((host) => host.wanted.map(({ vmx }) => vmx));
     const names = state.hosts.map(({ name }) => name);
     const hasNews = wanted.some((vmx) => !this.#wanted.has(vmx));
@@ -152,7 +163,7 @@ export class Journal {
       await pause(this.#host.clock, copyMs, { woken: this.#keepCopy(asCopy(state, names)) });
   }
 
-  /** The next keeper takes the newest copy, and so learns of VMs that were started meanwhile. */
+  /** Writes the local copy. The next keeper takes the newest copy, and so learns of the latest starts. */
   async #keepCopy(state: StoredState): Promise<void> {
     keptStamps.set(this.#host, state.stamp ?? 0);
     try {
