@@ -97,7 +97,7 @@ it('a host that cannot fetch what it has missed does not fail over by an old rec
     await power(site, 'n3', 'shut-down');
     await kill(site, 'n1');
     await power(site, 'n3', 'start');
-    const fetch = vi.spyOn(fetching, 'fetchCopies').mockRejectedValue(new Error('no space left'));
+    const fetch = vi.spyOn(fetching, 'fetchMirrors').mockRejectedValue(new Error('no space left'));
     onTestFinished(() => fetch.mockRestore());
     await boot(site, 'n1');
     expect(
@@ -308,7 +308,7 @@ it('a fetch names each disk that fails', () =>
       throw new Error(`No room for ${home}.`);
     });
     onTestFinished(() => failing.mockRestore());
-    const { info } = await site.outcome(fetching.fetchCopies(site.host('n1'))).catch((error) => error);
+    const { info } = await site.outcome(fetching.fetchMirrors(site.host('n1'))).catch((error) => error);
     expect(`${info.message} ${info.cause}`).toMatch(/No room for n2.*No room for n3/);
   }));
 
@@ -328,7 +328,7 @@ it.each([
       site.outcome(store.diskCopiesFolder(site.host('n1')).then((all) => namesIn(`${all}/n3`)));
     expect(await stored()).not.toContain(store.nameOfContent(files[0]));
     full.mockRestore();
-    await site.outcome(fetching.fetchCopies(site.host('n1')));
+    await site.outcome(fetching.fetchMirrors(site.host('n1')));
     expect(await stored()).toEqual(expect.arrayContaining(files.map(store.nameOfContent)));
   }),
 );

@@ -7,7 +7,6 @@ import { noteEvent } from '../../cluster/history/note.ts';
 import { listRecords } from '../../cluster/history/store.ts';
 import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
 import type { GoodDefinition } from '../../cluster/quorum-disk/homeDisk.ts';
-import { diskOf } from '../../cluster/quorum-disk/ownDisk.ts';
 import { readActivity } from '../../cluster/run-files/activity.ts';
 import { requestRetry, takeRetries } from '../../cluster/run-files/retries.ts';
 import { onlineMembers } from '../../cluster/survey/members.ts';
