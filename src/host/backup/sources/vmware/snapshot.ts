@@ -16,7 +16,7 @@ import { type Frozen, freeze, thaw, withoutOurs } from './freeze.ts';
 import { Readers } from './readers.ts';
 import { RoomGuard } from './roomGuard.ts';
 import { changesOf, trackedOf, trackIfPossible } from './tracking.ts';
-import { readVmFiles } from './vmFiles.ts';
+import { mustShowNamedDisks, readVmFiles } from './vmFiles.ts';
 
 const pollEveryMs = 2000;
 
@@ -51,7 +51,8 @@ export async function snapshotOf(
       );
     await trackIfPossible(reached, vm, state.freeLicence);
   }
-  const { definition, targets, warnings } = await readVmFiles(reached, vm);
+  const { definition, targets, named, warnings } = await readVmFiles(reached, vm);
+  mustShowNamedDisks(reached, found, named);
   const unmeasured = datastores.find(({ freeIsStale }) => freeIsStale);
   if (unmeasured !== undefined && vm.power !== 'off')
     warnings.push(

@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
-import { toErrorInfo } from '../../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { limits } from '../../../../contract/limits.ts';
 import type { VmwareVm } from '../../../../contract/vmware/vmwareState.ts';
 import { identityIn } from '../../../../vmware/diskIdentity.ts';
 import { domainName, domainOf } from '../../../../vmware/domain.ts';
-import { machineOf } from '../../../../vmware/machine.ts';
+import { type MachineDisk, machineOf } from '../../../../vmware/machine.ts';
 import { parseVmx } from '../../../../vmware/vmx.ts';
 import type { Reached } from '../../../cluster/vmware-access/reach.ts';
 import { networksOf } from '../../../cluster/vmware-access/settings.ts';
@@ -24,6 +24,8 @@ export interface VmFiles {
   definition: Definition;
   /** The names of its disks in the point, by slot. */
   targets: ReadonlyMap<string, string>;
+  /** The disks as the `.vmx` names them. */
+  named: readonly MachineDisk[];
   warnings: string[];
 }
 
@@ -68,6 +70,29 @@ export async function readVmFiles({ host, vmware }: Reached, vm: VmwareVm): Prom
   return {
     definition: { kind: 'libvirt', memory, vcpus, disks: [...targets.values()], files },
     targets,
+    named: machine.disks,
     warnings,
   };
+}
+
+/** Returns the number of a snapshot's delta, and undefined for any other disk. */
+const deltaOf = (file: string): string | undefined => /-(\d{6})\.vmdk$/.exec(file)?.[1];
+
+/**
+ * Rejects with `conflict` if the host shows other deltas of a VM that is off than its `.vmx` names. A host
+ * keeps showing what it has read when it registered the VM. If the VM has got a snapshot on another host
+ * since, those files lack all later writes.
+ */
+export function mustShowNamedDisks({ known }: Reached, vm: VmwareVm, named: VmFiles['named']): void {
+  if (vm.power !== 'off' || known.workstation !== undefined) return;
+  const other = named.find(({ slot, file }) =>
+    vm.disks.some((shown) => shown.slot === slot && deltaOf(shown.file) !== deltaOf(file)),
+  );
+  if (other === undefined) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${known.name} shows an earlier state of ${vm.name}, so its disks are not read.`,
+    cause: `Its .vmx names ${other.file} now. The VM may have run on another host since ${known.name} read it.`,
+    remedy: `Try again once it runs, or after "vim-cmd vmsvc/reload ${vm.id}" on ${known.name}.`,
+  });
 }
