@@ -127,6 +127,7 @@ export class EsxiFailover {
       restarts,
       replicas: this.outlook.replicas,
       origins: this.outlook.origins,
+      needless: this.outlook.needless,
       copies,
       log: host.log,
       busy: this.#steps.busy,

@@ -50,7 +50,7 @@ export function failoverFindings(
     for (const { uuid, vmx, name } of wanted)
       if (
         points !== undefined &&
-        !observation.replicas.has(vmx) &&
+        (!observation.replicas.has(vmx) || observation.needless?.has(vmx) === true) &&
         settings.toKvm?.[uuid] !== undefined &&
         points[uuid] === undefined
       )

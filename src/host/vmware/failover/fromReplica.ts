@@ -29,11 +29,20 @@ export function permitFor(
   return off && replica && { fencedAt: off.at, allowedS: replica.mostLossS };
 }
 
-/** Where a VM goes on KVM. No restore point stands in for a replica, whose host may only be booting. */
+/**
+ * Returns where a VM goes on KVM. No restore point stands in for a replica, whose host may only be booting.
+ * A VM on shared datastores gets no replica, so it does not wait for one.
+ */
 export function kvmTargetOf(
-  { replicas, settings, origins }: Pick<Observation, 'replicas' | 'settings' | 'origins'>,
+  {
+    replicas,
+    settings,
+    origins,
+    needless,
+  }: Pick<Observation, 'replicas' | 'settings' | 'origins' | 'needless'>,
   { uuid, vmx }: Pick<PendingVm, 'uuid' | 'vmx'>,
 ): (KvmFallback & { isReplica?: true }) | undefined {
+  if (needless?.has(vmx) === true) return settings.toKvm?.[uuid];
   const { host = '', onKvm } = replicas.get(vmx) ?? {};
   if (!replicas.has(vmx)) return origins?.[uuid] === undefined ? settings.toKvm?.[uuid] : undefined;
   // Every move has these. The replica knows its own paths.

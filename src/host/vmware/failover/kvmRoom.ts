@@ -49,7 +49,11 @@ export async function surveyLinux(host: Host): Promise<LinuxHost[]> {
  */
 export function placeOnKvm(
   linux: readonly LinuxHost[],
-  { policy, now, ...known }: Pick<Observation, 'policy' | 'settings' | 'replicas' | 'origins' | 'now'>,
+  {
+    policy,
+    now,
+    ...known
+  }: Pick<Observation, 'policy' | 'settings' | 'replicas' | 'origins' | 'needless' | 'now'>,
   vms: readonly (Facts & Partial<Pick<PendingVm, 'failedOn'>>)[],
   arriving: readonly Arriving[] = [],
 ): Map<string, { host: string } | { whyNot: string }> {

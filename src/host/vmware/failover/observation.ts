@@ -41,6 +41,8 @@ export interface Observation {
   /** By `.vmx`. */
   replicas: ReadonlyMap<string, VmwareReplica>;
   origins?: ReplicaSettings['origins'];
+  /** The `.vmx` of each replicated VM that is on shared datastores now, and has no replica that could start. */
+  needless?: ReadonlySet<string>;
   /** The keys of the steps that are in progress. */
   busy: ReadonlySet<string>;
   /** By UUID: the Linux host that ran it a short while ago. */

@@ -1,4 +1,6 @@
 import { type ReplicaSettings, type VmwareReplica } from '../../../contract/vm/replicas.ts';
+import { type VmwareState, type VmwareVm } from '../../../contract/vmware/vmwareState.ts';
+import { needsOf } from '../../../planner/vmware/places.ts';
 import { type Host } from '../../host.ts';
 import { generationIn } from '../../replicas/generation.ts';
 import { lossUntil, momentNow } from '../../replicas/loss.ts';
@@ -27,6 +29,8 @@ export class ReplicaOutlook {
   /** By `.vmx`, as are the searches. */
   replicas: ReadonlyMap<string, VmwareReplica> = new Map();
   origins: ReplicaSettings['origins'];
+  /** The `.vmx` of each replicated VM that is on shared datastores now, and has no replica that could start. */
+  needless: ReadonlySet<string> = new Set();
   readonly #host: Host;
   readonly #searches = new Map<string, { at: number; isDone?: true; found?: Found | undefined }>();
 
@@ -44,8 +48,10 @@ export class ReplicaOutlook {
     const { vmware: wishes = {}, origins } = await replicaSettings(host);
     this.origins = origins;
     const replicas = new Map<string, VmwareReplica>();
+    const needless = new Set<string>();
     if (Object.keys(wishes).length === 0) {
       this.replicas = replicas;
+      this.needless = needless;
       return;
     }
     const [sending, now] = await Promise.all([readSending(host), momentNow(host)]);
@@ -55,7 +61,8 @@ export class ReplicaOutlook {
       uuids,
       reached: { known },
     } of watches)
-      for (const { vmx, uuid: own } of state?.vms ?? []) {
+      for (const vm of state?.vms ?? []) {
+        const { vmx, uuid: own } = vm;
         const uuid = own || (uuids.get(vmx) ?? '');
         const wish = wishes[uuid];
         if (wish === undefined || isOutdatedOnVmware(copies, { uuid, vmx }) || isClone(this, { uuid, vmx }))
@@ -68,6 +75,7 @@ export class ReplicaOutlook {
         const sent =
           peer === undefined || at === undefined ? undefined : { host: peer, moment: { ...now, at } };
         const found = isSent ? sent : this.#search(uuid, vmx, watches);
+        if (found === undefined && state !== undefined && isShared(state, vm, watches)) needless.add(vmx);
         const off = entryOf(failover, known.name)?.off;
         const step = off === undefined ? shownStepS : 1;
         replicas.set(vmx, {
@@ -82,6 +90,7 @@ export class ReplicaOutlook {
         });
       }
     this.replicas = replicas;
+    this.needless = needless;
   }
 
   #search(uuid: string, vmx: string, watches: readonly HostWatch[]): Found | undefined {
@@ -96,6 +105,16 @@ export class ReplicaOutlook {
     }
     return search.found;
   }
+}
+
+/** True if another host has each datastore of the VM too. `state` is that of the VM's own host. */
+function isShared(state: VmwareState, vm: VmwareVm, watches: readonly HostWatch[]): boolean {
+  if (!vm.valid) return false;
+  const { datastores } = needsOf(state, vm);
+  const others = watches.filter((watch) => watch.state !== state);
+  const isElsewhere = (id: string): boolean =>
+    others.some((other) => other.state?.datastores.some((store) => store.id === id));
+  return datastores.length > 0 && datastores.every(isElsewhere);
 }
 
 /** The replica may lie on that one. */
