@@ -4,6 +4,7 @@ import type { Copy, CopyEntry, Sighting } from '../../contract/vm/copies.ts';
 import type { AutostartEntry } from '../../contract/vmware/vmwareState.ts';
 import { pause } from '../../util/time.ts';
 import { readMaintenance } from '../cluster/policy/notes.ts';
+import { isDoubted } from '../cluster/run-files/doubtedGenerations.ts';
 import { hasFlag } from '../cluster/run-files/flags.ts';
 import { mustKeepPledge } from '../cluster/survey/pledges.ts';
 import type { Reached } from '../cluster/vmware-access/reach.ts';
@@ -23,7 +24,7 @@ import { isCurrent } from '../store/voters.ts';
 import { mustBeNoExport } from './exports.ts';
 import { knownEntry } from './knownEntry.ts';
 import { locateCopies } from './locate.ts';
-import { changeOrder, isInProgress, isOrderedHere, mustHaveNoOrder, noteStart } from './order.ts';
+import { changeOrder, isInProgress, isOrderedHere, mustHaveNoOrder, noteStart, withOrder } from './order.ts';
 import { whilePoweringOn } from './poweringOn.ts';
 import { rememberAutostart } from './rememberedAutostart.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
@@ -148,10 +149,24 @@ export async function mustBeStartable(
   return entry;
 }
 
+/**
+ * Begins a new generation of this host's copy, if the other of two hosts may have superseded the present one.
+ * If it has, the two copies are rivals when the hosts meet, and an admin chooses. Otherwise this copy would
+ * be outdated then, and what the VM writes here would be set aside unasked.
+ */
+async function claimIfDoubted(host: Host, { uuid, name, current }: CopyEntry): Promise<void> {
+  if (current === undefined || !(await isDoubted(host, current.id))) return;
+  // The lock of an order cannot be taken twice, so a start within an order begins no generation.
+  if (await isOrderedHere(host, uuid)) return;
+  await withOrder(host, { uuid, name, generation: current.id }, 'start without the other host', (order) =>
+    order.switchTo({ to: current.copy, make: async () => undefined }),
+  );
+}
+
 /** Starts the copy that is defined on this host, if `mustBeStartable` allows it. */
 export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal): Promise<void> {
   const entry = await mustBeStartable(host, vm);
-
+  if (entry !== undefined) await claimIfDoubted(host, entry);
   signal?.throwIfAborted();
   await host.hypervisor.start(vm.uuid, signal);
   // The VM runs by now. We wait for the start to be recorded, because this process may end with the call. We

@@ -1,4 +1,5 @@
 import { type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
+import { doubtGenerations } from '../cluster/run-files/doubtedGenerations.ts';
 import { isNewHere, mustBeOnlyCopy } from '../copies/exports.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
 import { generationIdOf, withOrder } from '../copies/order.ts';
@@ -6,6 +7,8 @@ import { type Host, nodeNameOf } from '../host.ts';
 import { type VmRecord } from '../ports/hypervisor.ts';
 import { kvmCopyId, vmxOfCopy } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
+import { isUnchecked } from '../store/voters.ts';
+import { replicaSettings } from './settings.ts';
 
 /** Begins a new generation of the same copy, so that no earlier replica starts. */
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {
@@ -16,6 +19,24 @@ export async function renewGeneration(host: Host, vm: VmRecord, cause: string): 
   const generation = generationIdOf(entry);
   await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
     order.switchTo({ to, make: async () => undefined }),
+  );
+}
+
+/**
+ * Call this before one of two hosts goes on without having asked the other. Its replicated VMs may have
+ * failed over to that host, so each gets a generation of its own when it starts here: see `startOnKvm`.
+ */
+export async function doubtReplicatedVms(host: Host): Promise<void> {
+  if (!(await isUnchecked(host))) return;
+  const [{ vms }, copies, self] = await Promise.all([
+    replicaSettings(host),
+    knownCopies(host),
+    nodeNameOf(host),
+  ]);
+  const known = Object.keys(vms).flatMap((uuid) => copies.get(uuid)?.current ?? []);
+  await doubtGenerations(
+    host,
+    known.flatMap(({ id, copy }) => (copy.host === self ? id : [])),
   );
 }
 

@@ -12,6 +12,7 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { hasCopiedDisks } from '../../contract/host-api/manifest.ts';
 import { minuteMs } from '../../util/units.ts';
+import { endDoubts } from '../cluster/run-files/doubtedGenerations.ts';
 import { clearFlag, hasFlag, setFlag } from '../cluster/run-files/flags.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { fetchMirrors } from './mirrors/fetchMirrors.ts';
@@ -33,6 +34,7 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
   const asked = await fetchEntries(host);
   const { members, silent, answers } = asked;
   const isMember = members.includes(await nodeNameOf(host));
+  if (isMember && answers.size > 1) await endDoubts(host);
   if (members.length === 0 && (await missesQuorumDisks(host))) await setFlag(host, 'copies-unchecked');
   const cause = await check(host, asked, isMember);
   if (cause !== undefined) onFailure?.(cause);

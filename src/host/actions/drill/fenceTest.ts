@@ -7,6 +7,7 @@ import type { NewEvent } from '../../cluster/history/outages.ts';
 import { noteFenceTest } from '../../cluster/policy/notes.ts';
 import type { Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
+import { doubtReplicatedVms } from '../../replicas/generation.ts';
 import { goOnUnchecked } from '../../store/voters.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { memberCalled } from './target.ts';
@@ -67,6 +68,7 @@ async function note(host: Host, target: string, method: Fencing['method']): Prom
 /** Records an admin's confirmation that a host is off. Rejects like `confirmFenced`. */
 export async function confirmFence(host: Host, target: string, by?: string): Promise<Record<string, never>> {
   await host.engine.confirmFenced(target);
+  await doubtReplicatedVms(host);
   await goOnUnchecked(host);
   host.log.warn({ target }, "recorded an admin's confirmation that a host is off");
 
