@@ -133,6 +133,7 @@ export class Scene {
     return (
       !this.has(`fencing-fails ${host}`, `stop-engine ${host}`, `stop-engine-unseen ${host}`) &&
       !this.leftNoWord.has(host) &&
+      !this.#unwitnessed.includes(host) &&
       !this.#hasOutlivedLateFencing(host)
     );
   }
