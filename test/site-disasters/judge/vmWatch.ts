@@ -82,7 +82,14 @@ export class VmWatch {
       return tried;
     const copies = this.awaitsStartAfterRestore ? this.#restoredButDown : this.currentCopies;
     const hosts = copies.flatMap(({ definedOn }) => definedOn);
+    if (hosts.length === 0 && tried !== undefined && this.#isOnUnmountedDisk(tried)) return tried;
     return hosts.includes(this.last.host) ? this.last.host : (hosts[0] ?? this.last.host);
+  }
+
+  /** True if that host defines the VM while its data disk is not mounted. `copies` cannot show such a copy. */
+  #isOnUnmountedDisk(name: string): boolean {
+    const host = this.#scene.site.cluster.hosts.get(name);
+    return host?.dataDisk?.isMounted === false && host.domains.has(this.uuid);
   }
 
   get replicaHosts(): string[] {
