@@ -115,6 +115,16 @@ export class Scene {
     return this.now - (this.acceptedAt.get(trouble) ?? this.now) > 10_000;
   }
 
+  /** True if the host was still waiting for its first rejoin after a boot when its maintenance began. */
+  enteredMaintenanceBeforeRejoin(host: string): boolean {
+    const since = this.site.cluster.hosts.get(host)?.boot?.engineSince;
+    const accepted = this.acceptedAt.get(`maintenance ${host}`);
+    if (since === undefined || accepted === undefined) return false;
+    return !this.site.events.some(
+      ({ host: on, text, at }) => on === host && text === 'rejoin begins' && at >= since && at <= accepted,
+    );
+  }
+
   /** No lock shows that such an ESXi host lives, and nothing is lost if its power is cut. */
   isUnpluggedAndEmpty(host: string): boolean {
     return this.has(`unplug ${host}`) && !['web', 'app'].some((vm) => this.site.runsOn(vm).includes(host));

@@ -130,12 +130,12 @@ export class VmWatch {
     const { acceptedAt, site } = this.#scene;
     const hasRejoined =
       (site.cluster.hosts.get(host)?.boot?.engineSince ?? 0) > (acceptedAt.get(`maintenance ${host}`) ?? 0);
-    const isRetriedAtHome =
-      this.history.triedOn === host &&
+    const isDueAtHome =
+      (this.history.triedOn === host || this.#scene.enteredMaintenanceBeforeRejoin(host)) &&
       this.goodCopies.every(({ definedOn }) => definedOn.every((each) => each === host));
     if (
       host !== this.last.host &&
-      !isRetriedAtHome &&
+      !isDueAtHome &&
       !hasRejoined &&
       this.#scene.isInForce(`maintenance ${host}`)
     )
