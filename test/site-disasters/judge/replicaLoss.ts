@@ -84,7 +84,8 @@ export class ReplicaLoss {
     if (this.#scene.mistakenForOff.has(host)) this.#writtenBehindItsBack.add(data.at(-1) ?? 0);
     if (isEsxi(host)) {
       const { life } = esxi.host(host);
-      this.#hasGoneDown = () => esxi.host(host).life !== life;
+      // The admin's word stands in for a fencing. The loss is still held against the limit and the record.
+      this.#hasGoneDown = () => esxi.host(host).life !== life || this.#scene.mistakenForOff.has(host);
       return;
     }
     const { boot } = cluster.host(host);
