@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { dataDiskOf, rollBackDataDisk } from '../../../src/embedded/testing/dataDisks.ts';
 import type { DataDiskFault } from '../../../src/embedded/world/dataDisk.ts';
+import { localFolder } from '../../../src/embedded/world/sharedStorage.ts';
 import type { Scene } from '../judge/scene.ts';
 import { type Actions, cross } from './action.ts';
 import { cutPower, lasting } from './faults.ts';
@@ -39,10 +41,13 @@ export const dataDiskFaults: Actions = {
   // A host that has only ever kept replicas gets its disk back as it was before the first step.
   'older-data-disk': {
     weight: 5,
-    choices: ({ scene }) =>
+    choices: ({ scene, vms }) =>
       cross(
-        withWellDisk(scene).filter((host) =>
-          scene.site.cluster.guests.all().every(({ localTo }) => localTo !== host),
+        withWellDisk(scene).filter(
+          (host) =>
+            scene.site.cluster.guests.all().every(({ localTo }) => localTo !== host) &&
+            // A replica that is becoming the VM has the path of the VM's disk before any definition names it.
+            !vms.some(({ name }) => existsSync(scene.site.cluster.at(`${localFolder}/${name}.qcow2`, host))),
         ),
       ),
     run: ({ scene, vms }, [host = '']) => {
