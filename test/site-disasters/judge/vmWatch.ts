@@ -101,6 +101,19 @@ export class VmWatch {
     return this.replica?.hostsWithinLimit(this.#lineage.ownStates, this.home, Number.POSITIVE_INFINITY) ?? [];
   }
 
+  /** True if a failover from ESXi has defined its replica on a Linux host, which was removed before the start. */
+  get hasLeftBeforeItsStart(): boolean {
+    const scene = this.#scene;
+    if (!isEsxi(this.last.host) || this.replica?.isCutOff !== true) return false;
+    return this.goodCopies.some(
+      ({ platform, disk, definedOn }) =>
+        platform === 'kvm' &&
+        definedOn.length > 0 &&
+        !definedOn.some((host) => scene.belongs(host)) &&
+        !scene.site.starts.some((start) => start.disk === disk),
+    );
+  }
+
   get hasOwnPoint(): boolean {
     return this.points.some((point) => this.#lineage.ownStates.includes(stateOf(point)));
   }

@@ -15,6 +15,7 @@ export function whyDown(scene: Scene, vm: VmWatch): Reason | undefined {
     return 'crash-looks-like-power-off';
   if (vm.history.unprotectedAt !== undefined) return isOwedAutostart(scene, vm) ? undefined : 'unprotected';
   if (!scene.belongs(vm.home)) return 'unprotected';
+  if (vm.hasLeftBeforeItsStart) return 'unprotected';
   if (!scene.online.some((host) => scene.hasQuorum(host))) return 'no-quorum';
   if (scene.waitsForFencingAtStartup) return 'not-proved-off';
   if (scene.has('deployment')) return 'half-deployed';
