@@ -1,4 +1,5 @@
 import { type CopyEntry, type Generation } from '../../contract/vm/copies.ts';
+import { doubtGenerations } from '../cluster/run-files/doubtedGenerations.ts';
 import { isNewHere, mustBeOnlyCopy } from '../copies/exports.ts';
 import { mustBeTheVm, mustBeWorthBackingUp } from '../copies/gate.ts';
 import { generationIdOf, withOrder } from '../copies/order.ts';
@@ -6,6 +7,8 @@ import { type Host, nodeNameOf } from '../host.ts';
 import { type VmRecord } from '../ports/hypervisor.ts';
 import { kvmCopyId, vmxOfCopy } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
+import { isUnchecked } from '../store/voters.ts';
+import { replicaSettings } from './settings.ts';
 
 /*
  * A replica belongs to one generation of its VM. A failover starts it only while that generation is current.
@@ -22,6 +25,24 @@ export async function renewGeneration(host: Host, vm: VmRecord, cause: string): 
   await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
     // The copy exists already, so the order has nothing to make.
     order.switchTo({ to, make: async () => undefined }),
+  );
+}
+
+/**
+ * Call this before one of two hosts goes on without having asked the other. Its replicated VMs may have
+ * failed over to that host, so each gets a generation of its own when it starts here: see `startOnKvm`.
+ */
+export async function doubtReplicatedVms(host: Host): Promise<void> {
+  if (!(await isUnchecked(host))) return;
+  const [{ vms }, copies, self] = await Promise.all([
+    replicaSettings(host),
+    knownCopies(host),
+    nodeNameOf(host),
+  ]);
+  const known = Object.keys(vms).flatMap((uuid) => copies.get(uuid)?.current ?? []);
+  await doubtGenerations(
+    host,
+    known.flatMap(({ id, copy }) => (copy.host === self ? id : [])),
   );
 }
 

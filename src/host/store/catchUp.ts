@@ -12,6 +12,7 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { hasCopiedDisks } from '../../contract/host-api/manifest.ts';
 import { minuteMs } from '../../util/units.ts';
+import { endDoubts } from '../cluster/run-files/doubtedGenerations.ts';
 import { clearFlag, hasFlag, setFlag } from '../cluster/run-files/flags.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { fetchMirrors } from './mirrors/fetchMirrors.ts';
@@ -33,6 +34,8 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
   const asked = await fetchEntries(host);
   const { members, silent, answers } = asked;
   const isMember = members.includes(await nodeNameOf(host));
+  // A member that has heard another host knows every generation, so none is in doubt any more.
+  if (isMember && answers.size > 1) await endDoubts(host);
   // `members` is empty if this host has no quorum, or is the only host.
   if (members.length === 0 && (await missesQuorumDisks(host))) await setFlag(host, 'copies-unchecked');
   const cause = await fetchMirrorsAndEndUnchecked(host, asked, isMember);

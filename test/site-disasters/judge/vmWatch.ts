@@ -82,7 +82,14 @@ export class VmWatch {
       return tried;
     const copies = this.awaitsStartAfterRestore ? this.#restoredButDown : this.currentCopies;
     const hosts = copies.flatMap(({ definedOn }) => definedOn);
+    if (hosts.length === 0 && tried !== undefined && this.#isOnUnmountedDisk(tried)) return tried;
     return hosts.includes(this.last.host) ? this.last.host : (hosts[0] ?? this.last.host);
+  }
+
+  /** True if that host defines the VM while its data disk is not mounted. `copies` cannot show such a copy. */
+  #isOnUnmountedDisk(name: string): boolean {
+    const host = this.#scene.site.cluster.hosts.get(name);
+    return host?.dataDisk?.isMounted === false && host.domains.has(this.uuid);
   }
 
   get replicaHosts(): string[] {
@@ -92,6 +99,19 @@ export class VmWatch {
   /** An admin may also start a replica that is beyond the loss limit. */
   get hostsWithAnyReplica(): string[] {
     return this.replica?.hostsWithinLimit(this.#lineage.ownStates, this.home, Number.POSITIVE_INFINITY) ?? [];
+  }
+
+  /** True if a failover from ESXi has defined its replica on a Linux host, which was removed before the start. */
+  get hasLeftBeforeItsStart(): boolean {
+    const scene = this.#scene;
+    if (!isEsxi(this.last.host) || this.replica?.isCutOff !== true) return false;
+    return this.goodCopies.some(
+      ({ platform, disk, definedOn }) =>
+        platform === 'kvm' &&
+        definedOn.length > 0 &&
+        !definedOn.some((host) => scene.belongs(host)) &&
+        !scene.site.starts.some((start) => start.disk === disk),
+    );
   }
 
   get hasOwnPoint(): boolean {
@@ -123,12 +143,12 @@ export class VmWatch {
     const { acceptedAt, site } = this.#scene;
     const hasRejoined =
       (site.cluster.hosts.get(host)?.boot?.engineSince ?? 0) > (acceptedAt.get(`maintenance ${host}`) ?? 0);
-    const isRetriedAtHome =
-      this.history.triedOn === host &&
+    const isDueAtHome =
+      (this.history.triedOn === host || this.#scene.enteredMaintenanceBeforeRejoin(host)) &&
       this.goodCopies.every(({ definedOn }) => definedOn.every((each) => each === host));
     if (
       host !== this.last.host &&
-      !isRetriedAtHome &&
+      !isDueAtHome &&
       !hasRejoined &&
       this.#scene.isInForce(`maintenance ${host}`)
     )
