@@ -211,11 +211,19 @@ const powerOnMs = 15 * minuteMs;
  * power-on when the keeper that asked for it dies.
  */
 export async function isStartedByFailover(host: Host, uuid: string): Promise<boolean> {
-  const { stamp = 0, down = [] } = (await newestOfMembers(host))?.state.journal ?? {};
-  return (
-    host.clock.now() - stamp < powerOnMs && down.some((vm) => vm.uuid === uuid && vm.target !== undefined)
-  );
+  return isStarting(host, (await newestOfMembers(host))?.state.journal, uuid);
 }
+
+/** Tells the same on the keeper, from its own journal. */
+export async function isStartedByThisKeeper(host: Host, uuid: string): Promise<boolean> {
+  const disk = await journalDisk(host);
+  return isStarting(host, disk && (await readKeeperState(host, disk, [])).journal, uuid);
+}
+
+const isStarting = ({ clock }: Host, journal: StoredState | undefined, uuid: string): boolean =>
+  journal !== undefined &&
+  clock.now() - (journal.stamp ?? 0) < powerOnMs &&
+  journal.down.some((vm) => vm.uuid === uuid && vm.target !== undefined);
 
 /** Returns the names of the VMs that should run on VMware, according to this host's copy. */
 export async function lastWantedVms(host: Host): Promise<string[]> {

@@ -110,4 +110,40 @@ export const onlyJudged: Mutation[] = [
         'plain; 1s vm-crashes web n3; 70s vm-crashes web n3; 70s vm-crashes web n3; 100s vm-crashes web n3; 70s start-on web n1',
     },
   },
+  {
+    name: 'switch-during-power-on',
+    promise: 'A VM is not switched to KVM while a failover powers it on.',
+    file: 'src/host/vmware/moves/switching.ts',
+    from: 'await isStartedByThisKeeper(host, move.uuid)',
+    to: 'false',
+    caughtBy: {
+      rule: 'runs-twice',
+      sequence:
+        'esxi autostart db careless protected boards to-kvm app ready nfs flip-lockedVmxIsInvalid flip-onWhileAsking flip-marksPowerOff flip-freeLicenceReads; 0s split n1; 20s reset e1; 20s switch web force; 45s switch web gently; 30s fence-test n2; done nothing',
+    },
+  },
+  {
+    name: 'backup-below-snapshot',
+    promise: 'No backup reads the disks that an old registration on ESXi shows.',
+    file: 'src/host/backup/sources/vmware/snapshot.ts',
+    from: 'mustShowNamedDisks(reached, found, named);',
+    to: '',
+    caughtBy: {
+      rule: 'outdated-backup',
+      sequence:
+        'esxi autostart db no-locks protected boards ready nfs untracked flip-lockedVmxIsInvalid flip-onWhileAsking flip-hardStopResetsTracking flip-losesUnsavedSettings flip-slowNfsLocks; 45s kill n2; 70s reset e1; 70s boot n2; 70s back-up web e2; done kill e1; 70s roll-back db n1 no newest; done switch web gently; done back-up web e2',
+    },
+  },
+  {
+    name: 'start-alone-unclaimed',
+    promise: 'What a VM writes on a host that went on alone is not set aside unasked.',
+    file: 'src/host/copies/gate.ts',
+    from: 'await claimIfDoubted(host, entry)',
+    to: 'undefined',
+    caughtBy: {
+      rule: 'outdated-start',
+      sequence:
+        'local autostart job careless small-n2 replica shares-nothing witness; 1s shut-down web n3; 30s kill n3; 70s start-replica web n1; 1s lose-tracking web; 3s kill n1; 12s boot n3; 4e discard-copy web n3; done roll-back web n3 no newest; done reset n3; 45s confirm-off n1; 45s force-off web n3; 1e start web n3; 3s back-up web n3; 2e drill n3; 0s kill n3; 3s confirm-off n3; done boot n1',
+    },
+  },
 ];

@@ -68,7 +68,10 @@ async function note(host: Host, target: string, method: Fencing['method']): Prom
 /** Records an admin's confirmation that a host is off. Rejects like `confirmFenced`. */
 export async function confirmFence(host: Host, target: string, by?: string): Promise<Record<string, never>> {
   await host.engine.confirmFenced(target);
-  await doubtReplicatedVms(host);
+  // The admin's word must take effect even if this fails. Later writes here are then kept as an outdated copy.
+  await doubtReplicatedVms(host).catch((error: unknown) =>
+    host.log.error({ error }, 'cannot note which replicated VMs may have failed over'),
+  );
   await goOnUnchecked(host);
   host.log.warn({ target }, "recorded an admin's confirmation that a host is off");
 

@@ -13,7 +13,7 @@ import {
   withHost,
 } from '../../cluster/vmware-access/reach.ts';
 import { recordRestart } from '../../cluster/vmware-access/restarts.ts';
-import { isWantedByFailover } from '../keeperState.ts';
+import { isStartedByThisKeeper, isWantedByFailover } from '../keeperState.ts';
 import { becomesOff, shutdownMs } from '../power.ts';
 import { advance, tell } from './advance.ts';
 import { mustBeWhole, pass, type Step } from './copying.ts';
@@ -47,7 +47,7 @@ export async function switchOver(step: Step): Promise<void> {
         if (copied !== undefined) await awaitRehearsal(step, copied.point.name);
         await settled(reached, which, step);
         fallback = 'ready';
-        await mustBeSwitchable(host, move);
+        await mustBeFreeToSwitch(step);
         const vm = await vmNow();
         if (vm.power === 'suspended') throw refuse(`${vm.name} is suspended.`, 'Resume it.');
         was = {
@@ -68,7 +68,7 @@ export async function switchOver(step: Step): Promise<void> {
       const [last] = await Promise.all([pass(step, 'Copying the last changes'), noting]);
       mustBeWhole(last);
       // The guest may have taken hours.
-      await Promise.all([mustBeSwitchable(host, move), advance(host, move, { point: last.point.name })]);
+      await Promise.all([mustBeFreeToSwitch(step), advance(host, move, { point: last.point.name })]);
       const vm = await vmNow();
       if (last.point.consistency !== 'clean' || vm.power !== 'off' || vm.id !== before.id)
         throw startedAgain(vm.name);
@@ -86,6 +86,16 @@ export async function switchOver(step: Step): Promise<void> {
   const polled = watch?.refresh().catch(() => undefined);
   await pause(host.clock, 2000, { woken: Promise.resolve(polled).then(() => undefined) });
   await advance(host, move, { phase: 'starting', comparison: { outcome: 'pending' }, stuck: undefined });
+}
+
+/** VMware shows a VM as off while its power-on on another host waits for a lock, which can take minutes. */
+async function mustBeFreeToSwitch({ host, move }: Step): Promise<void> {
+  await mustBeSwitchable(host, move);
+  if (await isStartedByThisKeeper(host, move.uuid))
+    throw refuse(
+      `A failover is starting ${move.name}, so it is not switched.`,
+      'Switch it once that failover has ended.',
+    );
 }
 
 /** A snapshot that is being removed would add to the downtime. */
