@@ -137,7 +137,7 @@ export function replicaTrouble(
       : {
           id: 'vm-replica-missing',
           severity: 'warning',
-          // After a boot, only a pass tells this host of the replica.
+          // With a failed disk, a replica may well exist: after a boot, only a pass tells this host of it.
           title:
             diskFault === undefined
               ? 'It has no replica that could start.'

@@ -10,6 +10,8 @@ import { borrow, giveBack } from '../targets/remote/spareMemory.ts';
 import { BlockSet } from '../targets/replica/blockSet.ts';
 import { type ReplicaPeer, windowBlocks } from '../targets/replica/replicaCalls.ts';
 
+/* A disk is handled in windows of 1 GiB, so that no list of ranges grows with its size. */
+
 /** One step of a comparison reads at most 32 MiB. */
 const stepBlocks = 512;
 /** A sample takes about this many blocks from a window. */
@@ -122,6 +124,7 @@ export class DiskSending {
     const { peer, uuid, beforeSending } = this.#options;
     const disk = { uuid, target: this.target };
     return {
+      // The transfer first asks what the replica has in these blocks, and then sends only what differs.
       known: async (blocks, areZeros) =>
         decodeKnown(
           (await peer.ask('known', { ...disk, blocks: [...blocks], withPrints: areChanges, areZeros })).bytes,

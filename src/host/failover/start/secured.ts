@@ -47,7 +47,7 @@ async function look(host: Host): Promise<Look | undefined> {
   // count yet. Such a state secures nothing.
   const disk = await commit(host, {}, async (own) => own);
   const vms = await host.hypervisor.vms();
-  // A start that only the list of VMs has is not secured.
+  // Only the run record itself secures a VM, so the starts that `wantedOn` adds from the list are left out.
   const record = disk && (await wantedOn(host, disk)).record;
   return { home: config.nodeName, problems, disk, vms, wanted: new Set(record?.vms.map((vm) => vm.uuid)) };
 }

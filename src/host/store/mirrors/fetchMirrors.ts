@@ -69,7 +69,8 @@ export async function fileFrom(
 export async function fetchMirrors(host: Host, leaving?: string): Promise<void> {
   const self = await nodeNameOf(host);
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
-  // One of two hosts also fetches while its engine is stopped.
+  // One of two hosts may get quorum alone, so it must also fetch while its engine is stopped. It does not ask
+  // the engine who is online, since there is only one other host to fetch from.
   const state = hosts.length === 2 ? undefined : await host.engine.state();
   const voters = state?.members.flatMap(({ name, online }) => (online ? name : [])) ?? hosts;
   const held = (await host.quorumDisks.mounted()).map(({ home }) => home);

@@ -43,6 +43,7 @@ export async function checkpointsOf(virsh: Virsh, uuid: string): Promise<Checkpo
   const disks = disksIn(await virsh.run(['dumpxml', uuid]))
     .filter(({ device }) => device === 'disk')
     .map(jobDiskOf);
+  // The callers name the bitmaps themselves, so these checkpoints belong to no repository.
   return new Checkpoints(virsh, { uuid, repositoryId: '', disks });
 }
 
@@ -95,6 +96,7 @@ export async function addOverlays(
     });
 }
 
+/** Puts an empty overlay on an image that no VM uses yet, as on the host that a VM is about to move to. */
 export async function addImageOverlay(runner: Runner, path: string): Promise<void> {
   const [{ size }, { uid, gid }] = await Promise.all([imageFacts(runner, path), stat(path)]);
   await createImage(runner, { path: overlayOf(path), format: 'qcow2' }, size, backingOptions(path, 'qcow2'));

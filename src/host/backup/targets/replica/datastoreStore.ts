@@ -164,7 +164,7 @@ export class DatastoreStore implements ReplicaStore {
     return datastore === undefined ? -1 : datastore.free - written - 2 * reserveOf(datastore);
   }
 
-  /** No path can be taken: on ESXi, a replica gets a new folder when it starts. */
+  /** No other file can be in the way: on ESXi, a replica gets a new folder when it starts. */
   mustBeFree(): Promise<void> {
     return Promise.resolve();
   }

@@ -31,7 +31,8 @@ export async function replanLost(state: RoundState, handover: Handover): Promise
   for (const vm of vms) {
     const { host, phase } = vm;
     if (host === undefined || !nonMembers.includes(host)) continue;
-    // With `patientMs` 0, the first answer that does not show the VM proves that it has not started there.
+    // A VM that was planned for a host which has left is checked against the next survey, and planned anew.
+    // No start was sent to that host, so the check need not wait for one to show (`patientMs` is 0).
     if (phase === 'planned') unplan(world.log, vm, { since: world.clock.elapsed(), patientMs: 0 });
     // A VM that ran there starts anew only once its host is confirmed to run nothing. If it was handed over
     // already, the failover of that host starts it.

@@ -49,6 +49,7 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   if (openAttempt === undefined) vm.attempts.push(attempt);
   changed(state);
   const { startTimeoutS } = policy.failover;
+  // The round aborts this if the host dies, so that the start is not awaited any longer.
   const dead = new AbortController();
   state.starts.set(vm.uuid, dead);
   // The other host checks this limit by its own clock, which is `ahead` of ours by so many milliseconds.
