@@ -16,6 +16,7 @@ import { endDoubts } from '../cluster/run-files/doubtedGenerations.ts';
 import { clearFlag, hasFlag, setFlag } from '../cluster/run-files/flags.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { fetchMirrors } from './mirrors/fetchMirrors.ts';
+import { mustHaveSavedAll } from './register/entryFiles.ts';
 import { fetchEntries, noMajority } from './register/register.ts';
 import { goOnUnchecked, hasMissedPartner, isCurrent, isMajority, isUnchecked, type Poll } from './voters.ts';
 
@@ -113,7 +114,7 @@ export async function catchUpBeforeRemoval(
 ): Promise<void> {
   const asked = await fetchEntries(host);
   for (const name of asked.silent.keys()) onSilent(name);
-  if (leaving === undefined) return;
+  if (leaving === undefined) return await mustHaveSavedAll(host);
   // A host that is no member catches up when it joins.
   if (asked.members.length > 0 && !isMajority(asked))
     throw noMajority('The record of copies cannot be fetched', asked);

@@ -2,6 +2,7 @@ import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { type ReplicasSection } from '../../contract/vm/replicas.ts';
 import { clearFlag, hasFlag } from '../cluster/run-files/flags.ts';
 import { mayRunVms } from '../cluster/survey/fates.ts';
+import { onlineMembers } from '../cluster/survey/members.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 
 /** The answers of the Linux hosts to one question. */
@@ -104,6 +105,13 @@ export const hasMissedPartner = async (
 /** Returns the silent hosts that are not confirmed to run nothing. */
 export const unconfirmed = ({ silent, off }: Poll<unknown> & { off: string[] }): string[] =>
   [...silent.keys()].filter((name) => !off.includes(name)).sort();
+
+/** True if one of these hosts is a member now, or if the engine cannot tell. */
+export async function hasAnyJoined({ engine }: Host, names: readonly string[]): Promise<boolean> {
+  if (names.length === 0) return false;
+  const members = await onlineMembers(engine).catch(() => names);
+  return names.some((name) => members.includes(name));
+}
 
 export const pollReplicas = (host: Host): Promise<Poll<ReplicasSection>> =>
   poll(host, 'members', (other) => host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }));

@@ -174,6 +174,20 @@ export async function saveUnsaved(host: Host): Promise<void> {
   }
 }
 
+/** Rejects with `storage` while this host has an entry that it would lose at its next boot. */
+export async function mustHaveSavedAll(host: Host): Promise<void> {
+  try {
+    await saveUnsaved(host);
+  } catch (error) {
+    throw new MinimeError({
+      kind: 'storage',
+      message: `${(await configOf(host)).nodeName} cannot save the record of copies on its system disk.`,
+      cause: toErrorInfo(error).message,
+      remedy: 'Make room on that disk, or repair it. Then try again.',
+    });
+  }
+}
+
 /** Merges an entry from another host into this host's file. */
 export async function learn(host: Host, theirs: CopyEntry): Promise<void> {
   // This read only saves a needless write. If it fails, `changeFile` reads the file again.

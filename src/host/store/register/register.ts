@@ -5,6 +5,7 @@ import type { Ballot, CopyEntry } from '../../../contract/vm/copies.ts';
 import { surveyThroughEngine } from '../../cluster/survey/throughEngine.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import {
+  hasAnyJoined,
   hasMissedPartner,
   isCurrent,
   isMajority,
@@ -141,7 +142,7 @@ export async function changeEntry(
   const { uuid, name } = vm;
   // Our own file gives only a first guess of the epoch. If that is too low, the answers correct it.
   let { epoch } = (await ownFile(host, uuid).catch(() => undefined))?.promised ?? noBallot;
-  /** Runs one round. Resolves with the files of the hosts, or undefined if another writer came first. */
+  /** Runs one round. Resolves with the files of the hosts, or undefined if the change must begin again. */
   const round = async (
     promised: Ballot,
     entry?: CopyEntry,
@@ -160,6 +161,8 @@ export async function changeEntry(
         asked,
         [...asked.answers.keys()].filter((other) => !stored.includes(other)),
       );
+    // A host that was off may have returned meanwhile, and caught up with a host that lacked the entry.
+    if (everywhere && (await hasAnyJoined(host, asked.off))) return undefined;
     return answers.map(({ file }) => file);
   };
   for (let tried = 0; tried < tries; tried++) {
