@@ -51,7 +51,7 @@ export function hostProgram(
   const agent = () => cluster.agents.of(cluster.host(boot.host).boot);
   const host: Host = {
     version,
-    clock: clockIn(life, clock),
+    clock: clockIn(life, clock, embedded.wallClock),
     machine: portIn(
       life,
       new EmbeddedMachine(
@@ -83,6 +83,7 @@ export function hostProgram(
         clock,
         timing,
         boot,
+        wallClock: embedded.wallClock,
         get hosts() {
           return cluster.installations.knownTo(boot.host);
         },

@@ -16,6 +16,7 @@ import { alertsOf } from '../engine/alerts.ts';
 import type { SharedDocuments } from '../engine/documents.ts';
 import type { EmbeddedEngine } from '../engine/embeddedEngine.ts';
 import { virtualIpDocument } from '../engine/virtualIps.ts';
+import type { WallClock } from '../time/wallClock.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';
@@ -26,6 +27,8 @@ export interface EmbeddedClusterEngineOptions {
   clock: WorldClock;
   timing: Timing;
   boot: Boot;
+  /** The alert agent of each host notes events by that host's clock. */
+  wallClock: WallClock;
   hosts: readonly string[];
   clusterName: string;
   isAlone: boolean;
@@ -107,16 +110,19 @@ export class EmbeddedClusterEngine implements ClusterEngine {
   }
 
   async lossOf(target: string): Promise<HostLoss> {
-    const { boot, clock, engine } = this.#options;
+    const { boot, clock, wallClock, engine } = this.#options;
     if (!boot.engineUp) this.#mustRun();
     // The time of day may have been set back, or have gone on while `elapsed` waited.
     const startedAt = Math.min(boot.engineStartedAt, clock.now() - (clock.elapsed() - boot.engineSince));
     const happenings = engine.happenings.since(boot.host, startedAt - 1);
     // Corosync notices a loss after the token and the consensus, which is 1.2 tokens.
     const timing = { tokenMs: Math.ceil(this.#options.timing.detectionMs / 2.2) };
-    return lossFrom({ ...(await this.state()), timing }, target, {
+    const loss = lossFrom({ ...(await this.state()), timing }, target, {
       events: alertsOf(happenings, clock.now()),
     });
+    for (const time of ['lastSeenAt', 'detectedAt', 'fencedAt'] as const)
+      if (loss[time] !== undefined) loss[time] = wallClock.shownAt(loss[time]);
+    return loss;
   }
 
   async confirmFenced(target: string): Promise<void> {
@@ -227,7 +233,11 @@ export class EmbeddedClusterEngine implements ClusterEngine {
 
   async happened(since: number): Promise<EngineEvent[]> {
     this.#mustRun();
-    return this.#options.engine.happenings.since(this.#options.boot.host, since);
+    const { engine, boot, wallClock } = this.#options;
+    return engine.happenings
+      .since(boot.host, since)
+      .map((event) => ({ ...event, at: wallClock.shownAt(event.at) }))
+      .filter(({ at }) => at > since);
   }
 
   watch(onChange: (what: EngineChange) => void): Watch {

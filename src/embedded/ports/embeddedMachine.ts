@@ -39,13 +39,15 @@ export class EmbeddedMachine implements Machine {
   }
 
   async identity(): Promise<MachineIdentity> {
-    const { name } = this.#host;
+    const { name, wallClock } = this.#host;
+    const now = this.#clock.now();
     return {
       hostname: name,
       machineId: `embedded-${name}`,
       distribution: { id: 'embedded', version: '1', prettyName: 'Embedded host' },
       kernel: 'embedded',
-      bootedAt: this.#boot.at,
+      // Linux subtracts its uptime from the time of day, so setting the clock shifts the time of the boot.
+      bootedAt: wallClock.shownAt(now) - (now - this.#boot.at),
       bootId: this.#boot.id,
     };
   }

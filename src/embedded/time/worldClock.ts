@@ -1,6 +1,6 @@
 import { withoutStack } from '../withoutStack.ts';
 
-/** The time of an embedded cluster. All hosts share it, so their clocks agree. */
+/** The time of an embedded cluster. The clocks of all hosts show it, unless a `WallClock` was set back. */
 export interface WorldClock {
   /** Unix milliseconds. */
   now(): number;

@@ -1,4 +1,5 @@
 import { bytesOf, type ClusterDescription, uuidOf } from '../description.ts';
+import { WallClock } from '../time/wallClock.ts';
 import type { Guest } from './boot.ts';
 import { type Domain, domainOf, xmlOf } from './domains.ts';
 import type { EmbeddedHost } from './embeddedHost.ts';
@@ -21,6 +22,7 @@ export function describedHost(
     boots: 0,
     fencing: 'works',
     plugged: true,
+    wallClock: new WallClock(),
     hypervisorAnswers: true,
     hasBridge: true,
     keptSnapshots: new Map(),

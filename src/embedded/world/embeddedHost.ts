@@ -1,4 +1,5 @@
 import type { Snapshot } from '../../host/ports/hypervisor.ts';
+import type { WallClock } from '../time/wallClock.ts';
 import type { Boot } from './boot.ts';
 import type { DataDisk } from './dataDisk.ts';
 import type { Domain } from './domains.ts';
@@ -30,6 +31,7 @@ export interface EmbeddedHost {
   keptSnapshots: Map<string, { since: number; snapshots: readonly Snapshot[] }>;
   boot: Boot | undefined;
   boots: number;
+  wallClock: WallClock;
   /** Result of fencing this host. */
   fencing: 'works' | 'fails';
   /** True if the host boots again after a reset. */

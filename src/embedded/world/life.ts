@@ -1,6 +1,7 @@
 import type { Host } from '../../host/host.ts';
 import type { Clock } from '../../host/ports/clock.ts';
 import type { Sleeper } from '../../util/timeLimit.ts';
+import type { WallClock } from '../time/wallClock.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import { isSpinning, reportSpin } from './spinGuard.ts';
 
@@ -87,8 +88,8 @@ const methodIn = (life: Life, port: object, name: string | symbol, method: Metho
       };
 
 /** Returns the clock of a program. Its timers do not fire once the program is dead. */
-export const clockIn = (life: Life, clock: WorldClock): Clock & Required<Sleeper> => ({
-  now: () => clock.now(),
+export const clockIn = (life: Life, clock: WorldClock, wall: WallClock): Clock & Required<Sleeper> => ({
+  now: () => wall.shownAt(clock.now()),
   elapsed: () => clock.elapsed(),
   sleep: (ms, signal) => (life.over ? never() : life.receive(sleepOn(clock, ms, signal))),
   after: (ms, call) => clock.after(ms, () => life.over || call()),

@@ -111,6 +111,13 @@ export const faults: Actions = {
       else withBoot(site, host, (boot) => site.cluster.powerOf(boot).crash(vm.uuid));
     },
   },
+  // The clock stays wrong to the end, and counts as no damage, so the judge expects all that it did before.
+  'clock-back': {
+    weight: 2,
+    choices: ({ scene }) => cross(scene.online, ['5s', '90s', '1200s', '10800s']),
+    run: ({ scene: { site } }, [host = '', back = '']) =>
+      site.cluster.host(host).wallClock.setBack(site.clock.now(), 1000 * Number.parseInt(back, 10)),
+  },
   mend: {
     weight: ({ scene }) => 3 * scene.damage ** 2,
     choices: ({ scene }) => [...scene.troubles.keys()].map((trouble) => trouble.split(' ')),
