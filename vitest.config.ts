@@ -25,6 +25,7 @@ const unitTests = [
   'src/**/*.test.{ts,tsx}',
   'test/scenarios/*.test.ts',
   'test/site-disasters/*.test.ts',
+  'test/stores/*.test.ts',
   'test/embedded/*.test.ts',
   'test/support/*.test.ts',
   'test/health/*.test.ts',

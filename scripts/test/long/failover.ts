@@ -39,6 +39,19 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     ],
   },
   {
+    name: 'stores',
+    needs: [],
+    runs: [
+      {
+        project: 'unit',
+        files: ['test/stores'],
+        env: { MINIME_STORE_CASES: '1000', MINIME_SEED: String(seed) },
+      },
+    ],
+    minutes: 2,
+    guards: ['src/host/store', 'test/stores'],
+  },
+  {
     name: 'mutations',
     needs: ['system'],
     runs: [npx('tsx', 'test/mutations/main.ts')],

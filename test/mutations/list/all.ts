@@ -14,6 +14,7 @@ import { recordOfCopies } from './recordOfCopies.ts';
 import { replicaStates } from './replicaStates.ts';
 import { replicas } from './replicas.ts';
 import { starts } from './starts.ts';
+import { stores } from './stores.ts';
 import { verification } from './verification.ts';
 import { vmCleanUps } from './vmCleanUps.ts';
 import { vmDeletions } from './vmDeletions.ts';
@@ -21,6 +22,7 @@ import { vmDeletions } from './vmDeletions.ts';
 const changes: Mutation[] = [
   ...recordOfCopies,
   ...homeState,
+  ...stores,
   ...kvmFailover,
   ...replicas,
   ...replicaStates,
