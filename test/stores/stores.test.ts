@@ -16,7 +16,8 @@ import { play } from './case/play.ts';
  *
  * The stores do not guard against these, so no case draws them either:
  * - Hosts are added while one has not caught up, or several new ones work before they have caught up.
- * - A change is in progress while a cluster shrinks to two hosts or to one.
+ * - A cluster grows from four hosts to five soon after another join or removal.
+ * - A cluster shrinks to two hosts or to one while a change is in progress, or to two with mounted disks.
  * - A cluster shrinks to one host that has quorum, but gets no answer from a member.
  */
 

@@ -2,6 +2,7 @@ import { catchUpBeforeRemoval } from '../../../src/host/store/catchUp.ts';
 import { diskCopiesFolder, forgetDiskCopy } from '../../../src/host/store/mirrors/mirrorFiles.ts';
 import { rm } from '../../../src/host/util/files.ts';
 import type { Machine } from '../world/machine.ts';
+import { latestMs } from '../world/network.ts';
 import type { World } from '../world/world.ts';
 import { boot, haveCaughtUp, lookEveryMs } from './agent.ts';
 import { release } from './diskWork.ts';
@@ -18,10 +19,11 @@ const haveQuorum = (world: World, machines: readonly Machine[]): boolean =>
 export async function join(trial: Trial): Promise<void> {
   const { world } = trial;
   const { length } = world.machines;
-  if (length === 5 || !haveQuorum(world, world.machines)) return;
+  if (length === 5 || (length === 4 && world.wasResized) || !haveQuorum(world, world.machines)) return;
   if (world.machines.some(({ isDeaf }) => isDeaf) || !(await haveCaughtUp(trial))) return;
   const count = length === 1 ? world.dice.pick([1, 2, 3]) : 1;
   if (count > 1) for (const each of world.boots) each.doom = undefined;
+  world.wasResized = true;
   const added = Array.from({ length: count }, () => world.add());
   world.note(`the cluster grows to ${world.names.join(' ')}`);
   for (const machine of added) boot(trial, machine);
@@ -32,6 +34,7 @@ export async function join(trial: Trial): Promise<void> {
 function keepOnly(world: World, remaining: Machine[]): void {
   for (const machine of world.machines) if (!remaining.includes(machine)) machine.boot?.life.end();
   world.machines = remaining;
+  world.wasResized = true;
   world.note(`the cluster shrinks to ${world.names.join(' ')}`);
   world.agree();
 }
@@ -43,7 +46,11 @@ export async function remove(trial: Trial): Promise<void> {
   const { name } = leaving;
   const remaining = world.machines.filter((machine) => machine !== leaving);
   if (remaining.length < 2 || !haveQuorum(world, remaining)) return;
-  if (remaining.length === 2) await trial.idle();
+  if (remaining.length === 2) {
+    await trial.idle();
+    // A host does not fetch a disk that it has mounted, although its own mirror may have missed a change.
+    for (const home of world.names) if (!(await release(trial, home))) return;
+  }
   for (const machine of remaining) {
     if (machine.boot === undefined) return;
     const hasFetched = await trial.attempt(machine.boot, 'keep-copies', `without ${name}`, ({ host }) =>
@@ -74,6 +81,8 @@ export async function shrink(trial: Trial): Promise<void> {
   keeping.mounts.clear();
   keeping.doom = undefined;
   keepOnly(world, [kept]);
+  // A call that is still on its way must not bring a mirror back.
+  await world.clock.sleep(latestMs);
   await trial.programs.run(keeping, async ({ host }) =>
     rm(await diskCopiesFolder(host), { recursive: true, force: true }),
   );

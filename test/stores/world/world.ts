@@ -16,6 +16,8 @@ export class World {
   readonly log: string[] = [];
   /** The machines that belong to the cluster. */
   machines: Machine[] = [];
+  /** True once a host has joined or left. */
+  wasResized = false;
   /** The share of calls that are lost, late or repeated. */
   badCalls = 0;
   /** The documents of the CIB. */
