@@ -35,7 +35,7 @@ it('the stores keep every change that has counted', { timeout: 60_000 + 2000 * c
   for (const number of numbers) {
     const { wrong, log, tally } = await play(seed, number);
     const again = `MINIME_SEED=${seed} MINIME_CASE=${number} npx vitest run --project unit test/stores`;
-    if (wrong.length > 0) expect.fail([...wrong, `To repeat it: ${again}`, ...log].join('\n'));
+    if (wrong.length > 0) throw new Error([...wrong, `To repeat it: ${again}`, ...log].join('\n'));
     tallies.push(tally);
   }
   if (numbers.length < fairSample) return;

@@ -13,19 +13,21 @@ it('a host that returns while an order is being entered gets that order', async 
   silent.add('n3');
   const call = n1.host.peers.call.bind(n1.host.peers);
   let writes = 0;
+  let hasCaughtUp = false;
   n1.host.peers.call = async (to, name, ...rest) => {
     // While the second round is on its way to n2, n3 returns. It reaches only n2, which has no entry yet.
     if (name === 'copies.write' && ++writes === 2) {
       n1.engine = all;
       silent.delete('n3');
       silent.add('n1');
-      expect(await catchUp(n3.host)).toBe(true);
+      hasCaughtUp = await catchUp(n3.host);
       silent.delete('n1');
     }
     return await call(to, name, ...rest);
   };
   const order = { id: 'o1', cause: 'restore', host: 'n1' };
   await changeEntry(n1.host, web, (entry) => ({ ...entry, order }), { everywhere: true });
+  expect(hasCaughtUp).toBe(true);
   expect((await readEntry(n3.host, web))?.order).toEqual(order);
 });
 
