@@ -10,7 +10,7 @@ export const stores: Mutation[] = [
     promise: 'A minority of the hosts does not speak for the cluster.',
     file: 'src/host/store/voters.ts',
     from: '2 * counted.length > answers.size + silent.size',
-    to: '2 * counted.length >= answers.size + silent.size',
+    to: 'counted.length > 0',
     caughtBy: seeded,
   },
   {
