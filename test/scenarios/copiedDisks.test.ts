@@ -31,10 +31,10 @@ async function expectSaved(site) {
 }
 
 function refuseCopies(on, home) {
-  const { storeDiskCopy } = store;
-  const full = vi.spyOn(store, 'storeDiskCopy').mockImplementation(async (host, sent) => {
+  const { storeInMirror } = store;
+  const full = vi.spyOn(store, 'storeInMirror').mockImplementation(async (host, sent) => {
     if (on.includes((await host.config()).nodeName) && sent.home === home) throw new Error('no space left');
-    return await storeDiskCopy(host, sent);
+    return await storeInMirror(host, sent);
   });
   onTestFinished(() => full.mockRestore());
   return full;
@@ -111,7 +111,7 @@ it('a host that cannot fetch what it has missed does not fail over by an old rec
 async function meetWithBallotFromFuture(site) {
   await kill(site, 'n3');
   const ballot = { epoch: Math.floor(site.clock.now()) + 3_600_000, writer: crypto.randomUUID() };
-  await site.outcome(fetching.copyOn(site.host('n1'), 'n1', 'n3', ballot));
+  await site.outcome(fetching.mirrorListOn(site.host('n1'), 'n1', 'n3', ballot));
   await kill(site, 'n1');
   await goOnAlone(site, 'n1', 'n3');
   await kill(site, 'n1');
@@ -151,7 +151,7 @@ it.each([
     full.mockRestore();
     await site.outcome(membership.remove('n2'));
     const contentOn = async (host) =>
-      (await site.outcome(fetching.copyOn(site.host(host), host, home))).content.files;
+      (await site.outcome(fetching.mirrorListOn(site.host(host), host, home))).content.files;
     expect(await contentOn(behind)).toEqual(await contentOn(home));
   }),
 );
@@ -204,27 +204,27 @@ it('the definitions of a dead host that is removed stay as plain files', () =>
   withHosts(four, async (site) => {
     const host = site.host('n1');
     for (const home of ['n3', '..'])
-      await expect(site.outcome(store.forgetDiskCopy(host, home, false))).rejects.toThrow('not been removed');
+      await expect(site.outcome(store.forgetMirror(host, home, false))).rejects.toThrow('not been removed');
     await kill(site, 'n3');
     for (const _ of [1, 2]) await site.outcome(site.membership.remove('n3'));
     const kept = await site.outcome(namesIn(`${host.paths.state}/kept-quorum-disks/n3/definitions`));
     expect(kept.join()).toContain(uuid);
-    expect(await site.outcome(store.diskCopiesFolder(host).then(namesIn))).not.toContain('n3');
+    expect(await site.outcome(store.mirrorsFolder(host).then(namesIn))).not.toContain('n3');
   }));
 
 it.each(['the list', 'a definition', 'all'])('such a removal keeps every file if %s is damaged', (what) =>
   withHosts(four, async (site) => {
     const host = site.host('n1');
-    const { forgetDiskCopy } = store;
+    const { forgetMirror } = store;
     let damaged, all;
-    const forgetting = vi.spyOn(store, 'forgetDiskCopy').mockImplementationOnce(async (...given) => {
-      const folder = `${await store.diskCopiesFolder(host)}/n3`;
-      const { content } = await store.openDiskCopy(host, 'n3', await readIfExists(`${folder}/list.json`));
+    const forgetting = vi.spyOn(store, 'forgetMirror').mockImplementationOnce(async (...given) => {
+      const folder = `${await store.mirrorsFolder(host)}/n3`;
+      const { content } = await store.openMirrorList(host, 'n3', await readIfExists(`${folder}/list.json`));
       const [, definition] = Object.entries(content.files).find(([path]) => path.includes(uuid));
       all = await namesIn(folder);
       damaged = { 'the list': ['list.json'], 'a definition': [definition], all }[what];
       for (const name of damaged) await writeAtomically(`${folder}/${name}`, 'half');
-      await forgetDiskCopy(...given);
+      await forgetMirror(...given);
     });
     onTestFinished(() => forgetting.mockRestore());
     await kill(site, 'n3');
@@ -238,14 +238,14 @@ it.each(['the list', 'a definition', 'all'])('such a removal keeps every file if
 it.each(['missing', 'unreadable'])('such a removal names a definition that is %s', (what) =>
   withHosts(four, async (site) => {
     const host = site.host('n1');
-    const { forgetDiskCopy } = store;
-    const forgetting = vi.spyOn(store, 'forgetDiskCopy').mockImplementationOnce(async (...given) => {
-      const folder = `${await store.diskCopiesFolder(host)}/n3`;
-      const { content } = await store.openDiskCopy(host, 'n3', await readIfExists(`${folder}/list.json`));
+    const { forgetMirror } = store;
+    const forgetting = vi.spyOn(store, 'forgetMirror').mockImplementationOnce(async (...given) => {
+      const folder = `${await store.mirrorsFolder(host)}/n3`;
+      const { content } = await store.openMirrorList(host, 'n3', await readIfExists(`${folder}/list.json`));
       const [, name] = Object.entries(content.files).find(([path]) => path.includes(uuid));
       await rm(`${folder}/${name}`, { force: true });
       if (what === 'unreadable') await mkdir(`${folder}/${name}`, { recursive: true });
-      await forgetDiskCopy(...given);
+      await forgetMirror(...given);
     });
     onTestFinished(() => forgetting.mockRestore());
     await kill(site, 'n3');
@@ -262,13 +262,13 @@ it.each([undefined, 'vms/gone.xml\n'])(
     withHosts(four, async (site) => {
       const host = site.host('n1');
       const kept = `${host.paths.state}/kept-quorum-disks/n3`;
-      const { forgetDiskCopy } = store;
-      const forgetting = vi.spyOn(store, 'forgetDiskCopy').mockImplementationOnce(async (...given) => {
-        const list = await readIfExists(`${await store.diskCopiesFolder(host)}/n3/list.json`);
-        const [found] = Object.keys((await store.openDiskCopy(host, 'n3', list)).content.files);
+      const { forgetMirror } = store;
+      const forgetting = vi.spyOn(store, 'forgetMirror').mockImplementationOnce(async (...given) => {
+        const list = await readIfExists(`${await store.mirrorsFolder(host)}/n3/list.json`);
+        const [found] = Object.keys((await store.openMirrorList(host, 'n3', list)).content.files);
         await mkdir(kept, { recursive: true });
         await writeAtomically(`${kept}/missing.txt`, `${found}\n${lost ?? ''}`);
-        await forgetDiskCopy(...given);
+        await forgetMirror(...given);
       });
       onTestFinished(() => forgetting.mockRestore());
       await kill(site, 'n3');
@@ -304,7 +304,7 @@ it.each([
 
 it('a fetch names each disk that fails', () =>
   withHosts({}, async (site) => {
-    const failing = vi.spyOn(store, 'storeDiskCopy').mockImplementation(async (_, { home }) => {
+    const failing = vi.spyOn(store, 'storeInMirror').mockImplementation(async (_, { home }) => {
       throw new Error(`No room for ${home}.`);
     });
     onTestFinished(() => failing.mockRestore());
@@ -325,7 +325,7 @@ it.each([
       await site.outcome(writeAtomically(`${quorumDisks.folderOf('n3')}/file-${index}`, bytes));
     await site.outcome(quorumDisks.publish('n3'));
     const stored = () =>
-      site.outcome(store.diskCopiesFolder(site.host('n1')).then((all) => namesIn(`${all}/n3`)));
+      site.outcome(store.mirrorsFolder(site.host('n1')).then((all) => namesIn(`${all}/n3`)));
     expect(await stored()).not.toContain(store.nameOfContent(files[0]));
     full.mockRestore();
     await site.outcome(fetching.fetchMirrors(site.host('n1')));

@@ -5,7 +5,7 @@ import { deliverWaiting } from '../cluster/notify/deliver.ts';
 import { forgetStarted } from '../cluster/run-files/failedStarts.ts';
 import type { Host } from '../host.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
-import { DiskCopiesWatch } from '../store/pledging.ts';
+import { MembersWatch } from '../store/pledging.ts';
 import { isOutdatedOnKvm } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
 import type { KeeperStandby } from '../vmware/standby.ts';
@@ -67,7 +67,7 @@ export function beginWatches(
   const unattended = new UnattendedNotifier(host, self, failures);
   const twice = new RunsTwiceWatch(host, self);
   const copies = new CopiesWatch(host, cachedHost, self);
-  const diskCopies = new DiskCopiesWatch(cachedHost);
+  const members = new MembersWatch(cachedHost);
   const locks = new LockTest({ ...host, hypervisor: cachedHost.hypervisor });
   const reports = new RoutineReports(host, self);
   const lookAfter = async (): Promise<void> => {
@@ -89,7 +89,7 @@ export function beginWatches(
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
     every(10_000, 'look after the replicas', () => replicas.look(), 0),
-    every(10_000, 'bring the other hosts up to date', () => diskCopies.look(), 0),
+    every(10_000, 'bring the other hosts up to date', () => members.look(), 0),
     every(10_000, 'check the keeper of the VMware hosts', () => standby.poll(), 0),
     every(10_000, 'check that libvirt has started its VMs', () =>
       reportFailedAutostarts({ ...host, hypervisor: cachedHost.hypervisor }, self),

@@ -73,7 +73,7 @@ export async function withdrawPledge(host: Host): Promise<void> {
  * joined. It sends this host's pledge. It also publishes the quorum disks that are mounted here when the
  * members change, and every few minutes for a member that could not store an earlier change.
  */
-export class DiskCopiesWatch {
+export class MembersWatch {
   readonly #host: Host;
   /** The pledge and the members as JSON, if all those members have stored that pledge. Otherwise empty. */
   #told = '';

@@ -4,8 +4,8 @@ import { seal, unseal } from '../cluster/quorum-disk/signed.ts';
 import type { Host } from '../host.ts';
 import { fakeCluster, generationOf, record, web } from '../testing/fakeCluster.ts';
 import { catchUp } from './catchUp.ts';
-import { copyOn } from './mirrors/fetchMirrors.ts';
-import { storeDiskCopy } from './mirrors/mirrorFiles.ts';
+import { mirrorListOn } from './mirrors/fetchMirrors.ts';
+import { storeInMirror } from './mirrors/mirrorFiles.ts';
 import { emptyEntry } from './register/entry.ts';
 import { answerWrite, entryPath } from './register/entryFiles.ts';
 
@@ -58,9 +58,9 @@ it('a host that votes for the state of a quorum disk has stored all of its list'
   const content = { ballot, number: 1, files: {}, syncedAt: null, later: 1 };
   const list = { format: 1, home: 'n2', promised: ballot, content, later: 2 };
   const signed = seal('disk-copy', list, await host.clusterKey());
-  expect(await storeDiskCopy(host, { home: 'n2', signed, files: [] })).toEqual({
+  expect(await storeInMirror(host, { home: 'n2', signed, files: [] })).toEqual({
     isOutvoted: false,
     lacking: [],
   });
-  expect(await copyOn(host, 'n1', 'n2', ballot)).toEqual(list);
+  expect(await mirrorListOn(host, 'n1', 'n2', ballot)).toEqual(list);
 });

@@ -12,7 +12,7 @@ import { storedPledge } from '../../../src/host/cluster/survey/pledges.ts';
 import { openDefinition } from '../../../src/host/replicas/definition.ts';
 import { heldReplicas, oldDisks, replicaSources } from '../../../src/host/replicas/records.ts';
 import { replicaSettings } from '../../../src/host/replicas/settings.ts';
-import { openDiskCopy, storedDiskFile } from '../../../src/host/store/mirrors/mirrorFiles.ts';
+import { openMirrorList, storedDiskFile } from '../../../src/host/store/mirrors/mirrorFiles.ts';
 import { unsentRecord } from '../../../src/host/store/mirrors/unsentRecords.ts';
 import { knownCopies } from '../../../src/host/store/register/entryFiles.ts';
 import { lost } from '../lost.ts';
@@ -58,7 +58,7 @@ test('the settings and records of replicas open whole', async () => {
 });
 
 test.each(['n1', 'n2'])('the copy of the quorum disk of %s has all its files', async (home) => {
-  const { content } = await openDiskCopy(
+  const { content } = await openMirrorList(
     host,
     home,
     text(`state/disk-copies/${clusterId}/${home}/list.json`),

@@ -1,7 +1,7 @@
 import { onlineMembers } from '../../../src/host/cluster/survey/members.ts';
 import { EngineQuestions } from '../../../src/host/cluster/survey/throughEngine.ts';
 import { CatchUpWatch } from '../../../src/host/store/catchUp.ts';
-import { DiskCopiesWatch } from '../../../src/host/store/pledging.ts';
+import { MembersWatch } from '../../../src/host/store/pledging.ts';
 import { epochsOf } from '../../../src/host/store/register/entryFiles.ts';
 import { isCurrent, isUnchecked } from '../../../src/host/store/voters.ts';
 import type { Boot, Machine } from '../world/machine.ts';
@@ -22,7 +22,7 @@ function startAgent(trial: Trial, boot: Boot): void {
       }
     };
     const catchUp = new CatchUpWatch(host);
-    const disks = new DiskCopiesWatch(host);
+    const disks = new MembersWatch(host);
     await Promise.all([
       loop(async () => {
         await catchUp.begin();

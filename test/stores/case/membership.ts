@@ -1,5 +1,5 @@
 import { catchUpBeforeRemoval } from '../../../src/host/store/catchUp.ts';
-import { diskCopiesFolder, forgetDiskCopy } from '../../../src/host/store/mirrors/mirrorFiles.ts';
+import { forgetMirror, mirrorsFolder } from '../../../src/host/store/mirrors/mirrorFiles.ts';
 import { rm } from '../../../src/host/util/files.ts';
 import type { Machine } from '../world/machine.ts';
 import { latestMs } from '../world/network.ts';
@@ -62,7 +62,7 @@ export async function remove(trial: Trial): Promise<void> {
   if (!haveQuorum(world, remaining)) return;
   keepOnly(world, remaining);
   for (const each of world.sharesNothing ? world.boots : [])
-    await trial.attempt(each, 'forget-disk', name, ({ host }) => forgetDiskCopy(host, name, false));
+    await trial.attempt(each, 'forget-disk', name, ({ host }) => forgetMirror(host, name, false));
 }
 
 /** Removes the cluster, and its quorum disks with it. One host goes on alone with the record of copies. */
@@ -84,6 +84,6 @@ export async function shrink(trial: Trial): Promise<void> {
   // A call that is still on its way must not bring a mirror back.
   await world.clock.sleep(latestMs);
   await trial.programs.run(keeping, async ({ host }) =>
-    rm(await diskCopiesFolder(host), { recursive: true, force: true }),
+    rm(await mirrorsFolder(host), { recursive: true, force: true }),
   );
 }

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { keepDocuments } from '../../cluster/policy/keptDocuments.ts';
 import type { Host } from '../../host.ts';
 import { catchUpBeforeRemoval } from '../../store/catchUp.ts';
-import { forgetDiskCopy } from '../../store/mirrors/mirrorFiles.ts';
+import { forgetMirror } from '../../store/mirrors/mirrorFiles.ts';
 import { renewLocalCopy } from '../../vmware/keeperState.ts';
 import { exitCodes } from './exitCodes.ts';
 
@@ -45,7 +45,7 @@ export function addRemovalSteps(
     .description('delete the copied quorum disk of a host that was removed; run by the console')
     .option('--keep-files', 'leave its files in a plain folder')
     .action(async (home: string, { keepFiles = false }: { keepFiles?: boolean }) => {
-      await forgetDiskCopy(host, home, keepFiles);
+      await forgetMirror(host, home, keepFiles);
       finish(exitCodes.done);
     });
 }

@@ -40,7 +40,7 @@ import { drillCheck } from '../../protection/trials/drillCheck.ts';
 import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
 import { judgeReplicas } from '../../replicas/loss.ts';
 import { readReplicasSection } from '../../replicas/status.ts';
-import { storeDiskCopy, storedDiskFile } from '../../store/mirrors/mirrorFiles.ts';
+import { storedDiskFile, storeInMirror } from '../../store/mirrors/mirrorFiles.ts';
 import { answerList, answerRead, answerWrite } from '../../store/register/entryFiles.ts';
 import { stateOfOrphan } from '../../vmware/acceptLoss.ts';
 import { answerKeeperState } from '../../vmware/keeperState.ts';
@@ -143,7 +143,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     }),
     'vmware.keeperState': (params) => answerKeeperState(host, params),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
-    'diskCopy.store': (copy) => storeDiskCopy(host, copy),
+    'diskCopy.store': (copy) => storeInMirror(host, copy),
     'diskCopy.file': async ({ home, name }) => ({
       file: (await storedDiskFile(host, home, name))?.toString('base64'),
     }),

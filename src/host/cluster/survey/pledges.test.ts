@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { confirmedByHand } from '../../adapters/linux/pacemaker/loss.ts';
 import { startOnKvm } from '../../copies/gate.ts';
-import { DiskCopiesWatch, withdrawPledge } from '../../store/pledging.ts';
+import { MembersWatch, withdrawPledge } from '../../store/pledging.ts';
 import {
   defineCopy,
   type FakeCluster,
@@ -34,7 +34,7 @@ async function failsOver({ n1, silent }: FakeCluster, how = 'watchdog'): Promise
 
 it('the VMs of a host that has pledged fail over', async () => {
   const cluster = await sharingNothing();
-  await new DiskCopiesWatch(cluster.n3.host).look();
+  await new MembersWatch(cluster.n3.host).look();
   expect(await failsOver(cluster)).toBe(true);
 });
 
@@ -47,14 +47,14 @@ it('the VMs of a host that has never pledged wait for an admin', async () => {
 it('a host does not pledge before it has had quorum, because SBD would spare it', async () => {
   const cluster = await sharingNothing();
   cluster.n3.engine.quorate = false;
-  await new DiskCopiesWatch(cluster.n3.host).look();
+  await new MembersWatch(cluster.n3.host).look();
   expect(await failsOver(cluster)).toBe(false);
 });
 
 it('a host keeps taking its pledge back until a majority has heard that', async () => {
   const cluster = await sharingNothing();
   const { n3, silent } = cluster;
-  await new DiskCopiesWatch(n3.host).look();
+  await new MembersWatch(n3.host).look();
   silent.add('n1').add('n2');
   n3.host.clock.sleep = async () => void silent.delete('n2');
   await withdrawPledge(n3.host);

@@ -18,13 +18,13 @@ import { mkdir, readFile, rm, stat } from '../../util/files.ts';
 import { isMissing, namesIn, readJsonIfExists } from '../../util/filesIfThere.ts';
 import { noBallot } from '../register/entry.ts';
 import { hasMissedPartner, isMajority, type Poll, poll } from '../voters.ts';
-import { answering, copyOn, fileFrom } from './fetchMirrors.ts';
+import { answering, fileFrom, mirrorListOn } from './fetchMirrors.ts';
 import {
   type DiskContent,
   isLaterContent,
   mostAtOnce,
   nameOfContent,
-  signDiskCopy,
+  signMirrorList,
   storedDiskFile,
 } from './mirrorFiles.ts';
 import { keepUnsentRecord, unsentRecord } from './unsentRecords.ts';
@@ -143,14 +143,14 @@ class CopiedDisks implements QuorumDisks {
     const host = this.#host;
     // Our own mirror gives only a first guess of the epoch. If that is too low, the answers correct it.
     let { epoch } =
-      (await copyOn(host, await nodeNameOf(host), home).catch(() => undefined))?.promised ?? noBallot;
+      (await mirrorListOn(host, await nodeNameOf(host), home).catch(() => undefined))?.promised ?? noBallot;
     for (let tries = 1; ; tries++) {
       // An absent host may know ballots that no voter does, and would refuse this holder when it returns. So
       // the epoch is at least the present time, which outranks those ballots. A wrong clock loses only that
       // advantage.
       const ballot = { epoch: Math.max(epoch + 1, Math.floor(host.clock.now())), writer: randomUUID() };
       // Each host returns its mirror's list, and promises our ballot unless it has promised a higher one.
-      const asked = await poll(host, 'members', (other) => copyOn(host, other, home, ballot));
+      const asked = await poll(host, 'members', (other) => mirrorListOn(host, other, home, ballot));
       if (isMajority(asked) && (await hasMissedPartner(host, asked))) throw mayBeOld(home, asked);
       const copies = [...asked.answers.values()];
       epoch = Math.max(ballot.epoch, ...copies.map((copy) => copy?.promised.epoch ?? 0));
@@ -188,7 +188,7 @@ class CopiedDisks implements QuorumDisks {
     const content = { ...present, number: last.number + 1 };
     const note = (hosts: string[]): Promise<void> =>
       writeUntilReboot(`${folder}.json`, JSON.stringify({ ...content, told: hosts }));
-    const signed = await signDiskCopy(host, { format: 1, home, promised: last.ballot, content });
+    const signed = await signMirrorList(host, { format: 1, home, promised: last.ballot, content });
     const known = new Set(Object.values(last.files));
     const sendTo = async (other: string): Promise<void> => {
       // The first call brings the files that are new. Each answer names those that the mirror still lacks.

@@ -3,13 +3,13 @@ import { GiB } from '../../../util/units.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { noBallot } from '../register/entry.ts';
 import {
-  type DiskCopy,
   isLaterContent,
+  type MirrorList,
   mostAtOnce,
   nameOfContent,
-  openDiskCopy,
-  signDiskCopy,
-  storeDiskCopy,
+  openMirrorList,
+  signMirrorList,
+  storeInMirror,
 } from './mirrorFiles.ts';
 
 /*
@@ -30,20 +30,20 @@ const mostBytes = GiB;
  * Returns the list of the mirror that `other` has of a quorum disk. From then on, that host refuses ballots
  * lower than `promised`.
  */
-export async function copyOn(
+export async function mirrorListOn(
   host: Host,
   other: string,
   home: string,
   promised = noBallot,
-): Promise<DiskCopy | undefined> {
+): Promise<MirrorList | undefined> {
   // A call to store that brings no content stores only the ballot, and answers with the mirror's list.
   const { signed } = await host.peers.call(
     other,
     'diskCopy.store',
-    { home, signed: await signDiskCopy(host, { format: 1, home, promised }), files: [] },
+    { home, signed: await signMirrorList(host, { format: 1, home, promised }), files: [] },
     answering,
   );
-  return await openDiskCopy(host, home, signed);
+  return await openMirrorList(host, home, signed);
 }
 
 /** Fetches a file of a quorum disk from the first of these hosts that has it undamaged. */
@@ -80,7 +80,7 @@ export async function fetchMirrors(host: Host, leaving?: string): Promise<void> 
     // The holder's mirror is the latest. If the disk is mounted nowhere, any voter may have the latest.
     for (const source of holder === undefined ? voters : [holder])
       if (source !== self)
-        await fetchCopy(host, source, home).catch((error: unknown) => errors.push(toErrorInfo(error)));
+        await fetchMirror(host, source, home).catch((error: unknown) => errors.push(toErrorInfo(error)));
   }
   const [first] = errors;
   if (first === undefined) return;
@@ -89,7 +89,7 @@ export async function fetchMirrors(host: Host, leaving?: string): Promise<void> 
   throw new MinimeError({ ...first, cause: causes.join(' ') });
 }
 
-async function fetchCopy(host: Host, source: string, home: string): Promise<void> {
+async function fetchMirror(host: Host, source: string, home: string): Promise<void> {
   for (let tries = 1; !(await tryFetch(host, source, home)); tries++) {
     if (tries === 5)
       throw new MinimeError({
@@ -107,11 +107,11 @@ async function fetchCopy(host: Host, source: string, home: string): Promise<void
  */
 async function tryFetch(host: Host, source: string, home: string): Promise<boolean> {
   const self = await nodeNameOf(host);
-  const [theirs, own] = await Promise.all([copyOn(host, source, home), copyOn(host, self, home)]);
+  const [theirs, own] = await Promise.all([mirrorListOn(host, source, home), mirrorListOn(host, self, home)]);
   if (theirs === undefined || !isLaterContent(theirs.content, own?.content)) return true;
-  const signed = await signDiskCopy(host, theirs);
+  const signed = await signMirrorList(host, theirs);
   // This first call brings no files. Its answer names those that our mirror lacks.
-  let stored = await storeDiskCopy(host, { home, signed, files: [] });
+  let stored = await storeInMirror(host, { home, signed, files: [] });
   const { lacking } = stored;
   const files: string[] = [];
   let fetchedBytes = 0;
@@ -129,7 +129,7 @@ async function tryFetch(host: Host, source: string, home: string): Promise<boole
     // The files are stored in batches: when enough bytes have come, after the last file, or when one is
     // missing.
     if (bytes !== undefined && fetchedBytes - storedBytes < mostAtOnce && name !== lacking.at(-1)) continue;
-    stored = await storeDiskCopy(host, { home, signed, files: files.splice(0) });
+    stored = await storeInMirror(host, { home, signed, files: files.splice(0) });
     storedBytes = fetchedBytes;
     if (bytes === undefined) break;
   }

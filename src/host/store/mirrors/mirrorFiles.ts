@@ -33,7 +33,7 @@ const diskPath = z
   .max(500)
   .regex(/^[^./\0\\][^/\0\\]*(\/[^./\0\\][^/\0\\]*)*$/);
 
-const copySchema = z.object({
+const listSchema = z.object({
   format: z.literal(1),
   home: nodeNameSchema,
   /** A holder with a lower ballot is refused. */
@@ -51,8 +51,8 @@ const copySchema = z.object({
     })
     .optional(),
 });
-export type DiskCopy = z.infer<typeof copySchema>;
-export type DiskContent = NonNullable<DiskCopy['content']>;
+export type MirrorList = z.infer<typeof listSchema>;
+export type DiskContent = NonNullable<MirrorList['content']>;
 
 /** True if `one` is later than `other`: by its number within one mount, and otherwise by its ballot. */
 export const isLaterContent = (one: DiskContent | undefined, other: DiskContent | undefined): boolean =>
@@ -67,27 +67,26 @@ export const mostAtOnce = 2 * MiB;
 
 export const nameOfContent = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
 
-export const diskCopiesFolder = async (host: Host): Promise<string> =>
+export const mirrorsFolder = async (host: Host): Promise<string> =>
   join(host.paths.state, 'disk-copies', encodeURIComponent((await configOf(host)).clusterId));
 
-const folderOf = async (host: Host, home: string): Promise<string> =>
-  join(await diskCopiesFolder(host), home);
+const folderOf = async (host: Host, home: string): Promise<string> => join(await mirrorsFolder(host), home);
 const listName = 'list.json';
 
-export const signDiskCopy = async (host: Host, copy: DiskCopy): Promise<string> =>
+export const signMirrorList = async (host: Host, copy: MirrorList): Promise<string> =>
   seal('disk-copy', copy, await host.clusterKey());
 
 /**
  * Checks the signature of a mirror's list, and parses it. Undefined if the list is missing, damaged or that
  * of another disk. Rejects with `NewerError` if it needs a newer release.
  */
-export async function openDiskCopy(
+export async function openMirrorList(
   host: Host,
   home: string,
   signed: string | undefined,
-): Promise<DiskCopy | undefined> {
+): Promise<MirrorList | undefined> {
   if (signed === undefined) return undefined;
-  const found = openWhole('disk-copy', signed, await host.clusterKey(), copySchema);
+  const found = openWhole('disk-copy', signed, await host.clusterKey(), listSchema);
   if (found.state === 'newer') throw new NewerError(`The copy of the quorum disk of ${home}`, found.cause);
   return found.state === 'good' && found.value.home === home ? found.value : undefined;
 }
@@ -97,11 +96,11 @@ export async function openDiskCopy(
  * ballot. The list changes only once all files of the content are here. Until then, `lacking` names the files
  * to send. A call without content gets the mirror's list back as `signed`.
  */
-export async function storeDiskCopy(
+export async function storeInMirror(
   host: Host,
   { home, signed, files }: DispatchCallParams<'diskCopy.store'>,
 ): Promise<DispatchCallResult<'diskCopy.store'>> {
-  const sent = await openDiskCopy(host, home, signed);
+  const sent = await openMirrorList(host, home, signed);
   if (sent === undefined || (await clusterHosts(host))?.hosts.includes(home) !== true)
     throw new MinimeError({
       kind: 'not-permitted',
@@ -110,7 +109,7 @@ export async function storeDiskCopy(
   const folder = await folderOf(host, home);
   const store = async (): Promise<DispatchCallResult<'diskCopy.store'>> => {
     const text = await readIfExists(join(folder, listName));
-    const own = await openDiskCopy(host, home, text);
+    const own = await openMirrorList(host, home, text);
     if (isHigher(own?.promised ?? noBallot, sent.promised))
       return { isOutvoted: true, lacking: [], signed: text };
     const content = isLaterContent(sent.content, own?.content) ? sent.content : own?.content;
@@ -121,7 +120,7 @@ export async function storeDiskCopy(
     const there = new Set(await namesIn(folder));
     const lacking = sent.content === undefined ? [] : [...needed].filter((name) => !there.has(name));
     if (lacking.length > 0) return { isOutvoted: false, lacking };
-    const next = await signDiskCopy(host, { ...own, ...sent, content });
+    const next = await signMirrorList(host, { ...own, ...sent, content });
     if (next !== text) await writeAtomically(join(folder, listName), next);
     for (const name of there)
       if (name !== listName && !needed.has(name)) await rm(join(folder, name), { force: true });
@@ -154,7 +153,7 @@ export async function storedDiskFile(host: Host, home: string, name: string): Pr
  * not get its VMs. With `keepsFiles`, the files are first saved in a plain folder for an admin. Safe to
  * repeat.
  */
-export async function forgetDiskCopy(host: Host, home: string, keepsFiles: boolean): Promise<void> {
+export async function forgetMirror(host: Host, home: string, keepsFiles: boolean): Promise<void> {
   if (!nodeNameSchema.safeParse(home).success || (await clusterHosts(host))?.hosts.includes(home) !== false)
     throw new MinimeError({ kind: 'conflict', message: `${home} has not been removed from this cluster.` });
   const folder = await folderOf(host, home);
@@ -176,7 +175,7 @@ async function keepFiles(host: Host, home: string, folder: string): Promise<void
     await mkdir(dirname(kept), { recursive: true, mode: 0o700 });
     return kept;
   };
-  const copy = await openDiskCopy(host, home, (await read(listName))?.toString());
+  const copy = await openMirrorList(host, home, (await read(listName))?.toString());
   const files = new Map(Object.entries(copy?.content?.files ?? {}));
   const missing = new Map(files);
   for (const name of await namesIn(folder)) {

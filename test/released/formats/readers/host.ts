@@ -28,7 +28,7 @@ import { readLate } from '../../../../src/host/protection/sync/lateMoves.ts';
 import { readOnDatastore } from '../../../../src/host/replicas/onDatastore.ts';
 import { heldReplicas, oldDisks, replicaSources } from '../../../../src/host/replicas/records.ts';
 import { replicaSettings } from '../../../../src/host/replicas/settings.ts';
-import { openDiskCopy, storedDiskFile } from '../../../../src/host/store/mirrors/mirrorFiles.ts';
+import { openMirrorList, storedDiskFile } from '../../../../src/host/store/mirrors/mirrorFiles.ts';
 import { ownFile } from '../../../../src/host/store/register/entryFiles.ts';
 import { storedVmList } from '../../../../src/host/wanted/vmLists.ts';
 import { bySchema, type Json, linesOf, type NoReader, type Reader, whole } from '../sample.ts';
@@ -71,7 +71,7 @@ export const hostReaders = {
   copyEntry: whole(({ host, stem }) => ownFile(host, stem)),
   diskCopy: async ({ host, names: [, , , home = ''], stem, text, json }) =>
     stem === 'list'
-      ? [await openDiskCopy(host, home, text), json]
+      ? [await openMirrorList(host, home, text), json]
       : [(await storedDiskFile(host, home, stem))?.toString(), text],
   engineEvents: async ({ file, text }) => [
     await readEvents(file),
