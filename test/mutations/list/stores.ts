@@ -41,7 +41,7 @@ export const stores: Mutation[] = [
     name: 'store-missed-commit',
     promise: 'A commit resolves only once a majority has the change.',
     file: 'src/host/store/homeState.ts',
-    from: 'if (isMounted) await host.quorumDisks.publish?.(of);',
+    from: 'if (isMounted) await publish(host, diskHome, outcome);',
     to: '',
     caughtBy: seeded,
   },

@@ -25,7 +25,7 @@ const writingCalls = [
   /\b(createDocument(In)?|store\s*\.put|new (SharedDocument|Revisions|Records))(<.*>)?\(/g,
   /\bopen(Sync)?\([^;\n]*('[wa]x?\+?'|O_CREAT)/g,
   // These are private helpers that get the name of a file.
-  /\b(open|write)\(\s*['`][^'`]+\.\w+['`]|#write\((disk, )?\w+File\b|\boverwrite\(join/g,
+  /\b(open|write)\(\s*['`][^'`]+\.\w+['`]|#write\(disk, |\boverwrite\(join/g,
 ];
 
 const list = 'src/contract/stored/formats.ts';

@@ -162,6 +162,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/replicas/onDatastore.ts': [1, 'replicaOnDatastore'],
     'src/host/replicas/records.ts': [4, 'heldReplica', 'replicaSource', 'oldDisks'],
     'src/host/replicas/settings.ts': [2, 'replicaSettings', 'replicaSettingsCopy'],
+    'src/host/cluster/run-files/doubtedGenerations.ts': [1, 'temporary'],
     'src/host/cluster/run-files/flags.ts': [1, 'temporary'],
     'src/host/cluster/run-files/moveRequests.ts': [1, 'temporary'],
     'src/host/cluster/run-files/retries.ts': [1, 'temporary'],
