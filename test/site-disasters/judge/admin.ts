@@ -124,7 +124,11 @@ export class Admin {
     if (alarm === undefined) return undefined;
     const [, failed, reporter] = /The failover of (\w+)|(\w+) has no quorum/.exec(alarm.subject) ?? [];
     const hosts = [failed ?? reporter, ...(isOwed ? [home] : [])];
+    /** The hosts that have raised an alarm of their own since, in which the VM was not named. */
+    const laterAlarms = new Set<string | undefined>();
     for (const { subject, text } of letters.slice(letters.indexOf(alarm))) {
+      const withoutQuorum = /(\w+) has no quorum/.exec(subject)?.[1];
+      if (withoutQuorum !== undefined && !text.includes(` ${vm} (`)) laterAlarms.add(withoutQuorum);
       // This mail has ended the alarm, and has said that the VM does not run.
       if (!isOwed && subject.includes('no more VMs') && text.includes(` ${vm}`)) return undefined;
       const about = /All VMs (?:of (\w+) .*)?are running again|(\w+) is back, and its VMs/.exec(subject);
@@ -132,6 +136,7 @@ export class Admin {
       // A failover of KVM raises no alarm for a VM that it does not try again, so any all-clear is for another one.
       const mayEndOther = about?.[2] !== undefined || (failed !== undefined && !isEsxi(failed));
       if (!isOwed && mayEndOther && !alarm.text.includes('keeps trying')) continue;
+      if (!isOwed && laterAlarms.has(about?.[2])) continue;
       if (about !== null && hosts.includes(about[1] ?? about[2] ?? home)) return subject;
     }
     return undefined;
