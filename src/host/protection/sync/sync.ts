@@ -6,6 +6,7 @@ import { isTied } from '../../../contract/host-api/protection.ts';
 import { NewerError } from '../../../contract/stored/stored.ts';
 import type { Definition } from '../../cluster/quorum-disk/format.ts';
 import { changeMoved, type MovedVm, movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
+import type { RunRecord } from '../../cluster/quorum-disk/runRecord.ts';
 import type { DiskKey, WritableDisk } from '../../cluster/quorum-disk/signedFile.ts';
 import { DefinitionStore, type Stored } from '../../cluster/quorum-disk/store.ts';
 import { markSynced, readRecord, writeRecord } from '../../cluster/quorum-disk/syncMark.ts';
@@ -155,8 +156,12 @@ class SyncRun {
     const madeHere = madeHereSinceMove(await knownCopies(this.#host), nodeName, all, listedAsMoved);
     await this.#tryWrite('the list of moved VMs', () => this.#forgetMoved(disk, madeHere));
     const moved = listedAsMoved.filter(({ uuid }) => !madeHere.has(uuid));
-    const isRecorded = await this.#tryWrite('the run record', () => noteRunning(this.#host, disk, all));
-    const { record } = await wantedOn(this.#host, disk);
+    let record: RunRecord | undefined;
+    const isRecorded = await this.#tryWrite('the run record', async () => {
+      record = await noteRunning(this.#host, disk, all);
+    });
+    // A record that could not be replaced is still the one that a failover would find.
+    if (!isRecorded) record = (await wantedOn(this.#host, disk)).record;
     this.#stamp = record?.stamp ?? 0;
     // Of the moved VMs, those in `home` have come back. Of those in `stale`, only a leftover definition is
     // here.
