@@ -52,7 +52,8 @@ const whileOff = (change: (judge: Judge, vm: VmWatch, guest: Guest, host: string
 async function revert({ admin, scene }: Judge, vm: VmWatch, guest: Guest, host: string): Promise<void> {
   const { cluster } = scene.site;
   const path = cluster.at(guest.disk, guest.localTo);
-  const consent = { state: 0, isFor: () => true };
+  // An old copy that runs on a host which was wrongly declared dead does not go back with the VM.
+  const consent = { state: 0, isFor: (disk: string) => !vm.strays.has(disk) };
   let wasAsked = false;
   const goBack = (): void => {
     wasAsked = true;
