@@ -97,7 +97,8 @@ export async function startingVms(host: Host): Promise<StartingVm[]> {
     if (note === undefined) continue;
     if (note.gaveUp !== undefined) continue;
     const now = host.clock.now();
-    const justEnded = note.endedAt !== undefined && now - note.endedAt <= freshMs;
+    // An end far in the future is from before the clock was set back.
+    const justEnded = note.endedAt !== undefined && Math.abs(now - note.endedAt) <= freshMs;
     if (justEnded || isUnderWay(note, now)) found.push(note);
   }
   return found;
