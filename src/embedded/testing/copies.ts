@@ -1,4 +1,4 @@
-import { closeSync, existsSync, openSync, readdirSync, readSync, writeSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { disksFromPoints, pointNameSchema } from '../../contract/backups/pointPlace.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
@@ -141,10 +141,17 @@ export function pointsOf(
   const names = existsSync(folder) ? readdirSync(folder).sort() : [];
   return names
     .filter((name) => pointNameSchema.safeParse(name).success)
+    .sort((a, b) => numberOfPoint(join(folder, a)) - numberOfPoint(join(folder, b)))
     .map((name) => {
       const image = readdirSync(join(folder, name))
         .sort()
         .find((file) => file.endsWith('.raw'));
       return { name, data: image === undefined ? [] : dataOfFile(join(folder, name, image)) };
     });
+}
+
+/** Points are ordered by their numbers, since a clock may have been set back. A damaged one comes first. */
+function numberOfPoint(folder: string): number {
+  const path = join(folder, 'manifest.json');
+  return Number(/"number": ?(\d+)/.exec(existsSync(path) ? readFileSync(path, 'utf8') : '')?.[1] ?? 0);
 }

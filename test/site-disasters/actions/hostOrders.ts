@@ -56,7 +56,13 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
     await change();
   } catch (error) {
     // One that was cut short is half done, and the console says to repeat it.
-    const end = (): void => admin.insist(() => changeMembers(judge, change));
+    const repeat = (): Promise<void> => {
+      // The repetition is no step of the sequence, but is in the way of other orders like any change of hosts.
+      judge.disturbOrders();
+      for (const host of scene.members) scene.disturb(host);
+      return changeMembers(judge, change);
+    };
+    const end = (): void => admin.insist(repeat);
     if (hasBegun(scene, now)) scene.troubles.set('deployment', { since: now, end });
     throw error;
   } finally {

@@ -31,8 +31,8 @@ export class PointWatch {
           `${point.name} is of an outdated copy of ${name}.`,
         );
     }
-    const newest = [...this.#seen].at(-1) ?? '';
-    if ((points.at(-1)?.name ?? '') < newest && !this.deleted.has(newest))
+    const newest = [...this.#seen].at(-1);
+    if (newest !== undefined && !points.some((point) => point.name === newest) && !this.deleted.has(newest))
       this.#verdict.fail('newest-point-removed', 'unasked', `${newest} of ${name} is gone.`);
   }
 }

@@ -30,7 +30,10 @@ export class RunHistory {
   triedOn: string | undefined;
   /** The host on which an admin's order is starting it. */
   orderedOn: string | undefined;
-  /** The target of a migration that has lost its source. It may have the VM, until that starts again. */
+  /**
+   * The target of a migration whose handover has not ended, since the source was lost or the target could not
+   * save the VM. It may have the VM, until that starts again.
+   */
   sentTo: string | undefined;
   readonly #scene: Scene;
   #crashedAt: number[] = [];
@@ -72,6 +75,10 @@ export class RunHistory {
     this.ranWithoutQuorum &&= !isEsxi(host) && !scene.hasQuorum(host);
     // While a change of the cluster is cut off, no keeper looks at the ESXi hosts.
     const isUnseen = this.ranForSeconds && isEsxi(host) && scene.has('deployment');
+    const left = this.#stay.host;
+    const hasMigrated = left !== host && this.startedAt < scene.now;
+    if (hasMigrated && scene.has(`lose-disk ${left}`, `stall-disk ${left}`, `read-only-disk ${left}`))
+      this.sentTo = left;
     if (this.#stay.host !== host)
       this.#stay = { host, since: this.#stay.host === '' ? this.startedAt : scene.now };
     this.ranForSeconds = isUnseen || scene.now - Math.max(this.startedAt, this.#stay.since) < 15_000;

@@ -54,8 +54,11 @@ function whyDownOnKvm(scene: Scene, vm: VmWatch): Reason | undefined {
   const { home } = vm;
   if (lacksQuorumDisk(scene, home)) return 'quorum-disk-is-away';
   const { sentTo } = vm.history;
-  if (sentTo !== undefined && sentTo !== home && scene.online.includes(sentTo) && !scene.hasQuorum(sentTo))
-    return 'not-proved-off';
+  const isSilent = (host: string): boolean =>
+    scene.online.includes(host)
+      ? !scene.hasQuorum(host)
+      : scene.leftNoWord.has(host) && !scene.isProvedOff(host);
+  if (sentTo !== undefined && sentTo !== home && isSilent(sentTo)) return 'not-proved-off';
   const isShared = vm.currentCopies.some(({ disk }) => disk.startsWith('/shared'));
   if (!isShared && scene.online.includes(home) && scene.lacksDataDisk(home)) return 'data-disk-has-failed';
   if (scene.online.includes(home) && scene.hasQuorum(home))
