@@ -43,6 +43,9 @@ export async function giveCommand(host: Host, wish: FailoverCommand['wish']): Pr
 /** A guest that has ignored its shutdown for so long is wanted again, and the word that a host is off is too old. */
 const validMs = 5 * minuteMs;
 
+/** This is longer than a host counts as live. The limit also holds if the clocks of two hosts differ. */
+const oldAnswerMs = 15_000;
+
 /** Enters each command in the state once. */
 export function obey(
   failover: FailoverState,
@@ -93,7 +96,11 @@ function isDone(failover: FailoverState, observation: Observation, { at, wish }:
   if (entry === undefined || status === undefined || now - at > validMs) return true;
   if (wish.kind === 'drill') entry.drill = wish.drill;
   else if (status.isQuiet) entry.off ??= { at: now, how: 'confirmed by hand' };
-  else return status.live !== undefined || status.showsLife;
+  else {
+    // A host counts as live for some seconds after its last answer, which may be older than the admin's word.
+    const isAnswerOlder = (status.lastSeen ?? 0) <= at && Math.abs(now - at) < oldAnswerMs;
+    return (status.live !== undefined && !isAnswerOlder) || status.showsLife;
+  }
   return true;
 }
 
