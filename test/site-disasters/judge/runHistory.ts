@@ -73,8 +73,8 @@ export class RunHistory {
     this.ranOutside = !scene.belongs(host) || (this.ranOutside && scene.isHalfDeployed);
     this.ranOutOfSight &&= scene.has(`unplug ${host}`);
     this.ranWithoutQuorum &&= !isEsxi(host) && !scene.hasQuorum(host);
-    // While a change of the cluster is cut off, no keeper looks at the ESXi hosts.
-    const isUnseen = this.ranForSeconds && isEsxi(host) && scene.has('deployment');
+    // While a change of the cluster is cut off, no keeper looks at the ESXi hosts. None sees an unplugged one.
+    const isUnseen = this.ranForSeconds && isEsxi(host) && scene.has('deployment', `unplug ${host}`);
     const left = this.#stay.host;
     const hasMigrated = left !== host && this.startedAt < scene.now;
     if (hasMigrated && scene.has(`lose-disk ${left}`, `stall-disk ${left}`, `read-only-disk ${left}`))
