@@ -12,7 +12,7 @@ it('a standby replaces the copy of the journal by an older one only once the kee
       const copy = await localCopy(host);
       const hostsAfterOldCopy = async () => {
         await writeJournalCopy(host, { ...toStored(emptyState()), stamp: 1 });
-        return (await readKeeperState(host, copy, [])).journal.hosts;
+        return (await readKeeperState(copy, [])).journal.hosts;
       };
       const journal = await Journal.open(host, { ...copy, folder: `${copy.folder}-disk` }, ['e1'], undefined);
       const web = {

@@ -282,7 +282,7 @@ describe('the keeper', () => {
       expect(section.keeper?.hosts[0]).toMatchObject({ silent: {}, state: { vms: [{ name: 'web' }] } });
       expect(section.problems).toMatchObject([{ id: 'vmware-host-silent', host: 'e1' }]);
       const disk = await keeperDisk(site.host(keeper), 'n1');
-      const copy = disk && (await site.outcome(new KeptFiles(site.host(keeper), disk, 'e1').vmx(ofWeb.vm)));
+      const copy = disk && (await site.outcome(new KeptFiles(disk, 'e1').vmx(ofWeb.vm)));
       expect(parseVmx(Buffer.from(copy?.bytes ?? '', 'base64')).get('displayName')).toBe('web');
     }));
 

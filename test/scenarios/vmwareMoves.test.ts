@@ -101,7 +101,7 @@ describe('Track changes under the free licence', () => {
         const { dropRestarts, pendingRestarts } = restarts;
         const wanted = [];
         const drop = vi.spyOn(restarts, 'dropRestarts').mockImplementation(async (host, ...rest) => {
-          const { journal } = await readKeeperState(host, await actingDisk(host), []);
+          const { journal } = await readKeeperState(await actingDisk(host), []);
           wanted.push(journal.hosts.flatMap((each) => each.wanted.map(({ name }) => name)));
           await dropRestarts(host, ...rest);
         });

@@ -128,12 +128,13 @@ export class HostWatch {
   }
 
   async #doChores(state: VmwareState): Promise<void> {
-    const { clock } = this.reached.host;
+    const { host } = this.reached;
+    const { clock } = host;
     const isDue = clock.elapsed() - this.#choresAt >= choresEveryMs;
     if (isDue) this.#choresAt = clock.elapsed();
     const results = await Promise.allSettled([
-      this.#files.keepState(state),
-      isDue && this.#files.keepSeen(this.lastSeen ?? 0),
+      this.#files.keepState(host, state),
+      isDue && this.#files.keepSeen(host, this.lastSeen ?? 0),
       // What has failed waits for the next full round.
       isDue || this.choreError === undefined ? this.#files.keepVmx(this.reached, state, isDue) : undefined,
       this.#leftovers.remove(state, isDue),

@@ -142,10 +142,7 @@ export class VmwareKeeper {
         (watch.reached.known !== known && addressOf(watch.reached.known) !== addressOf(known))
       ) {
         await watch?.stop();
-        watch = new HostWatch(
-          await reach(this.#host, known),
-          new KeptFiles(this.#host, this.#disk, known.name),
-        );
+        watch = new HostWatch(await reach(this.#host, known), new KeptFiles(this.#disk, known.name));
         this.#watches.set(known.name, watch);
       }
       watch.reached.known = known;

@@ -57,15 +57,11 @@ async function journalDisk(host: Host): Promise<DiskKey | undefined> {
     : actingDisk(host));
 }
 
-export async function readKeeperState(
-  host: Host,
-  disk: DiskKey,
-  names: readonly string[],
-): Promise<KeeperState> {
+export async function readKeeperState(disk: DiskKey, names: readonly string[]): Promise<KeeperState> {
   const found = await readSigned(disk, journalFile, 'vmware', storedStateSchema);
   const lastStates: KeeperState['lastStates'] = [];
   for (const name of names) {
-    const files = new KeptFiles(host, disk, name);
+    const files = new KeptFiles(disk, name);
     const state = await files.lastState();
     if (state !== undefined) lastStates.push([name, state, [...files.uuids]]);
   }
@@ -73,7 +69,7 @@ export async function readKeeperState(
 }
 
 const readLocalCopy = async (host: Host): Promise<KeeperState> =>
-  await readKeeperState(host, await localCopy(host), await hostNames(host));
+  await readKeeperState(await localCopy(host), await hostNames(host));
 
 /**
  * Returns a hash that changes whenever the files do, without reading them. The hash leaves out their folder,
@@ -97,22 +93,21 @@ export async function answerKeeperState(
   const [acting, names] = await Promise.all([journalDisk(host), hostNames(host)]);
   const disk = acting ?? (await localCopy(host));
   const version = await versionOf(disk, names);
-  const signed =
-    version === known ? undefined : seal('vmware', await readKeeperState(host, disk, names), disk.key);
+  const signed = version === known ? undefined : seal('vmware', await readKeeperState(disk, names), disk.key);
   return {
     isKeeper: acting !== undefined,
     version,
     signed,
-    seen: withSeen === true ? await readSeen(host, disk, names) : undefined,
+    seen: withSeen === true ? await readSeen(disk, names) : undefined,
   };
 }
 
 type Seen = [name: string, at: number][];
 
-async function readSeen(host: Host, disk: DiskKey, names: readonly string[]): Promise<Seen> {
+async function readSeen(disk: DiskKey, names: readonly string[]): Promise<Seen> {
   const seen: Seen = [];
   for (const name of names) {
-    const at = await new KeptFiles(host, disk, name).lastSeen();
+    const at = await new KeptFiles(disk, name).lastSeen();
     if (at !== undefined) seen.push([name, at]);
   }
   return seen;
@@ -121,10 +116,10 @@ async function readSeen(host: Host, disk: DiskKey, names: readonly string[]): Pr
 /** Stores each sign of life that is later than the one on `disk`, if its VMware host is known. */
 export async function mergeSeen(host: Host, disk: DiskKey, seen: Seen): Promise<void> {
   const names = await hostNames(host);
-  const kept = new Map(await readSeen(host, disk, names));
+  const kept = new Map(await readSeen(disk, names));
   for (const [name, at] of new Map(seen))
     if (names.includes(name) && at > (kept.get(name) ?? 0))
-      await new KeptFiles(host, disk, name).keepSeen(at);
+      await new KeptFiles(disk, name).keepSeen(host, at);
 }
 
 function copyIn(signed: string, key: Buffer, names: string[]): KeeperState {
@@ -142,7 +137,7 @@ export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
   const { journal, lastStates } = copyIn(signed, disk.key, names);
   await makeFolder(disk.folder);
   for (const [name, state, uuids] of lastStates)
-    await new KeptFiles(host, disk, name).keepState(state, new Map(uuids));
+    await new KeptFiles(disk, name).keepState(host, state, new Map(uuids));
   if (journal !== undefined) await writeJournalCopy(host, journal);
   for (const name of await namesIn(disk.folder))
     if (name !== journalFile && !names.includes(name))
@@ -160,12 +155,12 @@ const newestFirst = (a: KeeperState, b: KeeperState): number =>
  */
 export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<StoredState | undefined> {
   const names = await hostNames(host);
-  await readSeen(host, await localCopy(host), names)
+  await readSeen(await localCopy(host), names)
     .then((seen) => mergeSeen(host, disk, seen))
     .catch((error: unknown) =>
       host.log.warn({ error }, 'cannot take over when the VMware hosts last answered'),
     );
-  const own = await readKeeperState(host, disk, names);
+  const own = await readKeeperState(disk, names);
   // The local copy comes first, to win a tie: what the members send is marked as lacking the last starts.
   const local = await readLocalCopy(host).catch((error: unknown) =>
     host.log.info({ error }, 'cannot read the copy of the state of the VMware hosts'),
@@ -175,8 +170,8 @@ export async function inheritKeeperState(host: Host, disk: DiskKey): Promise<Sto
   const isNewer = stampOf(newest) > stampOf(own);
   for (const [name, state, uuids] of newest.lastStates)
     if (isNewer || !own.lastStates.some(([kept]) => kept === name))
-      await new KeptFiles(host, disk, name)
-        .keepState(state, new Map(uuids))
+      await new KeptFiles(disk, name)
+        .keepState(host, state, new Map(uuids))
         .catch((error: unknown) => host.log.error({ error }, `cannot save the last state of ${name}`));
   return isNewer ? newest.journal : undefined;
 }
@@ -217,7 +212,7 @@ export async function isStartedByFailover(host: Host, uuid: string): Promise<boo
 /** Tells the same on the keeper, from its own journal. */
 export async function isStartedByThisKeeper(host: Host, uuid: string): Promise<boolean> {
   const disk = await journalDisk(host);
-  return isStarting(host, disk && (await readKeeperState(host, disk, [])).journal, uuid);
+  return isStarting(host, disk && (await readKeeperState(disk, [])).journal, uuid);
 }
 
 const isStarting = ({ clock }: Host, journal: StoredState | undefined, uuid: string): boolean =>
@@ -244,11 +239,7 @@ export async function lastWantedVms(host: Host): Promise<string[]> {
 /** Tells whether this keeper's failover wants the VM to run, or has yet to find out why it is off. */
 export async function isWantedByFailover(host: Host, vmx: string): Promise<boolean> {
   const disk = await journalDisk(host);
-  const {
-    down = [],
-    ended = [],
-    hosts = [],
-  } = (disk && (await readKeeperState(host, disk, [])).journal) ?? {};
+  const { down = [], ended = [], hosts = [] } = (disk && (await readKeeperState(disk, [])).journal) ?? {};
   return [...down, ...ended.map(({ vm }) => vm), ...hosts.flatMap(({ wanted }) => wanted)].some(
     (vm) => vm.vmx === vmx,
   );

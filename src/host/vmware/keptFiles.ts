@@ -68,7 +68,6 @@ export class KeptFiles {
   readonly unlocked = new Map<string, boolean>();
   /** As in `LastState`. */
   uuids: ReadonlyMap<string, string> = new Map();
-  readonly #host: Host;
   readonly #disk: DiskKey;
   readonly #inTurn = oneAtATime();
   #isClosed = false;
@@ -76,8 +75,7 @@ export class KeptFiles {
   /** By UUID. */
   readonly #copied = new Map<string, { version: string; hash: string }>();
 
-  constructor(host: Host, disk: DiskKey, name: string) {
-    this.#host = host;
+  constructor(disk: DiskKey, name: string) {
     this.#disk = { ...disk, folder: join(disk.folder, name) };
   }
 
@@ -93,8 +91,8 @@ export class KeptFiles {
     return found.state === 'good' ? found.value.at : undefined;
   }
 
-  keepSeen(at: number): Promise<void> {
-    return this.#commit((disk) => this.#write(disk, seenFile, seenSchema, { format: 1, at }));
+  keepSeen(host: Host, at: number): Promise<void> {
+    return this.#commit(host, (disk) => this.#write(disk, seenFile, seenSchema, { format: 1, at }));
   }
 
   async vmx(uuid: string): Promise<VmxCopy | undefined> {
@@ -103,13 +101,13 @@ export class KeptFiles {
   }
 
   /** Writes only if more than the load or the VM of a probe has changed: every Linux host then copies the states of all. */
-  async keepState(seen: VmwareState, uuids = this.uuids): Promise<void> {
+  async keepState(host: Host, seen: VmwareState, uuids = this.uuids): Promise<void> {
     if (this.#state?.seen === seen) return;
     const state = { ...seen, vms: seen.vms.filter((vm) => !isProbeVm(vm)) };
     this.uuids = uuidsOf(state, uuids);
     const text = withoutLoad(state);
     if (this.#state?.text !== text)
-      await this.#commit((disk) =>
+      await this.#commit(host, (disk) =>
         this.#write(disk, stateFile, keptStateSchema, { format: 1, state, uuids: [...this.uuids] }),
       );
     this.#state = { seen, text };
@@ -127,7 +125,7 @@ export class KeptFiles {
       vms.find((each) => each.uuid === vm.uuid && !isOutdatedOnVmware(record, each)) === vm;
     const due = vms.filter(isDue);
     if (due.length === 0 && !all) return;
-    await this.#commit(async (disk) => {
+    await this.#commit(reached.host, async (disk) => {
       for (const vm of due) if (!this.#isClosed) await this.#copy(reached, disk, vm);
       if (all) await this.#removeAllBut(vms);
     });
@@ -179,8 +177,8 @@ export class KeptFiles {
     this.#copied.set(vm.uuid, { version: vm.changeVersion, hash });
   }
 
-  async #commit(change: (disk: WritableDisk) => Promise<void>): Promise<void> {
-    if (!this.#isClosed) await commitTo(this.#host, this.#disk, change);
+  async #commit(host: Host, change: (disk: WritableDisk) => Promise<void>): Promise<void> {
+    if (!this.#isClosed) await commitTo(host, this.#disk, change);
   }
 
   #write<T>(disk: WritableDisk, name: string, schema: z.ZodType<T>, value: T): Promise<void> {

@@ -48,7 +48,7 @@ describe.each(VmwareFixture.all().map((one) => [one.facts.release, one] as const
     });
 
     test.each(['esxi-1', 'esxi-2'])('the last state and the .vmx files of %s', async (name) => {
-      const files = new KeptFiles(host, disk, name);
+      const files = new KeptFiles(disk, name);
       expect(lost(await files.lastState(), signed(`${name}/state.json`).state)).toEqual([]);
       const copies = fixture
         .names(`${kept}/${name}`)

@@ -157,7 +157,7 @@ function addVmCommands(vmware: Command, context: HostContext): void {
         host,
         (await keeperHome(host, await vmwareSettings.read(host.engine))) ?? '',
       );
-      const copy = disk && (await new KeptFiles(host, disk, from).vmx(uuid));
+      const copy = disk && (await new KeptFiles(disk, from).vmx(uuid));
       if (copy === undefined)
         throw new MinimeError({
           kind: 'not-found',

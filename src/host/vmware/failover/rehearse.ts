@@ -73,7 +73,6 @@ async function afterLoss(
   const kept =
     disk &&
     (await readKeeperState(
-      host,
       disk,
       settings.hosts.map(({ name }) => name),
     ));

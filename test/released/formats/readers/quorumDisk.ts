@@ -28,7 +28,7 @@ async function diskOf({ host, file, names: [place, home = ''] }: Sample, up = '.
 const homeDisk = async (sample: Sample, up?: string): Promise<FileHomeDisk> =>
   new FileHomeDisk(await diskOf(sample, up));
 const keptFiles = async (sample: Sample): Promise<KeptFiles> =>
-  new KeptFiles(sample.host, await diskOf(sample, '../..'), sample.names.at(-2) ?? '');
+  new KeptFiles(await diskOf(sample, '../..'), sample.names.at(-2) ?? '');
 const unpacked = (data: string): Buffer => gunzipSync(Buffer.from(data, 'base64'));
 
 export const quorumDiskReaders = {
