@@ -118,7 +118,8 @@ export class HostWatch {
         if (this.silent === undefined)
           host.log.warn({ error, host: known.name }, 'cannot reach a VMware host');
         this.silent = {
-          since: this.silent?.since ?? askedAt,
+          // If the clock was set back, the silence would otherwise not be reported until it has caught up.
+          since: Math.min(this.silent?.since ?? askedAt, askedAt),
           error: toErrorInfo(error, { host: known.name }),
         };
       }
