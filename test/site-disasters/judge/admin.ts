@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import type { BackupTask } from '../../../src/contract/backups/backupStatus.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { type Finding, inSentences } from '../../../src/contract/finding.ts';
@@ -144,10 +145,14 @@ export class Admin {
 
   /** A mail which says that storage has failed on a host to whose data disk nothing was done. */
   falseDiskAlarm(): string | undefined {
-    return this.#scene.site.mails.find((subject) => {
+    const { site, troubledDataDisks } = this.#scene;
+    return site.letters.find(({ subject, text }) => {
       const host = /The storage of .* on (\w+) has failed/.exec(subject)?.[1];
-      return host !== undefined && !this.#scene.troubledDataDisks.has(host);
-    });
+      if (host === undefined || troubledDataDisks.has(host)) return false;
+      // A restored VM may name an added disk that its restore point has left out. That disk is truly missing.
+      const added = /cannot find its disk (\S+-more)/.exec(text)?.[1];
+      return added === undefined || existsSync(site.cluster.at(added, host));
+    })?.subject;
   }
 
   /** True if no host has quorum, and a mail has said so. */
