@@ -37,3 +37,33 @@ it('forgets that a disk could not be unmounted once its host is off', async () =
   expect(groups.failures).toEqual([]);
   expect(groups.placement('n1')).toMatchObject({ on: second, state: 'started' });
 });
+
+it.each(['retryStart', 'cleanUp'])('%s also ends the block that a failed stop has caused', async (call) => {
+  const clock = new VirtualClock();
+  const boot = new Boot('n1', 1, 0);
+  let isStalled = true;
+  const access = async () => {
+    if (isStalled) throw new Error('the disk does not answer');
+  };
+  const nothing = async () => undefined;
+  const groups = new Groups({
+    clock,
+    homes: ['n1'],
+    resources: { mount: access, unmount: access, check: nothing, startAgent: nothing, stopAgent: nothing },
+    candidates: () => [boot],
+    inDoubt: () => false,
+    hasQuorum: () => true,
+    managed: () => true,
+    tell: () => undefined,
+    onChange: () => undefined,
+  });
+  groups.settle();
+  await clock.runUntil(1000);
+  expect(groups.failures.map(({ operation }) => operation)).toEqual(['start', 'stop']);
+  isStalled = false;
+  if (call === 'retryStart') groups.retryStart('quorum-disk-n1');
+  else groups.cleanUp();
+  await clock.runUntil(2000);
+  expect(groups.failures).toEqual([]);
+  expect(groups.placement('n1')).toMatchObject({ on: boot, state: 'started' });
+});

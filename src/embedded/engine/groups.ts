@@ -133,11 +133,15 @@ export class Groups {
     this.settle();
   }
 
-  /** Tries all hosts again that failed to mount this quorum disk. */
+  /**
+   * Tries all hosts again that failed to mount this quorum disk. Like `crm_resource --cleanup`, this forgets a
+   * failed stop too, and Pacemaker blocks a group only for as long as it remembers one.
+   */
   retryStart(resource: string): void {
     const group = this.#groups.find(({ home }) => resource === diskOf(home));
     if (group === undefined) return;
     group.refusedBy.clear();
+    group.blocked = false;
     this.#forgetFailures(group);
     this.settle();
   }
