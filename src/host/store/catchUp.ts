@@ -2,11 +2,13 @@
  * A host misses changes while it is away. This file fetches them, for the record of copies and for copied
  * quorum disks alike: after a boot, at a join, every few minutes, and before other hosts leave the cluster.
  *
+ * A host is in one of three states, which flags in /run show:
+ *
  * | state | flag | meaning | what follows |
  * |---|---|---|---|
  * | behind | none | This host may have missed a change, so each decision asks a majority. | current, once it is a member and has heard a current host or all members |
  * | current | `copies-current` | This host has every change. | behind, at a boot, without quorum, or if it cannot store a change |
- * | unchecked | `copies-unchecked` | One of two hosts has booted, or was without its engine. It can have quorum alone, so no majority vouches for it, and it decides nothing without its partner. | one of the states above, once the partner has answered or an admin has confirmed that it is off |
+ * | unchecked | `copies-unchecked` | This host is one of two, and has booted or was without its engine. Its partner may have written alone meanwhile, so it decides nothing until it has asked the partner. | behind or current, once the partner has answered or an admin has confirmed that it is off |
  */
 
 import { toErrorInfo } from '../../contract/errors.ts';
@@ -35,7 +37,8 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
   const asked = await fetchEntries(host);
   const { members, silent, answers } = asked;
   const isMember = members.includes(await nodeNameOf(host));
-  // A member that has heard another host knows every generation, so none is in doubt any more.
+  // A host that went on alone has doubted its generations, because its partner may have superseded them. Now
+  // that it has another host's entries, the doubt is over. One of the answers is this host's own.
   if (isMember && answers.size > 1) await endDoubts(host);
   // `members` is empty if this host has no quorum, or is the only host.
   if (members.length === 0 && (await missesQuorumDisks(host))) await setFlag(host, 'copies-unchecked');
@@ -51,7 +54,7 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
   }
   // This host needs the entries of a current host, or of all members. A majority is not enough: hosts that
   // were just added may form one, and know nothing.
-  const hasHeardCurrentHost = [...answers.values()].includes(true);
+  const hasHeardCurrentHost = [...answers.values()].some((isOtherCurrent) => isOtherCurrent);
   if (!hasHeardCurrentHost && members.some((name) => silent.has(name))) return false;
   if (!(await isCurrent(host))) await setFlag(host, 'copies-current');
   return true;
@@ -70,11 +73,7 @@ async function fetchMirrorsAndEndUnchecked(
   const hasHeardOthers = answers.size > 1;
   if (!hasHeardOthers && silent.size > 0) return [...silent.values()].join(' ');
   try {
-    // In a larger cluster a fetch takes calls to all hosts, so only a host that is joining does it.
-    const needsMirrors =
-      hasHeardOthers &&
-      (await hasMirrors(host)) &&
-      ((await isOfTwo(host)) || (isMember && !(await isCurrent(host))));
+    const needsMirrors = hasHeardOthers && (await mustFetchMirrors(host, isMember));
     if (needsMirrors) await fetchMirrors(host);
     // `goOnUnchecked` ends the state "unchecked". A host with mirrors must be a member for that: until it
     // joins, its partner writes the quorum disks without it.
@@ -85,6 +84,17 @@ async function fetchMirrorsAndEndUnchecked(
     const { message, cause } = toErrorInfo(error);
     return cause ? `${message} ${cause}` : message;
   }
+}
+
+/**
+ * One of two hosts fetches the mirrors at each catch-up. In a larger cluster a fetch takes calls to all
+ * hosts, so a host does it only when it has just joined. The holders keep its mirrors up to date from then
+ * on.
+ */
+async function mustFetchMirrors(host: Host, isMember: boolean): Promise<boolean> {
+  if (!(await hasMirrors(host))) return false;
+  if (await isOfTwo(host)) return true;
+  return isMember && !(await isCurrent(host));
 }
 
 /**
@@ -154,8 +164,9 @@ export class CatchUpWatch {
     const isRecent = now - this.#caughtUpAt < catchUpEveryMs && members.join() === this.#members;
     if (isRecent && (await isCurrent(host))) return [];
     const isOverdue = now - this.#aloneAt > unansweredMs;
-    // A partner that is a member but cannot be called must not prevent its own failover later. With copied
-    // quorum disks the wait continues, because the run record in this host's mirror may be old.
+    // The partner has been a member for long, and may never answer calls. If this host stayed unchecked, it
+    // could not fail that partner over later, so it goes on. With copied quorum disks it must keep waiting,
+    // because the run record in its mirror may be old.
     if (isOverdue && !(await hasMirrors(host))) await goOnUnchecked(host);
     const causes: string[] = [];
     const hasCaughtUp = await catchUp(host, (cause) => causes.push(cause));

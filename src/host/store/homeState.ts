@@ -37,15 +37,16 @@ export async function commit<T>(
     return await change(disk && writable(disk));
   };
   const changed = lock === undefined ? write() : host.exclusively(lock, write);
+  // The change may fail halfway, and is published in that case too. Its own error is thrown at the end.
   const [outcome] = await Promise.allSettled([changed]);
-  // This comes after the lock is released, so that writers who wait for the lock share one round of calls.
+  // Publishing comes after the lock is released, so that writers who wait for it share one round of calls.
   if (isMounted) await publish(host, diskHome, outcome);
   return await changed;
 }
 
 /**
- * Like `commit`, for a caller that knows the disk, and holds the lock. A change of a local folder counts
- * at once.
+ * Does what `commit` does, for a caller that has looked the disk up and holds the lock already. A disk that
+ * `isLocal` is a folder on this host's system disk, so its changes need no publishing.
  */
 export async function commitTo<T>(
   host: Host,

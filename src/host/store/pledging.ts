@@ -17,11 +17,17 @@ import { poll } from './voters.ts';
 
 const publishEveryMs = 2 * minuteMs;
 
-/** Sends the pledge that `makePledge` returns to the hosts. Resolves with those that have stored it. */
-function tell(
+/** A pledge before it is given its time. */
+type Pledge = Omit<Beat, 'at'>;
+
+/**
+ * Sends a pledge to the hosts, and resolves with those that have stored it. `makePledge` is called under the
+ * lock, so that an older state of this host never gets a later time than a newer one.
+ */
+function sendPledge(
   host: Host,
   whom: 'members' | 'living',
-  makePledge: () => Promise<Omit<Beat, 'at'>>,
+  makePledge: () => Promise<Pledge>,
 ): Promise<string[]> {
   return host.exclusively('mount-.pledging', async () => {
     const self = await nodeNameOf(host);
@@ -39,7 +45,7 @@ function tell(
     // A host has a later pledge of ours: our clock was set back, and our own file is gone. We store that
     // time, so that our next pledge is later still.
     if (latest > pledge.at) await storePledge(host, self, { ...pledge, at: latest });
-    return [...answers].flatMap(([other, at]) => (at === pledge.at ? other : []));
+    return [...answers.keys()].filter((other) => answers.get(other) === pledge.at);
   });
 }
 
@@ -57,14 +63,17 @@ const runningVms = async (host: Host): Promise<number> =>
 export async function withdrawPledge(host: Host): Promise<void> {
   if (!needsPledges(await host.config())) return;
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
-  for (; (await runningVms(host)) > 0; await host.clock.sleep(1000)) {
+  while ((await runningVms(host)) > 0) {
     // A failure counts as if no host had been told, so the loop tries again.
-    const told = await tell(host, 'living', async () => ({ canBeFenced: false, vms: 1 })).catch(() => []);
+    const told = await sendPledge(host, 'living', async () => ({ canBeFenced: false, vms: 1 })).catch(
+      () => [],
+    );
     if (2 * told.length > hosts.length) return;
     host.log.warn(
       {},
       'Pacemaker keeps running until the other hosts can be told that it stops, or no VM runs here',
     );
+    await host.clock.sleep(1000);
   }
 }
 
@@ -75,13 +84,13 @@ export async function withdrawPledge(host: Host): Promise<void> {
  */
 export class MembersWatch {
   readonly #host: Host;
-  /** The pledge and the members as JSON, if all those members have stored that pledge. Otherwise empty. */
-  #told = '';
+  /** The last pledge and the members as JSON, once all have stored it. It is empty until they have. */
+  #storedByAll = '';
+  /** The members when the disks were last published. */
   #members = '';
   /** When the disks were last published, by `clock.elapsed`. */
   #publishedAt = Number.NEGATIVE_INFINITY;
 
-  /** `host` may answer from its last known state. */
   constructor(host: Host) {
     this.#host = host;
   }
@@ -102,16 +111,17 @@ export class MembersWatch {
     this.#publishedAt = now;
   }
 
+  /** Sends this host's pledge, unless all members have stored the same one. */
   async #pledge(members: readonly string[]): Promise<void> {
     let pledge = await this.#currentPledge();
-    if (JSON.stringify([pledge, members]) === this.#told) return;
-    const told = await tell(this.#host, 'members', async () => {
+    if (JSON.stringify([pledge, members]) === this.#storedByAll) return;
+    const told = await sendPledge(this.#host, 'members', async () => {
       pledge = await this.#currentPledge();
       return pledge;
     });
-    // This host stores its own pledge too, which alone is not enough.
+    // This host is among those that are told, so at least one more must have stored the pledge.
     const haveAllStored = told.length > 1 && members.every((name) => told.includes(name));
-    this.#told = haveAllStored ? JSON.stringify([pledge, members]) : '';
+    this.#storedByAll = haveAllStored ? JSON.stringify([pledge, members]) : '';
   }
 
   /**
@@ -119,26 +129,25 @@ export class MembersWatch {
    * only once it has had quorum in this run of SBD. A host that loses quorum after that is reset, so its
    * pledge stays.
    */
-  async #currentPledge(): Promise<Omit<Beat, 'at'> & { run?: string | undefined }> {
+  async #currentPledge(): Promise<Pledge & { run?: string | undefined }> {
     const host = this.#host;
-    const path = hadQuorumPath(host);
-    // `run` identifies this run of SBD and Pacemaker, and is undefined unless both run. The file at `path`
-    // holds the run in which this host has had quorum.
+    // `run` identifies the present run of SBD and Pacemaker. It is undefined unless both are running.
     const run = await host.heartbeats.fencedRun?.();
-    if (run !== undefined && run !== (await readIfExists(path))) {
-      // If the engine does not answer, this host pledges nothing, which is the safe side.
-      const state = await host.engine.state({ fresh: true }).catch(() => undefined);
-      if (
-        state?.quorate !== true ||
-        !state.members.some(
-          ({ name, pacemaker }) => name === state.localNode && pacemaker?.state === 'online',
-        )
-      )
-        return { canBeFenced: false, vms: await runningVms(host) };
-      await writeUntilReboot(path, run);
-    }
-    return run === undefined
-      ? { canBeFenced: false, vms: await runningVms(host) }
-      : { canBeFenced: true, vms: 1, run };
+    if (run === undefined || !(await hasHadQuorumIn(host, run)))
+      return { canBeFenced: false, vms: await runningVms(host) };
+    return { canBeFenced: true, vms: 1, run };
   }
+}
+
+/** True if this host has quorum now, or has had it earlier in this run of SBD. A file remembers the run. */
+async function hasHadQuorumIn(host: Host, run: string): Promise<boolean> {
+  const path = hadQuorumPath(host);
+  if (run === (await readIfExists(path))) return true;
+  // If the engine does not answer, this host pledges nothing, which is the safe side.
+  const state = await host.engine.state({ fresh: true }).catch(() => undefined);
+  if (state?.quorate !== true) return false;
+  const own = state.members.find(({ name }) => name === state.localNode);
+  if (own?.pacemaker?.state !== 'online') return false;
+  await writeUntilReboot(path, run);
+  return true;
 }

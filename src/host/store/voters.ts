@@ -5,6 +5,11 @@ import { mayRunVms } from '../cluster/survey/fates.ts';
 import { onlineMembers } from '../cluster/survey/members.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 
+/*
+ * This file knows who must answer. It asks the Linux hosts a question in parallel (`poll`), and decides
+ * whether those that have answered speak for the whole cluster (`isMajority`).
+ */
+
 /** The answers of the Linux hosts to one question. */
 export interface Poll<T> {
   answers: Map<string, T>;
@@ -44,7 +49,8 @@ export async function poll<T>(
   const absent = hosts.filter((name) => name !== self && !members.includes(name));
   const maybeLiving = whom === 'living' ? await mayRunVms(host, absent) : absent;
   const off = absent.filter((name) => !maybeLiving.includes(name));
-  const skipped = whom === 'members' && members.length > 0 ? absent : off;
+  const hasQuorum = members.length > 0;
+  const skipped = whom === 'members' && hasQuorum ? absent : off;
   const answers = new Map<string, T>();
   const silent = new Map(skipped.map((name) => [name, `${name} is not online.`]));
   const askOne = async (name: string): Promise<void> => {
@@ -113,6 +119,7 @@ export async function hasAnyJoined({ engine }: Host, names: readonly string[]): 
   return names.some((name) => members.includes(name));
 }
 
+/** Asks the members which replicas they send and keep. */
 export const pollReplicas = (host: Host): Promise<Poll<ReplicasSection>> =>
   poll(host, 'members', (other) => host.peers.call(other, 'replica.list', {}, { timeoutMs: 10_000 }));
 

@@ -22,6 +22,7 @@ import { answering, fileFrom, mirrorListOn } from './fetchMirrors.ts';
 import {
   type DiskContent,
   isLaterContent,
+  type MirrorList,
   mostAtOnce,
   nameOfContent,
   signMirrorList,
@@ -29,27 +30,35 @@ import {
 } from './mirrorFiles.ts';
 import { keepUnsentRecord, unsentRecord } from './unsentRecords.ts';
 
-/**
- * What the holder has last sent of a quorum disk, kept in a file beside the working folder. `told` lists the
- * members that have stored it. `ballot` ranks this mount above earlier ones, `number` counts what it has
- * sent, and `files` has the hash of each file by path.
+/*
+ * This file is the holder's side of a copied quorum disk, which a cluster without shared storage has instead
+ * of a real disk. The holder works in a folder in memory, and every host keeps a mirror of that folder on its
+ * system disk (`mirrorFiles.ts`). A change counts once a majority of the mirrors has it.
+ *
+ * To mount is to have a majority refuse all earlier holders, and to fill the folder from the latest mirror.
+ * To publish is to send the folder to the mirrors. Each mount has a ballot, which ranks it above earlier
+ * ones.
  */
+
+/** What the holder has last sent of a quorum disk. It is kept in a file beside the working folder. */
 const sentSchema = z.object({
   ballot: ballotSchema,
+  /** Counts the contents that this mount has sent. The first has the number 1. */
   number: z.number(),
+  /** The hash of each file, by its path. */
   files: z.record(z.string(), z.string()),
   syncedAt: z.number().nullable(),
+  /** The members that have stored this content. Empty unless they are a majority. */
   told: z.array(z.string()),
 });
+type Sent = z.infer<typeof sentSchema>;
+
+const mostTakeOverTries = 5;
 
 /** The folder in memory in which the holder keeps the files of the quorum disk of `home`. */
 export const workingFolder = ({ paths }: Pick<Host, 'paths'>, home: string): string =>
   join(paths.run, 'disks', home);
 
-/**
- * Copied quorum disks, for a cluster without shared storage. The holder works in memory, and a change counts
- * once a majority of the hosts has stored it in their mirrors.
- */
 class CopiedDisks implements QuorumDisks {
   readonly folderOf: QuorumDisks['folderOf'];
   readonly mounted: QuorumDisks['mounted'];
@@ -73,16 +82,7 @@ class CopiedDisks implements QuorumDisks {
       const { clusterId, nodeName } = await configOf(host);
       const { ballot, content, voters } = await this.#takeOver(home);
       const { files = {}, syncedAt = null } = content ?? {};
-      await rm(folder, { recursive: true, force: true });
-      await mkdir(folder, { recursive: true, mode: 0o700 });
-      for (const [path, name] of Object.entries(files)) {
-        // A file that is damaged in every mirror is written empty, and is then reported like a damaged file
-        // on any other quorum disk.
-        const bytes =
-          (await storedDiskFile(host, home, name)) ?? (await fileFrom(host, voters, home, name)) ?? '';
-        await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
-        await writeAtomically(join(folder, path), bytes);
-      }
+      await fillWorkingFolder(host, home, files, voters);
       // The last holder may have left a later run record in the CIB, because no majority had stored it.
       const laterRecord = content && (await unsentRecord(host, home, content));
       if (laterRecord !== undefined) await writeAtomically(join(folder, runRecordFile), laterRecord);
@@ -152,17 +152,12 @@ class CopiedDisks implements QuorumDisks {
       // Each host returns its mirror's list, and promises our ballot unless it has promised a higher one.
       const asked = await poll(host, 'members', (other) => mirrorListOn(host, other, home, ballot));
       if (isMajority(asked) && (await hasMissedPartner(host, asked))) throw mayBeOld(home, asked);
-      const copies = [...asked.answers.values()];
-      epoch = Math.max(ballot.epoch, ...copies.map((copy) => copy?.promised.epoch ?? 0));
-      if (isMajority(asked) && copies.every((copy) => copy?.promised.writer === ballot.writer))
-        return {
-          ballot,
-          voters: [...asked.answers.keys()],
-          content: copies
-            .map((copy) => copy?.content)
-            .reduce((latest, each) => (isLaterContent(each, latest) ? each : latest), undefined),
-        };
-      if (tries === 5) throw noMajorityFor(home, asked);
+      const lists = [...asked.answers.values()];
+      epoch = Math.max(ballot.epoch, ...lists.map((list) => list?.promised.epoch ?? 0));
+      const haveAllPromised = lists.every((list) => list?.promised.writer === ballot.writer);
+      if (isMajority(asked) && haveAllPromised)
+        return { ballot, voters: [...asked.answers.keys()], content: latestContentOf(lists) };
+      if (tries === mostTakeOverTries) throw noMajorityFor(home, asked);
       // A host that has just booted is a member before it answers calls.
       if (!isMajority(asked)) await host.clock.sleep(2000);
     }
@@ -172,52 +167,38 @@ class CopiedDisks implements QuorumDisks {
    * Sends the working folder to the mirrors of the members, unless all of them have this content already.
    * Rejects with `storage` unless a majority has stored it.
    */
-  async #send(home: string, { told, ...last }: z.infer<typeof sentSchema>): Promise<void> {
+  async #send(home: string, { told, ...last }: Sent): Promise<void> {
     const host = this.#host;
     const folder = workingFolder(host, home);
     const byPath = await filesBelow(folder);
-    const byName = new Map([...byPath.values()].map(({ name, bytes }) => [name, bytes]));
     const present = {
       ...last,
       files: Object.fromEntries([...byPath].map(([path, { name }]) => [path, name])),
       syncedAt: await readLastSync(folder),
     };
-    // `told` is empty unless a majority has stored what was sent last.
     const countsAlready = isSameJson(present, last) && told.length > 0;
     if (countsAlready && (await onlineMembers(host.engine)).every((name) => told.includes(name))) return;
+
     const content = { ...present, number: last.number + 1 };
-    const note = (hosts: string[]): Promise<void> =>
-      writeUntilReboot(`${folder}.json`, JSON.stringify({ ...content, told: hosts }));
-    const signed = await signMirrorList(host, { format: 1, home, promised: last.ballot, content });
-    const known = new Set(Object.values(last.files));
-    const sendTo = async (other: string): Promise<void> => {
-      // The first call brings the files that are new. Each answer names those that the mirror still lacks.
-      let toSend = [...byName.keys()].filter((name) => !known.has(name));
-      for (let calls = 0; calls <= byName.size; calls++) {
-        const { isOutvoted, lacking } = await host.peers.call(
-          other,
-          'diskCopy.store',
-          { home, signed, files: firstBatch(toSend.flatMap((name) => byName.get(name) ?? [])) },
-          answering,
-        );
-        if (isOutvoted) break;
-        if (lacking.length === 0) return;
-        toSend = lacking;
-      }
-      throw new MinimeError({
-        kind: 'conflict',
-        message: `By what ${other} knows, another host has taken it over. If that lasts, reboot the host that has it mounted.`,
-      });
+    const noteSent = (storedBy: string[]): Promise<void> =>
+      writeUntilReboot(`${folder}.json`, JSON.stringify({ ...content, told: storedBy }));
+    const parcel = {
+      home,
+      signed: await signMirrorList(host, { format: 1, home, promised: last.ballot, content }),
+      byName: new Map([...byPath.values()].map(({ name, bytes }) => [name, bytes])),
+      sentBefore: new Set(Object.values(last.files)),
     };
     // The number is noted before sending, so that it is never used twice, even if this process ends now.
-    await note([]);
-    const asked = await poll(host, 'members', sendTo);
-    if (isMajority(asked)) return await note([...asked.answers.keys()]);
-    const record = byPath.get(runRecordFile)?.bytes.toString();
-    // Only a mount sends with the number 0. A mount that fails has nothing new, and must not replace the
-    // unsent run record that the last mount left.
-    if (record !== undefined && last.number > 0 && home === (await nodeNameOf(host)))
-      await keepUnsentRecord(host, home, { ...content, signed: record }, asked);
+    await noteSent([]);
+    const asked = await poll(host, 'members', (other) => sendToMirror(host, other, parcel));
+    if (isMajority(asked)) return await noteSent([...asked.answers.keys()]);
+
+    // This host goes on starting and stopping its VMs, so a failover must get its run record another way. A
+    // mount has changed nothing yet, and must not replace the run record that the last mount has left there.
+    const runRecord = byPath.get(runRecordFile)?.bytes.toString();
+    const isMounting = last.number === 0;
+    if (runRecord !== undefined && !isMounting && home === (await nodeNameOf(host)))
+      await keepUnsentRecord(host, home, { ...content, signed: runRecord }, asked);
     throw noMajorityFor(home, asked);
   }
 
@@ -228,6 +209,67 @@ class CopiedDisks implements QuorumDisks {
   #withSendingLock(home: string, work: () => Promise<void>): Promise<void> {
     return this.#host.exclusively(`mount-${home}.sending`, work, 40);
   }
+}
+
+const latestContentOf = (lists: readonly (MirrorList | undefined)[]): DiskContent | undefined =>
+  lists
+    .map((list) => list?.content)
+    .reduce((latest, each) => (isLaterContent(each, latest) ? each : latest), undefined);
+
+/**
+ * Makes the working folder anew with these files, which are given as hashes by path. Each comes from this
+ * host's mirror, or else from that of one of the `voters`.
+ */
+async function fillWorkingFolder(
+  host: Host,
+  home: string,
+  files: DiskContent['files'],
+  voters: readonly string[],
+): Promise<void> {
+  const folder = workingFolder(host, home);
+  await rm(folder, { recursive: true, force: true });
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  for (const [path, name] of Object.entries(files)) {
+    const bytes = (await storedDiskFile(host, home, name)) ?? (await fileFrom(host, voters, home, name));
+    await mkdir(dirname(join(folder, path)), { recursive: true, mode: 0o700 });
+    // A file that is damaged in every mirror is written empty, and is then reported like a damaged file on
+    // any other quorum disk.
+    await writeAtomically(join(folder, path), bytes ?? Buffer.alloc(0));
+  }
+}
+
+/** One content of a quorum disk, ready to be sent. The name of a file is the hash of its bytes. */
+interface Parcel {
+  home: string;
+  /** The signed list of the files. */
+  signed: string;
+  byName: ReadonlyMap<string, Buffer>;
+  /** The names of the files that the previous content had too, so that a mirror probably has them. */
+  sentBefore: ReadonlySet<string>;
+}
+
+/** Resolves once the mirror on `other` has the whole content. Rejects if it has promised a later holder. */
+async function sendToMirror(host: Host, other: string, parcel: Parcel): Promise<void> {
+  const { home, signed, byName, sentBefore } = parcel;
+  // The first call brings the files that are new. Each answer names those that the mirror still lacks.
+  let toSend = [...byName.keys()].filter((name) => !sentBefore.has(name));
+  // Each later call brings at least one file, so a mirror that needs more calls makes no progress.
+  for (let calls = 0; calls <= byName.size; calls++) {
+    const files = firstBatch(toSend.flatMap((name) => byName.get(name) ?? []));
+    const { isOutvoted, lacking } = await host.peers.call(
+      other,
+      'diskCopy.store',
+      { home, signed, files },
+      answering,
+    );
+    if (isOutvoted) break;
+    if (lacking.length === 0) return;
+    toSend = lacking;
+  }
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `By what ${other} knows, another host has taken it over. If that lasts, reboot the host that has it mounted.`,
+  });
 }
 
 /** Returns as many of the first files as fit into one call, but at least one, in base64. */
@@ -254,15 +296,17 @@ async function filesBelow(
 ): Promise<typeof found> {
   for (const entry of (await namesIn(join(folder, below))).sort()) {
     const path = below + entry;
-    if (/^\.|\.new$/.test(entry) || ['tmp', 'monitor', 'holder', 'synced'].includes(path)) continue;
+    const isBeingWritten = entry.startsWith('.') || entry.endsWith('.new') || path === 'tmp';
+    if (isBeingWritten || ['monitor', 'holder', 'synced'].includes(path)) continue;
     try {
-      if ((await stat(join(folder, path))).isDirectory()) await filesBelow(folder, `${path}/`, found);
-      else
-        found.set(
-          path,
-          await readFile(join(folder, path)).then((bytes) => ({ bytes, name: nameOfContent(bytes) })),
-        );
+      if ((await stat(join(folder, path))).isDirectory()) {
+        await filesBelow(folder, `${path}/`, found);
+      } else {
+        const bytes = await readFile(join(folder, path));
+        found.set(path, { bytes, name: nameOfContent(bytes) });
+      }
     } catch (error) {
+      // A writer may delete a file after it was listed. That writer publishes the disk again.
       if (!isMissing(error)) throw error;
     }
   }

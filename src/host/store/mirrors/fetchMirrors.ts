@@ -13,8 +13,10 @@ import {
 } from './mirrorFiles.ts';
 
 /*
- * This file reads the mirrors of other hosts. Each mount of a quorum disk has a ballot, which ranks it above
- * earlier mounts. A mirror names each file by the hash of its content.
+ * This file reads the mirrors that other hosts have of the copied quorum disks, and brings this host's
+ * mirrors up to date from them. A mirror consists of a list of the disk's files, and of each file under the
+ * hash of its content. Each mount of a disk has a ballot, which ranks what it writes above the writes of
+ * earlier mounts.
  */
 
 /**
@@ -25,6 +27,8 @@ export const answering = { timeoutMs: 8000 };
 
 /** A host fetches at most this many bytes of one quorum disk, which lies in its holder's memory. */
 const mostBytes = GiB;
+/** A fetch begins again if the disk changes meanwhile, but only this often. */
+const mostTries = 5;
 
 /**
  * Returns the list of the mirror that `other` has of a quorum disk. From then on, that host refuses ballots
@@ -72,26 +76,33 @@ export async function fetchMirrors(host: Host, leaving?: string): Promise<void> 
   // One of two hosts may get quorum alone, so it must also fetch while its engine is stopped. It does not ask
   // the engine who is online, since there is only one other host to fetch from.
   const state = hosts.length === 2 ? undefined : await host.engine.state();
-  const voters = state?.members.flatMap(({ name, online }) => (online ? name : [])) ?? hosts;
-  const held = (await host.quorumDisks.mounted()).map(({ home }) => home);
+  const voters = state?.members.filter(({ online }) => online).map(({ name }) => name) ?? hosts;
+  const mountedHere = (await host.quorumDisks.mounted()).map(({ home }) => home);
   const errors: ErrorInfo[] = [];
-  for (const home of hosts.filter((name) => name !== leaving && !held.includes(name))) {
+  for (const home of hosts.filter((name) => name !== leaving && !mountedHere.includes(name))) {
     const holder = state?.quorumDisks.find((disk) => disk.home === home)?.mountedOn ?? undefined;
     // The holder's mirror is the latest. If the disk is mounted nowhere, any voter may have the latest.
-    for (const source of holder === undefined ? voters : [holder])
-      if (source !== self)
-        await fetchMirror(host, source, home).catch((error: unknown) => errors.push(toErrorInfo(error)));
+    const sources = holder === undefined ? voters : [holder];
+    for (const source of sources.filter((name) => name !== self))
+      await fetchMirror(host, source, home).catch((error: unknown) => errors.push(toErrorInfo(error)));
   }
+  throwAsOne(errors);
+}
+
+/**
+ * Throws the first of these errors, if there is any. Its cause then lists the other messages and all causes.
+ */
+function throwAsOne(errors: readonly ErrorInfo[]): void {
   const [first] = errors;
   if (first === undefined) return;
-  // The first text is the message of `first`, which the error has already.
-  const [, ...causes] = new Set(errors.flatMap(({ message, cause }) => (cause ? [message, cause] : message)));
-  throw new MinimeError({ ...first, cause: causes.join(' ') });
+  const texts = new Set(errors.flatMap(({ message, cause }) => (cause ? [message, cause] : message)));
+  texts.delete(first.message);
+  throw new MinimeError({ ...first, cause: [...texts].join(' ') });
 }
 
 async function fetchMirror(host: Host, source: string, home: string): Promise<void> {
   for (let tries = 1; !(await tryFetch(host, source, home)); tries++) {
-    if (tries === 5)
+    if (tries === mostTries)
       throw new MinimeError({
         kind: 'busy',
         message: `${source} does not give a whole copy of the quorum disk of ${home}.`,
@@ -112,26 +123,43 @@ async function tryFetch(host: Host, source: string, home: string): Promise<boole
   const signed = await signMirrorList(host, theirs);
   // This first call brings no files. Its answer names those that our mirror lacks.
   let stored = await storeInMirror(host, { home, signed, files: [] });
-  const { lacking } = stored;
-  const files: string[] = [];
-  let fetchedBytes = 0;
-  let storedBytes = 0;
-  for (const name of lacking) {
+  for await (const files of batchesFrom(host, source, home, stored.lacking))
+    stored = await storeInMirror(host, { home, signed, files });
+  return !stored.isOutvoted && stored.lacking.length === 0;
+}
+
+/**
+ * Fetches files from the mirror of `source`, and yields them in base64, in batches of about `mostAtOnce`
+ * bytes. It ends early, with the files so far, if `source` does not give a file.
+ */
+async function* batchesFrom(
+  host: Host,
+  source: string,
+  home: string,
+  names: readonly string[],
+): AsyncGenerator<string[]> {
+  let batch: string[] = [];
+  let batchBytes = 0;
+  let totalBytes = 0;
+  for (const name of names) {
     const bytes = await fileFrom(host, [source], home, name);
-    fetchedBytes += bytes?.length ?? 0;
-    if (fetchedBytes > mostBytes)
+    if (bytes === undefined) {
+      yield batch;
+      return;
+    }
+    totalBytes += bytes.length;
+    if (totalBytes > mostBytes)
       throw new MinimeError({
         kind: 'storage',
         message: `The quorum disk of ${home} has more than ${mostBytes / GiB} GiB on ${source}.`,
         remedy: 'Delete what does not belong on it.',
       });
-    if (bytes !== undefined) files.push(bytes.toString('base64'));
-    // The files are stored in batches: when enough bytes have come, after the last file, or when one is
-    // missing.
-    if (bytes !== undefined && fetchedBytes - storedBytes < mostAtOnce && name !== lacking.at(-1)) continue;
-    stored = await storeInMirror(host, { home, signed, files: files.splice(0) });
-    storedBytes = fetchedBytes;
-    if (bytes === undefined) break;
+    batch.push(bytes.toString('base64'));
+    batchBytes += bytes.length;
+    if (batchBytes >= mostAtOnce || name === names.at(-1)) {
+      yield batch;
+      batch = [];
+      batchBytes = 0;
+    }
   }
-  return !stored.isOutvoted && stored.lacking.length === 0;
 }

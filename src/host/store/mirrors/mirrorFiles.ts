@@ -55,12 +55,12 @@ export type MirrorList = z.infer<typeof listSchema>;
 export type DiskContent = NonNullable<MirrorList['content']>;
 
 /** True if `one` is later than `other`: by its number within one mount, and otherwise by its ballot. */
-export const isLaterContent = (one: DiskContent | undefined, other: DiskContent | undefined): boolean =>
-  one !== undefined &&
-  (other === undefined ||
-    (one.ballot.writer === other.ballot.writer
-      ? one.number > other.number
-      : isHigher(one.ballot, other.ballot)));
+export function isLaterContent(one: DiskContent | undefined, other: DiskContent | undefined): boolean {
+  if (one === undefined) return false;
+  if (other === undefined) return true;
+  const isSameMount = one.ballot.writer === other.ballot.writer;
+  return isSameMount ? one.number > other.number : isHigher(one.ballot, other.ballot);
+}
 
 /** One call stores at most this many bytes of files, unless a single file is larger. */
 export const mostAtOnce = 2 * MiB;
@@ -114,19 +114,34 @@ export async function storeInMirror(
       return { isOutvoted: true, lacking: [], signed: text };
     const content = isLaterContent(sent.content, own?.content) ? sent.content : own?.content;
     const needed = new Set(Object.values(content?.files ?? {}));
-    await mkdir(folder, { recursive: true, mode: 0o700 });
-    for (const bytes of files.map((file) => Buffer.from(file, 'base64')))
-      if (needed.has(nameOfContent(bytes))) await writeAtomically(join(folder, nameOfContent(bytes)), bytes);
+    await storeNeededFiles(folder, files, needed);
     const there = new Set(await namesIn(folder));
-    const lacking = sent.content === undefined ? [] : [...needed].filter((name) => !there.has(name));
+    const isOnlyBallot = sent.content === undefined;
+    const lacking = isOnlyBallot ? [] : [...needed].filter((name) => !there.has(name));
     if (lacking.length > 0) return { isOutvoted: false, lacking };
+    // This write makes the new content the mirror's. The files of the old content are deleted only
+    // afterwards.
     const next = await signMirrorList(host, { ...own, ...sent, content });
     if (next !== text) await writeAtomically(join(folder, listName), next);
     for (const name of there)
       if (name !== listName && !needed.has(name)) await rm(join(folder, name), { force: true });
-    return { isOutvoted: false, lacking, signed: sent.content === undefined ? next : undefined };
+    return { isOutvoted: false, lacking, signed: isOnlyBallot ? next : undefined };
   };
   return await host.exclusively(`mount-${home}.copy`, store, 10);
+}
+
+/** Stores those of the files, which come in base64, whose hashes are `needed`. */
+async function storeNeededFiles(
+  folder: string,
+  files: readonly string[],
+  needed: ReadonlySet<string>,
+): Promise<void> {
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  for (const file of files) {
+    const bytes = Buffer.from(file, 'base64');
+    const name = nameOfContent(bytes);
+    if (needed.has(name)) await writeAtomically(join(folder, name), bytes);
+  }
 }
 
 /** With these codes, the kernel says that a file is missing, or that the disk has lost it. */
@@ -139,7 +154,8 @@ const lastingErrors: ReadonlySet<unknown> = new Set(['ENOENT', 'EIO', 'EBADMSG',
 export async function storedDiskFile(host: Host, home: string, name: string): Promise<Buffer | undefined> {
   const path = join(await folderOf(host, home), name);
   const bytes = await readFile(path).catch((error: unknown) => {
-    // A file that no mirror gives is lost for good at a mount, so an error that may pass must not count.
+    // A mount replaces a file that no mirror has by an empty one. So a passing error, such as a lack of
+    // memory, must make the mount fail instead.
     if (lastingErrors.has((error as NodeJS.ErrnoException).code)) return undefined;
     throw error;
   });
@@ -175,23 +191,28 @@ async function keepFiles(host: Host, home: string, folder: string): Promise<void
     await mkdir(dirname(kept), { recursive: true, mode: 0o700 });
     return kept;
   };
-  const copy = await openMirrorList(host, home, (await read(listName))?.toString());
-  const files = new Map(Object.entries(copy?.content?.files ?? {}));
-  const missing = new Map(files);
+  const list = await openMirrorList(host, home, (await read(listName))?.toString());
+  const hashByPath = new Map(Object.entries(list?.content?.files ?? {}));
+  const missing = new Set(hashByPath.keys());
   for (const name of await namesIn(folder)) {
-    if (name === listName && copy !== undefined) continue;
+    if (name === listName && list !== undefined) continue;
     const bytes = await read(name);
-    const actual = bytes && nameOfContent(bytes);
-    const paths = [...missing].flatMap(([path, hash]) => (hash === actual ? path : []));
-    if (bytes === undefined || paths.length === 0)
+    const hash = bytes && nameOfContent(bytes);
+    // Files with the same content share one file in the mirror.
+    const paths = [...missing].filter((path) => hashByPath.get(path) === hash);
+    if (bytes === undefined || paths.length === 0) {
       await rename(join(folder, name), await placeFor('unchecked', name));
-    else for (const path of paths) await writeAtomically(await placeFor(path), bytes);
-    for (const path of paths) missing.delete(path);
+      continue;
+    }
+    for (const path of paths) {
+      await writeAtomically(await placeFor(path), bytes);
+      missing.delete(path);
+    }
   }
-  // An earlier host of this name may have left files and a list here too.
-  const list = join(host.paths.state, keptDisksFolder, home, 'missing.txt');
-  const earlier = (await readIfExists(list))?.split('\n').filter((path) => path && !files.has(path)) ?? [];
-  const lost = [...earlier, ...missing.keys()];
-  if (lost.length === 0) await rm(list, { force: true });
+  // An earlier host of this name may have left a `missing.txt` here. Its other paths stay listed.
+  const missingFile = join(host.paths.state, keptDisksFolder, home, 'missing.txt');
+  const earlier = (await readIfExists(missingFile))?.split('\n') ?? [];
+  const lost = [...earlier.filter((path) => path !== '' && !hashByPath.has(path)), ...missing];
+  if (lost.length === 0) await rm(missingFile, { force: true });
   else await writeAtomically(await placeFor('missing.txt'), `${lost.join('\n')}\n`);
 }

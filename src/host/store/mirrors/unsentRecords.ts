@@ -7,11 +7,16 @@ import { SharedDocument } from '../../util/sharedDocument.ts';
 import type { Poll } from '../voters.ts';
 import type { DiskContent } from './mirrorFiles.ts';
 
+/*
+ * Without shared storage, a quorum disk cannot be written while the other members cannot store their mirrors,
+ * for example with full system disks. Its host still starts and stops VMs meanwhile, so a failover would act
+ * on an old run record. This file passes the latest run record on through the CIB instead.
+ */
+
 /**
- * Holds the signed run records that no majority has stored, by home host. A host continues to start and stop
- * VMs while other members cannot store its quorum disk, so its run record then travels by Corosync. An entry
- * counts only against an earlier content of the same mount, so no entry has to be removed. `ballot.writer`
- * identifies the mount, and `number` counts its changes.
+ * The signed run records that no majority has stored, by home host. `ballot.writer` identifies the mount that
+ * wrote one, and `number` counts that mount's changes. The next holder uses a record only if it is later than
+ * the mirrors and from the same mount, so an old record does no harm and is never removed.
  */
 const unsentRecords = new SharedDocument(
   'unsent-run-records',
@@ -37,14 +42,14 @@ export async function keepUnsentRecord(
 ): Promise<void> {
   try {
     const { quorate, members } = await engine.state({ fresh: true });
-    // The record is kept only if there is quorum and a member is silent. Otherwise a host has just failed,
-    // and the next try needs no answer from it.
+    // The CIB cannot be written without quorum. And if the silent hosts are no members any more, the next
+    // sending succeeds without them, so the CIB is not needed.
     if (!quorate || !members.some(({ name, online }) => online && silent.has(name))) return;
-    await unsentRecords.change(engine, (all) =>
-      all.homes[home]?.signed === signed && all.homes[home].ballot.writer === ballot.writer
-        ? all
-        : { homes: { ...all.homes, [home]: { ballot, number, signed } } },
-    );
+    await unsentRecords.change(engine, (all) => {
+      const kept = all.homes[home];
+      const isKeptAlready = kept?.signed === signed && kept.ballot.writer === ballot.writer;
+      return isKeptAlready ? all : { homes: { ...all.homes, [home]: { ballot, number, signed } } };
+    });
   } catch (error) {
     log.warn({ error }, 'cannot keep the run record in the cluster');
   }

@@ -15,10 +15,12 @@ import { namesIn, readIfExists } from '../../util/filesIfThere.ts';
 import { openWhole } from '../signedBody.ts';
 import { type CopyRecord, isHigher, merged, noBallot } from './entry.ts';
 
-/**
- * This host's own files of the record of copies, one for each UUID. Hosts send each other the same signed
- * texts. A ballot ranks the writes of an entry, as in Paxos. The flag `copies-current` says that this host
- * has missed no change, and may trust these files.
+/*
+ * This file keeps this host's part of the record of copies, one signed file for each VM, and answers the
+ * calls with which other hosts read and write it. `register.ts` is the side that asks.
+ *
+ * A ballot ranks the writes of an entry, as in Paxos. The flag `copies-current` says that this host has
+ * missed no change, so that it may trust its own files without asking other hosts.
  */
 
 const fileSchema = z.object({
@@ -209,6 +211,7 @@ export async function answerWrite(host: Host, signed: string): Promise<DispatchC
   const { uuid, promised, entry } = sent;
   try {
     const file = await changeFile(host, uuid, (own) =>
+      // `sent` is spread, so that fields which only a later release knows are stored too.
       isHigher(own.promised, promised) ? own : { ...own, ...sent, entry: merged(entry, own.entry) },
     );
     return {
@@ -217,13 +220,14 @@ export async function answerWrite(host: Host, signed: string): Promise<DispatchC
     };
   } catch (error) {
     host.log.error({ error, uuid }, 'cannot write the record of copies');
-    // The answer `failed` promises that this host asks the others from now on. That holds only if
-    // `changeFile` could clear the flag.
+    // The writer goes on after the answer `failed`, relying on this host to distrust its own files from now
+    // on. If `changeFile` could not even clear the flag, this host must count as silent instead.
     if (await hasFlag(host, 'copies-current')) throw error;
     return { outcome: 'failed' };
   }
 }
 
+/** Returns this host's file of a VM to a host that reads the entry. */
 export async function answerRead(host: Host, uuid: string): Promise<DispatchCallResult<'copies.read'>> {
   const file = await ownFile(host, uuid);
   return { signed: file && (await signFile(host, file)) };

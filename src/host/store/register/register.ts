@@ -28,15 +28,20 @@ import {
   verifyFile,
 } from './entryFiles.ts';
 
-/**
- * Reads and writes the record of copies on a majority of the Linux hosts. Each write has a ballot, and the
- * ballot with the higher `epoch` wins. A host that has `promised` a ballot refuses lower ones.
+/*
+ * This file reads and writes the record of copies on a majority of the Linux hosts. Any two majorities share
+ * a host, so a reader sees every write that has counted.
+ *
+ * Writers that compete are ranked as in Paxos. Each write has a ballot, and the ballot with the higher
+ * `epoch` wins. A host that has `promised` a ballot refuses lower ones. `entryFiles.ts` is the side that
+ * answers.
  */
 
 const reading = { timeoutMs: 3000 };
 /** The time limit of a write allows for a new SSH connection and a flush to disk, on a busy host. */
 const writing = { timeoutMs: 20_000 };
 const throughEngineMs = 10_000;
+/** A writer that other writers have outvoted this often gives up. */
 const tries = 5;
 
 const mergedEntryOf = (files: Iterable<EntryFile | undefined>): CopyEntry | undefined =>
@@ -49,35 +54,60 @@ const mergedEntryOf = (files: Iterable<EntryFile | undefined>): CopyEntry | unde
  * No order proposes a copy before every host has stored the entry or is off. So a host that has caught up
  * since its boot need not ask about a VM for which it has no entry.
  */
-export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<CopyEntry | undefined> {
+export async function readEntry(host: Host, vm: NamedVm): Promise<CopyEntry | undefined> {
   if ((await host.config()) === undefined) return undefined;
   const hasCaughtUp = await isCurrent(host);
   // An unreadable file does not count as "no entry", so the other hosts are asked.
-  const hasNoOwnFile = await ownFile(host, uuid).then(
+  const hasNoOwnFile = await ownFile(host, vm.uuid).then(
     (file) => file === undefined,
     () => false,
   );
   if (hasCaughtUp && hasNoOwnFile) return undefined;
   const self = await nodeNameOf(host);
-  const asked = await poll(host, 'members', async (other) => {
+  const asked = await askForFiles(host, self, vm.uuid);
+  const entry = mergedEntryOf(asked.answers.values());
+  if (entry !== undefined) await learn(host, entry).catch(logFailedWrite(host));
+  // In a cluster of two, this host's quorum proves nothing until it has caught up with its partner, because
+  // the partner may have written alone.
+  const isUnchecked = await hasMissedPartner(host, asked);
+  // A current host needs no majority while the entry has no order. Each change of an entry begins with an
+  // order, and a current host would have stored that order.
+  const isSettled = hasCaughtUp && asked.answers.has(self) && entry?.order === undefined;
+  if ((isMajority(asked) && !isUnchecked) || isSettled) return entry;
+  await mustBeConfirmedThroughEngine(host, vm, { self, asked, entry, isUnchecked });
+  return entry;
+}
+
+/** Asks each member, including this host, for its file of a VM. */
+function askForFiles(host: Host, self: string, uuid: string): Promise<Poll<EntryFile | undefined>> {
+  return poll(host, 'members', async (other) => {
     if (other === self) return await ownFile(host, uuid);
     const { signed } = await host.peers.call(other, 'copies.read', { uuid }, reading);
     return signed === undefined ? undefined : await verifyFile(host, signed, uuid);
   });
-  const entry = mergedEntryOf(asked.answers.values());
-  if (entry !== undefined)
-    await learn(host, entry).catch((error: unknown) =>
-      host.log.warn({ error }, 'cannot write the record of copies'),
-    );
-  // This is true only for one of two hosts that has quorum, has not caught up with the other, and gets no
-  // answer from it now. Its quorum then proves nothing, because the other may have written alone.
-  const isUnchecked = await hasMissedPartner(host, asked);
-  // A current host whose entry has no order needs no majority: each change begins with an order, which this
-  // host would have stored.
-  const isSettled = hasCaughtUp && asked.answers.has(self) && entry?.order === undefined;
-  if ((isMajority(asked) && !isUnchecked) || isSettled) return entry;
-  // Members that cannot be called report the epoch of their entry through the engine. They count towards the
-  // majority, unless one has a newer entry than we do.
+}
+
+/** What `readEntry` has found out by calling the members. */
+interface DirectRead {
+  self: string;
+  asked: Poll<unknown>;
+  /** The newest entry among the answers. */
+  entry: CopyEntry | undefined;
+  /** True if this host is one of two, and has not caught up with its partner, which is silent now. */
+  isUnchecked: boolean;
+}
+
+/**
+ * The last resort of a read that too few hosts have answered. A member that cannot be called can still report
+ * the epoch of its entry through the engine, and then counts towards the majority. Rejects if the hosts are
+ * still too few, or if such a member has a newer entry than the one that was read.
+ */
+async function mustBeConfirmedThroughEngine(
+  host: Host,
+  { uuid, name }: NamedVm,
+  { self, asked, entry, isUnchecked }: DirectRead,
+): Promise<void> {
+  const unknown = `It is not known which copy of ${name} is the VM`;
   const silentMembers = asked.members.filter((other) => other !== self && asked.silent.has(other));
   const indirect = await surveyThroughEngine(host, silentMembers, {
     vms: [uuid],
@@ -86,34 +116,40 @@ export async function readEntry(host: Host, { uuid, name }: NamedVm): Promise<Co
   if (isUnchecked && indirect.length === 0)
     throw new MinimeError({
       kind: 'busy',
-      message: `It is not known which copy of ${name} is the VM: the other Linux host has not answered since ${self} booted.`,
+      message: `${unknown}: the other Linux host has not answered since ${self} booted.`,
       // The advice is in the cause, because the record of a failover keeps no remedy.
       cause: `It may have restored VMs meanwhile. If it is off and has not, run "vmcl confirm-off ${[...asked.silent.keys()].join()}" on ${self}.`,
       remedy: 'Otherwise bring it back.',
     });
-  const isBehind = indirect.some(({ copyEpochs }) => (copyEpochs?.[uuid] ?? 0) > (entry?.ballot.epoch ?? 0));
+  const readEpoch = entry?.ballot.epoch ?? 0;
+  const isBehind = indirect.some(({ copyEpochs }) => (copyEpochs?.[uuid] ?? 0) > readEpoch);
   const counted = [...asked.answers.keys(), ...indirect.map((answer) => answer.host)];
   const couldReadOwnFile = asked.answers.has(self);
-  // A VM for which neither this host nor any that answers has an entry may start without a majority.
+  // If no host that answers has an entry, the VM is taken to have only one copy. That needs no majority.
   const hasNoKnownEntry = entry === undefined && couldReadOwnFile;
-  if (!isBehind && (hasNoKnownEntry || isMajority(asked, counted))) return entry;
+  if (!isBehind && (hasNoKnownEntry || isMajority(asked, counted))) return;
   if (!couldReadOwnFile)
     throw new MinimeError({
       kind: 'conflict',
-      message: `It is not known which copy of ${name} is the VM: ${self} cannot read ${await entryPath(host, uuid)}.`,
+      message: `${unknown}: ${self} cannot read ${await entryPath(host, uuid)}.`,
       cause: asked.silent.get(self),
       remedy:
         'Bring back another Linux host. If there is none, remove all other copies of the VM, then that file.',
     });
-  throw noMajority(`It is not known which copy of ${name} is the VM`, asked);
+  throw noMajority(unknown, asked);
 }
+
+/** A read goes on although this host cannot store what it has read. The next catch-up tries again. */
+const logFailedWrite =
+  ({ log }: Host) =>
+  (error: unknown): void =>
+    log.warn({ error }, 'cannot write the record of copies');
 
 /** Fetches the entries that this host has missed. In the result, a host's answer is true if it is current. */
 export async function fetchEntries(host: Host): Promise<Poll<boolean>> {
   const self = await nodeNameOf(host);
-  await saveUnsaved(host).catch((error: unknown) =>
-    host.log.warn({ error }, 'cannot write the record of copies'),
-  );
+  await saveUnsaved(host).catch(logFailedWrite(host));
+  // A host whose record has the same digest sends no entries.
   const digest = digestOf((await ownRecord(host, { fresh: true })).entries);
   return await poll(host, 'members', async (other) => {
     if (other === self) return false;
@@ -148,22 +184,13 @@ export async function changeEntry(
     entry?: CopyEntry,
   ): Promise<(EntryFile | undefined)[] | undefined> => {
     const asked = await send(host, { format: 1, uuid, promised, entry }, everywhere);
-    const answers = [...asked.answers.values()];
-    epoch = Math.max(epoch, ...answers.map(({ file }) => file?.promised.epoch ?? 0));
-    if (answers.some(({ outcome }) => outcome === 'outvoted')) return undefined;
-    // `missing` is a silent host that is not confirmed to run nothing.
-    const [missing] = everywhere ? unconfirmed(asked) : [];
-    if (missing !== undefined) throw mayRunThere(name, missing, asked.silent.get(missing));
-    const stored = [...asked.answers].flatMap(([other, { outcome }]) => (outcome === 'stored' ? other : []));
-    if (!isMajority(asked, stored))
-      throw noMajority(
-        `It cannot be recorded which copy of ${name} is the VM`,
-        asked,
-        [...asked.answers.keys()].filter((other) => !stored.includes(other)),
-      );
+    const votes = [...asked.answers.values()];
+    epoch = Math.max(epoch, ...votes.map(({ file }) => file?.promised.epoch ?? 0));
+    if (votes.some(({ outcome }) => outcome === 'outvoted')) return undefined;
+    mustHaveEnoughVotes(name, asked, everywhere);
     // A host that was off may have returned meanwhile, and caught up with a host that lacked the entry.
     if (everywhere && (await hasAnyJoined(host, asked.off))) return undefined;
-    return answers.map(({ file }) => file);
+    return votes.map(({ file }) => file);
   };
   for (let tried = 0; tried < tries; tried++) {
     if (tried > 0) await backOff(host, tried);
@@ -180,7 +207,28 @@ export async function changeEntry(
   });
 }
 
+/**
+ * A host's answer to a round: `stored`, `outvoted` by a higher ballot, or `failed` to write; and its file.
+ */
 type Vote = { outcome: DispatchCallResult<'copies.write'>['outcome']; file: EntryFile | undefined };
+
+/**
+ * Throws unless a majority has stored a round. With `everywhere`, it also throws if a host is silent without
+ * being confirmed to run nothing.
+ */
+function mustHaveEnoughVotes(
+  vmName: string,
+  asked: Poll<Vote> & { off: string[] },
+  everywhere: boolean,
+): void {
+  const [missing] = everywhere ? unconfirmed(asked) : [];
+  if (missing !== undefined) throw mayRunThere(vmName, missing, asked.silent.get(missing));
+  const answering = [...asked.answers.keys()];
+  const stored = answering.filter((other) => asked.answers.get(other)?.outcome === 'stored');
+  const unwritable = answering.filter((other) => !stored.includes(other));
+  if (!isMajority(asked, stored))
+    throw noMajority(`It cannot be recorded which copy of ${vmName} is the VM`, asked, unwritable);
+}
 
 /**
  * Sends one round of `changeEntry` to the members. With `everywhere`, it goes to all hosts that are not
@@ -208,6 +256,7 @@ async function backOff(host: Host, tried: number): Promise<void> {
   await host.clock.sleep(100 * tried * (rank + 1));
 }
 
+/** The error for too few votes. `unwritable` names the hosts that answered, but could not store the round. */
 export const noMajority = (
   what: string,
   { silent }: Poll<unknown>,
