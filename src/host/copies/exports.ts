@@ -8,9 +8,10 @@ import { pollReplicas } from '../store/voters.ts';
 import { hasLocalDisks } from '../util/sharedPaths.ts';
 import { locateCopies } from './locate.ts';
 
-/**
- * An export is a VM that an admin has copied to another host. It has the same copy ID as its original, so
- * only the host tells the two apart.
+/*
+ * An export is a VM that an admin has copied to another host by hand, with its definition and local disks. It
+ * has the same UUID and copy ID as the original, so the record of copies would let it start with old data.
+ * Only the host that the record names tells the two apart. This file refuses such a start.
  */
 
 /** True if the VM has local disks on this host, and the record does not place it here. */

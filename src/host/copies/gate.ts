@@ -30,11 +30,16 @@ import { rememberAutostart } from './rememberedAutostart.ts';
 import { saveOutdatedHere } from './saveDefinition.ts';
 import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
 
-/**
- * The only code that starts or registers a VM, or gives it autostart. Lint refuses these calls elsewhere. It
- * judges a copy by its standing in the record: `current` (it is the VM), `pending` (an order is switching to
- * it), `outdated` or `disputed` (it has a rival). An order has `next` only while it switches, and the
- * generation that it makes gets the ID of the order.
+/*
+ * The gate is the only code that starts, resumes or registers a VM, or gives it autostart; lint refuses these
+ * calls elsewhere. Before each, it checks the copy's standing in the record of copies: `current` (it is the
+ * VM), `pending` (an order is switching to it), `outdated`, or `disputed` (it has a rival). Only a current
+ * copy passes.
+ *
+ * An order has `next`, the new generation, only while it switches from one copy to another. Once the switch
+ * is done, the `current` generation has the ID of that order.
+ *
+ * The checks come first, then the functions for KVM, then those for VMware.
  */
 
 /**
@@ -152,15 +157,17 @@ export async function mustBeStartable(
   const { current } = (await judged(host, entry, copy, 'started')) ?? {};
   await mustRunNowhereElse(host, vm, copy);
   await mustBeNoExport(host, vm.uuid, current);
-  // Only a VM with an entry can have a replica, which other hosts may start on the strength of our pledge.
+  // A VM with an entry may have a replica. Other hosts start that replica if this host has pledged that SBD
+  // would reset it, so the VM may run here only if that pledge still holds.
   if (entry !== undefined) await mustKeepPledge(host, vm.name);
   return entry;
 }
 
 /**
- * Begins a new generation of this host's copy, if the other of two hosts may have superseded the present one.
- * If it has, the two copies are rivals when the hosts meet, and an admin chooses. Otherwise this copy would
- * be outdated then, and what the VM writes here would be set aside unasked.
+ * Protects what a VM writes while one of two hosts goes on alone, on an admin's word. The absent host may
+ * have made another copy the VM, so this host's generation is "doubted". When the hosts meet, this copy would
+ * turn out to be outdated, and its new data would be set aside unasked. So the start makes a new generation:
+ * the two copies then meet as rivals, and an admin chooses.
  */
 async function claimIfDoubted(host: Host, { uuid, name, current }: CopyEntry): Promise<void> {
   if (current === undefined || !(await isDoubted(host, current.id))) return;
@@ -177,8 +184,9 @@ export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal):
   if (entry !== undefined) await claimIfDoubted(host, entry);
   signal?.throwIfAborted();
   await host.hypervisor.start(vm.uuid, signal);
-  // The VM runs by now. We wait for the start to be recorded, because this process may end with the call. We
-  // wait at most 2 s, because the next tier of VMs must not wait for a slow host.
+  // An order on another host must learn of this start, or it would discard what the VM writes here. We wait
+  // for that write, because this process may end with the call. But we wait at most 2 s, because the next
+  // tier of VMs must not wait for a slow host.
   if (entry?.order !== undefined)
     await pause(host.clock, 2000, { woken: noteStart(host, entry, await nodeNameOf(host)) });
 }
@@ -219,9 +227,11 @@ export async function handOnAutostart(host: Host, vm: NamedVm): Promise<void> {
 }
 
 /**
- * Rejects unless this copy is the VM. The last restore point must be of the VM, because a restore takes that
- * point, and retention deletes older ones in its favour. If this host is current and its own entry leaves no
- * doubt, it does not read the entries of other hosts, which would cost each backup a connection.
+ * Rejects unless this copy is the VM. A backup of an outdated copy would become the latest restore point: the
+ * next restore would bring old data back, and retention would delete good points in its favour.
+ *
+ * Asking other hosts would cost each backup a connection, so a current host relies on its own entry, unless
+ * that entry has an order or names another copy.
  */
 export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: string }): Promise<void> {
   const known = await knownEntry(host, vm);
@@ -240,8 +250,8 @@ export async function mustBeWorthBackingUp(host: Host, vm: NamedVm & { copyId: s
 export async function mustBeReceivable(host: Host, vm: NamedVm, from: string): Promise<void> {
   const entry = await readEntry(host, vm);
   if (entry === undefined) return;
-  // A move with a replica is itself an order of this host, whose switch loses nothing. That order must not
-  // refuse its own migration.
+  // A VM with local disks migrates onto its replica here, and this host carries that move out as an order,
+  // which is recognized by losing no data. That order must not refuse its own migration.
   const isMoveWithReplica = entry.order?.next?.lostS === 0 && entry.current?.copy.host === from;
   if (isMoveWithReplica && (await isOrderedHere(host, vm.uuid))) return await saveOutdatedHere(host, entry);
   await mustHaveNoOrder(host, vm);

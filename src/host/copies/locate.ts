@@ -15,7 +15,10 @@ import { kvmCopyId, type NamedVm, vmwareCopyId, vmxOfCopy } from '../store/regis
 import { poll, unconfirmed } from '../store/voters.ts';
 import { listedCopyId } from '../wanted/vmLists.ts';
 
-/** Finds out where the copies of a VM are, on KVM and on VMware. */
+/*
+ * This file finds out where the copies of a VM are and whether they run, on KVM and on VMware. `locateCopies`
+ * asks the hosts, and `copiesSeenHere` is a host's answer. A sighting is one copy as one host has seen it.
+ */
 
 export interface Located {
   copies: Sighting[];
@@ -51,15 +54,15 @@ export async function vmwareSightings(host: Host): Promise<(Sighting & NamedVm &
 /**
  * Describes a VM that is registered on a VMware host. If its registration is invalid, its power is unknown.
  */
-const vmwareSighting = (
-  host: string,
-  { vmx, valid, power, autostart }: VmwareVm | VmwareVmView,
-): Sighting => ({
-  id: vmwareCopyId(vmx),
-  host,
-  power: valid ? (power === 'on' ? 'on' : 'off') : 'unknown',
-  autostart: autostart || undefined,
-});
+function vmwareSighting(host: string, { vmx, valid, power, autostart }: VmwareVm | VmwareVmView): Sighting {
+  const onOrOff = power === 'on' ? 'on' : 'off';
+  return {
+    id: vmwareCopyId(vmx),
+    host,
+    power: valid ? onOrOff : 'unknown',
+    autostart: autostart || undefined,
+  };
+}
 
 /**
  * Returns the copies that the VMware host `name` had last, according to the keeper's files as this host
@@ -84,8 +87,8 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
     }),
     host.hypervisor.processes(),
     vmwareSightings(host),
-    // The caller asks the VMware hosts next. While this host grows into a cluster, it may be the only one
-    // that has their settings, so it passes them on now.
+    // The caller needs the settings of the VMware hosts next. While a single host grows into a cluster, they
+    // may still be only in its files, so this copies them into the CIB.
     bringDocuments(host, { keep: true }),
   ]);
   const vm = vms?.find((each) => each.uuid === uuid);
@@ -150,34 +153,23 @@ export async function locateCopies(
     askHost(host, other, uuid, hurried ? 3000 : 15_000, notUpdated),
   );
   const seen = [...asked.answers.values()].flat();
-  const ofVmware = seen.filter(({ id }) => vmxOfCopy(id) !== undefined);
+  const seenByKeeper = seen.filter(({ id }) => vmxOfCopy(id) !== undefined);
+  const runningOnVmware = seenByKeeper.filter(({ power, silent }) => power === 'on' && silent !== true);
   const vmwareHostsToAsk = new Set(
     everyVmwareHost
       ? (await readVmwareSettings(host)).hosts.map(({ name }) => name)
-      : ofVmware.filter(({ power, silent }) => power === 'on' && silent !== true).map((copy) => copy.host),
+      : runningOnVmware.map((copy) => copy.host),
   );
-  const silentVmware: string[] = [];
-  const askVmware = async (name: string): Promise<Sighting[]> => {
-    // A host that fails to answer is reported in `silentVmware`, and its last known copies as `silent`.
-    const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch((error: unknown) => {
-      host.log.info({ error, uuid }, `cannot ask ${name} for its copies of a VM`);
-      return undefined;
-    });
-    const known = ofVmware.length > 0 ? ofVmware : await lastSightings(host, name, uuid);
-    if (state === undefined) {
-      silentVmware.push(name);
-      return known.filter((copy) => copy.host === name).map((copy) => ({ ...copy, silent: true }));
-    }
-    // An invalid registration reports no UUID, so it is recognized by the `.vmx` of a known copy.
-    return state.vms
-      .filter((vm) => (vm.valid ? vm.uuid === uuid : known.some(({ id }) => id === vmwareCopyId(vm.vmx))))
-      .map((vm) => vmwareSighting(name, vm));
-  };
-  const fresh = (await Promise.all([...vmwareHostsToAsk].map(askVmware))).flat();
+  const vmwareAnswers = await Promise.all(
+    [...vmwareHostsToAsk].map((name) => askVmwareHost(host, name, uuid, seenByKeeper)),
+  );
+  const isReplaced = (copy: Sighting): boolean =>
+    seenByKeeper.includes(copy) && vmwareHostsToAsk.has(copy.host);
   const copies = [
-    ...seen.filter((copy) => !ofVmware.includes(copy) || !vmwareHostsToAsk.has(copy.host)),
-    ...fresh,
+    ...seen.filter((copy) => !isReplaced(copy)),
+    ...vmwareAnswers.flatMap((answer) => answer.copies),
   ];
+  const silentVmware = vmwareAnswers.filter(({ isSilent }) => isSilent).map(({ name }) => name);
   return {
     copies: copies.sort((a, b) => a.host.localeCompare(b.host)),
     silent: unconfirmed(asked).map((name) => ({ host: name, cause: asked.silent.get(name) })),
@@ -185,4 +177,28 @@ export async function locateCopies(
     notUpdated: notUpdated.sort(),
     silentVmware: silentVmware.sort(),
   };
+}
+
+/**
+ * Asks one VMware host for its copies. If it does not answer, its last known copies are marked as `silent`.
+ */
+async function askVmwareHost(
+  host: Host,
+  name: string,
+  uuid: string,
+  seenByKeeper: readonly Sighting[],
+): Promise<{ name: string; isSilent: boolean; copies: Sighting[] }> {
+  const state = await withHost(host, name, ({ vmware }) => vmware.state()).catch((error: unknown) => {
+    host.log.info({ error, uuid }, `cannot ask ${name} for its copies of a VM`);
+    return undefined;
+  });
+  const lastKnown = seenByKeeper.length > 0 ? seenByKeeper : await lastSightings(host, name, uuid);
+  if (state === undefined) {
+    const ofThatHost = lastKnown.filter((copy) => copy.host === name);
+    return { name, isSilent: true, copies: ofThatHost.map((copy) => ({ ...copy, silent: true })) };
+  }
+  // An invalid registration reports no UUID, so it is recognized by the `.vmx` of a known copy.
+  const isCopy = (vm: VmwareVm): boolean =>
+    vm.valid ? vm.uuid === uuid : lastKnown.some(({ id }) => id === vmwareCopyId(vm.vmx));
+  return { name, isSilent: false, copies: state.vms.filter(isCopy).map((vm) => vmwareSighting(name, vm)) };
 }

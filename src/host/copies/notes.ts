@@ -1,5 +1,5 @@
 import type { CopyEntry } from '../../contract/vm/copies.ts';
-import { lossInWords } from '../../contract/vm/replicas.ts';
+import { lossInWords, type ReplicasSection } from '../../contract/vm/replicas.ts';
 import { readVmwareSettings } from '../cluster/vmware-access/settings.ts';
 import type { Host } from '../host.ts';
 import type { NamedVm } from '../store/register/entry.ts';
@@ -9,7 +9,10 @@ import { lastSeenVms, listedHosts } from '../wanted/vmLists.ts';
 import type { Located } from './locate.ts';
 import { generationText } from './words.ts';
 
-/** What the preview of a restore says about other copies. */
+/*
+ * Before a restore makes another copy the VM, its preview warns the admin of what that gives up or puts at
+ * risk. Each function here returns the sentences for one such risk, and none if it does not apply.
+ */
 
 /** Warns of hosts that may have the VM and start it, whatever the record says. */
 export async function oldHostNotes(
@@ -60,37 +63,54 @@ export async function replicaNotes(
   // The first pass of a replication from KVM makes an entry, so a KVM VM without one has no replica.
   if (entry === undefined && !wasOnVmware) return [];
   const { answers, silent } = await pollReplicas(host);
-  const sent = [...answers.values()].flatMap((each) => each.sent).filter((each) => each.uuid === uuid);
-  // No warning is needed while a Linux host still renews the replica from the VM's own disks.
-  // `from` is set only for a VM on ESXi. A last pass that was merely `busy` does not count as failed.
-  const isRenewed = sent.some(({ from, error }) => from === undefined && (error?.kind ?? 'busy') === 'busy');
-  if (isRenewed) return [];
-  // This map has the seconds of writes that each replica lacks, by its host. Each host reports the replicas
-  // that it keeps (`held`), and the keeper also those of VMs on ESXi. One without `lossS` cannot start.
-  const losses = new Map<string, number>();
-  for (const [other, { held, onEsxi = {} }] of answers)
-    for (const { host: holder = other, lossS } of [
-      onEsxi[uuid] ?? [],
-      held.filter((each) => each.uuid === uuid).map((each) => ({ ...each, host: other })),
-    ].flat())
-      if (lossS !== undefined) losses.set(holder, lossS);
+  const sections = [...answers.values()];
+  // Each sender reports how its last pass for this VM went.
+  const senders = sections.flatMap(({ sent }) => sent).filter((sender) => sender.uuid === uuid);
+  if (senders.some(isRenewingFromKvm)) return [];
+  const losses = lossesOfReplicas(answers, uuid);
+  if (losses.size > 0) return [...losses].map(([holder, lossS]) => replicaNote(holder, name, lossS));
+
+  // No host has reported a replica that can start, but there may be one that no host could report. On ESXi,
+  // only a start searches the datastores for the replica of a VM that no VMware host lists any more.
   const isOnKvm = entry?.current !== undefined && vmxOfCopy(entry.current.copy.id) === undefined;
-  // If no VMware host lists the VM, only a start searches the datastores for its replica. So here we know
-  // only that the settings ask for one.
-  const isWishedOnEsxi = [...answers.values()].some(({ settings }) => settings.vmware?.[uuid] !== undefined);
-  if (losses.size === 0 && !isOnKvm && isWishedOnEsxi)
+  const isReplicatedOnEsxi = sections.some(({ settings }) => settings.vmware?.[uuid] !== undefined);
+  if (!isOnKvm && isReplicatedOnEsxi)
     return [
       `${name} may have a replica with newer data, which is given up with this. "vmcl replica start" shows its age.`,
     ];
-  const unasked = [...silent.keys()].filter((other) => other !== entry?.current?.copy.host);
-  // While the VM's host still has its disks, they are newer than any replica.
-  const hasDisks = sent.some(({ error }) => error?.kind !== 'not-found');
-  const isWishedOnKvm = [...answers.values()].some(({ settings }) => uuid in settings.vms);
-  if (losses.size === 0 && unasked.length > 0 && !hasDisks && isWishedOnKvm)
+  // On KVM, a silent host may have the replica. That matters only if the VM's own disks are gone, since they
+  // are newer than any replica.
+  const silentOthers = [...silent.keys()].filter((other) => other !== entry?.current?.copy.host);
+  const hasOwnDisks = senders.some(({ error }) => error?.kind !== 'not-found');
+  const isReplicatedOnKvm = sections.some(({ settings }) => uuid in settings.vms);
+  if (silentOthers.length > 0 && !hasOwnDisks && isReplicatedOnKvm)
     return [
-      `${unasked.join(' or ')} may have a replica of ${name} with newer data, which is given up with this. Bring it back first, if you can.`,
+      `${silentOthers.join(' or ')} may have a replica of ${name} with newer data, which is given up with this. Bring it back first, if you can.`,
     ];
-  return [...losses].map(([holder, lossS]) => replicaNote(holder, name, lossS));
+  return [];
+}
+
+/**
+ * True if a Linux host still renews the replica from the VM's own disks, so that the replica has no data that
+ * those disks lack. A pass that had to wait (`busy`) does not count as failed.
+ */
+function isRenewingFromKvm({ from: esxiHost, error }: ReplicasSection['sent'][number]): boolean {
+  return esxiHost === undefined && (error === undefined || error.kind === 'busy');
+}
+
+/**
+ * Returns the seconds of writes that each replica of a VM lacks, by its host. It lists those that can start.
+ */
+function lossesOfReplicas(sections: ReadonlyMap<string, ReplicasSection>, uuid: string): Map<string, number> {
+  const losses = new Map<string, number>();
+  for (const [reporter, { held, onEsxi }] of sections) {
+    // The keeper reports the replicas on ESXi hosts, and each Linux host those that it keeps itself.
+    const ofKeeper = onEsxi?.[uuid];
+    if (ofKeeper?.lossS !== undefined) losses.set(ofKeeper.host ?? reporter, ofKeeper.lossS);
+    for (const replica of held)
+      if (replica.uuid === uuid && replica.lossS !== undefined) losses.set(reporter, replica.lossS);
+  }
+  return losses;
 }
 
 /**
@@ -102,6 +122,7 @@ export async function keptAutostartNotes(
   { uuid }: NamedVm,
   isOfVmware: boolean,
 ): Promise<string[]> {
+  // The list of the VM's last Linux host tells. If no such host had the VM, the settings of VMware tell.
   const wasKept =
     (await lastSeenVms(host)).get(uuid)?.startsByItself ??
     (isOfVmware && (await readVmwareSettings(host)).keptAutostart?.includes(uuid));
@@ -113,8 +134,9 @@ export async function keptAutostartNotes(
 }
 
 /**
- * Warns if the restore point may hold data that was given up: the point is older than the current generation,
- * but not older than the state from which that generation continued. Pure.
+ * Warns if the restore point may hold data that an earlier restore has given up. Example: on Friday, the VM
+ * was restored from Monday's point. Wednesday's point then has two days of data that the VM has not had
+ * since.
  */
 export function discardedPointNotes(
   entry: CopyEntry | undefined,
@@ -123,8 +145,8 @@ export function discardedPointNotes(
   const current = entry?.current;
   // A generation with `lostS` continues from a replica or from old disks, not from a restore point.
   if (current === undefined || current.lostS !== undefined || isPointOf(current, point)) return [];
-  // The fork is the restore point of the generation, and the names of points sort by time. If it has no
-  // point, the time counts until which the oldest known copy was the VM.
+  // The fork is the point from which the VM was restored, Monday's in the example. Names of points sort by
+  // time. If the generation names no point, the fork is taken to be the end of the oldest known copy.
   const isAfterFork =
     current.point === undefined ? point.at >= (entry?.former.at(-1)?.until ?? 0) : point.name > current.point;
   return isAfterFork

@@ -12,11 +12,17 @@ import { announce, noteLoss } from './announce.ts';
 import { interruptedFinding } from './findings.ts';
 import { generationText, hasOrder, orderLost, ranMeanwhile, switchInDoubt } from './words.ts';
 
-/**
- * Orders are the only work that makes another copy the VM. An order is first entered in the VM's entry. While
- * it switches, it has the new generation as `next`, and no copy starts. `settled` ends the switch: it adopts
- * `next` as the `current` generation, which has the ID of the order, or drops it. All stages are listed at
- * `orderSchema` in `contract/vm/copies.ts`.
+/*
+ * An order is work that makes another copy the VM, such as a restore. Nothing else may do that. `withOrder`
+ * takes it through these steps, each of which is a write to the VM's entry in the record of copies:
+ *
+ * 1. The order is entered, which keeps other orders away. The work then prepares the new copy.
+ * 2. The switch begins: the order gets the new generation as `next`, and from now on no copy starts.
+ * 3. The switch is settled: `next` becomes the `current` generation, or is dropped if the switch has failed.
+ *    A generation has the ID of the order that made it.
+ * 4. The order is removed.
+ *
+ * `orderSchema` in `contract/vm/copies.ts` has the table of these stages.
  */
 
 export interface CopySwitch {
@@ -103,75 +109,114 @@ export async function withOrder<T>(
     const own: CopyOrder = { id: randomUUID(), cause, host: self };
     const { hosts: members = [] } = (await clusterHosts(host)) ?? {};
     await takeOver(host, vm, own);
-    /** Edits the entry, or rejects if another host has replaced this order or marked it as interrupted. */
-    const changeOwn = (edit: (entry: CopyEntry, order: CopyOrder) => CopyEntry): Promise<CopyEntry> => {
-      const checked = (entry: CopyEntry): CopyEntry => {
-        if (entry.order?.id !== own.id || entry.order.interruptedAt !== undefined)
-          throw orderLost(vm.name, own);
-        return edit(entry, entry.order);
-      };
-      return changeEntry(host, vm, checked);
-    };
-    const addToOrder = async (fields: Partial<CopyOrder>): Promise<void> =>
-      void (await changeOwn((entry, order) => ({ ...entry, order: { ...order, ...fields } })));
-    const warn = (error: unknown): void =>
-      host.log.warn({ error, vm: vm.name }, `cannot record the end of a ${cause}; the agent does`);
-    /**
-     * Set if the switch may or may not be recorded, or if the VM still has to start. The order then stays in
-     * the record, and the agent treats it as interrupted.
-     */
-    let isInDoubt = false;
-    const switchTo = async (copy: CopySwitch): Promise<void> => {
-      const next = {
-        id: own.id,
-        copy: copy.to,
-        at: host.clock.now(),
-        cause,
-        point: copy.point,
-        overwrote: copy.overwrites,
-        lostS: copy.lostS,
-      };
-      try {
-        await changeOwn((entry, order) => {
-          if (order.ranOn !== undefined) throw ranMeanwhile(vm.name, order);
-          return { ...entry, order: { ...order, next, ...(copy.toStart === true && { startsNext: true }) } };
-        });
-        await mustNotHaveLeftSince(host, vm, members);
-        await copy.make();
-      } catch (error) {
-        // The switch has failed. The new copy still becomes the VM if its definition has replaced the old
-        // one.
-        await wasDefinedHere(host, vm.uuid, next)
-          .then((adopt) => changeOwn((entry) => settled(entry, adopt)))
-          .catch(warn);
-        throw error;
-      }
-      await changeOwn((entry) => settled(entry, true)).catch((error: unknown) => {
-        isInDoubt = true;
-        throw switchInDoubt(vm.name, own, toErrorInfo(error));
-      });
-      host.log.info(
-        { uuid: vm.uuid, copy: copy.to.id },
-        `${vm.name}: the copy on ${copy.to.host} is the VM now, after a ${cause}`,
-      );
-      await noteLoss(host, vm.name, next);
-    };
+    const order = new RecordedOrder(host, vm, own, members);
     try {
-      return await work({
-        mark: own.id,
-        wishStart: () => addToOrder({ startWishedAt: host.clock.now() }),
-        leaveToAgent: () => {
-          isInDoubt = true;
-        },
-        switchTo,
-      });
+      return await work(order);
     } finally {
-      // The order is removed, unless its switch is undecided or it is left to the agent.
-      await changeOrder(host, vm, own.id, (entry) =>
-        entry.order?.next === undefined && !isInDoubt ? { ...entry, order: undefined } : entry,
-      ).catch(warn);
+      await order.end();
     }
   });
+}
+
+/** An order that this process has entered in the record, and carries out. */
+class RecordedOrder implements HeldOrder {
+  readonly mark: string;
+  readonly #host: Host;
+  readonly #vm: NamedVm;
+  readonly #own: CopyOrder;
+  /** The Linux hosts of the cluster when the order began. */
+  readonly #members: readonly string[];
+  /**
+   * Is set if it is not known whether the switch was recorded, or if the VM still has to start. The order
+   * then stays in the record after the work, and the agent treats it as interrupted.
+   */
+  #isLeftToAgent = false;
+
+  constructor(host: Host, vm: NamedVm, own: CopyOrder, members: readonly string[]) {
+    this.mark = own.id;
+    this.#host = host;
+    this.#vm = vm;
+    this.#own = own;
+    this.#members = members;
+  }
+
+  readonly wishStart = async (): Promise<void> => {
+    const startWishedAt = this.#host.clock.now();
+    await this.#change((entry, order) => ({ ...entry, order: { ...order, startWishedAt } }));
+  };
+
+  readonly leaveToAgent = (): void => {
+    this.#isLeftToAgent = true;
+  };
+
+  readonly switchTo = async (change: CopySwitch): Promise<void> => {
+    const host = this.#host;
+    const vm = this.#vm;
+    const { id, cause } = this.#own;
+    const { to, point, overwrites, lostS } = change;
+    const next = { id, copy: to, at: host.clock.now(), cause, point, overwrote: overwrites, lostS };
+    try {
+      await this.#beginSwitch(next, change);
+      await mustNotHaveLeftSince(host, vm, this.#members);
+      await change.make();
+    } catch (error) {
+      await this.#settleFailedSwitch(next);
+      throw error;
+    }
+    await this.#settleMadeSwitch();
+    host.log.info(
+      { uuid: vm.uuid, copy: to.id },
+      `${vm.name}: the copy on ${to.host} is the VM now, after a ${cause}`,
+    );
+    await noteLoss(host, vm.name, next);
+  };
+
+  /** Removes the order from the record, unless its switch is undecided or it is left to the agent. */
+  async end(): Promise<void> {
+    await changeOrder(this.#host, this.#vm, this.#own.id, (entry, order) =>
+      order.next === undefined && !this.#isLeftToAgent ? { ...entry, order: undefined } : entry,
+    ).catch((error: unknown) => this.#logUnrecordedEnd(error));
+  }
+
+  async #beginSwitch(next: Generation, { toStart }: CopySwitch): Promise<void> {
+    await this.#change((entry, order) => {
+      if (order.ranOn !== undefined) throw ranMeanwhile(this.#vm.name, order);
+      return { ...entry, order: { ...order, next, ...(toStart === true && { startsNext: true }) } };
+    });
+  }
+
+  async #settleMadeSwitch(): Promise<void> {
+    try {
+      await this.#change((entry) => settled(entry, true));
+    } catch (error) {
+      this.#isLeftToAgent = true;
+      throw switchInDoubt(this.#vm.name, this.#own, toErrorInfo(error));
+    }
+  }
+
+  /** The new copy of a failed switch still becomes the VM if its definition has replaced the old one. */
+  async #settleFailedSwitch(next: Generation): Promise<void> {
+    try {
+      const adopt = await wasDefinedHere(this.#host, this.#vm.uuid, next);
+      await this.#change((entry) => settled(entry, adopt));
+    } catch (error) {
+      this.#logUnrecordedEnd(error);
+    }
+  }
+
+  /** Edits the entry, or rejects if another host has replaced this order or marked it as interrupted. */
+  #change(edit: (entry: CopyEntry, order: CopyOrder) => CopyEntry): Promise<CopyEntry> {
+    return changeEntry(this.#host, this.#vm, (entry) => {
+      if (entry.order?.id !== this.#own.id || entry.order.interruptedAt !== undefined)
+        throw orderLost(this.#vm.name, this.#own);
+      return edit(entry, entry.order);
+    });
+  }
+
+  #logUnrecordedEnd(error: unknown): void {
+    const message = `cannot record the end of a ${this.#own.cause}; the agent does`;
+    this.#host.log.warn({ error, vm: this.#vm.name }, message);
+  }
 }
 
 /**
@@ -183,13 +228,15 @@ async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
   const left = (await readEntry(host, vm))?.order;
   if (left !== undefined && left.host !== own.host && (await isInProgress(host, vm.uuid, left)))
     throw hasOrder(vm.name, left);
+  // If that order was interrupted during its switch, the same write settles the switch.
   const adopt = left?.next !== undefined && (await wasDefinedHere(host, vm.uuid, left.next));
   const enter = (entry: CopyEntry): CopyEntry => {
     // An order that is neither the one that was left nor ours has come in between.
     if (entry.order !== undefined && ![left?.id, own.id].includes(entry.order.id))
       throw hasOrder(vm.name, entry.order);
-    // `enter` may be called again with its own result. The generation was then compared already.
-    if (entry.order?.id !== own.id && vm.generation !== undefined && vm.generation !== generationIdOf(entry))
+    // `changeEntry` may call `enter` again with its own result, whose generation was compared already.
+    const isEntered = entry.order?.id === own.id;
+    if (!isEntered && vm.generation !== undefined && vm.generation !== generationIdOf(entry))
       throw new MinimeError({
         kind: 'conflict',
         message: `Another copy of ${vm.name} has become the VM since you looked.`,

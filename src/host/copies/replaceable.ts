@@ -10,11 +10,14 @@ import { type Located, locateCopies } from './locate.ts';
 import { discardedPointNotes, oldHostNotes, replicaNotes } from './notes.ts';
 import { mustNotHaveLeftSince } from './order.ts';
 
-/**
- * The checks that decide whether another copy may become the VM. A copy is on KVM if `vmxOfCopy` finds no
- * `.vmx` in its ID. A copy is `silent` if its VMware host does not answer, so that only its last state is
- * known.
+/*
+ * This file checks that a restore or a move may make another copy the VM: no other copy may be running. It
+ * also collects the warnings that the preview shows about the other copies.
+ *
+ * A copy is `silent` if its VMware host does not answer, so that only its last state is known.
  */
+
+const isOnKvm = ({ id }: { id: string }): boolean => vmxOfCopy(id) === undefined;
 
 const notReplaced = 'its disks are not replaced';
 /**
@@ -46,7 +49,7 @@ export function mustAllBeOff(
 /** Rejects with `conflict` unless it is confirmed that no Linux host runs the VM. */
 export async function mustBeOff(host: Host, vm: NamedVm, consequence: string): Promise<void> {
   const found = await locateCopies(host, vm.uuid);
-  const copies = found.copies.filter(({ id }) => vmxOfCopy(id) === undefined);
+  const copies = found.copies.filter(isOnKvm);
   mustAllBeOff(vm, await nodeNameOf(host), { ...found, copies }, consequence, 'Back it up where it runs.');
 }
 
@@ -79,30 +82,23 @@ export async function mustBeReplaceable(
   const self = await nodeNameOf(host);
   const { hosts: members = [] } = (await clusterHosts(host)) ?? {};
   const entry = await readEntry(host, vm);
-  const wasOnVmware =
-    isOfVmware || (entry?.current !== undefined && vmxOfCopy(entry.current.copy.id) !== undefined);
-  const isHere = (copy: Sighting): boolean => copy.host === self && vmxOfCopy(copy.id) === undefined;
-  const locate = async (): Promise<Located> => {
+  const wasOnVmware = isOfVmware || (entry?.current !== undefined && !isOnKvm(entry.current.copy));
+  const isHere = (copy: Sighting): boolean => copy.host === self && isOnKvm(copy);
+  const found = await afterFailingStarts(host, async () => {
     const all = await locateCopies(host, vm.uuid, { everyVmwareHost: wasOnVmware && !isMove });
     return { ...all, copies: all.copies.filter((copy) => !(mayRunHere && isHere(copy))) };
-  };
-  let found = await locate();
-  const seemsToRunOnKvm = found.copies.some(({ id, power }) => power === 'on' && vmxOfCopy(id) === undefined);
-  if (seemsToRunOnKvm) {
-    await host.clock.sleep(failingStartMs);
-    found = await locate();
-  }
+  });
+
   // A restore to KVM replaces the copy on this host, so that copy is not one of the others.
   const others = found.copies.filter((copy) => to === 'vmware' || !isHere(copy));
   const currentOthers = others.filter(({ id }) => standingOf(entry, id) === 'current');
-  // A restore to KVM makes a copy on another Linux host outdated. But if the restore or the VM's current copy
-  // is on VMware, and the host of that copy answers, an admin must remove the copy first.
-  const existing = currentOthers.find(
-    ({ id, silent }) => silent !== true && (to === 'vmware' || vmxOfCopy(id) !== undefined),
-  );
+  // A restore to KVM simply makes the copy on another Linux host outdated. VMware knows nothing of outdated
+  // copies, so where it is involved, an admin must first remove any current copy whose host answers.
+  const existing = currentOthers.find((copy) => copy.silent !== true && (to === 'vmware' || !isOnKvm(copy)));
   if (existing !== undefined && !isMove) throw stillExists(vm.name, existing, to);
   mustAllBeOff(vm, self, found, notReplaced, 'Shut it down first, or restore it as a new VM.');
   if (isMove) return { notes: [], copies: found.copies };
+
   const isDefinedHere = mayRunHere || found.copies.some(isHere);
   const notes = [
     ...currentOthers
@@ -129,6 +125,14 @@ export async function mustBeReplaceable(
   return { notes, copies: found.copies, hadAutostart };
 }
 
+/** Locates the copies. If one seems to run on KVM, it waits for a failing start to end, and looks again. */
+async function afterFailingStarts(host: Host, locate: () => Promise<Located>): Promise<Located> {
+  const found = await locate();
+  if (!found.copies.some((copy) => copy.power === 'on' && isOnKvm(copy))) return found;
+  await host.clock.sleep(failingStartMs);
+  return await locate();
+}
+
 /**
  * Returns the host that had the VM last, if that host has left the cluster and no member runs the VM. A host
  * that is removed keeps its VMs running.
@@ -141,7 +145,7 @@ export async function leftWithHost(
 ): Promise<string | undefined> {
   const seen = (await lastSeenVms(host)).get(uuid);
   const copy = seen === undefined ? entry?.current?.copy : { id: seen.copyId, host: seen.host };
-  if (copy === undefined || vmxOfCopy(copy.id) !== undefined) return undefined;
+  if (copy === undefined || !isOnKvm(copy)) return undefined;
   // The VM has not left if a member runs this copy. If no list of VMs names the VM, it is enough that a
   // member has the copy.
   if (copies.some(({ id, power }) => id === copy.id && (power === 'on' || seen === undefined)))
@@ -149,6 +153,7 @@ export async function leftWithHost(
   return (await clusterHosts(host))?.hosts.includes(copy.host) === false ? copy.host : undefined;
 }
 
+/** Warns if the VM may still run on a host that has left the cluster. */
 export async function leftWithHostNotes(
   host: Host,
   vm: NamedVm,
