@@ -30,112 +30,157 @@ export async function ownFailovers(
   waitingSince?: number,
 ): Promise<void> {
   const begunAt = world.clock.now();
+  const waitBegunAt = waitingSince ?? begunAt;
   // True if another process of this host ended the journal's failover while we waited for its lock.
   // A journal that has not ended gets the time 0, which is before any wait.
   const wasHandledHere = ({ owners, endedAt = 0 }: JournalState): boolean =>
-    owners.at(-1)?.host === world.self && endedAt >= (waitingSince ?? begunAt) && endedAt < begunAt;
-  const watch = new HomeWatch(world);
-  const handover = new Handover(world);
-  const states: RoundState[] = [];
-  /** Rounds that have ended, but still retry VMs, or have not handed all VMs over to their new hosts. */
-  const open = new Set<Round>();
-  /** Rounds that have ended, and have nothing left to do unless an admin wants one of their VMs to run. */
-  const closed = new Set<Round>();
-  const fileAsOpenOrClosed = (round: Round): void => {
-    (round.isOpen ? open : closed).add(round);
-    (round.isOpen ? closed : open).delete(round);
-  };
-  const waits = new WaitNotifier(world);
-  const diskNoteUpdates: Promise<void>[] = [];
-  let unreadable: Finding[] = [];
-  /** True once a round has work left here, but another host continues its record. */
-  let beginsAnew = false;
-  const show = async (): Promise<void> => {
-    const running = states.filter(({ endedAt }) => endedAt === undefined).map(({ notes }) => notes.id);
-    const problems = states.flatMap((state) => [...state.problems.values()]);
-    const down = [...open].flatMap((round) => round.down);
-    await world.show(running, [...watch.problems, ...unreadable, ...problems, ...down]);
-  };
-  const runRound = async (round: Round): Promise<void> => {
-    // This is undefined at the first run of a round, so that run always counts as a change.
-    const runningBefore = open.has(round) ? round.running : undefined;
-    const ended = await round.run();
-    // The cluster keeps a note of what each quorum disk holds, to detect an old state. The notes are updated
-    // in the background; only the end of `ownFailovers` waits for that. A retry that got no further VM
-    // running has changed no disk, and needs no new note.
-    if (ended && round.running !== runningBefore)
-      for (const disk of round.disks) diskNoteUpdates.push(world.noteDisk(disk));
-    fileAsOpenOrClosed(round);
-    beginsAnew = !ended && round.isOpen;
-    await show();
-  };
-  try {
-    while (!signal.aborted && !beginsAnew) {
-      const ready = await watch.poll();
-      await waits.reconcile([...watch.problems, ...unreadable]);
-      unreadable = [];
-      await show();
-      if (ready.length > 0) {
-        const { policy, problems } = await world.policy();
-        const options: RoundOptions = {
-          world,
-          kind: 'failover',
-          policy,
-          policyProblems: problems,
-          signal,
-          handover,
-          watch,
-          // If a run record is unusable, a failover starts all VMs of that home, so that none is missing.
-          readOptions: ({ settled }: ReadyHome) => ({ withoutRecord: 'all', settled }),
-          wasHandledHere,
-          show,
-          onBegin: (state: RoundState) => {
-            states.push(state);
-            return show();
-          },
-        };
-        const begun = await Round.begin(options, ready);
-        unreadable = begun.unreadable;
-        if (begun.round !== undefined) {
-          // The new round handles everything on these disks from now on.
-          for (const rounds of [open, closed])
-            for (const round of rounds)
-              if ([...begun.round.disks].some((disk) => round.disks.has(disk))) {
-                rounds.delete(round);
-                await round.replaced();
-              }
-          await runRound(begun.round);
-          continue;
-        }
-      }
-      for (const round of closed) if (await round.hasAdminRequest()) open.add(round);
-      const due = await firstDue(open);
-      if (due !== undefined) {
-        await runRound(due);
-        continue;
-      }
-      for (const round of open) fileAsOpenOrClosed(round);
-      const idle = ready.length === 0 && watch.waiting === 0 && open.size === 0;
-      // `clearing` is true while other hosts are still being told of the VMs that were handed over.
-      if (idle && !handover.clearing) break;
-      await pause(world.clock, pollEveryMs, { signal });
-    }
-  } finally {
-    // This also runs after an error, since the next try must be the only one that writes to the disks.
-    await handover.stop();
-    await Promise.all(diskNoteUpdates);
-    await Promise.all(states.map((state) => withdraw(state)));
-    await Promise.all(states.map(({ sender }) => sender.close()));
-    await world.show([], []);
-  }
+    owners.at(-1)?.host === world.self && endedAt >= waitBegunAt && endedAt < begunAt;
+  const owner = new Owner(world, signal, wasHandledHere);
+  await owner.run();
+  // If this failover is being stopped, the caller is waiting for it, and the next owner notifies the admins.
+  if (signal.aborted) return;
   // The work that is left continues from the journals, as it would in another process of this host.
-  if (beginsAnew && !signal.aborted) return await ownFailovers(world, signal, waitingSince ?? begunAt);
-  // Waits until the notifications are sent, unless this failover is being stopped. In that case the caller is
-  // waiting for it, and the next owner notifies the admins.
-  if (!signal.aborted) await pause(world.clock, notifyMs, { signal, woken: world.notified() });
+  if (owner.mustBeginAnew) return await ownFailovers(world, signal, waitBegunAt);
+  await pause(world.clock, notifyMs, { signal, woken: world.notified() });
 }
 
-async function firstDue(rounds: ReadonlySet<Round>): Promise<Round | undefined> {
-  for (const round of rounds) if (await round.isDue()) return round;
-  return undefined;
+/** The rounds of one call of `ownFailovers`. It runs one round at a time, and new failures come first. */
+class Owner {
+  readonly #world: FailoverWorld;
+  readonly #signal: AbortSignal;
+  readonly #wasHandledHere: (journal: JournalState) => boolean;
+  /** Finds the homes whose VMs may start here. */
+  readonly #watch: HomeWatch;
+  readonly #handover: Handover;
+  /** Notifies the admins if the VMs of a home have to wait. */
+  readonly #waitNotifier: WaitNotifier;
+  /** The states of all rounds so far, oldest first. */
+  readonly #states: RoundState[] = [];
+  /** Rounds that have ended, but still retry VMs, or have not handed all VMs over to their new hosts. */
+  readonly #open = new Set<Round>();
+  /** Rounds that have ended, and have nothing left to do unless an admin wants one of their VMs to run. */
+  readonly #closed = new Set<Round>();
+  /** The updates that `#runRound` has begun in the background. `run` waits for them at its end. */
+  readonly #diskNoteUpdates: Promise<void>[] = [];
+  /** Findings about the disks that `#beginRound` could not read. Each pass of `run` clears them. */
+  #unreadable: Finding[] = [];
+  /** True once a round has work left here, but another host continues its record. `run` then returns. */
+  mustBeginAnew = false;
+
+  constructor(world: FailoverWorld, signal: AbortSignal, wasHandledHere: (journal: JournalState) => boolean) {
+    this.#world = world;
+    this.#signal = signal;
+    this.#wasHandledHere = wasHandledHere;
+    this.#watch = new HomeWatch(world);
+    this.#handover = new Handover(world);
+    this.#waitNotifier = new WaitNotifier(world);
+  }
+
+  async run(): Promise<void> {
+    try {
+      while (!this.#signal.aborted && !this.mustBeginAnew) {
+        const ready = await this.#watch.poll();
+        await this.#waitNotifier.reconcile([...this.#watch.problems, ...this.#unreadable]);
+        this.#unreadable = [];
+        await this.#show();
+        const newRound = ready.length > 0 ? await this.#beginRound(ready) : undefined;
+        const round = newRound ?? (await this.#findRoundToRetry());
+        if (round !== undefined) {
+          await this.#runRound(round);
+          continue;
+        }
+        for (const openRound of this.#open) this.#fileAsOpenOrClosed(openRound);
+        const isIdle = ready.length === 0 && this.#watch.waiting === 0 && this.#open.size === 0;
+        // `clearing` is true while other hosts are still being informed of the VMs that were handed over.
+        if (isIdle && !this.#handover.clearing) break;
+        await pause(this.#world.clock, pollEveryMs, { signal: this.#signal });
+      }
+    } finally {
+      // This also runs after an error, since the next owner must be the only one that writes to the disks.
+      await this.#handover.stop();
+      await Promise.all(this.#diskNoteUpdates);
+      await Promise.all(this.#states.map((state) => withdraw(state)));
+      await Promise.all(this.#states.map(({ sender }) => sender.close()));
+      await this.#world.show([], []);
+    }
+  }
+
+  /** Begins a round for these homes. Returns undefined if none of their disks is readable and needs one. */
+  async #beginRound(homes: readonly ReadyHome[]): Promise<Round | undefined> {
+    const { policy, problems } = await this.#world.policy();
+    const options: RoundOptions = {
+      world: this.#world,
+      kind: 'failover',
+      policy,
+      policyProblems: problems,
+      signal: this.#signal,
+      handover: this.#handover,
+      watch: this.#watch,
+      // If a run record is unusable, a failover starts all VMs of that home, so that none is missing.
+      readOptions: ({ settled }) => ({ withoutRecord: 'all', settled }),
+      wasHandledHere: this.#wasHandledHere,
+      show: () => this.#show(),
+      onBegin: (state) => {
+        this.#states.push(state);
+        return this.#show();
+      },
+    };
+    const { round, unreadable } = await Round.begin(options, homes);
+    this.#unreadable = unreadable;
+    if (round !== undefined) await this.#dropRoundsReplacedBy(round);
+    return round;
+  }
+
+  /**
+   * Drops the rounds that share a disk with `newRound`, which handles everything on its disks from now on.
+   */
+  async #dropRoundsReplacedBy(newRound: Round): Promise<void> {
+    for (const rounds of [this.#open, this.#closed]) {
+      for (const oldRound of rounds) {
+        const sharesDisk = [...newRound.disks].some((disk) => oldRound.disks.has(disk));
+        if (!sharesDisk) continue;
+        rounds.delete(oldRound);
+        await oldRound.replaced();
+      }
+    }
+  }
+
+  /** Returns the first ended round that should run again now, if any. An admin can reopen a closed round. */
+  async #findRoundToRetry(): Promise<Round | undefined> {
+    for (const round of this.#closed) if (await round.hasAdminRequest()) this.#open.add(round);
+    for (const round of this.#open) if (await round.isDue()) return round;
+    return undefined;
+  }
+
+  async #runRound(round: Round): Promise<void> {
+    // The count is undefined at the first run of a round, so that run always counts as a change.
+    const runningBefore = this.#open.has(round) ? round.running : undefined;
+    const hasEnded = await round.run();
+    // The cluster keeps a note of what each quorum disk holds, to detect an old state. A retry that got no
+    // further VM running has changed no disk, and needs no new note.
+    if (hasEnded && round.running !== runningBefore)
+      for (const disk of round.disks) this.#diskNoteUpdates.push(this.#world.noteDisk(disk));
+    this.#fileAsOpenOrClosed(round);
+    this.mustBeginAnew = !hasEnded && round.isOpen;
+    await this.#show();
+  }
+
+  #fileAsOpenOrClosed(round: Round): void {
+    if (round.isOpen) {
+      this.#open.add(round);
+      this.#closed.delete(round);
+    } else {
+      this.#closed.add(round);
+      this.#open.delete(round);
+    }
+  }
+
+  /** Publishes the rounds in progress and all current problems, so that consoles can show them. */
+  async #show(): Promise<void> {
+    const inProgress = this.#states.filter(({ endedAt }) => endedAt === undefined);
+    const ids = inProgress.map(({ notes }) => notes.id);
+    const problems = this.#states.flatMap((state) => [...state.problems.values()]);
+    const down = [...this.#open].flatMap((round) => round.down);
+    await this.#world.show(ids, [...this.#watch.problems, ...this.#unreadable, ...problems, ...down]);
+  }
 }

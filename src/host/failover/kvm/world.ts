@@ -29,7 +29,10 @@ const diskMs = 10_000;
 /** How long `takeTurn` waits while another failover or rejoin of this host is planning. */
 const turnWaitS = 2;
 
-/** Connects a failover to a real host. `ownDisk` returns this host's own disk, which the rejoin uses. */
+/**
+ * Builds the `FailoverWorld` of a real host: everything that `failover` and `rejoin` need from the outside.
+ * That interface describes each field. `ownDisk` returns this host's own quorum disk, if it is mounted here.
+ */
 export async function worldOf(
   host: Host,
   kind: ActivityKind,
@@ -37,14 +40,15 @@ export async function worldOf(
   const { nodeName, clusterId } = await configOf(host);
   const key = await host.clusterKey();
   // Callers compare disks by identity, so each disk keeps its object for as long as it stays mounted.
-  const known = new Map<string, HomeDisk>();
+  const disksByHome = new Map<string, HomeDisk>();
   const mounted = async (): Promise<HomeDisk[]> => {
     const disks = await host.quorumDisks.mounted();
     const homes = new Set(disks.map(({ home }) => home));
-    for (const home of known.keys()) if (!homes.has(home)) known.delete(home);
+    for (const home of disksByHome.keys()) if (!homes.has(home)) disksByHome.delete(home);
     return disks.map(({ home, folder }) => {
-      const disk = known.get(home) ?? diskAt(host, { folder, home, clusterId, key }, home === nodeName);
-      known.set(home, disk);
+      const disk =
+        disksByHome.get(home) ?? diskAt(host, { folder, home, clusterId, key }, { isOwn: home === nodeName });
+      disksByHome.set(home, disk);
       return disk;
     });
   };
@@ -67,12 +71,13 @@ export async function worldOf(
       }
     },
     missingVms: () => missingVms(host),
-    // The flag says that this host has reported VMs as down which the cluster's alarm still lacks. A flag
-    // that cannot be read counts as not set. That affects only notifications, and no start.
-    endAlarm: async (home) =>
-      home === nodeName && (await hasFlag(host, 'alarm-unshared').catch(() => false))
-        ? undefined
-        : await endAlarm(host, home),
+    endAlarm: async (home) => {
+      // An alarm is the cluster's note of the VMs that were reported to the admins as down. It must not end
+      // while it lacks VMs that this host has reported, which the flag says. A flag that cannot be read
+      // counts as not set; that affects only notifications, and no start.
+      const isIncomplete = home === nodeName && (await hasFlag(host, 'alarm-unshared').catch(() => false));
+      return isIncomplete ? undefined : await endAlarm(host, home);
+    },
     isOutdated: async (uuid, mark) =>
       standingOf((await knownCopies(host)).get(uuid), kvmCopyId(mark)) === 'outdated',
     policy: () => policyForFailover(host),
@@ -94,12 +99,7 @@ export async function worldOf(
     // If the requests cannot be listed or taken, they stay in their folder, where a later call finds them.
     takeRetries: (uuids) => takeRetries(host, uuids).catch(() => new Map<string, string>()),
     pendingRetries: () => pendingRetries(host).catch(() => []),
-    takeTurn: () =>
-      new Promise((resolve, reject) => {
-        // The lock is held until the caller calls `done`.
-        const planning = (): Promise<void> => new Promise((done) => resolve(done));
-        host.exclusively('planning', planning, turnWaitS).catch(reject);
-      }),
+    takeTurn: () => takeTurn(host),
     surveyThroughEngine: (others, question) => surveyThroughEngine(host, others, question),
     announce: announcer(host, kind),
     show: activityWriter(host, kind),
@@ -109,14 +109,20 @@ export async function worldOf(
   };
 }
 
+/** Takes this host's lock for planning, and resolves with the function that releases it. */
+function takeTurn(host: Host): Promise<() => void> {
+  return new Promise((resolve, reject) => {
+    // `exclusively` holds the lock until this promise resolves, which is when the caller calls `release`.
+    const holdUntilReleased = (): Promise<void> => new Promise((release) => resolve(release));
+    host.exclusively('planning', holdUntilReleased, turnWaitS).catch(reject);
+  });
+}
+
 /**
  * Returns a quorum disk as failovers and rejoins see it: with a time limit, checked against the cluster's
- * note about it, and without outdated copies.
- *
- * `isOwn` is true for this host's own disk. The sync also writes that disk's list of moved VMs, so a handover
- * takes the sync's lock there.
+ * note about it, and without outdated copies. `isOwn` is true for this host's own disk.
  */
-function diskAt(host: Host, key: DiskKey, isOwn: boolean): HomeDisk {
+function diskAt(host: Host, key: DiskKey, { isOwn }: { isOwn: boolean }): HomeDisk {
   const disk = committingDisk(host, key);
   // The cluster notes what each disk holds. A disk that is behind its note holds an old state.
   const note = () => readDiskNote(host.engine, key.home);
@@ -125,29 +131,30 @@ function diskAt(host: Host, key: DiskKey, isOwn: boolean): HomeDisk {
     definitions: async () => judgeDefinitions(await disk.definitions(), await note()),
     runRecord: async () => {
       const found = judgeRecord(await disk.runRecord(), await note());
-      // `wantedOn` adds the starts that the run record has missed. For this host's own disk, the rejoin does
-      // that later, once it has asked the members about them.
+      // `wantedOn` adds the starts that the run record has missed. On this host's own disk, the rejoin adds
+      // them later, once it has asked the members about those starts.
       if (isOwn || found.state !== 'good') return found;
       return { ...found, value: { ...found.value, vms: (await wantedOn(host, key, found)).vms } };
     },
   };
   const timeLimited = withTimeLimit(host.clock, diskMs, withoutOutdated(host, judged));
-  // For other hosts' disks, the list of moved VMs has a lock of its own: a host that records where a VM moved
-  // must not wait for a failover, which may wait for an admin.
+  // A handover writes the disk's list of moved VMs. On this host's own disk the sync writes that list too, so
+  // the handover takes the sync's lock. On other disks the list has a lock of its own: a host that records
+  // where a VM moved must not wait for a failover, which may wait for an admin.
   const lock = isOwn ? 'sync' : movedLock(key.home);
   return { ...timeLimited, handOver: (vm) => host.exclusively(lock, () => timeLimited.handOver(vm)) };
 }
 
 /** Sends the messages of a failover, each as soon as it is created. */
 function notifier(host: Host): Pick<FailoverWorld, 'notify' | 'notified'> {
-  const underWay = new Set<Promise<void>>();
+  const inProgress = new Set<Promise<void>>();
   return {
     notify: (message: Message) => {
-      const sending = notify(host, message).finally(() => underWay.delete(sending));
-      underWay.add(sending);
+      const sending = notify(host, message).finally(() => inProgress.delete(sending));
+      inProgress.add(sending);
     },
     notified: async () => {
-      await Promise.all(underWay);
+      await Promise.all(inProgress);
     },
   };
 }
