@@ -24,27 +24,35 @@ const securedMs = 90_000;
  * handover waits for the other starts, but only this long after its VM came up, since a start may hang.
  */
 const startsFirstMs = 20_000;
+/** The pause before a failed handover is retried. It doubles with each try, up to `longestPauseMs`. */
 const firstPauseMs = 2000;
 const longestPauseMs = 60_000;
 
 /** The handover of one VM, from its first try until it is done or cancelled. */
-interface Item {
+interface PendingHandover {
   state: RoundState;
   vm: RoundVm;
   tries: number;
 }
 
 /**
- * Hands running VMs over to the quorum disks of the hosts they run on. A definition stays on the failed
- * host's disk until the new host has saved its own: a definition on two disks is better than on none. A
- * handover is retried for as long as the failed host's disk is mounted here. A host is asked for all of its
- * VMs at once, and one sync there answers all calls that arrive during that sync.
+ * Hands running VMs over to the quorum disks of the hosts they run on. An owner has one `Handover` for all of
+ * its rounds, and each round calls `offer` in every pass. A handover has three steps:
+ *
+ * 1. The new host saves the VM's definition on its own quorum disk (`#handOver`). It is asked for all of its
+ *    VMs at once, and one sync there answers all calls that arrive during that sync.
+ * 2. The VM is removed from the failed host's disk (`#remove`). This comes second, because a definition on
+ *    two disks is better than on none.
+ * 3. Other hosts forget their definitions of the VM, and its home learns where it is (`#clearStrays`).
+ *
+ * The first two steps are retried for as long as the failed host's disk is mounted here.
  */
 export class Handover {
   readonly #world: FailoverWorld;
   readonly #stop = new AbortController();
-  readonly #items = new Set<Item>();
-  readonly #underWay = new Set<Promise<void>>();
+  /** The handovers that are being tried, or wait for their next try. */
+  readonly #pending = new Set<PendingHandover>();
+  readonly #triesInProgress = new Set<Promise<void>>();
   /** Chains the writes, so that only one at a time changes the list of moved VMs. */
   readonly #inTurn = oneAtATime();
   /**
@@ -53,10 +61,10 @@ export class Handover {
    */
   #toClear: { state: RoundState; vm: RoundVm }[] = [];
   /**
-   * The VMs that run at home after a start elsewhere failed or was cut off, and that `#offerAtHome` has
-   * queued already.
+   * The VMs that `#offerAtHome` has added to `#toClear`. They stay here, so that each is added only once.
    */
-  readonly #atHome = new Set<RoundVm>();
+  readonly #queuedAtHome = new Set<RoundVm>();
+  /** The run of `#clearStrays` that is in progress, if any. */
   #clearing: Promise<void> | undefined;
 
   constructor(world: FailoverWorld) {
@@ -64,8 +72,8 @@ export class Handover {
   }
 
   /**
-   * True while hosts are being asked to forget VMs that another host has, or homes are being told where their
-   * VMs are now.
+   * True while hosts are being asked to forget VMs that another host has, or homes are being informed where
+   * their VMs are now.
    */
   get clearing(): boolean {
     return this.#clearing !== undefined;
@@ -76,15 +84,16 @@ export class Handover {
    * start, a VM waits for up to `startsFirstMs`.
    */
   offer(state: RoundState): void {
-    const known = new Set([...this.#items].map(({ vm }) => vm));
+    const pendingVms = new Set([...this.#pending].map(({ vm }) => vm));
     const now = this.#world.clock.elapsed();
     const isAnyStarting = state.vms.some(isToStart);
     for (const vm of state.vms) {
-      if (isAnyStarting && now - (vm.upSince ?? now) < startsFirstMs) continue;
+      const upForMs = now - (vm.upSince ?? now);
+      if (isAnyStarting && upForMs < startsFirstMs) continue;
       this.#offerAtHome(state, vm);
-      if (known.has(vm) || homesToHandOver(vm).length === 0) continue;
+      if (pendingVms.has(vm) || homesToHandOver(vm).length === 0) continue;
       const item = { state, vm, tries: 0 };
-      this.#items.add(item);
+      this.#pending.add(item);
       this.#begin(item);
     }
   }
@@ -95,63 +104,72 @@ export class Handover {
    */
   #offerAtHome(state: RoundState, vm: RoundVm): void {
     const { host, homes, attempts, definedOn = [], lostFrom = host } = vm;
-    if (host === undefined || !homes.includes(host) || !runsSomewhere(vm) || this.#atHome.has(vm)) return;
+    const runsAtHome = host !== undefined && homes.includes(host) && runsSomewhere(vm);
+    if (!runsAtHome || this.#queuedAtHome.has(vm)) return;
     // These hosts may have the VM defined. `lostFrom` is where it ran or was going to run before.
     const others = [lostFrom, ...definedOn, ...attempts.map((attempt) => attempt.host)];
     if (others.every((other) => other === host)) return;
-    this.#atHome.add(vm);
+    this.#queuedAtHome.add(vm);
     this.#toClear.push({ state, vm });
-    if (this.#items.size === 0) this.#clearStrays();
+    if (this.#pending.size === 0) this.#clearStrays();
   }
 
   /** Cancels the handover of a VM that no longer runs on its new host, or whose quorum disk is gone. */
   forget(vm: RoundVm): void {
-    for (const item of this.#items) if (item.vm === vm) this.#items.delete(item);
+    for (const item of this.#pending) if (item.vm === vm) this.#pending.delete(item);
   }
 
   /** Begins nothing new. Resolves when everything in progress is done. */
   async stop(): Promise<void> {
     this.#stop.abort();
-    await Promise.all([...this.#underWay, this.#clearing]);
+    await Promise.all([...this.#triesInProgress, this.#clearing]);
   }
 
-  #begin(item: Item): void {
-    const work = this.#tryOnce(item).finally(() => this.#underWay.delete(work));
-    this.#underWay.add(work);
+  #begin(item: PendingHandover): void {
+    const work = this.#tryOnce(item).finally(() => this.#triesInProgress.delete(work));
+    this.#triesInProgress.add(work);
   }
 
-  async #tryOnce(item: Item): Promise<void> {
+  async #tryOnce(item: PendingHandover): Promise<void> {
     const { state, vm } = item;
     const { signal } = this.#stop;
-    if (signal.aborted || !this.#items.has(item)) return;
+    if (signal.aborted || !this.#pending.has(item)) return;
     if (vm.host === undefined || homesToHandOver(vm).length === 0) {
-      this.#items.delete(item);
+      this.#pending.delete(item);
       return;
     }
     const done = await this.#handOver(item, vm.host);
     item.tries++;
-    // The item is missing if `forget` has cancelled the handover meanwhile.
-    if (done || !this.#items.has(item)) {
-      this.#items.delete(item);
+    const wasCancelled = !this.#pending.has(item);
+    if (done || wasCancelled) {
+      this.#pending.delete(item);
       changed(state);
       if (done) this.#toClear.push({ state, vm });
-      if (this.#items.size === 0) this.#clearStrays();
+      if (this.#pending.size === 0) this.#clearStrays();
       return;
     }
     changed(state);
-    void this.#retryLater(item, vm);
+    void this.#retryLater(item);
+  }
+
+  async #retryLater(item: PendingHandover): Promise<void> {
+    const waitMs = Math.min(longestPauseMs, firstPauseMs * 2 ** (item.tries - 1));
+    await pause(this.#world.clock, waitMs, { signal: this.#stop.signal });
+    if (homesToHandOver(item.vm).length === 0) this.#pending.delete(item);
+    else this.#begin(item);
   }
 
   /**
    * Asks other hosts to forget the VMs that were handed over so far, and tells the VMs' homes where they are.
-   * Only one such run is in progress at a time; VMs that are handed over meanwhile get the next run.
+   * One such run is in progress at a time; VMs that are handed over meanwhile get the next run.
    */
   #clearStrays(): void {
     const handed = this.#toClear;
     const [first] = handed;
     if (this.#clearing !== undefined || first === undefined) return;
     this.#toClear = [];
-    // A VM has no host if its new host has failed since the handover. There is no holder to name then.
+    // A VM has no host if its new host has failed since the handover. It is left out, because there
+    // is no host to name as the one that has it (`holder`).
     const held = handed
       .map(({ vm }) => vm)
       .filter(hasHost)
@@ -180,18 +198,11 @@ export class Handover {
       });
   }
 
-  async #retryLater(item: Item, vm: RoundVm): Promise<void> {
-    const waitMs = Math.min(longestPauseMs, firstPauseMs * 2 ** (item.tries - 1));
-    await pause(this.#world.clock, waitMs, { signal: this.#stop.signal });
-    if (homesToHandOver(vm).length === 0) this.#items.delete(item);
-    else this.#begin(item);
-  }
-
   /**
    * Has the new `host` save the VM's definition, and only then removes the VM from the disks of the failed
    * hosts. Returns true if nothing is left to hand over. Never rejects.
    */
-  async #handOver({ state, vm }: Item, host: string): Promise<boolean> {
+  async #handOver({ state, vm }: PendingHandover, host: string): Promise<boolean> {
     const { peers } = this.#world;
     const homes = homesToHandOver(vm);
     let belongsTo: string;
@@ -224,8 +235,8 @@ export class Handover {
 
   /**
    * Removes the VM from the quorum disk of `home`, and enters in that disk's list of moved VMs that it is on
-   * `host`. Returns true if that is done. Only the VM's own home, `belongsTo`, keeps the VM on its list for
-   * good; on any other list, a later sync removes the entry.
+   * `host`. Returns true if that is done. The entry stays for good if `home` is the VM's own home,
+   * `belongsTo`. On any other list, a later sync removes the entry.
    */
   async #remove(
     state: RoundState,
@@ -246,6 +257,7 @@ export class Handover {
       return false;
     }
     vm.handed.add(home);
+    // A problem is recognized without its cause, so the cause is left empty.
     clear(state, notHandedOver(vm.name, home, host, ''));
     return true;
   }
@@ -257,15 +269,16 @@ const reasonOf = (error: unknown): string =>
     ? error.message.replace(/\.?$/, '.')
     : toErrorInfo(error).message;
 
-const tellMs = 10_000;
-const againMs = 10_000;
-const mostTries = 6;
+/** The timeout of each call of `tellHomes`, the pause between its tries, and how often it tries. */
+const tellTimeoutMs = 10_000;
+const tellPauseMs = 10_000;
+const tellTries = 6;
 
 /**
- * Tells the homes of VMs that ran on a failed host, but do not belong to it, where these VMs are now. The
- * homes' lists of moved VMs still name the failed host. All members are called, since any member may have
- * mounted the quorum disk with such a list, or be about to. If no member has the disk in time, the home looks
- * for the VM when it fetches the VM back.
+ * Tells the homes of guests where their VMs are now. A guest is a VM that ran on a failed host, but belongs
+ * to another home, whose list of moved VMs still names the failed host. All members are called, since any
+ * member may have mounted the quorum disk with that list, or be about to. If no member has the disk in time,
+ * the home looks for the VM when it fetches the VM back.
  */
 async function tellHomes(
   world: FailoverWorld,
@@ -276,26 +289,26 @@ async function tellHomes(
   // The handover has updated the lists of the failed homes, and a VM that runs at home is on no list.
   let left = held.filter(({ home, holder, homes }) => home !== holder && !homes.includes(home));
   for (let attempt = 1; left.length > 0 && !signal.aborted; attempt++) {
-    const isUpdated = await Promise.all(left.map((vm) => tell(world, vm, members(), signal)));
+    const isUpdated = await Promise.all(left.map((vm) => tellHome(world, vm, members(), signal)));
     left = left.filter((_, index) => isUpdated[index] === false);
-    if (left.length === 0 || attempt === mostTries) break;
-    await pause(world.clock, againMs, { signal });
+    if (left.length === 0 || attempt === tellTries) break;
+    await pause(world.clock, tellPauseMs, { signal });
   }
   for (const { name, home, holder } of left)
     world.log.warn({ vm: name, home, holder }, 'cannot record on its home host where a VM is now');
 }
 
-/** True if the home's list was updated. */
-async function tell(
+/** Reports to all members where one VM is now. True if a member has updated the list of the VM's home. */
+async function tellHome(
   world: FailoverWorld,
   { uuid, home, holder }: HeldVm,
   members: readonly string[],
   signal: AbortSignal,
 ): Promise<boolean> {
-  const report = { uuid, to: holder, home };
+  const move = { uuid, to: holder, home };
   // A failed call counts as "not updated". `tellHomes` then tries again, and logs a warning in the end.
   const answers = await Promise.allSettled(
-    members.map((host) => world.peers.call(host, 'vm.moved', report, { timeoutMs: tellMs, signal })),
+    members.map((host) => world.peers.call(host, 'vm.moved', move, { timeoutMs: tellTimeoutMs, signal })),
   );
   return answers.some((answer) => answer.status === 'fulfilled' && answer.value.known);
 }

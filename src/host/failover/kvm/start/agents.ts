@@ -3,12 +3,18 @@ import type { RoundState } from '../model/roundState.ts';
 import { hasHost } from '../model/roundVm.ts';
 import { agentsToAsk, type TierReadiness } from './schedule.ts';
 
+/** The pause before a guest agent that has not answered is asked again. */
 const everyMs = 2000;
 const timeoutMs = 5000;
 
-/** Asks the guest agents that the next tier waits for, until they answer. */
+/**
+ * Asks the QEMU guest agents of a round's VMs whether their guests are up. The policy sorts VMs into tiers,
+ * and can make the next tier wait for these answers. The round calls `ask` in each of its passes.
+ */
 export class Agents implements TierReadiness {
+  /** UUIDs of the VMs whose guest agent has answered, or that have no agent. */
   readonly answered = new Set<string>();
+  /** True while the calls of `ask`, or the pause after them, are in progress. */
   #asking = false;
 
   /**

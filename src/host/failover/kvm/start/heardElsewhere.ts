@@ -12,28 +12,34 @@ import { mayRunOn } from '../model/why.ts';
  * heartbeat of a failed host may have come back since the failover began.
  */
 export function withoutHeard(state: RoundState, due: readonly RoundVm[]): RoundVm[] {
-  const { world, heard, surveyed, members, back } = state;
-  // For a host that has answered the survey, that answer counts instead.
-  const beating = heard.filter((one) => one.state === 'beating' && surveyed?.hosts.has(one.host) !== true);
+  const { heard, surveyed, members, back } = state;
+  // If a host has answered the survey, its answer counts instead of its heartbeat.
+  const heartbeats = heard.filter(
+    (beat) => beat.state === 'beating' && surveyed?.hosts.has(beat.host) !== true,
+  );
   // `back` has the failed hosts that are members again.
-  const isGone = (host: string): boolean => !members.includes(host) && !back.includes(host);
-  // A host may run the VM if its `last` heartbeat has the VM's mark, a short hash of its UUID. A home of the
-  // VM that is outside the cluster may also run it if its heartbeat counts any VM at all.
-  const mayRun = (vm: RoundVm, { host, last }: Heard): boolean =>
-    last?.marks?.includes(vmMark(vm.uuid)) === true ||
-    (vm.homes.includes(host) && isGone(host) && (last?.vms ?? 0) > 0);
+  const isOutsideCluster = (host: string): boolean => !members.includes(host) && !back.includes(host);
+  const mayRun = (vm: RoundVm, { host, last: lastBeat }: Heard): boolean => {
+    // A heartbeat names a VM by its mark, a short hash of the UUID.
+    if (lastBeat?.marks?.includes(vmMark(vm.uuid)) === true) return true;
+    // A home of the VM that is outside the cluster may also run it if its heartbeat counts any VM at all.
+    return vm.homes.includes(host) && isOutsideCluster(host) && (lastBeat?.vms ?? 0) > 0;
+  };
   return due.filter((vm) => {
-    const by = beating.find((one) => one.host !== vm.host && mayRun(vm, one));
+    const by = heartbeats.find((beat) => beat.host !== vm.host && mayRun(vm, beat));
     if (by === undefined) return true;
-    vm.why = mayRunOn(
-      by.host,
-      `By its heartbeat ${placeText(by)}, ${by.host} is alive and may be running it.`,
-    );
-    explain(vm, vm.why.cause);
-    setPhase(world.log, vm, 'down', vm.why.cause);
-    vm.mayComeUpOn = by.host;
-    tryLater(vm, world.clock.elapsed());
-    changed(state);
+    leaveDown(state, vm, by);
     return false;
   });
+}
+
+/** Leaves the VM down until its next try, because the host with this heartbeat may be running it. */
+function leaveDown(state: RoundState, vm: RoundVm, by: Heard): void {
+  const { world } = state;
+  vm.why = mayRunOn(by.host, `By its heartbeat ${placeText(by)}, ${by.host} is alive and may be running it.`);
+  explain(vm, vm.why.cause);
+  setPhase(world.log, vm, 'down', vm.why.cause);
+  vm.mayComeUpOn = by.host;
+  tryLater(vm, world.clock.elapsed());
+  changed(state);
 }

@@ -1,4 +1,5 @@
 import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
+import type { Finding } from '../../../../contract/finding.ts';
 import { tryLater } from '../model/again.ts';
 import { exclusionText } from '../model/attempts.ts';
 import { setPhase } from '../model/phase.ts';
@@ -7,18 +8,24 @@ import { homeOf, type RoundVm } from '../model/roundVm.ts';
 import { mayRunOn } from '../model/why.ts';
 import { forgetGoneDisks, releaseVmsWithoutDisk } from '../plan/goneDisks.ts';
 import { awaitLock, isLockError } from './locks.ts';
-import { type StartResult, startOn } from './starter.ts';
+import { type StartRequest, type StartResult, startOn } from './starter.ts';
+
+/*
+ * This file carries out one start for a round. `launch` journals the start and asks the planned host, and
+ * `applyResult` then moves the VM to its next phase. A VM must never run twice, so it is planned again only
+ * when it is confirmed not to run on the host that was asked.
+ */
 
 /**
  * How long a `vm.start` call is valid: the other host ignores a call that arrives later. If no answer came,
  * the start may still be about to begin there, so the VM must stay unseen for this long before it counts as
- * free.
+ * running nowhere.
  */
-const patientMs = 5000;
+const requestValidMs = 5000;
 
 /**
  * Starts a planned VM on its planned host. The start is journaled first, so that the next owner looks for the
- * VM there if this one dies. `mayStart` is asked after that, and can still cancel the start. Resolves when
+ * VM there if this owner dies. `mayStart` is asked after that, and can still cancel the start. Resolves when
  * the result is known, or when it is clear that it cannot be known.
  */
 export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boolean): Promise<void> {
@@ -28,54 +35,69 @@ export async function launch(state: RoundState, vm: RoundVm, mayStart: () => boo
   if (host === undefined || definition === undefined) {
     throw new Error(`${vm.name} was planned without a host or a definition`);
   }
-  // A previous owner may have asked this host already. Asking again continues that attempt, and is no new
-  // one.
-  const openAttempt = vm.attempts.find((one) => one.host === host && one.outcome === undefined);
+  // If a previous owner has asked this host already, asking again continues that owner's attempt.
+  const openAttempt = vm.attempts.find((each) => each.host === host && each.outcome === undefined);
   const attempt: StartAttempt = openAttempt ?? { host, startedAt: Math.floor(world.clock.now()) };
+
   setPhase(world.log, vm, 'starting', `on ${host}`);
-  // The write returns false if all quorum disks with this VM have moved to other hosts.
+  // The VM is no longer ours if all quorum disks with it have moved to other hosts. `write` reports that.
   const isOurs = await notes.write(homes, { what: 'starting', uuid: vm.uuid, name: vm.name, host });
   if (!isOurs || !mayStart()) {
-    // The disks that are gone must be forgotten while the VM is still `starting`. If it were `planned` during
-    // this `await`, the round would launch it again without end.
-    if (!isOurs) await forgetGoneDisks(state);
-    // The start may be in the journal, but no host was asked. The next owner will find that the VM runs
-    // nowhere.
-    setPhase(world.log, vm, 'planned', 'this host may no longer start it');
-    // If the disk has moved, the next owner does not know of this start, and may be making its own.
-    if (!isOurs) await releaseVmsWithoutDisk(state);
+    if (isOurs) cancelStart(state, vm);
+    else await leaveToNextOwner(state, vm);
     return;
   }
   if (openAttempt === undefined) vm.attempts.push(attempt);
   changed(state);
-  const { startTimeoutS } = policy.failover;
-  // The round aborts this if the host dies, so that the start is not awaited any longer.
-  const dead = new AbortController();
-  state.starts.set(vm.uuid, dead);
-  // The other host checks this limit by its own clock, which is `ahead` of ours by so many milliseconds.
-  const until = Math.floor(world.clock.now() + (state.ahead.get(host) ?? 0) + patientMs);
-  const belongsTo = homeOf(vm);
-  const request = {
+
+  // The round aborts this controller if the host dies, so that the start is not awaited any longer.
+  const hostDeath = new AbortController();
+  state.starts.set(vm.uuid, hostDeath);
+  const request: StartRequest = {
     host,
     home,
-    belongsTo,
+    belongsTo: homeOf(vm),
     definition,
-    timeoutS: startTimeoutS,
-    until,
-    dead: dead.signal,
+    timeoutS: policy.failover.startTimeoutS,
+    until: requestDeadline(state, host),
+    dead: hostDeath.signal,
     replicated: vm.figures.replicated,
   };
   const result = await startOn(world.peers, world.clock, request);
   state.starts.delete(vm.uuid);
-  await settle(state, vm, attempt, result);
+
+  await applyResult(state, vm, attempt, result);
   changed(state);
 }
 
 /**
- * Applies the result of a start to the VM and its journals. The VM is planned again only if it is confirmed
- * not to run on that host.
+ * Takes back a start before any host was asked. The start may stay in the journal: the next owner will find
+ * that the VM runs nowhere.
  */
-async function settle(
+function cancelStart({ world }: RoundState, vm: RoundVm): void {
+  setPhase(world.log, vm, 'planned', 'this host may no longer start it');
+}
+
+/**
+ * Cancels the start of a VM whose quorum disks have moved away, and gives the VM up. The next owner does not
+ * know of this start, and may be starting the VM itself.
+ */
+async function leaveToNextOwner(state: RoundState, vm: RoundVm): Promise<void> {
+  // The disks that are gone must be forgotten while the VM is still `starting`. If the VM were `planned`
+  // during this `await`, the round would launch it again without end.
+  await forgetGoneDisks(state);
+  cancelStart(state, vm);
+  await releaseVmsWithoutDisk(state);
+}
+
+/** Returns until when a request that is sent now is valid, in Unix milliseconds by the clock of `host`. */
+function requestDeadline({ world, ahead }: RoundState, host: string): number {
+  const hostClockAheadMs = ahead.get(host) ?? 0;
+  return Math.floor(world.clock.now() + hostClockAheadMs + requestValidMs);
+}
+
+/** Applies the result of a start to the attempt, to the VM and to its journals. */
+async function applyResult(
   state: RoundState,
   vm: RoundVm,
   attempt: StartAttempt,
@@ -86,12 +108,15 @@ async function settle(
   const { host } = attempt;
   const now = Math.floor(world.clock.now());
   const elapsed = world.clock.elapsed();
-  const end = (outcome: NonNullable<typeof attempt.outcome>, reason?: string): void => {
-    Object.assign(attempt, { outcome, endedAt: now, ...(reason === undefined ? {} : { reason }) });
+  const endAttempt = (outcome: NonNullable<StartAttempt['outcome']>, reason?: string): void => {
+    attempt.outcome = outcome;
+    attempt.endedAt = now;
+    if (reason !== undefined) attempt.reason = reason;
   };
   switch (result.outcome) {
     case 'running':
-      end('running');
+      endAttempt('running');
+      // `lostS` is set if the VM runs from a replica, and says how many seconds of writes it may have lost.
       if (result.lostS !== undefined) attempt.lostS = result.lostS;
       setPhase(world.log, vm, 'running', `started on ${host}`);
       vm.runningAt = now;
@@ -101,20 +126,21 @@ async function settle(
       await notes.write(homes, { what: 'started', uuid, host, lostS: result.lostS });
       return;
     case 'failed':
-      // A start that met a lock does not count as an attempt, and does not exclude the host.
+      // A start that met a lock does not count as an attempt, and does not exclude the host. The journal
+      // event `lost` says that the VM does not run there, without blaming the host.
       if (isLockError(result.reason)) {
-        vm.attempts = vm.attempts.filter((one) => one !== attempt);
+        vm.attempts = vm.attempts.filter((each) => each !== attempt);
         await notes.write(homes, { what: 'lost', uuid, host, reason: 'Its disk was still locked.' });
         awaitLock(state, vm, result.reason);
         return;
       }
-      end('failed', result.reason);
+      endAttempt('failed', result.reason);
       exclude(vm, host, 'failed', result.reason);
       await notes.write(homes, { what: 'failed', uuid, host, reason: result.reason });
       setPhase(world.log, vm, 'to-plan', `its start failed on ${host}`);
       return;
     case 'hung':
-      end('hung', result.reason);
+      endAttempt('hung', result.reason);
       await notes.write(homes, { what: 'hung', uuid, host, reason: result.reason, stopped: result.stopped });
       // `stopped` means that the host has confirmed the VM to be off.
       if (result.stopped) {
@@ -122,47 +148,52 @@ async function settle(
         setPhase(world.log, vm, 'to-plan', `its start hung on ${host} and was stopped`);
         return;
       }
-      explain(
-        vm,
-        `Its start on ${host} hangs and may still succeed, so it is not tried elsewhere: ${result.reason}`,
-      );
-      vm.why = mayRunOn(host, `Its start on ${host} hangs and may still succeed.`);
-      setPhase(world.log, vm, 'down', `its start hangs on ${host}`);
-      vm.mayComeUpOn = host;
+      leaveDownWhileStartHangs(state, vm, host, result.reason);
       tryLater(vm, elapsed);
       return;
     case 'refused':
-      end('failed', result.reason);
+      endAttempt('failed', result.reason);
       explain(vm, `${host} refused its definition: ${result.reason}`);
-      report(state, {
-        id: 'definition-refused',
-        severity: 'error',
-        host,
-        subject: vm.name,
-        title: `${host} does not trust the definition of ${vm.name}.`,
-        cause: result.reason,
-        remedy: `Check that the cluster key is the same on ${host}, and who can write to the shared storage.`,
-      });
+      report(state, definitionRefused(vm, host, result.reason));
       await notes.write(homes, { what: 'refused', uuid, reason: result.reason });
       setPhase(world.log, vm, 'refused', `${host} refused its definition`);
       return;
     case 'late': {
       const reason = `It was asked too late to start it.`;
-      end('failed', reason);
+      endAttempt('failed', reason);
       await notes.write(homes, { what: 'lost', uuid, host, reason });
       setPhase(world.log, vm, 'to-plan', `the request reached ${host} too late`);
       return;
     }
     case 'unknown':
+      // The attempt stays open, and surveys must find out whether the VM runs there.
       explain(vm, `${host} did not report the result of its start: ${result.reason}`);
       setPhase(world.log, vm, 'to-check', `${host} did not report the result`);
-      vm.check = { since: elapsed, patientMs };
+      vm.check = { since: elapsed, patientMs: requestValidMs };
   }
 }
 
+/** Keeps the VM from being started elsewhere, because its start on `host` may still succeed. */
+function leaveDownWhileStartHangs({ world }: RoundState, vm: RoundVm, host: string, reason: string): void {
+  explain(vm, `Its start on ${host} hangs and may still succeed, so it is not tried elsewhere: ${reason}`);
+  vm.why = mayRunOn(host, `Its start on ${host} hangs and may still succeed.`);
+  setPhase(world.log, vm, 'down', `its start hangs on ${host}`);
+  vm.mayComeUpOn = host;
+}
+
+const definitionRefused = ({ name }: RoundVm, host: string, cause: string): Finding => ({
+  id: 'definition-refused',
+  severity: 'error',
+  host,
+  subject: name,
+  title: `${host} does not trust the definition of ${name}.`,
+  cause,
+  remedy: `Check that the cluster key is the same on ${host}, and who can write to the shared storage.`,
+});
+
 /** Keeps the VM away from a host on which its start failed or hung, until the next try. */
 function exclude(vm: RoundVm, host: string, outcome: string, reason: string): void {
-  // The host that an admin chose failed to start the VM, so now any host may.
+  // If the host that an admin chose has failed to start the VM, any other host may try.
   if (vm.chosen === host) delete vm.chosen;
   vm.excluded.push({ host, reason: exclusionText(outcome, reason) });
   explain(vm, `${host}: ${exclusionText(outcome, reason)}`);

@@ -3,13 +3,13 @@ import { lastOpenTier, type TierMember, withinStartLimit } from '../../shared/ti
 import { hasHung, isSettled, type RoundVm, runsSomewhere, waitsForLock } from '../model/roundVm.ts';
 
 /*
- * This file decides which planned VMs start now. The policy sorts VMs into tiers, and a tier is open, so that
- * its VMs may start, once all earlier tiers are ready.
+ * This file decides which planned VMs a round starts now. The policy sorts VMs into tiers, which start one
+ * after the other. A tier is open once all earlier tiers are ready, and only VMs of open tiers may start.
  */
 
 /** What is known about the readiness of a tier. */
 export interface TierReadiness {
-  /** Uuids of VMs whose guest agent answered, or that have no agent. */
+  /** UUIDs of VMs whose guest agent answered, or that have no agent. */
   answered: ReadonlySet<string>;
 }
 
@@ -32,7 +32,8 @@ export function openTiers(
     (vm): TierMember => ({
       tier: vm.tier,
       holdsBack: holdsBack(vm),
-      // VMs that a previous owner started were ready then, or have been waited for long enough.
+      // A VM that a previous owner started has no `upSince`. It counts as up since long ago, because it was
+      // ready then, or has been waited for long enough.
       up: runsSomewhere(vm)
         ? { since: vm.upSince ?? 0, hasAnswered: readiness.answered.has(vm.uuid) }
         : undefined,

@@ -9,6 +9,10 @@ import type { Peers } from '../../../ports/peers.ts';
  * start times out, and then needs this long to check the VM and answer.
  */
 const graceMs = 20_000;
+/** The extra time after which we give up a call that has not even ended by its own timeout. */
+const stuckCallMs = 1000;
+/** Errors of these kinds are answers too: the other host confirms that it did not start the VM. */
+const refusalKinds: readonly string[] = ['invalid-input', 'not-permitted', 'unsupported'];
 
 /** The outcome is `unknown` if the host gave no answer, so that the VM may be running there. */
 export type StartResult = StartOutcome | { outcome: 'unknown'; reason: string };
@@ -20,7 +24,7 @@ export interface StartRequest {
   /** The host that the VM belongs to, which may be neither `host` nor `home`. See `vm.start`. */
   belongsTo: string;
   definition: Buffer;
-  /** Set if the VM's disks are local, so that another host than `home` starts it only from a replica. */
+  /** Set if the VM's disks are local, so that any host but `home` can start it only from a replica. */
   replicated?: true | undefined;
   timeoutS: number;
   /** The latest time to start, in Unix milliseconds by the clock of `host`. See `vm.start`. */
@@ -46,14 +50,12 @@ export async function startOn(peers: Peers, clock: Clock, request: StartRequest)
       replicated: request.replicated,
     };
     const asked = peers.call(host, 'vm.start', params, { timeoutMs, signal: dead });
-    return await Promise.race([withTimeout(asked, timeoutMs + 1000, { clock }), untilDead(dead)]);
+    return await Promise.race([withTimeout(asked, timeoutMs + stuckCallMs, { clock }), untilDead(dead)]);
   } catch (error) {
     if (dead.aborted) return { outcome: 'unknown', reason: `${host} died.` };
     const { kind, message, cause } = toErrorInfo(error, { host });
     const reason = [message, cause].filter((part) => part !== undefined).join(' ');
-    // These errors are answers too: the other host confirms that it did not start the VM.
-    const answered: readonly string[] = ['invalid-input', 'not-permitted', 'unsupported'];
-    if (error instanceof MinimeError && answered.includes(kind)) return { outcome: 'failed', reason };
+    if (error instanceof MinimeError && refusalKinds.includes(kind)) return { outcome: 'failed', reason };
     return { outcome: 'unknown', reason };
   }
 }

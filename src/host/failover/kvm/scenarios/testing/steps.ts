@@ -4,7 +4,13 @@ import { type Peers } from '../../../../ports/peers.ts';
 import { type FailoverWorld } from '../../model/deps.ts';
 import { ownFailovers } from '../../owner.ts';
 
+/*
+ * Steps that the failover scenarios share. The host n2 is the owner unless a scenario passes another world.
+ */
+
+/** A signal that is never aborted. */
 export const never = new AbortController().signal;
+
 /**
  * Runs until nothing is left to do, or for some time after the end, since VMs that stay down are retried for
  * ever.
@@ -21,6 +27,7 @@ export async function run(rig: FailoverRig, world?: FailoverWorld): Promise<void
   stop.abort();
   await rig.clock.until(work);
 }
+
 /** The world of n2, whose requests to start a VM are changed on their way. */
 export async function changingStarts(
   rig: FailoverRig,
@@ -31,14 +38,20 @@ export async function changingStarts(
     world.peers.call(host, name, name === 'vm.start' ? { ...params, ...change() } : params, options);
   return { ...world, peers: { call, warmUp: () => world.peers.warmUp() } };
 }
+
+/** Returns the last record of a failover that was added to the rig. */
 export const record = (rig: FailoverRig) => {
   const found = [...rig.records.values()].at(-1);
   if (found === undefined) throw new Error('no record was written');
   return found;
 };
+
+/** Returns the VM with this name from the last record. */
 export const vmOf = (rig: FailoverRig, name: string) => {
   const found = record(rig).vms.find((vm) => vm.name === name);
   if (found === undefined) throw new Error(`${name} is not in the record`);
   return found;
 };
+
+/** Returns the IDs of the findings in the last record. */
 export const ids = (rig: FailoverRig): string[] => record(rig).findings.map(({ id }) => id);
