@@ -5,26 +5,27 @@ import type { NamedVm } from '../../../store/register/entry.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 
 /*
- * An alarm is the cluster's note that the admins were told of VMs being down. This file checks that these VMs
- * really run again before the admins get the all-clear.
+ * An alarm is the cluster's note that the admins were notified of VMs being down. This file checks that these
+ * VMs really run again before the admins get the all-clear.
  */
 
 type World = Pick<FailoverWorld, 'peers' | 'clock' | 'engine'>;
 
 /**
- * Returns those of these VMs that no host reports as running. It asks all members, and then the `homes` that
- * are not members, since a host runs VMs without its engine too. An engine that does not answer counts as
- * having no members: the end of an alarm must be reported even then. At worst, a VM that runs is then
- * reported as not running, but never the reverse.
+ * Returns the VMs of `vms` that no host reports as running. All members are asked, and then the `homes` that
+ * are not members, since a host runs VMs without its engine too.
  */
 export async function notSeenRunning(
   world: World,
   vms: readonly NamedVm[],
   homes: readonly string[],
 ): Promise<NamedVm[]> {
+  // An engine that does not answer counts as having no members: the end of an alarm must be reported even
+  // then. At worst, a VM that runs is reported as not running, but never the reverse.
   const members = vms.length === 0 ? [] : await onlineMembers(world.engine).catch((): string[] => []);
   const outside = homes.filter((home) => !members.includes(home));
-  return await notRunningOn(world, outside, await notRunningOn(world, members, vms), new Set(outside));
+  const notOnMembers = await notRunningOn(world, members, vms);
+  return await notRunningOn(world, outside, notOnMembers, new Set(outside));
 }
 
 /**
@@ -45,18 +46,19 @@ async function notRunningOn(
 
 /**
  * Notifies the admins that the alarm of `homes` has ended. An alarm also ends when a VM is left off, restored
- * or removed. So the message that `allRun` makes is sent only if each VM that was `reported` as down is seen
- * running; otherwise the message names the VMs that are off. `allRun` gets the UUIDs of the VMs that are seen
- * running.
+ * or removed, so the VMs that were `reported` as down are checked first. If all of them are seen running, the
+ * admins get the message of `makeAllClear`, which is called with the UUIDs of the running VMs. Otherwise they
+ * get a message that names the VMs that are off.
  */
 export async function notifyEndOfAlarm(
   world: World & Pick<FailoverWorld, 'notify'>,
   homes: readonly string[],
   reported: readonly NamedVm[],
-  allRun: (running: ReadonlySet<string>) => Message,
+  makeAllClear: (running: ReadonlySet<string>) => Message,
 ): Promise<void> {
   const unseen = await notSeenRunning(world, reported, homes);
-  const message = allRun(new Set(reported.filter((vm) => !unseen.includes(vm)).map(({ uuid }) => uuid)));
+  const running = reported.filter((vm) => !unseen.includes(vm));
+  const message = makeAllClear(new Set(running.map(({ uuid }) => uuid)));
   const off = new Set(unseen.map(({ name }) => name));
   world.notify(off.size === 0 ? message : leftOffMessage(homes, [...off], message));
 }

@@ -10,21 +10,30 @@ import { lastKnownHosts } from '../model/lastKnown.ts';
 import { newRoundState, type RoundState, report } from '../model/roundState.ts';
 import type { HomeWatch, ReadyHome } from '../read/homes.ts';
 import type { ReadOptions } from '../read/readHome.ts';
-import { closeEnded, knownRecord, type ReadReady } from './closeRecord.ts';
-import { isByRequest, isIdle, readReady, toContinue } from './join.ts';
+import { closeEnded, findRecord } from './closeRecord.ts';
+import { type HomeWithContents, isByRequest, isIdle, journalToContinue, readDisks } from './join.ts';
 
+/*
+ * This file does the first half of `Round.begin`: it reads the quorum disks, decides whether they need a
+ * round, and makes that round's state.
+ */
+
+/** What a failover or a rejoin passes to its rounds. */
 export interface RoundOptions {
   world: FailoverWorld;
   kind: FailoverRecord['kind'];
   policy: Policy;
+  /** Problems with reading the policy. The round reports them. */
   policyProblems: readonly Finding[];
   signal: AbortSignal;
   handover: Handover;
-  /** Reports homes that arrive later. Undefined if none can. */
+  /** Reports homes that arrive later. A rejoin has no watch, because it has only one home. */
   watch?: HomeWatch;
+  /** Says how to read the disk of a home, e.g. which VMs are wanted if its run record is unusable. */
   readOptions: (home: ReadyHome) => ReadOptions;
   /** True if another process of this host handled this failure while we waited for its lock. */
   wasHandledHere?: (ended: JournalState) => boolean;
+  /** Publishes the progress and the current problems, so that consoles can show them. */
   show: () => Promise<void>;
   /** Called before the record is written; otherwise the UI would show the failover as interrupted. */
   onBegin: (state: RoundState) => Promise<void>;
@@ -36,7 +45,7 @@ export interface RoundOptions {
 interface Begun {
   state: RoundState;
   /** Disks with VMs that need something done. */
-  due: readonly ReadReady[];
+  due: readonly HomeWithContents[];
   /** True if this host was the last owner already and only its process restarted. */
   isContinued: boolean;
 }
@@ -52,9 +61,10 @@ export async function beginRound(
   const { world, policy, policyProblems, watch, wasHandledHere = () => false } = options;
   const unreadable: Finding[] = [];
   const records = await world.records();
+  // The history shows on which hosts VMs ran that were never handed over.
   const lastKnown = lastKnownHosts(records);
   const readOptions = (home: ReadyHome): ReadOptions => ({ ...options.readOptions(home), lastKnown });
-  const read = await readReady(homes, readOptions, (home, finding) => {
+  const read = await readDisks(homes, readOptions, (home, finding) => {
     unreadable.push(finding);
     // The watch offers this home again at its next poll.
     watch?.again(home);
@@ -62,13 +72,14 @@ export async function beginRound(
   // The owner of an earlier failover may have died before it completed its record.
   for (const { contents } of read) await closeEnded(world, contents.journal);
   const requested = await world.pendingRetries();
-  const due = read.filter((one) => !isIdle(one, { policy, wasHandledHere, requestedByAdmin: requested }));
-  for (const { home } of read) if (!due.some((one) => one.home === home)) watch?.done(home);
+  const due = read.filter((each) => !isIdle(each, { policy, wasHandledHere, requestedByAdmin: requested }));
+  // The watch need not offer the idle homes again.
+  for (const { home } of read) if (!due.some((each) => each.home === home)) watch?.done(home);
   if (due.length === 0) return { unreadable };
   const begun = await newOrContinued(options, due);
   const { state } = begun;
   // A round that only serves requests of admins is not reported to them as a new failover.
-  if (due.every((one) => isByRequest(one, policy, requested))) state.byAdmin = true;
+  if (due.every((each) => isByRequest(each, policy, requested))) state.byAdmin = true;
   for (const finding of [...policyProblems, ...unreadable]) report(state, finding);
   state.past = pastStarts(records);
   return { begun, unreadable };
@@ -77,11 +88,12 @@ export async function beginRound(
 /** Makes the round's state. If an earlier owner has begun this failover, it continues under the same id. */
 async function newOrContinued(
   { world, kind, policy }: RoundOptions,
-  due: readonly ReadReady[],
+  due: readonly HomeWithContents[],
 ): Promise<Begun> {
-  const journal = toContinue(due, kind);
+  // The journal is undefined for a new failover, which has no stored record and no previous owners either.
+  const journal = journalToContinue(due, kind);
   const now = world.clock.now();
-  const stored = journal === undefined ? undefined : await knownRecord(world, journal.id);
+  const stored = journal === undefined ? undefined : await findRecord(world, journal.id);
   const owners = previousOwners(journal?.owners, stored?.owners);
   const isContinued = owners.at(-1)?.host === world.self;
   const state = newRoundState(world, {
@@ -98,7 +110,8 @@ async function newOrContinued(
     mountedAt: stored?.times.mounted ?? journal?.begunAt ?? now,
   });
   const failed = due.map(({ home }) => home.disk.home);
-  // The previous owner may have ended the drill, then lost the disk before it journaled the end.
+  // The stored record knows best whether this failover is a fire drill: the previous owner may have ended the
+  // drill, and then lost the disk before it journaled the end.
   const drill = stored?.drill ?? (await drillOf(world.engine, failed, now));
   if (drill !== undefined && state.kind === 'failover') state.drill = drill;
   return { state, due, isContinued };

@@ -5,15 +5,18 @@ import { compareVersions, versionOf } from '../../../cluster/history/store.ts';
 import type { JournalState } from '../../../cluster/quorum-disk/replay.ts';
 import { onlineMembers } from '../../../cluster/survey/members.ts';
 import type { FailoverWorld } from '../model/deps.ts';
-import type { ReadyHome } from '../read/homes.ts';
-import type { HomeContents } from '../read/readHome.ts';
 
 /*
  * This file completes the records of failovers that their owners could not finish, so that the history does
- * not show them as in progress for ever.
+ * not show them as in progress for ever. A record is the entry of a failover in the history, and each host
+ * stores its own version. The journal, on the quorum disk, is what the owner wrote down step by step.
  */
 
 const timeoutMs = 5000;
+/** The time after which we give up a call that has not even ended by its own timeout. */
+const stuckCallMs = timeoutMs + 1000;
+
+type RecordedVm = FailoverRecord['vms'][number];
 
 /**
  * Completes the record of a failover whose owner died before it reported the end, as far as the journal shows
@@ -30,24 +33,26 @@ export function closedRecord(
     ...record,
     stamp: nextStamp(now, record.stamp),
     times: { ...record.times, ended: record.times.ended ?? ended },
-    vms: record.vms.map((vm) => {
-      const journaled = journal.vms.get(vm.uuid);
-      const host = journaled?.handedTo ?? journaled?.host;
-      const runs = journaled?.handedTo !== undefined || journaled?.state === 'running';
-      const pending = vm.outcome === 'pending';
-      const attempts = settledAttempts(vm.attempts, journaled?.attempts ?? [], ended);
-      const runningAt = attempts.findLast(({ outcome }) => outcome === 'running')?.endedAt;
-      return {
-        ...vm,
-        attempts,
-        handedOver: vm.handedOver || journaled?.handedTo !== undefined,
-        ...(pending ? { outcome: runs ? ('running' as const) : ('stays-down' as const) } : {}),
-        ...(pending && runs && host !== undefined ? { host } : {}),
-        ...(pending && runs && runningAt !== undefined ? { runningAt } : {}),
-      };
-    }),
+    vms: record.vms.map((vm) => closedVm(vm, journal, ended)),
     findings: finding === undefined ? record.findings : [...record.findings, finding],
   };
+}
+
+/** Completes one VM of a record. If its outcome is still pending, the journal decides whether it runs. */
+function closedVm(vm: RecordedVm, journal: Pick<JournalState, 'vms'>, ended: number): RecordedVm {
+  const journaled = journal.vms.get(vm.uuid);
+  const isHandedOver = journaled?.handedTo !== undefined;
+  const attempts = settledAttempts(vm.attempts, journaled?.attempts ?? [], ended);
+  const closed: RecordedVm = { ...vm, attempts, handedOver: vm.handedOver || isHandedOver };
+  if (vm.outcome !== 'pending') return closed;
+  const runs = isHandedOver || journaled?.state === 'running';
+  if (!runs) return { ...closed, outcome: 'stays-down' };
+  closed.outcome = 'running';
+  const host = journaled?.handedTo ?? journaled?.host;
+  if (host !== undefined) closed.host = host;
+  const runningAt = attempts.findLast(({ outcome }) => outcome === 'running')?.endedAt;
+  if (runningAt !== undefined) closed.runningAt = runningAt;
+  return closed;
 }
 
 /**
@@ -64,18 +69,17 @@ function settledAttempts(
   return longer.map((attempt, index) => {
     // Each try after the end of a failover begins the journal anew, so the journal may have only the last
     // try.
-    const last = journaled.findLast(({ startedAt }) => startedAt >= attempt.startedAt);
-    // The first version of this start that has an outcome counts.
-    const known = [attempt, recorded[index], last].find(
-      (one) => one?.host === attempt.host && one.outcome !== undefined,
-    );
-    return known ?? { ...attempt, outcome: 'unknown', endedAt: ended };
+    const lastJournaled = journaled.findLast(({ startedAt }) => startedAt >= attempt.startedAt);
+    // Each of these may describe the same start. The first with the same host and an outcome counts.
+    const versions = [attempt, recorded[index], lastJournaled];
+    const withOutcome = versions.find((each) => each?.host === attempt.host && each.outcome !== undefined);
+    return withOutcome ?? { ...attempt, outcome: 'unknown', endedAt: ended };
   });
 }
 
 /**
- * Saves the record here and sends it to the other members. Those that do not receive it fetch it when they
- * rejoin.
+ * Saves the record here and sends it to the other members. A host that does not receive the record fetches it
+ * when it rejoins.
  */
 export async function sendFinalRecord(
   world: FailoverWorld,
@@ -88,9 +92,7 @@ export async function sendFinalRecord(
     members
       .filter((host) => host !== self)
       .map((host) =>
-        withTimeout(peers.call(host, 'failover.record', { record }, { timeoutMs }), timeoutMs + 1000, {
-          clock,
-        }),
+        withTimeout(peers.call(host, 'failover.record', { record }, { timeoutMs }), stuckCallMs, { clock }),
       ),
   );
 }
@@ -113,8 +115,8 @@ export async function closeEnded(world: FailoverWorld, journal: JournalState | u
   if (record === undefined || isComplete(record)) return;
   const others = await otherMembers(world);
   // The host that ended the failover has the most accurate record.
-  const known = (await recordsElsewhere(world, journal.id, others)).find(isComplete);
-  if (known !== undefined) await world.saveRecord(known);
+  const complete = (await recordsElsewhere(world, journal.id, others)).find(isComplete);
+  if (complete !== undefined) await world.saveRecord(complete);
   else await sendFinalRecord(world, closedRecord(record, journal, world.clock.now()), others);
 }
 
@@ -122,14 +124,14 @@ export async function closeEnded(world: FailoverWorld, journal: JournalState | u
  * Returns the record of a failover that this host continues. If this host does not have it, the other members
  * are asked: this host may have been down when the record was sent.
  */
-export async function knownRecord(world: FailoverWorld, id: string): Promise<FailoverRecord | undefined> {
+export async function findRecord(world: FailoverWorld, id: string): Promise<FailoverRecord | undefined> {
   const stored = await world.storedRecord(id);
   if (stored !== undefined) return stored;
   // If the cluster engine does not answer, the failover continues without the old record. The journal has
   // what it needs to start the VMs.
   const others = await otherMembers(world).catch(() => []);
-  const [known] = await recordsElsewhere(world, id, others);
-  return known;
+  const [newest] = await recordsElsewhere(world, id, others);
+  return newest;
 }
 
 const otherMembers = async ({ engine, self }: FailoverWorld): Promise<string[]> =>
@@ -146,7 +148,7 @@ async function recordsElsewhere(
 ): Promise<FailoverRecord[]> {
   const answers = await Promise.allSettled(
     hosts.map((host) =>
-      withTimeout(peers.call(host, 'failover.get', { id }, { timeoutMs }), timeoutMs + 1000, { clock }),
+      withTimeout(peers.call(host, 'failover.get', { id }, { timeoutMs }), stuckCallMs, { clock }),
     ),
   );
   return answers
@@ -155,9 +157,10 @@ async function recordsElsewhere(
 }
 
 /**
- * Completes the records of failovers of `home` whose journal could not be written: without a journal, no host
- * knew that it had to continue them. It also completes a record whose try after the end was cut off, if
- * another failover has replaced the journal since. The record with `continuedId` is left open.
+ * Completes the open records of `home` for which there is no journal, so that no host would continue them.
+ * Either the journal could not be written, or a retry after the end was cut off and another failover has
+ * replaced the journal since. `continuedId` names the round that the caller runs, if any; its record stays
+ * open.
  */
 export async function closeOrphans(
   world: FailoverWorld,
@@ -176,14 +179,9 @@ export async function closeOrphans(
       cause: 'Most likely, the quorum disk could not be written.',
     };
     // A failover that has ended gets no warning, because only a later try was cut off.
-    const why = record.times.ended === undefined ? finding : undefined;
+    const warning = record.times.ended === undefined ? finding : undefined;
     // An empty journal stands in for the missing one, so the pending VMs count as having stayed down.
-    await sendFinalRecord(world, closedRecord(record, { vms: new Map() }, world.clock.now(), why), members);
+    const closed = closedRecord(record, { vms: new Map() }, world.clock.now(), warning);
+    await sendFinalRecord(world, closed, members);
   }
-}
-
-/** A home whose VMs may be started, with the contents of its quorum disk. */
-export interface ReadReady {
-  home: ReadyHome;
-  contents: HomeContents;
 }

@@ -14,7 +14,8 @@ export const lockSchema = z.object({
   homes: z.array(z.string()),
   at: z.number(),
 });
-type LockText = z.infer<typeof lockSchema>;
+type LockContent = z.infer<typeof lockSchema>;
+/** The pause between two tries while another owner has the lock. */
 const retryMs = 1000;
 
 type Engine = Pick<ClusterEngine, 'state' | 'documents' | 'createDocument' | 'removeDocument'>;
@@ -34,45 +35,47 @@ export interface ClusterLockOptions {
  *
  * An existing lock is void, and is removed, if its owner is no longer a member, if all quorum disks that it
  * was taken for are mounted elsewhere, or if it cannot be parsed. A lock of this very host is void too, so
- * the caller must first have its turn on this host (`takeTurn`).
+ * the caller must first make sure, with `takeTurn`, that no other round of this host has the lock.
  */
 export async function takeClusterLock(
-  mine: Omit<LockText, 'at'>,
+  mine: Omit<LockContent, 'at'>,
   { engine, clock, signal, onWait }: ClusterLockOptions,
 ): Promise<(() => Promise<void>) | undefined> {
-  const text = JSON.stringify({ ...mine, at: clock.now() } satisfies LockText);
+  const text = JSON.stringify({ ...mine, at: clock.now() } satisfies LockContent);
   while (!signal.aborted) {
     if (await engine.createDocument(documentName, text)) {
       onWait(undefined);
       return () => engine.removeDocument(documentName, text);
     }
-    const held = (await engine.documents(documentName)).get(documentName);
+    const existingText = (await engine.documents(documentName)).get(documentName);
     // The document is gone if its owner has released the lock meanwhile.
-    if (held === undefined) continue;
-    const holder = parse(held);
-    if (holder === undefined || holder.owner === mine.owner || (await isVoid(engine, holder))) {
-      await engine.removeDocument(documentName, held);
+    if (existingText === undefined) continue;
+    const existing = parse(existingText);
+    if (existing === undefined || existing.owner === mine.owner || (await isAbandoned(engine, existing))) {
+      // The document is removed only if it still has this text, so a lock that was taken since is spared.
+      await engine.removeDocument(documentName, existingText);
       continue;
     }
-    onWait(holder.owner);
+    onWait(existing.owner);
     await pause(clock, retryMs, { signal });
   }
   return undefined;
 }
 
-async function isVoid(engine: Engine, { owner, homes }: LockText): Promise<boolean> {
+/** True if the lock's owner is not online, or if all quorum disks of the lock are mounted on other hosts. */
+async function isAbandoned(engine: Engine, { owner, homes }: LockContent): Promise<boolean> {
   const { members, quorumDisks } = await engine.state();
   const member = members.find(({ name }) => name === owner);
   if (member?.online !== true) return true;
   // If the engine does not know where a disk is, the owner may still have it.
-  const elsewhere = (home: string): boolean => {
-    const disk = quorumDisks.find((one) => one.home === home);
+  const isMountedElsewhere = (home: string): boolean => {
+    const disk = quorumDisks.find((each) => each.home === home);
     return disk?.state === 'mounted' && disk.mountedOn !== owner;
   };
-  return homes.every(elsewhere);
+  return homes.every(isMountedElsewhere);
 }
 
-function parse(text: string): LockText | undefined {
+function parse(text: string): LockContent | undefined {
   try {
     return lockSchema.safeParse(JSON.parse(text)).data;
   } catch {

@@ -13,13 +13,14 @@ import { changed, type RoundState, report } from '../model/roundState.ts';
 import { homeOf, type RoundVm, runsSomewhere, unionOf } from '../model/roundVm.ts';
 import { unplan } from '../plan/apply.ts';
 import type { ReadyHome } from '../read/homes.ts';
-import { type ReadOptions, readHome } from '../read/readHome.ts';
+import { type HomeContents, type ReadOptions, readHome } from '../read/readHome.ts';
 import { readHomes } from '../read/wanted.ts';
-import { closedRecord, isComplete, type ReadReady, sendFinalRecord } from './closeRecord.ts';
+import { closedRecord, isComplete, sendFinalRecord } from './closeRecord.ts';
 
 /*
- * This file adds the homes whose quorum disks have arrived to a round, and decides whether a home needs a
- * round at all.
+ * This file brings homes into a round once their quorum disks are mounted here. `readDisks` reads the disks,
+ * and `join` adds their VMs and journals to the round. Before a round begins, `isIdle`, `isByRequest` and
+ * `journalToContinue` say whether a round is needed, and of what sort.
  */
 
 /**
@@ -33,12 +34,18 @@ const outdatedMs = 5 * 60_000;
  */
 const restartPatientMs = 5000;
 
-/** Reads the disks. Reports those that cannot be read to `onUnreadable` and leaves them out. */
-export async function readReady(
+/** A home whose VMs may be started, with the contents of its quorum disk. */
+export interface HomeWithContents {
+  home: ReadyHome;
+  contents: HomeContents;
+}
+
+/** Reads the disks of these homes. A disk that cannot be read is reported to `onUnreadable` and left out. */
+export async function readDisks(
   homes: readonly ReadyHome[],
   optionsOf: (home: ReadyHome) => ReadOptions,
   onUnreadable: (home: ReadyHome, finding: ReturnType<typeof diskUnreadable>) => void,
-): Promise<ReadReady[]> {
+): Promise<HomeWithContents[]> {
   const read = await Promise.all(
     homes.map(async (home) => {
       try {
@@ -58,8 +65,8 @@ export async function readReady(
  * but a record has only one owner. A failover does not continue a rejoin: if a host died during its rejoin,
  * that is a new failure.
  */
-export function toContinue(
-  read: readonly ReadReady[],
+export function journalToContinue(
+  read: readonly HomeWithContents[],
   kind: FailoverRecord['kind'],
 ): JournalState | undefined {
   const homes = read.map(({ home }) => home.disk.home);
@@ -74,19 +81,9 @@ export function toContinue(
 }
 
 /** Adds the VMs of these homes to the round, and begins or continues the journals. */
-export async function join(state: RoundState, read: readonly ReadReady[]): Promise<void> {
+export async function join(state: RoundState, read: readonly HomeWithContents[]): Promise<void> {
   const { world, notes, kind, policy } = state;
-  for (const { home, contents } of read) {
-    notes.disks.set(home.disk.home, home.disk);
-    state.losses.set(home.disk.home, home.loss);
-    state.mountedAt = Math.min(state.mountedAt, home.mountedAt);
-    for (const finding of contents.findings) report(state, finding);
-    const lostAt = home.loss.detectedAt ?? home.mountedAt;
-    const hasFailed = !state.atHome && home.loss.state !== 'member';
-    // `lastSync` is null if the home has never synced, which counts as long ago.
-    if (hasFailed && lostAt - (contents.lastSync ?? 0) > outdatedMs)
-      report(state, definitionsOutdated(home.disk.home, lostAt, contents.lastSync));
-  }
+  for (const each of read) addHome(state, each);
   const homes = [...state.losses.keys()];
   for (const { home, contents } of read) {
     const { disk, loss } = home;
@@ -100,18 +97,36 @@ export async function join(state: RoundState, read: readonly ReadReady[]): Promi
     await notes.begin(disk.home, [begun, ...carriedOver(journal)]);
     if (journal?.ended === false && isContinuedHere(journal, homes)) await closeRecord(state, journal);
   }
-  const { vms, findings } = readHomes(
-    read.map(({ contents }) => contents.view),
-    policy,
-  );
-  for (const finding of findings) report(state, finding);
-  // If this host was the last owner of an open journal, only its process has restarted.
-  const restarted = read.some(({ contents }) => contents.view.journal?.owners.at(-1)?.host === world.self);
-  const check = { since: world.clock.elapsed(), patientMs: restarted ? restartPatientMs : 0 };
-  const up = [...state.losses].flatMap(([home, loss]) => (loss.state === 'member' ? [home] : []));
-  state.vms = merge(state.world.log, state.vms, vms, { check, up });
+  addVms(state, read, policy);
   await finishHandovers(state, read);
   changed(state);
+}
+
+/** Adds the disk and the loss of a home to the round, and reports what is wrong with the disk's contents. */
+function addHome(state: RoundState, { home, contents }: HomeWithContents): void {
+  const name = home.disk.home;
+  state.notes.disks.set(name, home.disk);
+  state.losses.set(name, home.loss);
+  state.mountedAt = Math.min(state.mountedAt, home.mountedAt);
+  for (const finding of contents.findings) report(state, finding);
+  const lostAt = home.loss.detectedAt ?? home.mountedAt;
+  const hasFailed = !state.atHome && home.loss.state !== 'member';
+  // `lastSync` is null if the home has never synced, which counts as long ago.
+  if (hasFailed && lostAt - (contents.lastSync ?? 0) > outdatedMs)
+    report(state, definitionsOutdated(name, lostAt, contents.lastSync));
+}
+
+/** Adds the VMs on these disks to the VMs of the round. */
+function addVms(state: RoundState, read: readonly HomeWithContents[], policy: Policy): void {
+  const { world } = state;
+  const views = read.map(({ contents }) => contents.view);
+  const { vms, findings } = readHomes(views, policy);
+  for (const finding of findings) report(state, finding);
+  // If this host was the last owner of an open journal, only its process has restarted.
+  const hasRestarted = views.some(({ journal }) => journal?.owners.at(-1)?.host === world.self);
+  const check = { since: world.clock.elapsed(), patientMs: hasRestarted ? restartPatientMs : 0 };
+  const homesUp = [...state.losses].filter(([, loss]) => loss.state === 'member').map(([home]) => home);
+  state.vms = merge(world.log, state.vms, vms, { check, homesUp });
 }
 
 /**
@@ -133,7 +148,10 @@ function carriedOver(journal: JournalState | undefined): JournalEvent[] {
   );
 }
 
-/** The host that has the disk of the first home continues the failover and owns its record. */
+/**
+ * True if `homes`, whose disks are here, include the journal's first home. The host with that disk continues
+ * the failover and owns its record.
+ */
 const isContinuedHere = ({ homes: [first] }: JournalState, homes: readonly string[]): boolean =>
   first !== undefined && homes.includes(first);
 
@@ -151,70 +169,76 @@ async function closeRecord(state: RoundState, journal: JournalState): Promise<vo
 }
 
 /**
- * Merges the VMs of homes that have `arrived` with those that the round had `before`. If there are new VMs,
- * those that still wait for their start are planned again together with them. `up` has the homes that are
- * members.
+ * Merges the VMs of homes that have `arrived` with the VMs that the round had `before`. If there are new VMs,
+ * the VMs that still wait for their start are planned again together with them. `check` is how to search for
+ * a VM that may be running, and `homesUp` has the homes that are members.
  */
 function merge(
   log: Log,
   before: readonly RoundVm[],
   arrived: readonly RoundVm[],
-  { check, up }: { check: NonNullable<RoundVm['check']>; up: readonly string[] },
+  { check, homesUp }: { check: NonNullable<RoundVm['check']>; homesUp: readonly string[] },
 ): RoundVm[] {
-  // A VM is `released` when its quorum disk leaves. A disk that comes back knows more about it than we do.
-  const kept = before.filter((vm) => vm.released !== true || !arrived.some(({ uuid }) => uuid === vm.uuid));
-  const known = new Map(kept.map((vm) => [vm.uuid, vm]));
-  const fresh: RoundVm[] = [];
+  // A VM is `released` when its quorum disk leaves. If that disk comes back, it knows more about the VM than
+  // the round does, so the VM counts as new.
+  const hasComeBack = (vm: RoundVm): boolean =>
+    vm.released === true && arrived.some(({ uuid }) => uuid === vm.uuid);
+  const oldVms = before.filter((vm) => !hasComeBack(vm));
+  const oldByUuid = new Map(oldVms.map((vm) => [vm.uuid, vm]));
+  const newVms: RoundVm[] = [];
   for (const vm of arrived) {
-    const old = known.get(vm.uuid);
     if (vm.phase === 'to-check') vm.check = { ...check };
-    if (old === undefined) {
-      fresh.push(vm);
-      continue;
-    }
-    // A host whose disk arrives later got the VM from the home that we know.
-    old.belongsTo ??= vm.belongsTo ?? homeOf(old);
-    for (const home of vm.homes) if (!old.homes.includes(home)) old.homes.push(home);
-    for (const home of vm.handed) old.handed.add(home);
-    const cameToRun = runsSomewhere(old) || old.phase === 'handed';
-    // If the disk that has arrived is that of the host on which the VM ran, the VM has stopped there.
-    if (cameToRun && old.host !== undefined && vm.homes.includes(old.host)) {
-      setPhase(log, old, vm.phase, `it no longer runs on ${old.host}`);
-      resetStopped(old, vm, up.includes(old.host));
-      continue;
-    }
-    const idle = old.phase === 'down' || old.phase === 'refused' || old.phase === 'not-wanted';
-    if (idle && (vm.phase === 'to-plan' || vm.phase === 'to-check')) {
-      setPhase(log, old, vm.phase, `the quorum disk of ${vm.homes[0]} wants it too`);
-      Object.assign(old, { ...vm, homes: unionOf(vm.homes, old.homes), reasons: old.reasons });
-    }
+    const old = oldByUuid.get(vm.uuid);
+    if (old === undefined) newVms.push(vm);
+    else mergeVm(log, old, vm, homesUp);
   }
-  if (fresh.length > 0) {
-    for (const vm of kept) if (vm.phase === 'planned') unplan(log, vm, check);
+  if (newVms.length > 0) {
+    for (const vm of oldVms) if (vm.phase === 'planned') unplan(log, vm, check);
   }
-  return [...kept, ...fresh].sort((a, b) => a.tier - b.tier);
+  return [...oldVms, ...newVms].sort((a, b) => a.tier - b.tier);
+}
+
+/** Updates `old`, a VM of the round, with what a disk that has just arrived says about the same VM. */
+function mergeVm(log: Log, old: RoundVm, arrived: RoundVm, homesUp: readonly string[]): void {
+  // Unless the new disk names another home, the VM keeps its home: the host whose disk arrives later got the
+  // VM from there.
+  old.belongsTo ??= arrived.belongsTo ?? homeOf(old);
+  for (const home of arrived.homes) if (!old.homes.includes(home)) old.homes.push(home);
+  for (const home of arrived.handed) old.handed.add(home);
+  const hasRun = runsSomewhere(old) || old.phase === 'handed';
+  // If the new disk belongs to the host on which the VM ran, the VM has stopped there.
+  if (hasRun && old.host !== undefined && arrived.homes.includes(old.host)) {
+    setPhase(log, old, arrived.phase, `it no longer runs on ${old.host}`);
+    resetStopped(old, arrived, { isHostUp: homesUp.includes(old.host) });
+    return;
+  }
+  const wasLeftOff = old.phase === 'down' || old.phase === 'refused' || old.phase === 'not-wanted';
+  const isWantedNow = arrived.phase === 'to-plan' || arrived.phase === 'to-check';
+  if (wasLeftOff && isWantedNow) {
+    setPhase(log, old, arrived.phase, `the quorum disk of ${arrived.homes[0]} wants it too`);
+    Object.assign(old, { ...arrived, homes: unionOf(arrived.homes, old.homes), reasons: old.reasons });
+  }
 }
 
 /**
- * Resets a VM that ran on a host whose quorum disk has now arrived with the VM on it, and that no longer runs
- * there. `old` takes over what that disk says (`vm`), and keeps its history. `isUp` is true if that host is
- * up.
+ * Resets a VM that has stopped on the host where it ran. `old` takes over what that host's quorum disk says
+ * about the VM (`arrived`), and keeps its own history.
  */
-function resetStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
+function resetStopped(old: RoundVm, arrived: RoundVm, { isHostUp }: { isHostUp: boolean }): void {
   const { host, attempts, reasons, homes, tier, excluded, handed } = old;
   delete old.runningAt;
   delete old.upSince;
   delete old.host;
-  Object.assign(old, vm, {
+  Object.assign(old, arrived, {
     tier,
     handed,
-    attempts: [...attempts, ...vm.attempts],
-    excluded: [...excluded, ...vm.excluded],
-    homes: unionOf(vm.homes, homes),
+    attempts: [...attempts, ...arrived.attempts],
+    excluded: [...excluded, ...arrived.excluded],
+    homes: unionOf(arrived.homes, homes),
     reasons: [
       ...reasons,
-      isUp ? `It stopped on ${host}.` : `${host} died; it is planned again.`,
-      ...vm.reasons,
+      isHostUp ? `It stopped on ${host}.` : `${host} died; it is planned again.`,
+      ...arrived.reasons,
     ],
   });
 }
@@ -223,12 +247,13 @@ function resetStopped(old: RoundVm, vm: RoundVm, isUp: boolean): void {
  * Removes VMs from the quorum disks that a previous owner journaled as handed over. That owner may have died
  * before it removed them.
  */
-async function finishHandovers(state: RoundState, read: readonly ReadReady[]): Promise<void> {
+async function finishHandovers(state: RoundState, read: readonly HomeWithContents[]): Promise<void> {
   for (const { home, contents } of read) {
     const stillOnDisk = new Set(contents.view.definitions.map(({ uuid }) => uuid));
     for (const vm of contents.view.journal?.vms.values() ?? []) {
       if (vm.handedTo === undefined || !stillOnDisk.has(vm.uuid)) continue;
       const { uuid, name, handedTo, handedAt = state.world.clock.now() } = vm;
+      // A guest is a VM that was on this disk although it belongs to another home.
       const belongsTo = contents.view.guests.get(uuid);
       try {
         await home.disk.handOver({
@@ -254,7 +279,7 @@ const isLeftDown = ({ rules }: Policy, { uuid }: RoundVm): boolean =>
  * admins then need no message that a failover begins.
  */
 export function isByRequest(
-  { contents: { journal, view } }: ReadReady,
+  { contents: { journal, view } }: HomeWithContents,
   policy: Policy,
   requested: readonly string[],
 ): boolean {
@@ -266,21 +291,23 @@ export function isByRequest(
   return startable.length > 0 && startable.every(isRequested);
 }
 
-interface Question {
+interface IdleContext {
   policy: Policy;
+  /** True if another process of this host ended this failover while we waited for its lock. */
   wasHandledHere: (ended: JournalState) => boolean;
-  /** Uuids of VMs that admins want to try again. */
+  /** UUIDs of VMs that admins want to try again. */
   requestedByAdmin: readonly string[];
 }
 
 /**
- * True if the failover of this home has ended and nothing is left to do, so this is not a new failure. Also
- * true if another process of this host handled the failure, and the VMs that stayed down cannot start on any
- * other host. VMs that a rule leaves down wait only for an admin.
+ * True if this home needs no round. Its last failover must have ended, and no admin may be asking for one of
+ * its VMs. Then the home is idle if it has no wanted VM left; a VM that a rule leaves down does not count.
+ * If another process of this host has just handled the failure, the home is also idle if none of its wanted
+ * VMs could start on another host.
  */
 export function isIdle(
-  { contents }: ReadReady,
-  { policy, wasHandledHere, requestedByAdmin }: Question,
+  { contents }: HomeWithContents,
+  { policy, wasHandledHere, requestedByAdmin }: IdleContext,
 ): boolean {
   const { journal } = contents;
   if (journal?.ended !== true || journal.kind !== 'failover') return false;

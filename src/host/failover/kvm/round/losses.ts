@@ -5,6 +5,11 @@ import { free, unplan } from '../plan/apply.ts';
 import { hostsInDoubt } from '../plan/check.ts';
 import { lookForAbsent } from '../plan/planning.ts';
 
+/*
+ * This file handles what a round can lose while it runs: the quorum disk that makes this host the owner of
+ * the record, and the hosts to which it has sent VMs.
+ */
+
 /**
  * True if the quorum disk of the first home moved to another host before the failover ended. The host that
  * has that disk continues the failover's record, so this host needs a new record for the remaining homes.
@@ -16,27 +21,27 @@ export const isRecordElsewhere = ({ losses, notes }: RoundState): boolean => {
 };
 
 /**
- * Plans VMs again whose new host is gone. That applies to VMs that were going to start on a host that is no
- * longer a member. It also applies to VMs that ran on a host that has died before they were handed over to
- * its quorum disk. True if there were any of the second kind.
+ * Plans VMs again whose new host is gone: VMs that were going to start on a host that is no longer a member,
+ * and VMs that ran on a host that has died before they were handed over to its quorum disk. Returns true if a
+ * VM that ran was lost, so that the round has something to start again.
  */
 export async function replanLost(state: RoundState, handover: Handover): Promise<boolean> {
   const { vms, notes, members, world } = state;
   await abandonStarts(state);
-  // These hosts are not members, and VMs of the round run, may start or are planned there.
+  // `hostsInDoubt` returns the hosts outside the cluster on which VMs run, may start or are planned.
   const nonMembers = hostsInDoubt(vms, new Set(members));
   if (nonMembers.length === 0) return false;
-  const { empty: runNothing } = await lookForAbsent(state, vms);
+  const { empty: confirmedEmpty } = await lookForAbsent(state, vms);
   let hasLostRunningVm = false;
   for (const vm of vms) {
     const { host, phase } = vm;
     if (host === undefined || !nonMembers.includes(host)) continue;
     // A VM that was planned for a host which has left is checked against the next survey, and planned anew.
-    // No start was sent to that host, so the check need not wait for one to show (`patientMs` is 0).
+    // No start was sent to that host, so the check need not wait for a start to show (`patientMs` is 0).
     if (phase === 'planned') unplan(world.log, vm, { since: world.clock.elapsed(), patientMs: 0 });
-    // A VM that ran there starts anew only once its host is confirmed to run nothing. If it was handed over
-    // already, the failover of that host starts it.
-    if (!runNothing.has(host) || homesToHandOver(vm).length === 0) continue;
+    // A VM that ran there starts anew only once its host is confirmed to run nothing. If the VM was
+    // handed over already, the failover of that host starts it.
+    if (!confirmedEmpty.has(host) || homesToHandOver(vm).length === 0) continue;
     hasLostRunningVm = true;
     handover.forget(vm);
     explain(vm, `${host} died before it was handed over to it.`);

@@ -20,8 +20,8 @@ import { launch } from '../start/launch.ts';
 import { LockWatch } from '../start/locks.ts';
 import { nextStarts, openTiers } from '../start/schedule.ts';
 import { beginRound, type RoundOptions } from './beginRound.ts';
-import { closeOrphans, type ReadReady } from './closeRecord.ts';
-import { join, readReady } from './join.ts';
+import { closeOrphans } from './closeRecord.ts';
+import { type HomeWithContents, join, readDisks } from './join.ts';
 import { isRecordElsewhere, replanLost } from './losses.ts';
 import { RoundEnd } from './roundEnd.ts';
 import { RoundLock } from './roundLock.ts';
@@ -31,6 +31,7 @@ import { hasAdminRequest, takeAdminRequests } from './wishes.ts';
 
 /** The longest pause between two passes of a round. A change wakes the round earlier. */
 const tickMs = 1000;
+/** How often a round checks for homes that arrived or left, and for lost hosts. */
 const pollEveryMs = 2000;
 /** How long a round goes without the cluster lock while members start their own VMs. */
 const restMs = 2000;
@@ -40,13 +41,16 @@ const restMs = 2000;
  * for homes that arrived or left and for lost hosts, takes the cluster lock if it needs it, and begins the
  * tasks that are due: planning, starts and handovers. After the end, the caller runs the round again whenever
  * `isDue` finds that a VM can be retried.
+ *
+ * The callers are `ownFailovers` and `rejoin`. The cluster lock lets only one owner plan at a time, so that
+ * two owners do not allocate the same memory.
  */
 export class Round {
   readonly #options: RoundOptions;
   readonly #state: RoundState;
   readonly #tasks: Tasks;
-  readonly #agents = new Agents();
-  readonly #locks = new LockWatch();
+  readonly #guestAgents = new Agents();
+  readonly #diskLocks = new LockWatch();
   /**
    * Hosts that were silent and have not answered since. Surveys do not ask them again with a longer timeout.
    */
@@ -55,20 +59,21 @@ export class Round {
   #planning = false;
   /** The run of `#joinArrived` that is in progress, if any. */
   #joining: Promise<void> | undefined;
+  /** When `#poll` last did its checks, in monotonic time. */
   #polledAt = Number.NEGATIVE_INFINITY;
-  /** True if another host failed while VMs were being retried: its VMs come first. */
-  yieldsToNewFailure = false;
+  /** True if another host failed while VMs were being retried. `run` then returns: the new VMs come first. */
+  #yieldsToNewFailure = false;
   /**
    * The quorum disks for which this round has given way to a new failure. It does so only once per disk: if a
    * disk cannot be read, the round must not give way to it for ever.
    */
   readonly #gaveWayTo = new Set<HomeDisk>();
-  /** True if `run` was stopped or gave way before everything was done. */
+  /** True from the beginning of a `run` until a run reaches the round's end, so also after a run gave way. */
   #cutShort = false;
   /** True while the round waits, without the cluster lock, for members to start their own VMs. */
   #resting = false;
-  /** True if other owners may be placing VMs on the same hosts, so that this round needs the cluster lock. */
-  #contested = false;
+  /** Becomes true, for good, once this round may place VMs on the same hosts as other owners. */
+  #needsClusterLock = false;
   readonly #clusterLock: RoundLock;
   readonly #end: RoundEnd;
 
@@ -110,9 +115,10 @@ export class Round {
     for (const { home } of due) await closeOrphans(world, home.disk.home, state.notes.id, state.members);
     await round.#join(due);
     const record = recordNow(state);
-    // The admins are not notified again if the failover only continues after this host's process restarted.
-    if (record.kind === 'failover' && !isContinued && state.byAdmin !== true)
-      world.notify(begunMessage(record));
+    // The admins are not notified again if the failover only continues after this host's process restarted,
+    // or only serves their own request.
+    const isNewFailover = record.kind === 'failover' && !isContinued && state.byAdmin !== true;
+    if (isNewFailover) world.notify(begunMessage(record));
     return { round, unreadable };
   }
 
@@ -121,6 +127,7 @@ export class Round {
     await withdraw(this.#state);
   }
 
+  /** The quorum disks that this round still works on. */
   get disks(): ReadonlySet<HomeDisk> {
     return new Set(this.#state.notes.disks.values());
   }
@@ -158,7 +165,7 @@ export class Round {
     return vmsDown(this.#state.vms.filter(isWaiting), unixOffset(this.#state));
   }
 
-  /** True if something can be started now. Never rejects. */
+  /** True if the round should run again now. The VMs to retry are prepared for that run. Never rejects. */
   async isDue(): Promise<boolean> {
     try {
       return this.#cutShort || (await tryAgain(this.#state));
@@ -169,33 +176,29 @@ export class Round {
   }
 
   /**
-   * Works on the VMs until nothing more can be done now. True if the round has ended, at least for now, or
-   * gives way to a new failure. False if it was stopped, or if another host continues its record. The work
-   * that is left on this host must then begin anew.
+   * Works on the VMs until nothing more can be done now.
+   *
+   * Returns true if the round has ended, at least for now, or gives way to a new failure. Returns false if
+   * the round was stopped, or if another host continues its record. The caller must then begin a new round
+   * for the work that is left on this host.
    */
   async run(): Promise<boolean> {
     const { signal, world } = this.#options;
     this.#end.reopen();
-    // Old plans are withdrawn: since the last run ended, nothing was announced, and other owners may have
-    // planned.
-    // With `patientMs` 0, the first answer that does not show a VM proves that it has not started there.
-    const check = { since: world.clock.elapsed(), patientMs: 0 };
-    for (const vm of this.#state.vms) if (vm.phase === 'planned') unplan(this.#state.world.log, vm, check);
-    this.yieldsToNewFailure = false;
-    // The run counts as cut short until it has reached its end.
+    this.#withdrawOldPlans();
+    this.#yieldsToNewFailure = false;
     this.#cutShort = true;
     this.#state.runs = true;
     try {
       while (!signal.aborted) {
         await this.#poll();
-        if (this.yieldsToNewFailure) return true;
-        // Other hosts continue if all quorum disks have moved away, or if the disk of the first home has,
-        // whose holder owns the record.
-        if (this.#state.notes.disks.size === 0 || isRecordElsewhere(this.#state)) break;
-        if (!this.#resting && !(await this.#lock())) break;
+        if (this.#yieldsToNewFailure) return true;
+        if (this.#isContinuedElsewhere()) break;
+        const mayContinue = this.#resting || (await this.#takeLockIfNeeded());
+        if (!mayContinue) break;
         this.#startTasks();
         await this.#options.show();
-        if (await this.#end.isOver(this.#tasks.size > 0)) {
+        if (await this.#end.endIfDone({ hasTasks: this.#tasks.size > 0 })) {
           this.#cutShort = false;
           return true;
         }
@@ -204,31 +207,48 @@ export class Round {
       await this.#tasks.finish();
       return false;
     } finally {
-      // Without `runs`, `announce` withdraws the VMs that this round was about to start.
+      // A round announces the VMs that it is about to start, and other owners leave those VMs alone. Once
+      // `runs` is deleted, `announce` withdraws them.
       delete this.#state.runs;
       await announce(this.#state).catch((error: unknown) => this.#tasks.failed(error));
       await this.#clusterLock.giveBack();
     }
   }
 
-  async #join(read: readonly ReadReady[]): Promise<void> {
+  /** Drops the plans of the last run. They were not announced since, so other owners may have planned too. */
+  #withdrawOldPlans(): void {
+    const { world, vms } = this.#state;
+    // With `patientMs` 0, the first survey that does not show a VM proves that it has not started there.
+    const check = { since: world.clock.elapsed(), patientMs: 0 };
+    for (const vm of vms) if (vm.phase === 'planned') unplan(world.log, vm, check);
+  }
+
+  /**
+   * True if all quorum disks have moved away, or the disk of the first home, whose holder owns the record.
+   */
+  #isContinuedElsewhere(): boolean {
+    return this.#state.notes.disks.size === 0 || isRecordElsewhere(this.#state);
+  }
+
+  /** Adds the VMs of these homes to the round, and tells the watch that their failover has begun. */
+  async #join(read: readonly HomeWithContents[]): Promise<void> {
     await join(this.#state, read);
     await takeAdminRequests(this.#state);
     for (const { home } of read) this.#options.watch?.done(home);
   }
 
   /**
-   * Takes the cluster lock if the round needs it. A failover does until nothing is left to start. A rejoin
-   * needs it only once a VM may go to another host. False if the round was stopped while it waited.
+   * Takes the cluster lock if the round needs it. A failover needs it until nothing is left to start. A
+   * rejoin needs it only once a VM may go to another host. False if the round was stopped while it waited.
    */
-  async #lock(): Promise<boolean> {
+  async #takeLockIfNeeded(): Promise<boolean> {
     const { atHome, vms, world } = this.#state;
     if (this.#end.isSettled) return true;
     const now = world.clock.elapsed();
     const mayGoElsewhere = (vm: RoundVm): boolean =>
       mayLeaveHome(vm, now) || (vm.chosen !== undefined && vm.chosen !== world.self);
-    this.#contested ||= !atHome || vms.some(mayGoElsewhere);
-    return !this.#contested || (await this.#clusterLock.take());
+    this.#needsClusterLock ||= !atHome || vms.some(mayGoElsewhere);
+    return !this.#needsClusterLock || (await this.#clusterLock.take());
   }
 
   /** Handles homes that arrived or left, and hosts that were lost. */
@@ -240,7 +260,8 @@ export class Round {
       await dropGoneDisks(this.#state);
       await this.#addNewHomes();
       await refreshMembers(this.#state);
-      if (await replanLost(this.#state, this.#options.handover)) this.#end.reopen();
+      const hasLostRunningVm = await replanLost(this.#state, this.#options.handover);
+      if (hasLostRunningVm) this.#end.reopen();
     } catch (error) {
       this.#tasks.failed(error);
     }
@@ -260,7 +281,7 @@ export class Round {
     const arrived = await watch.poll();
     // A host that fails now does not join a failover that has ended, or that another host continues by now.
     if (this.#state.endedAt !== undefined) {
-      this.yieldsToNewFailure ||= arrived.some(({ disk }) => !this.#gaveWayTo.has(disk));
+      this.#yieldsToNewFailure ||= arrived.some(({ disk }) => !this.#gaveWayTo.has(disk));
       for (const { disk } of arrived) this.#gaveWayTo.add(disk);
       return;
     }
@@ -274,7 +295,7 @@ export class Round {
    */
   async addHomes(homes: readonly ReadyHome[]): Promise<void> {
     const { readOptions, world } = this.#options;
-    const read = await readReady(homes, readOptions, (_home, finding) => report(this.#state, finding));
+    const read = await readDisks(homes, readOptions, (_home, finding) => report(this.#state, finding));
     if (read.length === 0) return;
     this.#state.past = pastStarts(await world.records());
     await this.#join(read);
@@ -282,41 +303,55 @@ export class Round {
 
   /**
    * Begins the work that is due, without waiting for it: planning, starts, handovers, and polls of guest
-   * agents and disk locks. VMs start only while the last survey is fresh.
+   * agents and disk locks.
    */
   #startTasks(): void {
     const { vms, policy, world } = this.#state;
-    const { signal } = this.#options;
-    if (!this.#planning && isPlanningDue(this.#state)) {
-      this.#planning = true;
-      this.#tasks.add(
-        planNow(this.#state, this.#timedOutHosts, () => this.#addNewHomes())
-          .then((planned) => (planned === 'later' ? this.#rest() : undefined))
-          .catch(async (error: unknown) => {
-            this.#tasks.failed(error);
-            await pause(world.clock, tickMs, { signal });
-          })
-          .finally(() => {
-            this.#planning = false;
-          }),
-      );
-    }
+    const { signal, handover } = this.#options;
+    if (!this.#planning && isPlanningDue(this.#state)) this.#startPlanning();
     // The VMs of a tier may start only once all earlier tiers are ready.
-    const tiers = openTiers(vms, policy, this.#agents, world.clock.elapsed());
-    const due = nextStarts(vms, tiers, policy.failover.startsPerHost);
-    if (due.length > 0 && !isFresh(this.#state)) this.#askAgain(due);
-    else {
-      // `withoutHeard` leaves down the VMs that another host may be running, going by its heartbeat.
-      for (const vm of withoutHeard(this.#state, due))
-        this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
-      // The hosts are asked early, while the current starts are in progress, so that the next starts need not
-      // wait for the answers.
-      const next = vms.filter(({ phase }) => phase === 'planned');
-      if (next.length > 0 && isAgeing(this.#state)) this.#askAgain(next);
+    const tiers = openTiers(vms, policy, this.#guestAgents, world.clock.elapsed());
+    this.#startVms(nextStarts(vms, tiers, policy.failover.startsPerHost));
+    handover.offer(this.#state);
+    const polls = [
+      this.#guestAgents.ask(this.#state, tiers, signal),
+      this.#diskLocks.poll(this.#state, signal),
+    ];
+    for (const poll of polls) if (poll !== undefined) this.#tasks.add(poll);
+  }
+
+  #startPlanning(): void {
+    const { world, signal } = this.#options;
+    this.#planning = true;
+    this.#tasks.add(
+      planNow(this.#state, this.#timedOutHosts, () => this.#addNewHomes())
+        // `later` means that members are still starting their own VMs.
+        .then((result) => (result === 'later' ? this.#rest() : undefined))
+        .catch(async (error: unknown) => {
+          this.#tasks.failed(error);
+          await pause(world.clock, tickMs, { signal });
+        })
+        .finally(() => {
+          this.#planning = false;
+        }),
+    );
+  }
+
+  /** Launches these VMs if the last survey is fresh. An old survey may lack a VM that runs by now. */
+  #startVms(due: readonly RoundVm[]): void {
+    const { vms } = this.#state;
+    const { signal } = this.#options;
+    if (due.length > 0 && !isFresh(this.#state)) {
+      this.#renewSurvey(due);
+      return;
     }
-    this.#options.handover.offer(this.#state);
-    for (const asked of [this.#agents.ask(this.#state, tiers, signal), this.#locks.poll(this.#state, signal)])
-      if (asked !== undefined) this.#tasks.add(asked);
+    // `withoutHeard` leaves down the VMs that another host may be running, going by its heartbeat.
+    for (const vm of withoutHeard(this.#state, due))
+      this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
+    // The hosts are asked early, while the current starts are in progress, so that the next starts need not
+    // wait for the answers.
+    const stillPlanned = vms.filter(({ phase }) => phase === 'planned');
+    if (stillPlanned.length > 0 && isAgeing(this.#state)) this.#renewSurvey(stillPlanned);
   }
 
   /** Releases the cluster lock for a while: members may need it to start their own VMs. */
@@ -328,7 +363,7 @@ export class Round {
   }
 
   /** Renews the survey for these planned VMs, unless the hosts are being asked already. */
-  #askAgain(due: readonly RoundVm[]): void {
+  #renewSurvey(due: readonly RoundVm[]): void {
     if (this.#planning) return;
     this.#planning = true;
     this.#tasks.add(

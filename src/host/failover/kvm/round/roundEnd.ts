@@ -16,11 +16,9 @@ import type { RoundOptions } from './beginRound.ts';
  * continue.
  */
 const handoverMs = 30_000;
-/**
- * While a member is silent, the VMs that found no host are planned again every `retryMs`, until this owner
- * has worked for `silentMs`.
- */
+/** How long after this owner began the round its end may wait for silent members, which may have room. */
 const silentMs = 60_000;
+/** How often the VMs that found no host are planned again during that wait. */
 const retryMs = 10_000;
 
 interface RoundEndOptions extends Pick<RoundOptions, 'onSettled'> {
@@ -31,12 +29,20 @@ interface RoundEndOptions extends Pick<RoundOptions, 'onSettled'> {
   releaseLock: () => Promise<void>;
 }
 
-/** Finds out when a round is over, and writes that down. */
+/**
+ * Ends a round. The round calls `endIfDone` in each pass. The round is first settled, which means that
+ * nothing is left to start, and ends once its VMs are handed over too. A round that retries VMs ends again
+ * after each retry.
+ */
 export class RoundEnd {
   readonly #options: RoundEndOptions;
   readonly #notifier = new EndNotifier();
+  /**
+   * Since when nothing has been left to start, in monotonic time. Undefined while the round is not settled.
+   */
   #settledAt: number | undefined;
   #hasCalledOnSettled = false;
+  /** When `#waitsForSilentHosts` last had VMs planned again, in monotonic time. */
   #retriedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: RoundEndOptions) {
@@ -54,19 +60,19 @@ export class RoundEnd {
   }
 
   /**
-   * True if the round is over for now. In that case this method has also saved the record, journaled the end
-   * and notified the admins. `isWorking` is true while starts or other tasks are in progress.
+   * Ends the round if nothing more can be done for now, and returns true in that case. `hasTasks` is true
+   * while starts or other tasks are in progress.
    */
-  async isOver(isWorking: boolean): Promise<boolean> {
+  async endIfDone({ hasTasks }: { hasTasks: boolean }): Promise<boolean> {
     const { state, releaseLock, onSettled } = this.#options;
-    const { vms, world, notes, losses } = state;
-    if (isWorking || !vms.every(isSettled)) {
+    const { vms, world } = state;
+    if (hasTasks || !vms.every(isSettled)) {
       this.#settledAt = undefined;
       return false;
     }
     const now = world.clock.elapsed();
     const isFirstEnd = state.endedAt === undefined;
-    if (isFirstEnd && this.#mayGetHosts(now)) return false;
+    if (isFirstEnd && this.#waitsForSilentHosts(now)) return false;
     if (this.#settledAt === undefined) {
       // Nothing more will be planned, so other owners need not wait until everything is handed over.
       this.#settledAt = now;
@@ -74,32 +80,28 @@ export class RoundEnd {
       if (!this.#hasCalledOnSettled) await onSettled?.();
       this.#hasCalledOnSettled = true;
     }
-    if (vms.some((vm) => homesToHandOver(vm).length > 0) && now - this.#settledAt < handoverMs) return false;
-    // The periodic checks of the VMs after the end count from now.
+    const isHandingOver = vms.some((vm) => homesToHandOver(vm).length > 0);
+    if (isHandingOver && now - this.#settledAt < handoverMs) return false;
+    // `tryAgain` checks the VMs periodically after the end, and counts its period from `lookedAt`.
     if (isFirstEnd) state.lookedAt = now;
     state.endedAt ??= Math.floor(world.clock.now());
     // The record is saved on this host before the journals say `ended`, so that an ended failover is not
     // examined again (see `closeEnded`).
     await world.saveRecord(recordNow(state));
-    // A journal stays open while one of its VMs may still come up on some host. The next owner must know of
-    // such starts, and it disregards a journal that has ended.
-    const inDoubt = vms.filter(({ phase, mayComeUpOn }) => phase === 'down' && mayComeUpOn !== undefined);
-    const endedHomes = [...losses.keys()].filter(
-      (home) => !inDoubt.some(({ homes }) => homes.includes(home)),
-    );
-    if (endedHomes.length > 0) await notes.write(endedHomes, { what: 'ended' });
+    const endedHomes = homesWithoutDoubt(state.losses.keys(), vms);
+    if (endedHomes.length > 0) await state.notes.write(endedHomes, { what: 'ended' });
     changed(state);
     const record = recordNow(state);
-    await this.#notifier.tell(state, record, isFirstEnd);
+    await this.#notifier.notify(state, record, { isFirstEnd });
     if (isFirstEnd && record.drill !== undefined) await endDrill(world.engine, record.failed);
     return true;
   }
 
   /**
-   * True while silent hosts may still answer and have room. Until then, VMs without a host are planned again
-   * from time to time.
+   * True while silent hosts may still answer and have room. During that time, this method has the VMs
+   * without a host planned again every `retryMs`.
    */
-  #mayGetHosts(now: number): boolean {
+  #waitsForSilentHosts(now: number): boolean {
     const { state, silent } = this.#options;
     const waiting = state.vms.filter(
       ({ phase, noHost, mayComeUpOn }) => phase === 'down' && noHost === true && mayComeUpOn === undefined,
@@ -117,6 +119,15 @@ export class RoundEnd {
 }
 
 /**
+ * Returns the homes whose journals may end. A journal stays open while one of its VMs may still come up on
+ * some host: the next owner must know of such starts, and it disregards a journal that has ended.
+ */
+function homesWithoutDoubt(homes: Iterable<string>, vms: readonly RoundVm[]): string[] {
+  const inDoubt = vms.filter(({ phase, mayComeUpOn }) => phase === 'down' && mayComeUpOn !== undefined);
+  return [...homes].filter((home) => !inDoubt.some((vm) => vm.homes.includes(home)));
+}
+
+/**
  * How long a rejoin retries a VM before it notifies the admins. A VM that starts at the second or third try
  * after a boot is not worth waking an admin.
  */
@@ -128,55 +139,64 @@ const quietMs = 60_000;
  */
 class EndNotifier {
   /** UUIDs of the VMs that have been reported to the admins as down. */
-  #told: ReadonlySet<string> = new Set();
+  #reportedDown: ReadonlySet<string> = new Set();
 
   /**
    * Sends the message that is due, if any, and raises or ends the alarms of the failed hosts. An alarm is the
    * cluster's note of the VMs that were reported as down. `isFirstEnd` is true if the failover ends for the
    * first time.
    */
-  async tell(state: RoundState, record: FailoverRecord, isFirstEnd: boolean): Promise<void> {
+  async notify(
+    state: RoundState,
+    record: FailoverRecord,
+    { isFirstEnd }: { isFirstEnd: boolean },
+  ): Promise<void> {
     const { vms, world } = state;
     const now = world.clock.elapsed();
-    // Only a rejoin may put off its message for `quietMs`, because it is sure to try again and to get here
-    // again. A failover makes no further try while no host has room.
-    const isNews = (vm: RoundVm): boolean =>
-      !this.#told.has(vm.uuid) &&
-      (!state.atHome || !isWaiting(vm) || now - (vm.retry?.since ?? now) >= quietMs);
+    // A rejoin puts off its message about a VM for `quietMs`, because it is sure to try again and to get here
+    // again. A failover must not do so: it makes no further try while no host has room.
+    const isPutOff = (vm: RoundVm): boolean =>
+      state.atHome && isWaiting(vm) && now - (vm.retry?.since ?? now) < quietMs;
     const down = vms.filter((vm) => isDown(state, vm));
     const message = outcomeMessage(record, {
       isFirstEnd: isFirstEnd && state.byAdmin !== true,
-      hasNewlyDown: down.some(isNews),
+      hasNewlyDown: down.some((vm) => !this.#reportedDown.has(vm.uuid) && !isPutOff(vm)),
     });
     if (message !== undefined) world.notify(message);
     if (down.length > 0) {
       if (message === undefined) return;
-      this.#told = new Set(down.map(({ uuid }) => uuid));
-      // The alarm names all VMs that the message calls down. That includes VMs that no failover waits for,
-      // such as those with a local disk.
-      const reported = vms.filter((vm) => isDown(state, vm) || ['down', 'refused'].includes(vm.phase));
-      for (const home of record.failed)
-        await raiseAlarm(
-          world,
-          home,
-          reported.filter(({ homes }) => homes.includes(home)).map(({ figures }) => figures),
-        );
+      this.#reportedDown = new Set(down.map(({ uuid }) => uuid));
+      await raiseAlarms(state, record);
       return;
     }
-    this.#told = new Set();
-    // No VM is down any more. Each ended alarm has the VMs that it named; a home without an alarm gives
-    // undefined.
+    this.#reportedDown = new Set();
+    // No VM is down any more. `endAlarm` returns the VMs that the alarm named, or undefined if there was
+    // none.
     const endedAlarms = await Promise.all(record.failed.map((home) => world.endAlarm(home)));
-    if (message !== undefined || endedAlarms.every((each) => each === undefined)) return;
+    const hadAlarm = endedAlarms.some((alarmVms) => alarmVms !== undefined);
+    if (!hadAlarm || message !== undefined) return;
     // The VMs that this round has started are known to run. The other VMs of the alarms must be checked.
     const started = new Set(vms.filter(({ phase }) => phase === 'running').map(({ uuid }) => uuid));
-    const reportedDown = endedAlarms.flatMap((each) => each ?? []).filter(({ uuid }) => !started.has(uuid));
-    const heirs = await heirsWithVmsDown(state, record);
-    for (const heir of heirs) await raiseAlarm(world, heir, reportedDown);
-    if (heirs.length === 0)
-      await notifyEndOfAlarm(world, record.failed, reportedDown, (running) =>
-        runAgainMessage(record, running),
-      );
+    const toCheck = endedAlarms
+      .flatMap((alarmVms) => alarmVms ?? [])
+      .filter(({ uuid }) => !started.has(uuid));
+    // If another host has taken over a VM and does not run it, the alarm continues under that host's name.
+    const newHosts = await newHostsWithVmsDown(state, record);
+    for (const host of newHosts) await raiseAlarm(world, host, toCheck);
+    if (newHosts.length === 0)
+      await notifyEndOfAlarm(world, record.failed, toCheck, (running) => runAgainMessage(record, running));
+  }
+}
+
+/**
+ * Raises the alarm of each failed host. An alarm names all VMs of its host that the message calls down. That
+ * includes VMs that no failover waits for, such as VMs with a local disk.
+ */
+async function raiseAlarms(state: RoundState, { failed }: FailoverRecord): Promise<void> {
+  const down = state.vms.filter((vm) => isDown(state, vm) || ['down', 'refused'].includes(vm.phase));
+  for (const home of failed) {
+    const vmsOfHome = down.filter(({ homes }) => homes.includes(home)).map(({ figures }) => figures);
+    await raiseAlarm(state.world, home, vmsOfHome);
   }
 }
 
@@ -185,13 +205,19 @@ class EndNotifier {
  * once another host has taken its replica, even if it fails to start there. That host reports the VM from
  * then on.
  */
-async function heirsWithVmsDown({ vms, world }: RoundState, { failed }: FailoverRecord): Promise<string[]> {
-  const withdrawn = new Set(vms.flatMap(({ uuid, phase }) => (phase === 'not-wanted' ? uuid : [])));
+async function newHostsWithVmsDown(
+  { vms, world }: RoundState,
+  { failed }: FailoverRecord,
+): Promise<string[]> {
+  // These VMs are not in the run record, or have been withdrawn from it.
+  const withdrawn = new Set(vms.filter(({ phase }) => phase === 'not-wanted').map(({ uuid }) => uuid));
   if (withdrawn.size === 0) return [];
-  const taken = (await world.missingVms()).filter(
+  const takenOver = (await world.missingVms()).filter(
     ({ uuid, host }) => withdrawn.has(uuid) && !failed.includes(host),
   );
-  const { surveys } = await survey(world.peers, world.clock, [...new Set(taken.map(({ host }) => host))]);
+  const { surveys } = await survey(world.peers, world.clock, hostsOf(takenOver));
   const running = new Set(surveys.flatMap((each) => each.running.map(({ uuid }) => uuid)));
-  return [...new Set(taken.flatMap(({ uuid, host }) => (running.has(uuid) ? [] : host)))];
+  return hostsOf(takenOver.filter(({ uuid }) => !running.has(uuid)));
 }
+
+const hostsOf = (vms: readonly { host: string }[]): string[] => [...new Set(vms.map(({ host }) => host))];

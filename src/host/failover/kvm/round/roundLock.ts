@@ -5,6 +5,7 @@ import { waitingForOwner } from '../model/problems.ts';
 import { clear, type RoundState, report } from '../model/roundState.ts';
 import { takeClusterLock } from './clusterLock.ts';
 
+/** The pause after a failed try to take or release the lock. For a release, it doubles with each try. */
 const retryMs = 1000;
 const longestPauseMs = 30_000;
 
@@ -13,17 +14,19 @@ interface RoundLockOptions {
   signal: AbortSignal;
   /** Called when the owner that we wait for may have changed. */
   show: () => Promise<void>;
+  /** Called with each error of a try to take the lock, and with the first error of a release. */
   onTrouble: (error: unknown) => void;
 }
 
-/** The cluster lock, as held by one round. While it is held, no other owner plans. */
+/**
+ * The cluster lock, as held by one round. While it is held, no other owner plans. The cluster lock cannot
+ * tell the rounds of one host apart, so a round first takes a local lock, its turn on this host.
+ */
 export class RoundLock {
   readonly #options: RoundLockOptions;
+  /** Releases the cluster lock. Set while this round has that lock. */
   #unlock: (() => Promise<void>) | undefined;
-  /**
-   * Ends this round's turn on this host. The other failovers and rejoins of this host must wait for their
-   * turn, because to the cluster lock they are all the same owner.
-   */
+  /** Ends this round's turn on this host. Set while this round has the turn. */
   #endTurn: (() => void) | undefined;
 
   constructor(options: RoundLockOptions) {
@@ -36,6 +39,7 @@ export class RoundLock {
     if (this.#unlock !== undefined) return true;
     const { world, notes, losses } = state;
     let shownWait: Finding | undefined;
+    // Keeps the problem up to date that names the owner we wait for. `owner` is undefined after the wait.
     const onWait = (owner: string | undefined): void => {
       const finding = owner === undefined ? undefined : waitingForOwner(owner);
       if (shownWait !== undefined && shownWait.host !== finding?.host) clear(state, shownWait);
@@ -76,7 +80,7 @@ export class RoundLock {
   /**
    * Repeats a failed release until it succeeds, also after the round has ended or was stopped. The lock does
    * not become void while this host keeps the quorum disks, so every other owner would wait for it without
-   * end. `unlock` removes only the text that it was made for, and so spares a lock that was taken since.
+   * end. `unlock` removes only the lock that this round took, and spares a lock that was taken since.
    */
   async #releaseLater(unlock: () => Promise<void>): Promise<void> {
     const { clock, log } = this.#options.state.world;

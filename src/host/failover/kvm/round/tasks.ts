@@ -21,13 +21,14 @@ export class Tasks {
     return this.#running.size;
   }
 
+  /** Tracks work that has begun. Its success rings the round's bell, which wakes the round at once. */
   add(work: Promise<void>): void {
     const task = work.then(
       () => {
         this.#running.delete(task);
         this.#state.bell.ring();
       },
-      // A failure does not ring the bell, so the round waits for its next tick. Otherwise a step that fails
+      // A failure does not ring the bell, so the round waits for its next pass. Otherwise a step that fails
       // at once would be repeated without a pause, and keep the agent from all other work.
       (error: unknown) => {
         this.#running.delete(task);

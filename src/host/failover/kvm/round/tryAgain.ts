@@ -17,7 +17,6 @@ import { placeView, refreshMembers } from '../plan/planning.ts';
 import { reportSilentHosts } from '../plan/silentHosts.ts';
 import { takeAdminRequests } from './wishes.ts';
 
-const noPlacements: ReadonlyMap<string, Placed> = new Map();
 /**
  * How many earlier starts are kept per VM, so that its record does not grow for as long as the VM cannot be
  * started.
@@ -29,8 +28,19 @@ const keptAttempts = 20;
  */
 const pollEveryMs = 60_000;
 
+/** What a test placement says about the VMs whose next try is due. */
+interface Prospects {
+  /** The VMs that can be tried now: they would get a host, or have turned out to run. */
+  retryable: RoundVm[];
+  /** True if some hosts are still starting their own VMs, so that another test is worthwhile soon. */
+  isAnyHostRejoining: boolean;
+  /** Where each VM would go, or why it would stay down, by UUID. */
+  placements: ReadonlyMap<string, Placed>;
+}
+
 /**
  * Prepares the next try of a round that has ended, and returns true if the round should run again.
+ * `Round.isDue` calls this every few seconds.
  *
  * A VM that stays down is tried again if its next try is due, another host has joined, the policy has changed
  * or an admin asks for it. A VM is also tried again if it went down before it was handed over to the host
@@ -41,6 +51,7 @@ const pollEveryMs = 60_000;
  */
 export async function tryAgain(state: RoundState): Promise<boolean> {
   const { world, atHome } = state;
+  // First, find out what has changed since the last call.
   const membersBefore = new Set(state.members);
   await dropGoneDisks(state);
   await refreshMembers(state);
@@ -48,7 +59,7 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
   await freeFromDeadHosts(state, now);
   const hasHostJoined = !atHome && state.members.some((host) => !membersBefore.has(host));
   const { policy } = await world.policy();
-  const isChanged = hasHostJoined || policy.revision !== state.policy.revision;
+  const hasClusterChanged = hasHostJoined || policy.revision !== state.policy.revision;
   state.policy = policy;
   const hasRequest = await takeAdminRequests(state);
   const isPollDue = hasRequest || now - (state.lookedAt ?? 0) >= pollEveryMs;
@@ -56,69 +67,90 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     state.lookedAt = now;
     await askSilentHosts(state, now);
   }
-  const isDue = (vm: RoundVm): boolean => isWaiting(vm) && (isChanged || (vm.retry?.at ?? 0) <= now);
-  const isNoneLeftDown = (isPollDue || state.vms.some(isDue)) && (await dropUnwanted(state));
-  const missing = await missingVms(state, isPollDue);
+
+  // Then choose the VMs to try.
+  const isDue = (vm: RoundVm): boolean => isWaiting(vm) && (hasClusterChanged || (vm.retry?.at ?? 0) <= now);
+  const mustCheckWanted = isPollDue || state.vms.some(isDue);
+  const isNoneLeftDown = mustCheckWanted && (await dropUnwanted(state));
+  const stopped = await stoppedBeforeHandover(state, { askMembers: isPollDue });
   const due = state.vms.filter(isDue);
   // A rejoin needs no test, since its VMs are tried on this host first.
-  const { able, soon, placements } =
-    atHome || due.length === 0
-      ? { able: due, soon: false, placements: noPlacements }
-      : await placeAsTest(state, due);
-  for (const vm of due) {
-    if (able.includes(vm)) continue;
-    tryLater(vm, now, soon);
-    const placed = placements.get(vm.uuid);
-    // The VM's first obstacle may be gone, and the admin must learn of the next one. But if a start has
-    // failed, that stays the better reason.
-    const mayReplaceReasons = vm.attempts.length === 0 && !soon;
-    if (mayReplaceReasons && placed?.outcome === 'down' && placed.why !== undefined) {
-      vm.reasons = placed.reasons;
-      vm.why = placed.why;
-    }
-    if (vm.chosen === undefined) continue;
-    // The admin who chose that host sees why it could not take the VM.
-    delete vm.chosen;
-    vm.reasons = placed?.reasons ?? vm.reasons;
-    if (placements.has(vm.uuid)) delete vm.why;
-  }
-  if (able.length < due.length) changed(state);
-  if (able.length === 0 && missing.length === 0) return isNoneLeftDown;
+  const needsTest = !atHome && due.length > 0;
+  const prospects = needsTest ? await placeAsTest(state, due) : untested(due);
+  const { retryable } = prospects;
+  for (const vm of due) if (!retryable.includes(vm)) postpone(vm, prospects, now);
+  if (retryable.length < due.length) changed(state);
+  if (retryable.length === 0 && stopped.length === 0) return isNoneLeftDown;
+
+  // Last, prepare the journals and these VMs for the next run of the round.
   await reopenJournals(state);
-  // No start is on its way, so with `patientMs` 0 the first answer without the VM proves that it is not
-  // there.
-  for (const vm of missing) {
+  for (const vm of stopped) {
     setPhase(world.log, vm, 'to-check', `it no longer runs on ${vm.host}`);
     vm.hasRun = true;
-    vm.check = { since: now, patientMs: 0 };
+    vm.check = checkAtOnce(now);
   }
-  for (const vm of able) {
-    vm.reasons = [];
-    vm.excluded = [];
-    vm.attempts = vm.attempts.slice(-keptAttempts);
-    // If an earlier start may still succeed on some host, the VM is looked for there first.
-    const { mayComeUpOn: host } = vm;
-    setPhase(world.log, vm, host === undefined ? 'to-plan' : 'to-check', 'it is tried again');
-    if (host === undefined) continue;
-    vm.host = host;
-    vm.check = { since: now, patientMs: 0 };
-    delete vm.mayComeUpOn;
-  }
+  for (const vm of retryable) resetForNextTry(state, vm, now);
   return true;
 }
 
+const untested = (due: RoundVm[]): Prospects => ({
+  retryable: due,
+  isAnyHostRejoining: false,
+  placements: new Map(),
+});
+
 /**
- * Makes VMs due at once that stayed down because a silent host might run them, if that host is now confirmed
- * to run nothing, e.g. because it has been fenced.
+ * Returns a search for a VM that does not wait. No start is on its way, so the first survey without the VM
+ * proves that the VM does not run on its host.
+ */
+const checkAtOnce = (now: number): NonNullable<RoundVm['check']> => ({ since: now, patientMs: 0 });
+
+/** Schedules the next try of a VM that cannot be tried now, and updates the reasons that the admin sees. */
+function postpone(vm: RoundVm, { isAnyHostRejoining, placements }: Prospects, now: number): void {
+  tryLater(vm, now, isAnyHostRejoining);
+  const placed = placements.get(vm.uuid);
+  // The VM's first obstacle may be gone, and the admin must learn of the next one. But if a start has failed,
+  // that failure stays the better reason.
+  const mayReplaceReasons = vm.attempts.length === 0 && !isAnyHostRejoining;
+  if (mayReplaceReasons && placed?.outcome === 'down' && placed.why !== undefined) {
+    vm.reasons = placed.reasons;
+    vm.why = placed.why;
+  }
+  if (vm.chosen === undefined) return;
+  // An admin has chosen a host for the VM. The choice is dropped, and the admin sees why it could not be met.
+  delete vm.chosen;
+  vm.reasons = placed?.reasons ?? vm.reasons;
+  if (placements.has(vm.uuid)) delete vm.why;
+}
+
+/** Clears what the last try has left on a VM that is down, so that the round plans the VM again. */
+function resetForNextTry({ world }: RoundState, vm: RoundVm, now: number): void {
+  vm.reasons = [];
+  vm.excluded = [];
+  vm.attempts = vm.attempts.slice(-keptAttempts);
+  // If an earlier start may still succeed on some host, the VM is looked for there first.
+  const { mayComeUpOn } = vm;
+  setPhase(world.log, vm, mayComeUpOn === undefined ? 'to-plan' : 'to-check', 'it is tried again');
+  if (mayComeUpOn === undefined) return;
+  vm.host = mayComeUpOn;
+  vm.check = checkAtOnce(now);
+  delete vm.mayComeUpOn;
+}
+
+/**
+ * Some VMs stay down because a silent host might run them. This makes their next try due at once if that host
+ * is now confirmed to run nothing, e.g. because it has been fenced.
  */
 async function freeFromDeadHosts({ world, vms, members }: RoundState, now: number): Promise<void> {
-  // The fate is read once per host, not per VM: each answer takes several tools, and this function runs every
-  // two seconds.
-  for (const host of new Set(vms.filter(isWaiting).flatMap(({ mayComeUpOn }) => mayComeUpOn ?? []))) {
+  // A host's fate is what the cluster knows about its loss. It is read once per host, not per VM: each answer
+  // takes several tools, and this function runs every two seconds.
+  const hostsInDoubt = new Set(vms.filter(isWaiting).flatMap(({ mayComeUpOn }) => mayComeUpOn ?? []));
+  for (const host of hostsInDoubt) {
     if (members.includes(host) || !runsNothing(await world.fates.of(host))) continue;
     for (const vm of vms) {
       const { mayComeUpOn, retry } = vm;
       if (mayComeUpOn !== host || retry === undefined || !isWaiting(vm)) continue;
+      // The results of the VM's open starts will never be known.
       closeOpen(vm, world.clock.now(), undefined, `${host} is down.`);
       delete vm.mayComeUpOn;
       delete vm.migratingTo;
@@ -128,11 +160,12 @@ async function freeFromDeadHosts({ world, vms, members }: RoundState, now: numbe
 }
 
 /**
- * Makes VMs due at once that stayed down because a silent member might run them, if that member answers
- * again. Until they are tried, the admins are advised to fence that member.
+ * Asks the silent members that might run a VM that is down. If such a member answers again, the VM's next try
+ * is due at once, because until that try the admins are still advised to fence the member.
  */
 async function askSilentHosts({ world, vms, members, mute }: RoundState, now: number): Promise<void> {
   const waiting = vms.filter(isWaiting);
+  // `mute` has the members that gave no answer in any way. A `hurried` host gets no second call.
   const silent = members.filter((host) => mute.has(host) && waiting.some((vm) => vm.mayComeUpOn === host));
   const { surveys } = await survey(world.peers, world.clock, silent, { hurried: new Set(silent) });
   for (const vm of waiting) {
@@ -142,35 +175,39 @@ async function askSilentHosts({ world, vms, members, mute }: RoundState, now: nu
 }
 
 /**
- * Returns the VMs that no longer run where they ran, and that were not handed over yet. If `ask` is false,
- * the members are not asked, so only VMs of dead hosts are found.
+ * Returns the VMs that no longer run where they ran, and that were not handed over yet. If `askMembers` is
+ * false, only the VMs of dead hosts are found.
  */
-async function missingVms({ world, vms, members }: RoundState, ask: boolean): Promise<RoundVm[]> {
-  const left = vms.filter(hasHost).filter((vm) => runsSomewhere(vm) && homesToHandOver(vm).length > 0);
-  const hosts = [...new Set(left.map(({ host }) => host))];
-  const gone = new Set<string>();
+async function stoppedBeforeHandover(
+  { world, vms, members }: RoundState,
+  { askMembers }: { askMembers: boolean },
+): Promise<RoundVm[]> {
+  const toHandOver = vms.filter(hasHost).filter((vm) => runsSomewhere(vm) && homesToHandOver(vm).length > 0);
+  const hosts = [...new Set(toHandOver.map(({ host }) => host))];
+  const deadHosts = new Set<string>();
   for (const host of hosts) {
-    if (!members.includes(host) && runsNothing(await world.fates.of(host))) gone.add(host);
+    if (!members.includes(host) && runsNothing(await world.fates.of(host))) deadHosts.add(host);
   }
-  const asked = ask ? hosts.filter((host) => members.includes(host)) : [];
+  const asked = askMembers ? hosts.filter((host) => members.includes(host)) : [];
   const { surveys } = await survey(world.peers, world.clock, asked, { hurried: new Set(asked) });
-  return left.filter(({ uuid, host }) => {
-    const answer = surveys.find((one) => one.host === host);
-    // A host that is still starting its own VMs may yet start this one. A host without an answer proves
-    // nothing.
-    const stopped = answer?.rejoining !== true && answer?.running.some((vm) => vm.uuid === uuid) === false;
-    return gone.has(host) || stopped;
+  return toHandOver.filter(({ uuid, host }) => {
+    if (deadHosts.has(host)) return true;
+    const answer = surveys.find((each) => each.host === host);
+    // A missing answer proves nothing, and a host that is still starting its own VMs may yet start this VM.
+    if (answer === undefined || answer.rejoining === true) return false;
+    return !answer.running.some((vm) => vm.uuid === uuid);
   });
 }
 
 /**
  * Gives up VMs that are no longer in any run record: an admin has decided meanwhile that they stay off. True
- * if this leaves no VM that is down.
+ * if VMs were down, and all of them are given up now.
  */
 async function dropUnwanted(state: RoundState): Promise<boolean> {
   const down = state.vms.filter((vm) => isDown(state, vm));
   if (down.length === 0) return false;
   const records = await Promise.all([...state.notes.disks.values()].map((disk) => disk.runRecord()));
+  // A run record that cannot be used may want any of the VMs.
   if (records.some((record) => record.state !== 'good')) return false;
   const wanted = new Set(
     records.flatMap((record) => (record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [])),
@@ -185,59 +222,52 @@ async function dropUnwanted(state: RoundState): Promise<boolean> {
   return unwanted.length === down.length;
 }
 
-/**
- * Asks the members again, and has the `due` VMs placed as a test. `able` has those that can be tried now:
- * they get a host, or have turned out to run. `placements` has the placement of each VM with its reasons, by
- * UUID. `soon` is true if some hosts are still starting their own VMs.
- */
-async function placeAsTest(
-  state: RoundState,
-  due: readonly RoundVm[],
-): Promise<{ able: RoundVm[]; soon: boolean; placements: ReadonlyMap<string, Placed> }> {
+/** Asks the members again, and has the planner place the `due` VMs as a test. No VM is changed. */
+async function placeAsTest(state: RoundState, due: readonly RoundVm[]): Promise<Prospects> {
   const { world, members, vms } = state;
-  const ask = throughEngine(state, due);
+  const askThroughEngine = throughEngine(state, due);
+  const mayRunDueVm = (host: string): boolean => due.some(({ mayComeUpOn }) => mayComeUpOn === host);
   const surveyed = await survey(world.peers, world.clock, members, {
     hurried: new Set(members),
-    otherwise: (hosts) => ask(hosts.filter((host) => due.some(({ mayComeUpOn }) => mayComeUpOn === host))),
+    otherwise: (silentHosts) => askThroughEngine(silentHosts.filter(mayRunDueVm)),
   });
   reportSilentHosts(state, surveyed);
   const answers = [...surveyed.surveys, ...surveyed.indirect];
-  const certain: RoundVm[] = [];
-  for (const vm of due) if (await isCertain(state, vm, answers)) certain.push(vm);
-  const inRound = vms.map((vm): RoundVm => {
-    return certain.includes(vm) ? { ...vm, phase: 'to-plan', excluded: [] } : vm;
-  });
-  const { placed } = place(inRound, placeView(state, excludingRejoining(surveyed)));
+  const candidates: RoundVm[] = [];
+  for (const vm of due) if (await isBeyondDoubt(state, vm, answers)) candidates.push(vm);
+  // The planner sees all VMs of the round, and the candidates as they would be in a new try.
+  const testVms = vms.map(
+    (vm): RoundVm => (candidates.includes(vm) ? { ...vm, phase: 'to-plan', excluded: [] } : vm),
+  );
+  const { placed } = place(testVms, placeView(state, excludingRejoining(surveyed)));
   const startable = new Set(placed.filter(({ outcome }) => outcome === 'start').map(({ uuid }) => uuid));
   // A VM that has turned out to run needs no room.
   const hasComeUp = ({ uuid, mayComeUpOn }: RoundVm): boolean =>
-    answers.some(({ host, running }) => host === mayComeUpOn && running.some((one) => one.uuid === uuid));
+    answers.some(({ host, running }) => host === mayComeUpOn && running.some((vm) => vm.uuid === uuid));
   return {
-    able: certain.filter((vm) => startable.has(vm.uuid) || hasComeUp(vm)),
-    soon: surveyed.surveys.some(({ rejoining }) => rejoining === true),
+    retryable: candidates.filter((vm) => startable.has(vm.uuid) || hasComeUp(vm)),
+    isAnyHostRejoining: surveyed.surveys.some(({ rejoining }) => rejoining === true),
     placements: new Map(placed.map((each) => [each.uuid, each])),
   };
 }
 
-/** True if the VM can no longer come up where its start was last seen, or has already done so. */
-async function isCertain(
+/** True if no earlier start of the VM is in doubt: the VM has come up, or it no longer can. */
+async function isBeyondDoubt(
   { world, members }: RoundState,
   { uuid, migratingTo, mayComeUpOn: host }: RoundVm,
   surveys: readonly HostSurvey[],
 ): Promise<boolean> {
   if (host === undefined) return true;
-  const answer = surveys.find((one) => one.host === host);
-  if (answer !== undefined) {
-    const there = answer.running.find((one) => one.uuid === uuid);
-    // There is no `defined` if libvirt does not answer. A process on the target of a migration may then be
-    // only its receiving half.
-    if (migratingTo === host && answer.defined === undefined) return there === undefined;
-    // A hypervisor that does not answer may still carry out the start.
-    const isKnown = answer.defined !== undefined || there !== undefined;
-    const mayYetComeUp = answer.rejoining === true || there?.starting === true || there?.paused === true;
-    return isKnown && !mayYetComeUp;
-  }
-  return !members.includes(host) && runsNothing(await world.fates.of(host));
+  const answer = surveys.find((each) => each.host === host);
+  if (answer === undefined) return !members.includes(host) && runsNothing(await world.fates.of(host));
+  const vmThere = answer.running.find((vm) => vm.uuid === uuid);
+  const isLibvirtSilent = answer.defined === undefined;
+  // A process on the target of a migration may be only its receiving half, and only libvirt could tell.
+  if (isLibvirtSilent && migratingTo === host) return vmThere === undefined;
+  // A libvirt that does not answer may still carry out the start.
+  if (isLibvirtSilent && vmThere === undefined) return false;
+  const mayYetComeUp = answer.rejoining === true || vmThere?.starting === true || vmThere?.paused === true;
+  return !mayYetComeUp;
 }
 
 /**
