@@ -6,32 +6,47 @@ import { vmUuidSchema } from '../vm/vm.ts';
 const nothing = z.object({});
 const vm = z.object({ vm: vmUuidSchema });
 
-/** What the agent has a worker do with the files of replicas. For those with a VM, it holds the lock. */
+/**
+ * The work on the files of replicas that the agent hands to a worker process, since storage may hang.
+ * `src/host/backup/replication` does the work. For an entry with the parameter `vm`, the caller holds the
+ * lock on that VM's replica or disks, unless the entry says otherwise.
+ */
 export const replicaWork = {
-  /** Sends the passes of this host, and tidies up, until it is cancelled. */
+  /** Sends the passes of this host, and tidies up, until the work is cancelled. */
   replicate: { params: nothing, result: nothing },
-  /** Applies the log, and gives the images the paths of the VM's disks. `mark`: of the copy that they are to become. */
+  /**
+   * Applies the log of a replica, and gives its images the paths of the VM's disks. `mark` is the mark of the
+   * order that makes them the VM. In a move, `resumes` says whether the VM is resumed after it has arrived.
+   */
   'place-replica': {
     params: vm.extend({ mark: z.uuid(), isMove: z.boolean(), resumes: z.boolean().optional() }),
     result: nothing,
   },
-  /** Gives the old disks with this ID their paths back. */
+  /** Gives the old disks with this `id` their paths back, for the order with this `mark`. */
   'place-old-disks': { params: vm.extend({ id: z.string(), mark: z.uuid() }), result: nothing },
-  /** Makes old disks of those that the VM has on this host, where it is off. */
+  /** Renames the disks of a VM that is off on this host, and records them as old disks. */
   'set-aside': { params: vm, result: nothing },
-  /** Tells if a disk of a VM that is off is older than its replica. Needs no lock. */
+  /** Returns a fault if the VM is off and one of its disks is older than its replica. This needs no lock. */
   'check-own-disks': { params: vm, result: z.object({ fault: errorInfoSchema.optional() }) },
   /** Completes or undoes the placing of a replica or of old disks. */
   'settle-replica': { params: vm, result: nothing },
-  /** Puts overlays on the disks of a VM, and sends all that lies below them. */
+  /**
+   * Prepares a move: puts overlays on the disks of a VM, and sends `peer` all that lies below them. Returns
+   * the ID of the last pass.
+   */
   'cover-disks': { params: vm.extend({ peer: z.string() }), result: z.object({ pass: z.string() }) },
-  /** Makes the replica on the host `on` the VM, in place of `vmx`, and leaves it off. Without `vmx`, no host may have the VM. Takes the lock itself. */
+  /**
+   * Makes the replica of an ESXi VM the VM, on the host `on`, and leaves it off. `vmx` is the path of the
+   * original that it replaces. If `vmx` is absent, the work is refused while any host still has the VM. The
+   * worker takes the lock itself.
+   */
   'take-vmware-replica': {
     params: vm.extend({ ...replicaPermitSchema.shape, on: z.string(), vmx: z.string().optional() }),
     result: nothing,
   },
-  /** These two receive the VM of the self-test of the host `from`. */
+  /** Creates the disk onto which the self-test of the host `from` moves its test VM. */
   'place-test-disk': { params: z.object({ from: z.string() }), result: nothing },
+  /** Merges the overlay of that test VM after its move, and returns the hashes of the disk's blocks. */
   'merge-test-disk': { params: z.object({ from: z.string() }), result: z.object({ hashes: z.string() }) },
   /** Sets aside the copies that a failover or a move has left on this host. */
   'retire-copies': { params: nothing, result: nothing },

@@ -13,12 +13,15 @@ export interface WriteMark {
   writes: string;
 }
 
-/** What replicas need of a host beyond backups. Paths are those that the hypervisor knows. */
+/**
+ * What replicas need of a host beyond backups. `linux/linuxReplication.ts` implements this for real hosts,
+ * and the embedded cluster for simulated hosts. All paths are given as the hypervisor sees them.
+ */
 export interface Replication {
   /** Connects to the receiver on another Linux host. */
   reach(peer: string): Promise<ReplicaPeer>;
   /**
-   * Returns the mark of each of these VMs that runs, by VM name. The call is cheap. TRIM does not change a
+   * Returns the write marks by VM name. A VM that is off has none. The call is cheap. TRIM does not change a
    * mark.
    */
   writeMarks(vms: readonly VmRecord[]): Promise<ReadonlyMap<string, WriteMark>>;
@@ -41,13 +44,13 @@ export interface Replication {
    * storage that hangs, the call may never return.
    */
   mustTakeWrites(folder: string): Promise<void>;
-  /** Removes the bitmap of a replica that is given up. */
+  /** Removes the bitmap that tracks the VM's changes for a replica that is no longer needed. */
   endTracking(vm: VmRecord, checkpoint: string): Promise<void>;
   /**
    * Puts an overlay on each disk of a running VM, which from now on writes to `overlayOf(path)`. Removes all
-   * bitmaps except those whose name contains `kept`, an ID from `trackingId`.
+   * bitmaps except those whose name contains `trackingId`, the ID under which the replica is tracked.
    */
-  addOverlays(uuid: string, disks: readonly LocalDiskFile[], kept: string): Promise<void>;
+  addOverlays(uuid: string, disks: readonly LocalDiskFile[], trackingId: string): Promise<void>;
   /** Puts an empty overlay on an image that no VM has yet. */
   addImageOverlay(path: string): Promise<void>;
   /**

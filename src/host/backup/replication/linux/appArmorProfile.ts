@@ -17,6 +17,6 @@ export async function liftWriteDenial(
 ): Promise<void> {
   const path = join(profiles, `libvirt-${uuid}.files`);
   const lines = (await readIfExists(path))?.split('\n') ?? [];
-  const kept = lines.filter((line) => line.trim() !== `deny "${image}" w,`);
-  if (kept.length < lines.length) await writeAtomically(path, kept.join('\n'));
+  const otherLines = lines.filter((line) => line.trim() !== `deny "${image}" w,`);
+  if (otherLines.length < lines.length) await writeAtomically(path, otherLines.join('\n'));
 }

@@ -1,13 +1,15 @@
 import { join } from 'node:path';
 import { open, rm } from '../../../util/files.ts';
 
+/* The two calls of `Replication` that force something out to the storage of a VM's disks. */
+
 /**
  * These errors are no fault: storage that is only full still has its data, and the VMs on it continue once
  * there is room.
  */
-const noFault: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
+const storageFullCodes: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT']);
 
-/** Rejects unless a test write to this folder reaches its storage, or fails only because that is full. */
+/** Rejects unless a test write to this folder reaches its storage, or fails only for lack of room. */
 export async function mustTakeWrites(folder: string): Promise<void> {
   const path = join(folder, '.minime-probe');
   try {
@@ -23,7 +25,7 @@ export async function mustTakeWrites(folder: string): Promise<void> {
       await file.close();
     }
   } catch (error) {
-    if (!noFault.has((error as NodeJS.ErrnoException).code)) throw error;
+    if (!storageFullCodes.has((error as NodeJS.ErrnoException).code)) throw error;
   }
 }
 

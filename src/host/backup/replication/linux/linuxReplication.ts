@@ -18,7 +18,7 @@ import {
   addOverlays,
   checkpointsOf,
   commitOverlays,
-  pivot,
+  mergeLive,
   wholeImageMs,
 } from './overlays.ts';
 import { writeMarksOf } from './writeMarks.ts';
@@ -37,15 +37,15 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     keepTimeOf,
     mustTakeWrites,
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
-      // The checkpoint is a bitmap in each image. While the VM runs, only its QEMU can remove that.
+      // The checkpoint is a bitmap in each image. While the VM runs, only its QEMU can remove the bitmap.
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);
       for (const { path } of localDisksOf(spec, () => false).disks)
         await runner.must(['qemu-img', 'bitmap', '--remove', '-f', 'qcow2', path, checkpoint]);
     },
-    addOverlays: (uuid, disks, kept) => addOverlays(tools, uuid, disks, kept),
+    addOverlays: (uuid, disks, trackingId) => addOverlays(tools, uuid, disks, trackingId),
     addImageOverlay: (path) => addImageOverlay(runner, path),
     commitOverlays: (uuid, disks) => commitOverlays(tools, uuid, disks),
-    mergeLive: (uuid, disk) => pivot(tools, uuid, disk),
+    mergeLive: (uuid, disk) => mergeLive(tools, uuid, disk),
     copyImage: async (from, to, signal) => {
       await runner.must(['qemu-img', 'convert', '-t', 'writeback', '-f', 'qcow2', '-O', 'qcow2', from, to], {
         timeoutMs: wholeImageMs,
@@ -54,24 +54,28 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     },
     flatten: async (path) => {
       const { snapshots, bitmaps, hasBase } = await imageFacts(runner, path);
-      const change = (...args: string[]): Promise<string> =>
+      const qemuImg = (...args: string[]): Promise<string> =>
         runner.must(['qemu-img', ...args], { timeoutMs: wholeImageMs });
-      for (const { name } of bitmaps) await change('bitmap', '--remove', '-f', 'qcow2', path, name);
-      for (const { name } of snapshots) await change('snapshot', '-d', name, path);
-      if (hasBase) await change('rebase', '-f', 'qcow2', '-b', '', path);
+      for (const { name } of bitmaps) await qemuImg('bitmap', '--remove', '-f', 'qcow2', path, name);
+      for (const { name } of snapshots) await qemuImg('snapshot', '-d', name, path);
+      if (hasBase) await qemuImg('rebase', '-f', 'qcow2', '-b', '', path);
     },
   };
 }
 
-/** Connects to the receiver on `peer`. Tries the last network first, because Corosync uses the first. */
+/**
+ * Connects to the receiver on `peer` over SSH. The cluster's networks are tried from last to first, because
+ * Corosync uses the first, and the data of disks should not delay its messages.
+ */
 async function reach(host: Host, peer: string, open: OpenTransport): Promise<ReplicaPeer> {
-  const lost = (said: string): MinimeError =>
+  const lost = (details: string): MinimeError =>
     new MinimeError({
       kind: 'unreachable',
       message: `${peer} does not answer.`,
-      details: said,
+      details,
       remedy: 'Check that host, and the network to it.',
     });
+  // `connectWithin` builds its errors with these functions.
   const failures = {
     lost,
     refusal: lost,
@@ -82,19 +86,20 @@ async function reach(host: Host, peer: string, open: OpenTransport): Promise<Rep
         remedy: 'Choose Update host program.',
       }),
   };
-  let failure: unknown = lost('It is no host of this cluster.');
-  for (const way of routesToPeer(await host.config(), peer).reverse()) {
+  // This first value is thrown only if there is no route to the peer.
+  let lastFailure: unknown = lost('It is no host of this cluster.');
+  for (const route of routesToPeer(await host.config(), peer).reverse()) {
     try {
       return await connectWithin(
-        open([...sshToPeer(way, { ...forDiskData, ServerAliveInterval: '4' }), receiverCommand]),
+        open([...sshToPeer(route, { ...forDiskData, ServerAliveInterval: '4' }), receiverCommand]),
         replicaCalls,
         failures,
         async (connection) => connection,
       );
     } catch (error) {
       // The next route may work. If none does, the failure of the last one is thrown.
-      failure = error;
+      lastFailure = error;
     }
   }
-  throw failure;
+  throw lastFailure;
 }

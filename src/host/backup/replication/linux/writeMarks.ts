@@ -7,6 +7,11 @@ import { type VmRecord } from '../../../ports/hypervisor.ts';
 import { localDisksOf } from '../../../replicas/localDisks.ts';
 import { type Replication, type WriteMark } from '../ports.ts';
 
+/*
+ * Tells the sender whether a running VM has written anything since its last pass. A VM's write mark is made
+ * of libvirt's write counters, and also changes when the VM is started.
+ */
+
 /**
  * A file counts as untouched only this long after its last write. A write sets the time of its file when it
  * begins, but is counted only when it ends.
@@ -14,13 +19,14 @@ import { type Replication, type WriteMark } from '../ports.ts';
 const settledMs = 30_000;
 
 /**
- * Returns a function that reads the write marks of running VMs, which change when a VM is started or writes.
- * Asking libvirt costs 6 ms for each VM, so a VM whose files are untouched is asked about only once a minute.
+ * Returns a function that reads the write marks of running VMs. Asking libvirt costs 6 ms for each VM, so the
+ * marks are cached, and libvirt is asked only once a minute about a VM whose files are untouched.
  */
 export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replication['writeMarks'] {
-  const known = new Map<string, { stamp: string | undefined; mark: WriteMark | undefined }>();
-  // The known mark of a VM is used again while this stamp stays the same. Undefined means: ask libvirt.
-  const stampOf = async ({ name, spec, state, definitionHash }: VmRecord): Promise<string | undefined> => {
+  // The cache has an entry for each VM, by UUID. The mark is undefined if the VM was off.
+  const cache = new Map<string, { validity: string | undefined; mark: WriteMark | undefined }>();
+  // A cached mark is valid while this text stays the same. Undefined means that libvirt must be asked.
+  const validityOf = async ({ name, spec, state, definitionHash }: VmRecord): Promise<string | undefined> => {
     const now = clock.now();
     const times = await Promise.all(
       localDisksOf(spec, () => false).disks.map(({ path }) =>
@@ -33,26 +39,28 @@ export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replicatio
     );
     if (times.some((time) => now - time <= settledMs)) return undefined;
     // libvirt rewrites this file when a disk is attached only to the running VM. A VM that is off has no such
-    // file; if it cannot be read, the stamp still changes each minute.
+    // file; if it cannot be read, the text still changes each minute.
     const status = await stat(`/run/libvirt/qemu/${name}.xml`).catch(() => undefined);
     return [Math.floor(clock.elapsed() / minuteMs), state, definitionHash, times, status?.mtimeMs].join();
   };
   return async (vms) => {
-    const all = await Promise.all(vms.map(async (vm) => ({ vm, stamp: await stampOf(vm) })));
-    const due = all.filter(({ vm, stamp }) => stamp === undefined || known.get(vm.uuid)?.stamp !== stamp);
-    if (due.length > 0) {
+    const checked = await Promise.all(vms.map(async (vm) => ({ vm, validity: await validityOf(vm) })));
+    const toAsk = checked.filter(
+      ({ vm, validity }) => validity === undefined || cache.get(vm.uuid)?.validity !== validity,
+    );
+    if (toAsk.length > 0) {
       const [list, stats] = await virsh.runTogether([
         'list --id --name',
-        `domstats --block --nowait ${due.map(({ vm }) => vm.uuid).join(' ')}`,
+        `domstats --block --nowait ${toAsk.map(({ vm }) => vm.uuid).join(' ')}`,
       ]);
       if (list === undefined || stats === undefined)
         throw new MinimeError({ kind: 'tool-failed', message: 'virsh has not answered all commands.' });
       const marks = parseWriteMarks((await machine.identity()).bootId, list, stats);
-      for (const { vm, stamp } of due) known.set(vm.uuid, { stamp, mark: marks.get(vm.name) });
+      for (const { vm, validity } of toAsk) cache.set(vm.uuid, { validity, mark: marks.get(vm.name) });
     }
     return new Map(
       vms.flatMap(({ uuid, name }) => {
-        const { mark } = known.get(uuid) ?? {};
+        const mark = cache.get(uuid)?.mark;
         return mark === undefined ? [] : [[name, mark]];
       }),
     );
@@ -61,20 +69,25 @@ export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replicatio
 
 /**
  * Parses the output of `virsh list --id --name` and `domstats --block` into marks, by VM name. A VM that is
- * busy reports no counters, and counts as changed.
+ * busy reports no counters. It gets a random mark, so that it counts as changed.
  */
 export function parseWriteMarks(bootId: string, list: string, stats: string): Map<string, WriteMark> {
-  const blocks = new Map(
+  // The statistics of each VM begin with the line `Domain: 'NAME'`.
+  const statsByName = new Map(
     stats.split(/^Domain: '/m).map((text) => [text.slice(0, text.indexOf("'\n")), text]),
   );
-  const markOf = ([line]: RegExpMatchArray): [string, WriteMark] => {
+  const marks = new Map<string, WriteMark>();
+  // A running VM has a line `ID NAME` in the list. libvirt gives it a new ID at each start.
+  for (const [line] of list.matchAll(/^\d+ .+$/gm)) {
     const id = line.slice(0, line.indexOf(' '));
     const name = line.slice(id.length + 1);
-    const writes = (blocks.get(name)?.match(/^ +block\.\d+\.(path|capacity|wr\.reqs)=.*/gm) ?? []).join();
-    return [
-      name,
-      { run: `${bootId} ${id}`, writes: writes.includes('.wr.reqs=') ? writes : String(Math.random()) },
-    ];
-  };
-  return new Map([...list.matchAll(/^\d+ .+$/gm)].map(markOf));
+    // These lines have the path, the size and the number of writes of each disk.
+    const diskLines = statsByName.get(name)?.match(/^ +block\.\d+\.(path|capacity|wr\.reqs)=.*/gm) ?? [];
+    const hasCounters = diskLines.some((diskLine) => diskLine.includes('.wr.reqs='));
+    marks.set(name, {
+      run: `${bootId} ${id}`,
+      writes: hasCounters ? diskLines.join() : String(Math.random()),
+    });
+  }
+  return marks;
 }

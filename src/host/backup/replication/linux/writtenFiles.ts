@@ -7,6 +7,9 @@ import { isMissing } from '../../../util/filesIfThere.ts';
 import { hasExternalData } from '../../images/checkedFiles.ts';
 import { jobDiskOf } from '../../sources/libvirt/jobXml.ts';
 
+/** The length of the fixed fields in a qcow2 header of version 3. */
+const headerBytes = 104;
+
 /**
  * Rejects if the VM's writes go to other files than these disks. The VM would then look idle, and its replica
  * would look newer than it is.
@@ -16,16 +19,17 @@ export async function mustWriteTo(
   uuid: string,
   disks: readonly LocalDiskFile[],
 ): Promise<void> {
+  // Both maps have the image of each disk, by its target: as the VM uses it now, and at its next start.
   const [live, defined] = (await virsh.runTogether([`dumpxml ${uuid}`, `dumpxml ${uuid} --inactive`])).map(
     (xml) => new Map(disksIn(xml).map((disk) => [disk.target, jobDiskOf(disk).image])),
   );
   for (const { target, path } of disks) {
-    const now = live?.get(target);
-    const next = defined?.get(target);
-    if (now !== undefined && next !== undefined && now !== next)
+    const liveImage = live?.get(target);
+    const definedImage = defined?.get(target);
+    if (liveImage !== undefined && definedImage !== undefined && liveImage !== definedImage)
       throw new MinimeError({
         kind: 'conflict',
-        message: `Disk ${target} runs on ${now}, but is defined as ${next}.`,
+        message: `Disk ${target} runs on ${liveImage}, but is defined as ${definedImage}.`,
         remedy: 'Shut the VM down and start it, or undo that change.',
       });
     if (hasExternalData(await headerOf(path)))
@@ -46,7 +50,7 @@ async function headerOf(path: string): Promise<Buffer> {
     isMissing(error) ? undefined : Promise.reject(error),
   );
   try {
-    return (await file?.read(Buffer.alloc(104), 0, 104, 0))?.buffer ?? Buffer.alloc(0);
+    return (await file?.read(Buffer.alloc(headerBytes), 0, headerBytes, 0))?.buffer ?? Buffer.alloc(0);
   } finally {
     await file?.close();
   }
