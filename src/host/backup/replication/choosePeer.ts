@@ -13,9 +13,15 @@ import { bytesOnDisk, noRoomForReplica } from '../targets/replica/replicaFiles.t
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 
+/*
+ * Chooses the host for the replica of a VM on KVM. `KvmVms` calls `choosePeer` when a VM needs a peer, and
+ * `plannedHosts` to check that the present peers could still run their VMs.
+ */
+
 /** The peer on which each replicated VM of this host has or is getting its replica, by UUID. */
 export type Assigned = ReadonlyMap<string, string | undefined>;
 
+/** What the planner needs to know of the cluster. `self` is the name of this host. */
 export interface PeerView {
   self: string;
   surveys: readonly HostSurvey[];
@@ -36,7 +42,7 @@ export function plannedHosts(
     const excludedHosts = hosts.flatMap(({ name }) =>
       peer === undefined || peer === name ? [] : { host: name, reason: '' },
     );
-    // For a replicated VM only its peer limits the choice, so what the surveys say of its trials is dropped.
+    // The peer alone limits where a replicated VM starts, so what the surveys say of its trials is dropped.
     return assigned.has(vm.uuid) ? { ...vm, excludedHosts, provedHosts: [] } : vm;
   });
   const planned = hosts.some(({ name }) => name === self)
@@ -45,6 +51,7 @@ export function plannedHosts(
   return new Map(planned.map((vm) => [vm.uuid, vm.outcome === 'start' ? vm.host : null]));
 }
 
+/** Surveys the hosts that are online. */
 export async function viewOfPeers(host: Host): Promise<PeerView> {
   const [self, { policy }, members] = await Promise.all([
     nodeNameOf(host),
@@ -64,7 +71,7 @@ export async function choosePeer(
   { vm, disks }: { vm: VmRecord; disks: readonly LocalDiskFile[] },
   { assigned, except }: { assigned: Assigned; except: string | undefined },
 ): Promise<string> {
-  const [view, needed] = await Promise.all([
+  const [view, neededBytes] = await Promise.all([
     viewOfPeers(host),
     bytesOnDisk(
       images,
@@ -76,19 +83,20 @@ export async function choosePeer(
       ![view.self, except].includes(name) &&
       view.policy.rules.vms[vm.uuid]?.allowedHosts?.includes(name) !== false,
   );
+  // This returns where a failover would start the VM if its replica were on `peer`; null means nowhere.
   const plannedWith = (peer?: string): string | null | undefined =>
     plannedHosts(view, new Map(assigned).set(vm.uuid, peer)).get(vm.uuid);
   const refusals: ErrorInfo[] = [];
   const ranked: { name: string; rank: number; memory: number }[] = [];
 
-  const planned = plannedWith();
+  const plannersChoice = plannedWith();
   for (const { host: name, unavailable, trials, memoryFree } of allowed) {
     try {
-      const { free, has } = await links
+      const { free, has: hasData } = await links
         .to(name)
         .ask('room', { uuid: vm.uuid, paths: disks.map(({ path }) => path) });
-      // A host that `has` the VM's data already needs no room for it again.
-      if (free < (has ? 0 : needed)) throw noRoomForReplica(name);
+      // A host that has the VM's data already needs no room for it again.
+      if (free < (hasData ? 0 : neededBytes)) throw noRoomForReplica(name);
       const memory = memoryFree - ordinaryMemory(vm.spec);
       const merits = [
         // No trial of the VM, as a replicated one, has failed on this host.
@@ -96,9 +104,9 @@ export async function choosePeer(
         // The host can take VMs now.
         unavailable === undefined,
         // The host has the VM's data already, and a failover would find room for the VM there.
-        has && plannedWith(name) !== null,
+        hasData && plannedWith(name) !== null,
         // The planner would choose this host if the VM could start anywhere.
-        name === planned,
+        name === plannersChoice,
         // The host is the present peer.
         name === assigned.get(vm.uuid),
       ];

@@ -25,16 +25,31 @@ import { localStore } from '../targets/replica/store.ts';
 import { esxiSource } from './esxiSource.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
-import { type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
+import { type ObservedVm, type ReplicatedVms, VmSender } from './vmSender.ts';
 
 /** A new keeper waits this long before its first pass. The previous keeper has ended its passes by then. */
 const graceMs = 10_000;
 
-/** The replicated VMs of the ESXi hosts, while this host is their keeper. */
+/** This share of a peer's memory is not counted as room for VMs. */
+const memoryReserve = 0.1;
+
+/** What decides whether a peer has room for a VM, beside the peer itself. */
+interface Placement {
+  /** All VMs of the ESXi hosts. */
+  esxiVms: readonly KeptVm[];
+  senders: ReadonlyMap<string, VmSender>;
+  groups: readonly GroupRule[];
+}
+
+/**
+ * The ESXi side of the sender (`sender.ts`). While this host is the keeper, `observe` finds the replicated
+ * VMs of the ESXi hosts in each round, and says for each what prevents a pass, and how a pass is made.
+ */
 export class EsxiVms implements ReplicatedVms {
   readonly #platform: Replicating;
   /**
-   * When this host became the keeper, by `clock.elapsed`. Undefined while it is not, or no VM is replicated.
+   * When this host became the keeper, by `clock.elapsed`. Undefined while this host is not the keeper, or no
+   * VM on ESXi is replicated.
    */
   #keeperSince: number | undefined;
 
@@ -42,13 +57,13 @@ export class EsxiVms implements ReplicatedVms {
     this.#platform = platform;
   }
 
-  /** If the peer is this host or an ESXi host, its receiver runs in this process. */
+  /** Connects to a peer's receiver. For this host or an ESXi host, the receiver runs in this process. */
   async reach(peer: string): Promise<ReplicaPeer> {
     const { host, replication } = this.#platform;
     const self = await nodeNameOf(host);
     if (peer === self) return receiverHere(localStore(this.#platform), self, async () => undefined);
-    if (!(await readVmwareSettings(host)).hosts.some(({ name }) => name === peer))
-      return await replication.reach(peer);
+    const isEsxiHost = (await readVmwareSettings(host)).hosts.some(({ name }) => name === peer);
+    if (!isEsxiHost) return await replication.reach(peer);
     const reached = await reach(host, peer);
     return receiverHere(new DatastoreStore(reached, this.#platform.images), self, () =>
       reached.vmware.close(),
@@ -58,91 +73,93 @@ export class EsxiVms implements ReplicatedVms {
   /**
    * Returns the replicated VMs as they are now. It also tells their senders of a peer that is unfit or gone.
    */
-  async sight(
+  async observe(
     { vmware: wishes = {}, origins }: ReplicaSettings,
     senders: ReadonlyMap<string, VmSender>,
-  ): Promise<Sighted[]> {
+  ): Promise<ObservedVm[]> {
     const { host } = this.#platform;
     const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
     this.#keeperSince = keeper && (this.#keeperSince ?? host.clock.elapsed());
     if (this.#keeperSince === undefined) return [];
     const isNewKeeper = host.clock.elapsed() - this.#keeperSince < graceMs;
-    const [kept, settings, copies, cluster, { policy }] = await Promise.all([
+    const [esxiVms, settings, copies, cluster, { policy }] = await Promise.all([
       keptVms(host, origins),
       readVmwareSettings(host),
       knownCopies(host),
       clusterHosts(host),
       policyForFailover(host),
     ]);
-    const all = siteHosts({ settings, keeper });
-    const linux = cluster?.hosts ?? [];
-    // The agent may not have recorded a new clone yet.
-    const latest = originsIn({ vmware: wishes, origins }, keeper?.hosts ?? [], copies);
-    return kept.flatMap((vm): Sighted | [] => {
+    const esxiHosts = siteHosts({ settings, keeper });
+    const linuxHosts = cluster?.hosts ?? [];
+    const hostNames = [...linuxHosts, ...esxiHosts.map(({ name }) => name)];
+    const placement = { esxiVms, senders, groups: policy.rules.groups };
+    // A clone has the UUID of its original, and must not be replicated in its place. The origins tell the two
+    // apart. They are updated here, because the agent may not have recorded a new clone yet.
+    const latestOrigins = originsIn({ vmware: wishes, origins }, keeper?.hosts ?? [], copies);
+    return esxiVms.flatMap((vm): ObservedVm | [] => {
       const wish = wishes[vm.uuid];
-      const sender = senders.get(vm.uuid);
-      if (wish === undefined || isClone({ origins: latest }, vm)) return [];
-      const { allowedHosts } = policy.rules.vms[vm.uuid] ?? {};
-      const fit = all.filter(
+      if (wish === undefined || isClone({ origins: latestOrigins }, vm)) return [];
+      const allowedHosts = policy.rules.vms[vm.uuid]?.allowedHosts;
+      const candidates = esxiHosts.filter(
         (peer) =>
           allowedHosts?.includes(peer.name) !== false &&
           peer.name !== vm.host &&
-          whyNoPeer(vm, peer, all) === undefined,
+          whyNoPeer(vm, peer, esxiHosts) === undefined,
       );
       // The peer that an admin has chosen does not count while the VM itself is on that host.
-      const wanted = wish.peer === vm.host ? undefined : wish.peer;
-      const roomOn = (peer: SiteHost): Room =>
-        roomAfterFailure(vm, peer, { kept, senders, groups: policy.rules.groups });
-      const roomy = fit.filter((peer) => fits(roomOn(peer)));
-      // A peer without room for the VM is unfit only if another peer has room.
-      if (sender?.status.peer !== undefined && wanted === undefined)
-        sender.isPeerUnfit = !(roomy.length > 0 ? roomy : fit).some(
-          ({ name }) => name === sender.status.peer,
-        );
-      if (
-        sender !== undefined &&
-        // If the peer has been removed, the sender forgets it, and counts on no replica there.
-        ![...linux, ...all.map(({ name }) => name)].some((name) => name === sender.status.peer)
-      )
+      const wantedPeer = wish.peer === vm.host ? undefined : wish.peer;
+      const sender = senders.get(vm.uuid);
+      if (sender?.status.peer !== undefined && wantedPeer === undefined)
+        sender.isPeerUnfit = isUnfit(sender.status.peer, vm, candidates, placement);
+      // If the peer has been removed, the sender forgets it, and counts on no replica there.
+      if (sender !== undefined && !hostNames.some((name) => name === sender.status.peer))
         Object.assign(sender.status, { peer: undefined, at: undefined });
       const generation = generationIn(copies.get(vm.uuid));
-      const waits: ErrorInfo | undefined =
-        isNewKeeper || vm.isSwitching
-          ? {
-              kind: 'busy',
-              message: isNewKeeper ? 'Its replication is starting.' : 'It is being moved to KVM.',
-            }
-          : undefined;
       return {
         vm,
         from: vm.host,
         wish,
         // A replica made from another `.vmx` cannot start, just like one of another generation.
         generation: `${generation} ${vm.vmx}`,
-        wanted,
+        wantedPeer,
         // Half a round is taken off, so that the pass begins in the round that is nearest to the interval.
         restMs: 1000 * (shortestVmwareIntervalS - shortestIntervalS / 2),
         obstacle:
-          waits ??
-          all.find(({ name }) => name === vm.host)?.silent?.error ??
-          whyNoReplica(vm, wish, { ...settings, all, linux }),
-        // If any of these changes, the next pass begins at once.
-        run: [vm.vmx, vm.name, generation, wanted, wish.folder].join(),
+          whyWait(vm, { isNewKeeper }) ??
+          esxiHosts.find(({ name }) => name === vm.host)?.silent?.error ??
+          whyNoReplica(vm, wish, { ...settings, all: esxiHosts, linux: linuxHosts }),
+        // If any of these values changes, the next pass begins at once.
+        run: [vm.vmx, vm.name, generation, wantedPeer, wish.folder].join(),
         // The mark is always new, so the VM never counts as unchanged: ESXi has no write counters, and a VM
-        // that is off may have run between two looks.
-        mark: String(host.clock.elapsed()),
-        choosePeer: (links, { except }) =>
-          chooseEsxi(
-            links,
-            vm,
-            fit
-              .filter(({ name, silent }) => name !== except && silent === undefined)
-              .map((peer) => ({ name: peer.name, ...roomOn(peer) })),
-          ),
-        source: async (to) => await esxiSource(host, vm, wish.folder, linux.includes(to)),
+        // that is off may have run between two rounds.
+        changeMark: String(host.clock.elapsed()),
+        choosePeer: (links, { except }) => {
+          const answering = candidates.filter(({ name, silent }) => name !== except && silent === undefined);
+          const peers = answering.map((peer) => ({
+            name: peer.name,
+            ...roomAfterFailure(vm, peer, placement),
+          }));
+          return chooseEsxi(links, vm, peers);
+        },
+        source: async (to) =>
+          await esxiSource(host, vm, { isForKvm: linuxHosts.includes(to), folder: wish.folder }),
       };
     });
   }
+}
+
+/** Returns why the passes of a VM have to wait, although nothing is wrong. */
+function whyWait(vm: KeptVm, { isNewKeeper }: { isNewKeeper: boolean }): ErrorInfo | undefined {
+  if (isNewKeeper) return { kind: 'busy', message: 'Its replication is starting.' };
+  if (vm.isSwitching) return { kind: 'busy', message: 'It is being moved to KVM.' };
+  return undefined;
+}
+
+/** True if the peer is none of the candidates, or lacks room for the VM while another candidate has room. */
+function isUnfit(peer: string, vm: KeptVm, candidates: readonly SiteHost[], placement: Placement): boolean {
+  const withRoom = candidates.filter((candidate) => fits(roomAfterFailure(vm, candidate, placement)));
+  const acceptable = withRoom.length > 0 ? withRoom : candidates;
+  return !acceptable.some(({ name }) => name === peer);
 }
 
 interface Room {
@@ -156,34 +173,29 @@ const fits = ({ spare, isKeptApart }: Room): boolean => spare >= 0 && !isKeptApa
 
 /**
  * Returns what the peer has left if the VM's host fails, and the peer starts this VM and all running VMs of
- * that host whose replicas it has. A tenth of its memory stays in reserve. Pure.
+ * that host whose replicas it has. Pure.
  */
-function roomAfterFailure(
-  vm: KeptVm,
-  peer: SiteHost,
-  {
-    kept,
-    senders,
-    groups,
-  }: { kept: readonly KeptVm[]; senders: ReadonlyMap<string, VmSender>; groups: readonly GroupRule[] },
-): Room {
-  const others = kept.filter((each) => each !== vm && each.power === 'on');
-  const coming = others.filter(
+function roomAfterFailure(vm: KeptVm, peer: SiteHost, { esxiVms, senders, groups }: Placement): Room {
+  const otherRunning = esxiVms.filter((each) => each !== vm && each.power === 'on');
+  const alsoFailingOver = otherRunning.filter(
     ({ host, uuid }) => host === vm.host && senders.get(uuid)?.peers.at(-1) === peer.name,
   );
-  const apart = groups.flatMap(({ kind, vms }) =>
+  const keptApart = groups.flatMap(({ kind, vms }) =>
     kind === 'keep-apart' && vms.includes(vm.uuid) ? vms : [],
   );
   // If two VMs that must stay apart have their replicas on one peer, only one replica must leave: that of the
   // VM with the higher UUID.
   const neighbours = [
-    ...others.filter(({ host }) => host === peer.name),
-    ...coming.filter(({ uuid }) => uuid < vm.uuid),
+    ...otherRunning.filter(({ host }) => host === peer.name),
+    ...alsoFailingOver.filter(({ uuid }) => uuid < vm.uuid),
   ];
   const { memoryFree, memoryTotal } = planHost(peer);
   return {
-    spare: [vm, ...coming].reduce((left, { memory }) => left - memory, memoryFree - 0.1 * memoryTotal),
-    isKeptApart: neighbours.some(({ uuid }) => apart.includes(uuid)),
+    spare: [vm, ...alsoFailingOver].reduce(
+      (left, { memory }) => left - memory,
+      memoryFree - memoryReserve * memoryTotal,
+    ),
+    isKeptApart: neighbours.some(({ uuid }) => keptApart.includes(uuid)),
   };
 }
 

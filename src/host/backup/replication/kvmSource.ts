@@ -12,36 +12,169 @@ import { type Images } from '../images/images.ts';
 import { changeDefinition } from '../restore/kvm/definition.ts';
 import { stampPrefix } from '../sources/diskStamp.ts';
 import { type DiskSnapshot } from '../sources/source.ts';
-import { type FrozenVm, type PassSource } from './pass.ts';
+import { type FrozenVm, type PassSource, type SnapshotFacts } from './pass.ts';
 import { type Replicating } from './ports.ts';
 
+/*
+ * Makes a VM on KVM the source of a pass (`pass.ts`). The sender uses this for its regular passes, and a move
+ * (`departure.ts`) for one pass before it adds overlays and one after.
+ *
+ * A pass uses its source in three steps: `kvmSource` checks the VM and signs its definition, `takeSnapshot`
+ * fixes the disks at one moment, and `describeSnapshot` returns the facts that the next pass builds on.
+ */
+
+/** How long one pass may compare a replica that is behind. The next pass continues the comparison. */
+const sliceMs = 10_000;
+
+/** The VM as the caller has found it, before the pass. */
 interface KvmVm {
   vm: VmRecord;
   disks: readonly LocalDiskFile[];
-  /**
-   * A text that changes with each start of the VM. It was read before the pass. Undefined if the VM is off.
-   */
+  /** Identifies one run of the VM, so it changes with each start. Undefined if the VM is off. */
   run: string | undefined;
   /** The VM's definition without overlays. It is set only while the disks have the overlays of a move. */
   xmlBeforeOverlays?: string;
+}
+
+/** The VM with what `kvmSource` has read before the snapshot. */
+interface PreparedVm extends KvmVm {
+  /** The VM's XML, UEFI variables, TPM state and snapshots. */
+  content: VmContent;
+  /** The signed definition with which the replica would start. */
+  definition: string;
+}
+
+/** Prepares a VM of this host as the source of one pass to `peer`. Rejects if it can have no replica. */
+export async function kvmSource(platform: Replicating, kvmVm: KvmVm, peer: string): Promise<PassSource> {
+  const { host, images, replication } = platform;
+  const { vm, disks, xmlBeforeOverlays } = kvmVm;
+  const content = await host.hypervisor.content(vm.uuid);
+  mustBeReplicable(content.xml, disks, images.vmFormat);
+  // In a move, the VM writes to its overlays on purpose.
+  if (xmlBeforeOverlays === undefined) await replication.mustWriteTo(vm.uuid, disks);
+  const definition = await signedDefinition(host, vm, {
+    ...content,
+    xml: xmlBeforeOverlays ?? replicaXml(content.xml, vm, disks, images.vmFormat),
+  });
+  const prepared = { ...kvmVm, content, definition };
+  return {
+    vm,
+    generation: await generationToSend(host, vm),
+    freeze: (base) => takeSnapshot(platform, prepared, peer, base),
+  };
+}
+
+/** Takes the snapshot that a pass reads. `base` is what the last pass has left, if the peer has any. */
+async function takeSnapshot(
+  platform: Replicating,
+  prepared: PreparedVm,
+  peer: string,
+  base: PassBase | undefined,
+): Promise<FrozenVm> {
+  const { host, source } = platform;
+  const { vm, disks } = prepared;
+  const hasOverlays = prepared.xmlBeforeOverlays !== undefined;
+  // Changes are tracked in an image for each disk. In a move, the tracking continues in the overlays.
+  const trackedImages = hasOverlays
+    ? new Map(disks.map(({ target, path }) => [target, overlayOf(path)]))
+    : new Map(Object.entries(base?.tracked ?? {}));
+  const snapshot = await source.snapshot(
+    { ...vm, copyId: kvmCopyId(vm.spec.copyMark), isBeingRestored: false },
+    {
+      // Backups track changes for each repository. A replica has no repository, and uses its own ID instead.
+      repositoryId: trackingId(await nodeNameOf(host), peer),
+      last: base?.checkpoint ?? null,
+      tracked: trackedImages,
+      // The guest's file systems are not frozen for a pass.
+      freeze: false,
+      excluded: [],
+      alwaysTracks: true,
+    },
+  );
+  return {
+    snapshot,
+    targets: disks.map(({ target }) => target),
+    sliceMs,
+    describe: () => describeSnapshot(platform, prepared, snapshot, base),
+  };
+}
+
+/** Checks that the snapshot is the whole VM at one moment, and returns what the next pass builds on. */
+async function describeSnapshot(
+  { host, images }: Replicating,
+  prepared: PreparedVm,
+  snapshot: DiskSnapshot,
+  base: PassBase | undefined,
+): Promise<SnapshotFacts> {
+  await mustHaveSameContent(host, prepared);
+  mustTrackAllDisks(prepared.disks, snapshot);
+  const { disks, content, definition } = prepared;
+  const isOff = prepared.run === undefined;
+  const hasOverlays = prepared.xmlBeforeOverlays !== undefined;
+  const hasVmSnapshots = content.snapshots?.some(({ kind }) => kind === 'snapshot') === true;
+  // A VM that is off has no run, so a stamp of its files takes that place.
+  const run = prepared.run ?? (await offStamp(images, disks));
+
+  // Tracking misses two kinds of change. The VM may have returned to one of its own snapshots, which gives it
+  // another run. Or a file was copied over an image while the VM was off, which gives it another stamp.
+  const hasRunChanged = base?.run !== run;
+  const isOffAtBothPasses = isOffStamp(run) && base !== undefined && isOffStamp(base.run);
+  const mayBeReverted = hasRunChanged && (hasVmSnapshots || isOffAtBothPasses);
+
+  // The overlays are merged after a move, so the next pass finds the plain disks again.
+  const tracked = hasOverlays
+    ? Object.fromEntries(disks.map(({ target, path }) => [target, path]))
+    : Object.fromEntries(snapshot.tracked);
+  // `isAll` says that the replica lacks nothing of the VM: neither later writes nor the VM's own snapshots.
+  return { definition, run, tracked, isAll: isOff && !hasVmSnapshots, mayBeReverted };
+}
+
+/**
+ * Rejects unless the definition, the UEFI variables and the TPM state are the same as before the snapshot.
+ * Otherwise they might belong to another moment than the disks.
+ */
+async function mustHaveSameContent(host: Host, { vm, content }: PreparedVm): Promise<void> {
+  const comparedParts = ({ xml, nvram, tpm }: VmContent): unknown => [xml, nvram, tpm];
+  if (!isDeepStrictEqual(comparedParts(content), comparedParts(await host.hypervisor.content(vm.uuid))))
+    throw new MinimeError({
+      kind: 'busy',
+      message: 'Its definition, UEFI variables or TPM state keep changing.',
+    });
+}
+
+/** Throws unless each disk is in the VM's definition, is attached to the VM, and has its changes tracked. */
+function mustTrackAllDisks(defined: readonly LocalDiskFile[], snapshot: DiskSnapshot): void {
+  const { disks: attached, tracked, doubt, leftOut } = snapshot;
+  const isDefined = (target: string): boolean => defined.some((disk) => disk.target === target);
+  const unusable = [...defined, ...attached].find(({ target }) => !tracked.has(target) || !isDefined(target));
+  if (unusable === undefined) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `Disk ${unusable.target} is not both defined and attached, or its changes cannot be tracked.`,
+    cause: leftOut.find(({ target }) => target === unusable.target)?.why ?? doubt,
+    remedy:
+      'Attach disks with --persistent, or shut the VM down and start it. An old image needs "qemu-img amend -o compat=1.1".',
+  });
 }
 
 /**
  * Returns the ID under which changes are tracked between two hosts. The ID is the same in both directions, so
  * the tracking lasts through a move.
  */
-export const trackingId = (one: string, other: string): string =>
-  `replica${definitionDigest([one, other].sort().join()).slice(0, 8)}`;
+export const trackingId = (hostName: string, peerName: string): string =>
+  `replica${definitionDigest([hostName, peerName].sort().join()).slice(0, 8)}`;
 
 /** Returns a text that changes when anything writes to the disks of a VM that is off. */
 export async function offStamp(images: Images, disks: readonly LocalDiskFile[]): Promise<string> {
-  const all = await Promise.all(disks.map(({ path }) => stat(images.at(path))));
-  return stampPrefix + definitionDigest(all.map(({ size, mtimeMs }) => `${size} ${mtimeMs}`).join());
+  const files = await Promise.all(disks.map(({ path }) => stat(images.at(path))));
+  return stampPrefix + definitionDigest(files.map(({ size, mtimeMs }) => `${size} ${mtimeMs}`).join());
 }
+
+const isOffStamp = (run: string): boolean => run.startsWith(stampPrefix);
 
 /**
  * Returns the definition that a replica starts with, which has plain files as its disks. The guest gets a new
- * generation ID (`genid`), since it may have lost writes.
+ * `genid`, the ID by which it notices that it may have lost writes.
  */
 export const replicaXml = (
   xml: string,
@@ -54,91 +187,3 @@ export const replicaXml = (
     // A VM without UEFI variables has no path for them, and its definition has no place for one.
     nvramPath: spec.nvramPath ?? '',
   });
-
-/** Prepares a VM of this host as the source of one pass to the host `to`. */
-export async function kvmSource(
-  { host, source, images, replication }: Replicating,
-  kvmVm: KvmVm,
-  to: string,
-): Promise<PassSource> {
-  const { vm, disks, xmlBeforeOverlays } = kvmVm;
-  const content = await host.hypervisor.content(vm.uuid);
-  mustBeReplicable(content.xml, disks, images.vmFormat);
-  if (xmlBeforeOverlays === undefined) await replication.mustWriteTo(vm.uuid, disks);
-  const definition = await signedDefinition(host, vm, {
-    ...content,
-    xml: xmlBeforeOverlays ?? replicaXml(content.xml, vm, disks, images.vmFormat),
-  });
-  const hasSnapshots = content.snapshots?.some(({ kind }) => kind === 'snapshot') === true;
-  const freeze = async (base: PassBase | undefined): Promise<FrozenVm> => {
-    const snapshot = await source.snapshot(
-      { ...vm, copyId: kvmCopyId(vm.spec.copyMark), isBeingRestored: false },
-      {
-        repositoryId: trackingId(await nodeNameOf(host), to),
-        last: base?.checkpoint ?? null,
-        // In a move, the tracking continues in the overlays.
-        tracked: new Map(
-          xmlBeforeOverlays === undefined
-            ? Object.entries(base?.tracked ?? {})
-            : disks.map(({ target, path }) => [target, overlayOf(path)]),
-        ),
-        freeze: false,
-        excluded: [],
-        alwaysTracks: true,
-      },
-    );
-    const describe: FrozenVm['describe'] = async () => {
-      await mustBeOneMoment(host, kvmVm, content, snapshot);
-      const run = kvmVm.run ?? (await offStamp(images, disks));
-      const isOffAtBothPasses = run.startsWith(stampPrefix) && base?.run.startsWith(stampPrefix) === true;
-      return {
-        definition,
-        run,
-        // After a move, the overlays are merged, so the next pass finds the plain disks again.
-        tracked: Object.fromEntries(
-          xmlBeforeOverlays === undefined
-            ? snapshot.tracked
-            : disks.map(({ target, path }) => [target, path]),
-        ),
-        // The replica lacks nothing at all if the VM is off and has no snapshots.
-        isAll: kvmVm.run === undefined && !hasSnapshots,
-        // No bitmap shows a return to a snapshot, or a file that was copied over the image. The first is
-        // possible if a VM with snapshots has another `run`; the second if the files of a VM that is off have
-        // changed.
-        mayBeReverted: base?.run !== run && (hasSnapshots || isOffAtBothPasses),
-      };
-    };
-    return { snapshot, describe, targets: disks.map(({ target }) => target), sliceMs: 10_000 };
-  };
-  return { vm, freeze, generation: await generationToSend(host, vm) };
-}
-
-/**
- * Rejects unless the definition, the UEFI variables and the TPM state belong to the same moment as the disks:
- * they must be the same as before the snapshot. Each disk must also be defined, attached and tracked.
- */
-async function mustBeOneMoment(
-  host: Host,
-  { vm, disks }: KvmVm,
-  content: VmContent,
-  snapshot: DiskSnapshot,
-): Promise<void> {
-  const stateOf = ({ xml, nvram, tpm }: VmContent): unknown => [xml, nvram, tpm];
-  if (!isDeepStrictEqual(stateOf(content), stateOf(await host.hypervisor.content(vm.uuid))))
-    throw new MinimeError({
-      kind: 'busy',
-      message: 'Its definition, UEFI variables or TPM state keep changing.',
-    });
-  const { disks: attached, tracked, doubt, leftOut } = snapshot;
-  const odd = [...disks, ...attached].find(
-    ({ target }) => !tracked.has(target) || !disks.some((disk) => disk.target === target),
-  );
-  if (odd === undefined) return;
-  throw new MinimeError({
-    kind: 'conflict',
-    message: `Disk ${odd.target} is not both defined and attached, or its changes cannot be tracked.`,
-    cause: leftOut.find(({ target }) => target === odd.target)?.why ?? doubt,
-    remedy:
-      'Attach disks with --persistent, or shut the VM down and start it. An old image needs "qemu-img amend -o compat=1.1".',
-  });
-}

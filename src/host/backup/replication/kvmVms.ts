@@ -22,13 +22,32 @@ import { choosePeer, plannedHosts, viewOfPeers } from './choosePeer.ts';
 import { kvmSource, offStamp } from './kvmSource.ts';
 import { diskIsGone, type OwnDisks, olderDisk } from './ownDisks.ts';
 import type { PassSource } from './pass.ts';
-import { type Replicating } from './ports.ts';
+import { type Replicating, type WriteMark } from './ports.ts';
 import { UnstartedStates } from './unstartedStates.ts';
-import { assignedIn, type ReplicatedVms, type Sighted, VmSender } from './vmSender.ts';
+import { assignedIn, type ObservedVm, type ReplicatedVms, VmSender } from './vmSender.ts';
 
-const askPeersEveryMs = 10 * minuteMs;
+/** How often the peers are judged while no VM gets another peer. */
+const judgePeersEveryMs = 10 * minuteMs;
 
-/** The replicated VMs of this host. */
+/** What a round reads once, and uses for all VMs. */
+interface RoundFacts {
+  self: string;
+  /** The record of copies, as this host knows it. */
+  copies: Awaited<ReturnType<typeof knownCopies>>;
+  /** The write marks of the running VMs, by VM name. */
+  writeMarks: ReadonlyMap<string, WriteMark>;
+  /** The peers that moves have asked for, by the UUID of the VM. */
+  peersForMoves: ReadonlyMap<string, string | undefined>;
+  /** True if this host is current, and so knows whether its VMs have failed over. */
+  isHostCurrent: boolean;
+  isClusterHost: (name: string) => boolean;
+  isShared: (path: string) => boolean;
+}
+
+/**
+ * The KVM side of the sender (`sender.ts`). In each round, `observe` finds the replicated VMs of this host,
+ * and says for each whether it has changed, what prevents a pass, and how a pass is made.
+ */
 export class KvmVms implements ReplicatedVms {
   readonly #platform: Replicating;
   readonly #ownDisks: OwnDisks;
@@ -37,27 +56,29 @@ export class KvmVms implements ReplicatedVms {
    * The damage that a pass has found in an image, by the UUID of its VM. An entry holds until the files of
    * that VM are written again.
    */
-  readonly #damaged = new Map<string, { writes: string; fault: ErrorInfo }>();
+  readonly #damaged = new Map<string, { writes: string | undefined; fault: ErrorInfo }>();
   /** When `#judgePeers` last asked the other hosts, by `clock.elapsed`. */
-  #askedAt: number;
+  #judgedAt: number;
   /** The assignment of VMs to peers that `#judgePeers` has judged last, as text. */
-  #judged = '';
+  #judgedAssignment = '';
 
   constructor(platform: Replicating, ownDisks: OwnDisks) {
     this.#ownDisks = ownDisks;
     this.#platform = platform;
     this.#unstarted = new UnstartedStates(platform);
-    this.#askedAt = platform.host.clock.elapsed();
+    this.#judgedAt = platform.host.clock.elapsed();
   }
 
   reach(peer: string): Promise<ReplicaPeer> {
     return this.#platform.replication.reach(peer);
   }
 
-  async sight({ vms: wishes }: ReplicaSettings, senders: ReadonlyMap<string, VmSender>): Promise<Sighted[]> {
+  async observe(
+    { vms: wishes }: ReplicaSettings,
+    senders: ReadonlyMap<string, VmSender>,
+  ): Promise<ObservedVm[]> {
     if (Object.keys(wishes).length === 0) return [];
-    const platform = this.#platform;
-    const { host, images, replication } = platform;
+    const { host, replication } = this.#platform;
     const [copies, { nodeName, sharedFolders = [], dispatch }, mounts] = await Promise.all([
       knownCopies(host),
       configOf(host),
@@ -75,63 +96,76 @@ export class KvmVms implements ReplicatedVms {
       this.#judgePeers(senders).catch((error: unknown) =>
         host.log.info({ error }, 'cannot judge the hosts that keep replicas'),
       );
-    // A peer that is no longer a host of this cluster is unfit too. `dispatch` lists the hosts.
+    const isClusterHost = (name: string): boolean => dispatch?.hosts[name] !== undefined;
+    // A peer that has been removed from the cluster is unfit too.
     for (const sender of senders.values())
-      sender.isPeerUnfit ||= dispatch?.hosts[sender.status.peer ?? nodeName] === undefined;
-    const marks = await replication.writeMarks(own);
-    const wished = await wishedPeers(host);
-    // A host that is current knows whether its VMs have failed over.
-    const isHostCurrent = await isCurrent(host);
-    const sight = async (vm: VmRecord, wish: ReplicaWish): Promise<Sighted> => {
-      const { disks, obstacle } = localDisksOf(vm.spec, (path) =>
-        isSharedPath(path, { mounts, sharedFolders }),
-      );
-      // `run` changes with each start of the VM, and `writes` with each write. A VM that is off has no `run`,
-      // and its files stand in for `writes`. If they cannot be read, `writes` is empty, and `lostDisk`
-      // reports why.
-      const { run, writes = await offStamp(images, disks).catch(() => '') } = marks.get(vm.name) ?? {};
-      const generation = copies.get(vm.uuid)?.current?.id;
-      if (this.#damaged.get(vm.uuid)?.writes !== writes) this.#damaged.delete(vm.uuid);
-      const diskFault =
-        writes === ''
-          ? await lostDisk(platform, disks, nodeName)
-          : (this.#damaged.get(vm.uuid)?.fault ?? (await olderDisk(platform, vm)));
-      // A `storage` fault stops the passes: what failing storage returns may be no state of the guest. A
-      // `not-found` fault from `OwnDisks` does not, since a deleted file is still whole while QEMU has it
-      // open.
-      const failed = this.#ownDisks.faultOf(disks);
-      return {
-        disks,
-        diskFault,
-        vm,
-        wish,
-        run,
-        generation,
-        obstacle:
-          obstacle ??
-          whyNotNow(vm, run) ??
-          diskFault ??
-          (failed?.kind === 'storage' ? failed : undefined) ??
-          (await this.#unstarted.obstacleOf(vm, copies.get(vm.uuid))),
-        mark: [generation, vm.definitionHash, run, writes].join(),
-        wanted: [wished.get(vm.uuid), wish.peer].find(
-          (name) => name !== undefined && name !== nodeName && dispatch?.hosts[name] !== undefined,
-        ),
-        restMs: 0,
-        // This is set only for a VM that is off, and may run from its replica without this host knowing.
-        uncheckedS: isHostCurrent || run !== undefined ? undefined : await unwrittenS(platform, disks),
-        choosePeer: (links, among) => choosePeer(platform, links, { vm, disks }, among),
-        source: async (to) =>
-          this.#notingDamage(await kvmSource(platform, { vm, disks, run }, to), vm.uuid, writes),
-        record: (peer) => record(platform, vm, disks, peer),
-        endTracking: (checkpoint) => replication.endTracking(vm, checkpoint),
-      };
+      sender.isPeerUnfit ||= !isClusterHost(sender.status.peer ?? nodeName);
+    const facts: RoundFacts = {
+      self: nodeName,
+      copies,
+      writeMarks: await replication.writeMarks(own),
+      peersForMoves: await wishedPeers(host),
+      isHostCurrent: await isCurrent(host),
+      isClusterHost,
+      isShared: (path) => isSharedPath(path, { mounts, sharedFolders }),
     };
-    return await Promise.all(own.map((vm) => sight(vm, wishes[vm.uuid] as ReplicaWish)));
+    return await Promise.all(own.map((vm) => this.#observeVm(vm, wishes[vm.uuid] as ReplicaWish, facts)));
   }
 
-  /** Returns the same source, except that a damaged image that its snapshot finds is noted in `#damaged`. */
-  #notingDamage(source: PassSource, uuid: string, writes: string): PassSource {
+  async #observeVm(vm: VmRecord, wish: ReplicaWish, facts: RoundFacts): Promise<ObservedVm> {
+    const platform = this.#platform;
+    const { images, replication } = platform;
+    const { self, copies } = facts;
+    const { disks, obstacle: unsupportedDisk } = localDisksOf(vm.spec, facts.isShared);
+    const writeMark = facts.writeMarks.get(vm.name);
+    // `run` changes with each start of the VM, and is undefined while the VM is off.
+    const run = writeMark?.run;
+    // `writes` changes with each write. For a VM that is off, it is a stamp of the files. It is undefined if
+    // those cannot be read, and `lostDisk` then reports why.
+    const writes = writeMark?.writes ?? (await offStamp(images, disks).catch(() => undefined));
+    const generation = copies.get(vm.uuid)?.current?.id;
+    if (this.#damaged.get(vm.uuid)?.writes !== writes) this.#damaged.delete(vm.uuid);
+    const diskFault =
+      writes === undefined
+        ? await lostDisk(platform, disks, self)
+        : (this.#damaged.get(vm.uuid)?.fault ?? (await olderDisk(platform, vm)));
+    // Failing storage stops the passes, because what it returns may be no state of the guest. A file that
+    // `OwnDisks` finds deleted does not stop them, since it is still whole while QEMU has it open.
+    const ownDisksFault = this.#ownDisks.faultOf(disks);
+    const storageFault = ownDisksFault?.kind === 'storage' ? ownDisksFault : undefined;
+    const obstacle =
+      unsupportedDisk ??
+      whyNotNow(vm, run) ??
+      diskFault ??
+      storageFault ??
+      (await this.#unstarted.obstacleOf(vm, copies.get(vm.uuid)));
+    // The peer that a move asks for comes before the peer that an admin has chosen.
+    const wantedPeer = [facts.peersForMoves.get(vm.uuid), wish.peer].find(
+      (name) => name !== undefined && name !== self && facts.isClusterHost(name),
+    );
+    const mayHaveFailedOver = !facts.isHostCurrent && run === undefined;
+    return {
+      disks,
+      diskFault,
+      vm,
+      wish,
+      run,
+      generation,
+      obstacle,
+      changeMark: [generation, vm.definitionHash, run, writes].join(),
+      wantedPeer,
+      restMs: 0,
+      uncheckedS: mayHaveFailedOver ? await unwrittenS(platform, disks) : undefined,
+      choosePeer: (links, among) => choosePeer(platform, links, { vm, disks }, among),
+      source: async (to) =>
+        this.#notingDamage(await kvmSource(platform, { vm, disks, run }, to), vm.uuid, writes),
+      record: (peer) => recordSource(platform, vm, disks, peer),
+      endTracking: (checkpoint) => replication.endTracking(vm, checkpoint),
+    };
+  }
+
+  /** Wraps the source, so that `#damaged` gets an entry if the snapshot finds a damaged image. */
+  #notingDamage(source: PassSource, uuid: string, writes: string | undefined): PassSource {
     const freeze: PassSource['freeze'] = (base) =>
       source.freeze(base).catch((error: unknown) => {
         if (error instanceof DamagedImage) this.#damaged.set(uuid, { writes, fault: error.info });
@@ -144,25 +178,25 @@ export class KvmVms implements ReplicatedVms {
   async #judgePeers(senders: ReadonlyMap<string, VmSender>): Promise<void> {
     const { host } = this.#platform;
     const assigned = assignedIn(senders);
-    const isNew = [...assigned].join() !== this.#judged;
-    if (host.clock.elapsed() - this.#askedAt < (isNew ? minuteMs : askPeersEveryMs)) return;
-    this.#askedAt = host.clock.elapsed();
-    this.#judged = [...assigned].join();
+    const hasAssignmentChanged = [...assigned].join() !== this.#judgedAssignment;
+    if (host.clock.elapsed() - this.#judgedAt < (hasAssignmentChanged ? minuteMs : judgePeersEveryMs)) return;
+    this.#judgedAt = host.clock.elapsed();
+    this.#judgedAssignment = [...assigned].join();
     const view = await viewOfPeers(host);
     const planned = plannedHosts(view, assigned);
     for (const [uuid, sender] of senders) {
       const peer = view.surveys.find((each) => each.host === sender.status.peer);
-      sender.isPeerUnfit =
-        peer !== undefined &&
-        (planned.get(uuid) === null ||
-          peer.trials?.find((trial) => trial.uuid === uuid)?.failure !== undefined);
+      const wouldStartNowhere = planned.get(uuid) === null;
+      const hasFailedTrial = peer?.trials?.find((trial) => trial.uuid === uuid)?.failure !== undefined;
+      // A peer that is missing from the survey is not judged.
+      sender.isPeerUnfit = peer !== undefined && (wouldStartNowhere || hasFailedTrial);
     }
   }
 }
 
 /**
  * Returns a fault for the first disk that is missing or cannot be reached. The fault keeps the replica from
- * being deleted: `mustHaveOwnDisks` knows it as `diskFault`, or by its kind and host.
+ * being deleted, because the replica may be all that is left of the VM.
  */
 async function lostDisk(
   { images }: Replicating,
@@ -198,8 +232,8 @@ function whyNotNow(
   if (unreadable !== undefined) return { kind: 'storage', message: unreadable };
   if (disksFromPoints(spec.disks).length > 0)
     return { kind: 'busy', message: 'It still runs from its restore point.' };
-  // Only a VM that runs has a `run`. If that contradicts `state`, the VM has changed between the two
-  // readings.
+  // `run` is undefined exactly while the VM is off. If `state` says otherwise, the VM was started or stopped
+  // between the two readings.
   const isChanging = paused?.reason === 'busy' || isOff(state) !== (run === undefined);
   return isChanging ? { kind: 'busy', message: 'It is being started, stopped or saved.' } : undefined;
 }
@@ -208,14 +242,15 @@ function whyNotNow(
  * Records the VM's copy, disks and peer in `replicaSources`. This happens before any replica exists, so that
  * this host knows its old copy after a failover. Rejects during a move.
  */
-async function record(
+async function recordSource(
   { host, replication }: Replicating,
   { uuid, name, spec, state }: VmRecord,
   disks: LocalDiskFile[],
   peer: string | undefined,
 ): Promise<void> {
   const before = await replicaSources.read(host, uuid);
-  if (before?.move !== undefined || disks.some(({ path }) => path.endsWith(overlayOf(''))))
+  const overlaySuffix = overlayOf('');
+  if (before?.move !== undefined || disks.some(({ path }) => path.endsWith(overlaySuffix)))
     throw disksInUse(name);
   // These times later reveal a disk that has been set back to an older state.
   const writtenAt: Record<string, number> = {};
@@ -230,9 +265,9 @@ async function record(
     if (writtenAt[path] !== recorded) await replication.keepTimeOf(path);
   }
   const copyId = kvmCopyId(spec.copyMark);
-  const now: ReplicaSource = { format: 1, uuid, name, copyId, disks, peer, writtenAt };
-  if (isSameJson({ ...before, mountPoints: undefined }, now)) return;
+  const updated: ReplicaSource = { format: 1, uuid, name, copyId, disks, peer, writtenAt };
+  if (isSameJson({ ...before, mountPoints: undefined }, updated)) return;
   // The recorded files are deleted a week after a failover, so they must really be the VM's disks.
   if (!isSameJson(before?.disks, disks)) await replication.mustWriteTo(uuid, disks);
-  await replicaSources.write(host, { ...now, mountPoints: await mountPointsOf(host, disks) });
+  await replicaSources.write(host, { ...updated, mountPoints: await mountPointsOf(host, disks) });
 }

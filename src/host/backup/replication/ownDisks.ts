@@ -14,13 +14,14 @@ import type { Replicating } from './ports.ts';
 
 /*
  * Checks whether the disks of this host's replicated VMs are still there, still work, and are still the same.
+ * The sender runs `OwnDisks` all the time. `olderDisk` is asked before a pass or a start of a VM that is off.
  */
 
 /**
- * A failed disk is reported within a minute: `lookEveryMs`, `answerMs` and the time until the agent's next
- * look add up to less than that.
+ * A failed disk is reported within a minute: `checkEveryMs`, `answerMs` and the time until the agent next
+ * reads the status add up to less than that.
  */
-const lookEveryMs = 15_000;
+const checkEveryMs = 15_000;
 const answerMs = 25_000;
 /** A file that was copied with its times may have kept them only to the second. */
 const roundingMs = 2000;
@@ -36,19 +37,21 @@ export interface OwnVm {
  */
 export class OwnDisks {
   readonly #platform: Replicating;
-  /** The faults by the paths of the disks. */
+  /** The faults that the last check has found, by the paths of the disks. */
   #faults = new Map<string, ErrorInfo>();
   /**
    * The checks that have not returned, by their folders. A check on storage that hangs blocks a thread, so no
    * second one is started for that folder.
    */
   readonly #pending = new Map<string, Promise<string[]>>();
-  #lookedAt = Number.NEGATIVE_INFINITY;
+  /** When the last check began, by `clock.elapsed`. */
+  #checkedAt = Number.NEGATIVE_INFINITY;
 
   constructor(platform: Replicating) {
     this.#platform = platform;
   }
 
+  /** Returns the first fault that the last check has found among these disks. */
   faultOf(disks: readonly LocalDiskFile[]): ErrorInfo | undefined {
     return disks.flatMap(({ path }) => this.#faults.get(path) ?? [])[0];
   }
@@ -57,10 +60,10 @@ export class OwnDisks {
    * Checks the disks if that is due, and at every call while there is a fault. `vms` are all replicated VMs,
    * as their last round has found them.
    */
-  async look(vms: readonly OwnVm[]): Promise<void> {
+  async checkIfDue(vms: readonly OwnVm[]): Promise<void> {
     const { clock } = this.#platform.host;
-    if (clock.elapsed() - this.#lookedAt < lookEveryMs && this.#faults.size === 0) return;
-    this.#lookedAt = clock.elapsed();
+    if (clock.elapsed() - this.#checkedAt < checkEveryMs && this.#faults.size === 0) return;
+    this.#checkedAt = clock.elapsed();
     const paths = vms.flatMap(({ disks }) => disks.map(({ path }) => path));
     const folders = [...new Set(paths.map((path) => posix.dirname(path)))];
     const inFolder = (folder: string): string[] => paths.filter((path) => posix.dirname(path) === folder);

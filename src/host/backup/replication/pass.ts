@@ -13,38 +13,46 @@ import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { DiskSending } from './diskSending.ts';
 
 /*
- * The sender's side of one pass. It takes a snapshot, and sends the blocks that change tracking reports. If
- * tracking proves nothing, and once a week, it compares all blocks, which may take many passes.
+ * The sender's side of one pass, for `VmSender` and for a move. `makePass` begins the pass on the receiver,
+ * takes a snapshot, has the class `Pass` send the blocks, and commits.
+ *
+ * A pass normally sends the blocks that change tracking reports. All blocks are compared if tracking cannot
+ * be trusted, and also once a week. Such a comparison may take many passes, each of which does one slice.
  */
 
 /** All blocks are compared this often, because change tracking is only a hint. */
 const compareEveryMs = 7 * dayMs;
 /** The share of the VM's interval that each pass may spend comparing a replica that is up to date. */
-const routineShare = 0.05;
+const routineTimeShare = 0.05;
 /**
  * The share for a replica that is up to date, but was never compared as a whole. Such a replica was made by
  * release 0.4.1 and may hold old blocks, so its first comparison is hurried.
  */
-const firstShare = 0.5;
+const firstTimeShare = 0.5;
+
+/** What a pass sends and records beside the blocks. `PassBase` explains the fields that it shares. */
+export interface SnapshotFacts extends Pick<PassBase, 'run' | 'tracked' | 'isAll'> {
+  /** The signed definition with which the replica would start. */
+  definition: string;
+  /** True if the disks may have changed since the last pass in a way that tracking does not show. */
+  mayBeReverted: boolean;
+}
 
 /** A VM at one moment, on either platform. */
 export interface FrozenVm {
   snapshot: DiskSnapshot;
+  /** The names of the replicated disks in the VM, such as `vda`. */
   targets: readonly string[];
   /**
    * How long this pass may compare a replica that is behind. Filling a new replica takes many such passes, so
    * that it can give way to other work and continue afterwards.
    */
   sliceMs: number;
-  /**
-   * Returns the signed definition, and the facts that the next pass builds on. Rejects unless the snapshot is
-   * the whole VM. `mayBeReverted` is true if tracking proves nothing about the time since the last pass.
-   */
-  describe(): Promise<
-    Pick<PassBase, 'run' | 'tracked' | 'isAll'> & { definition: string; mayBeReverted: boolean }
-  >;
+  /** Rejects unless the snapshot is the whole VM. */
+  describe(): Promise<SnapshotFacts>;
 }
 
+/** A VM that is ready for a pass. `kvmSource` and `esxiSource` make one. */
 export interface PassSource {
   vm: NamedVm;
   generation: string;
@@ -53,6 +61,7 @@ export interface PassSource {
 }
 
 export interface PassRequest {
+  /** The wanted time between two passes of this VM. It limits the time for a routine comparison. */
   intervalS: number;
   peer: ReplicaPeer;
   signal: AbortSignal;
@@ -69,7 +78,9 @@ export interface PassRequest {
 
 export interface PassResult {
   warnings: string[] | undefined;
+  /** The ID that the receiver has given to this pass. */
   pass: string;
+  /** True if the replica is a state of the VM now, and could start. */
   isReady: boolean;
   base: PassBase;
   /** The completed share of the comparison, from 0 to 1. It is 1 if no comparison is in progress. */
@@ -88,26 +99,26 @@ export async function makePass(host: Host, source: PassSource, request: PassRequ
     if (fault !== undefined) throw new MinimeError(fault);
     const frozen = await source.freeze(base);
     const { snapshot } = frozen;
-    const { share, ...made } = await new Pass(host.clock, { ...request, uuid }, frozen)
+    const { share, ...outcome } = await new Pass(host.clock, { ...request, uuid }, frozen)
       .send(base, digest)
       .catch(async (error: unknown) => {
-        // `release` drops one checkpoint of the tracking: the new one after a failure, the old one after a
-        // commit.
+        // The snapshot has added a checkpoint to the tracking. After a failure, `release(false)` drops that
+        // new checkpoint. After a commit, `release(true)` drops the old one.
         await snapshot.release?.(false);
         throw error;
       });
     // If the answer to the commit is lost, the old and the new checkpoint both stay, and the next pass learns
     // from the receiver which one counts.
-    const committed = await peer.ask('commit', { uuid, ...made });
+    const committed = await peer.ask('commit', { uuid, ...outcome });
     await snapshot.release?.(true);
-    if (made.isMixed)
+    if (outcome.isMixed)
       await noteEvent(host, {
         kind: 'backups-changed',
         severity: 'warning',
         host: await nodeNameOf(host),
         text: `The replica of ${vm.name} lacked changes that were not tracked. It cannot start until it has been compared.`,
       });
-    return { ...committed, base: made.base, share, warnings: snapshot.warnings?.() };
+    return { ...committed, base: outcome.base, share, warnings: snapshot.warnings?.() };
   } catch (error) {
     // If this call fails too, the receiver ends the pass by itself once it hears nothing more.
     peer.ask('end', { uuid }).catch(() => undefined);
@@ -115,8 +126,8 @@ export async function makePass(host: Host, source: PassSource, request: PassRequ
   }
 }
 
-/** `isMixed` is true if the pass has found differences that tracking had missed. */
-type Made = Pick<PassResult, 'base' | 'share'> & { isMixed: boolean };
+/** What `Pass` leaves to be committed. `isMixed` is true if it has found changes that tracking had missed. */
+type Outcome = Pick<PassResult, 'base' | 'share'> & { isMixed: boolean };
 
 /** Reads one snapshot, and sends the peer what its replica lacks. `makePass` commits the result. */
 class Pass {
@@ -124,8 +135,11 @@ class Pass {
   readonly #request: PassRequest & { uuid: string };
   readonly #frozen: FrozenVm;
   readonly #snapshot: DiskSnapshot;
+  /** Aborted when `send` ends, to stop all that is still in progress. */
   readonly #stop = new AbortController();
+  /** The open views of the disks, by target and kind of view. */
   readonly #views = new Map<string, DiskView>();
+  /** When data was last read, by `clock.elapsed`. The snapshot watches this to notice a pass that hangs. */
   #progressAt: number;
 
   constructor(clock: Clock, request: PassRequest & { uuid: string }, frozen: FrozenVm) {
@@ -136,20 +150,20 @@ class Pass {
     this.#progressAt = clock.elapsed();
   }
 
-  /** Always ends the snapshot, whatever the peer does, so that no guest waits for its replica. */
-  async send(base: PassBase | undefined, digest: string): Promise<Made> {
+  /** Sends the blocks. It always ends the snapshot, whatever the peer does, so that no guest has to wait. */
+  async send(base: PassBase | undefined, digest: string): Promise<Outcome> {
     const { signal } = this.#request;
     try {
-      // Only `#read` can resolve. The other three reject when the pass has to end.
-      const made = await Promise.race([
-        this.#read(base, digest),
+      // `#sendDisks` does the work. The other three promises never resolve, and reject if the pass must end.
+      const outcome = await Promise.race([
+        this.#sendDisks(base, digest),
         this.#keepOpen(),
         this.#snapshot.watch(() => this.#progressAt, this.#stop.signal),
         aborted(signal).then(() => Promise.reject(signal.reason as Error)),
       ]);
       await this.#snapshot.confirm();
       for (const view of this.#views.values()) await view.close();
-      return made;
+      return outcome;
     } finally {
       this.#stop.abort(noPass());
       for (const view of this.#views.values()) view.destroy(noPass());
@@ -169,60 +183,39 @@ class Pass {
     }
   }
 
-  async #read(before: PassBase | undefined, digest: string): Promise<Made> {
+  /** `lastBase` is what the last pass has left. `digest` identifies the definition that the receiver has. */
+  async #sendDisks(lastBase: PassBase | undefined, digest: string): Promise<Outcome> {
     const clock = this.#clock;
-    const { uuid, peer, beforeSending } = this.#request;
-    const {
-      targets,
-      snapshot: { incremental, checkpoint },
-    } = this.#frozen;
+    const { incremental, checkpoint } = this.#snapshot;
     const { definition, mayBeReverted, ...facts } = await this.#frozen.describe();
-    const sizes = [];
-    for (const target of targets)
-      sizes.push({
-        target,
-        size: (await this.#view(target, incremental.has(target) ? 'changes' : 'all')).size,
-      });
-    const { keepsBase } = await peer.ask('open', {
-      uuid,
-      definition: digest === definitionDigest(definition) ? undefined : definition,
-      disks: sizes,
-    });
-    const onRead = (): void => {
-      this.#progressAt = clock.elapsed();
-    };
-    const all = sizes.map(
-      (disk) =>
-        new DiskSending(disk, (what) => this.#view(disk.target, what), {
-          peer,
-          uuid,
-          beforeSending,
-          onRead,
-          signal: this.#stop.signal,
-        }),
-    );
+    const { disks, keepsBase } = await this.#openDisks(definition, digest);
 
     // The pass builds on the last one only if the receiver still has the same disks, and tracking covers all
     // of them. Otherwise the replica counts as behind, and all blocks are compared.
-    const base =
-      keepsBase && targets.every((target) => incremental.has(target)) && !mayBeReverted ? before : undefined;
+    const isTrackingComplete = this.#frozen.targets.every((target) => incremental.has(target));
+    const base = keepsBase && isTrackingComplete && !mayBeReverted ? lastBase : undefined;
+    const isBehind = base?.isBehind ?? true;
     // `comparedAt` is when all blocks were last compared. 0 means never, so that a comparison is due.
-    const { isBehind = true, comparedAt = 0 } = base ?? {};
-    if (base !== undefined) for (const disk of all) await disk.sendChanges();
-    // With another `run`, as after a start of the VM or in each pass on ESXi, a sample checks the tracking.
-    if (!isBehind && base?.run !== facts.run) for (const disk of all) await disk.compareSample();
+    const comparedAt = base?.comparedAt ?? 0;
+    if (base !== undefined) for (const disk of disks) await disk.sendChanges();
+    // A sample checks the tracking if `run` has changed: after a start of the VM, and in each pass on ESXi.
+    if (!isBehind && base?.run !== facts.run) for (const disk of disks) await disk.compareSample();
 
-    // A `cursor` is the block at which a comparison in progress continues. It is undefined if there is none.
-    const from = base?.cursor ?? (Math.abs(clock.now() - comparedAt) > compareEveryMs ? 0 : undefined);
-    const reached = from === undefined ? undefined : await this.#compare(all, from, { isBehind, comparedAt });
-    // If a replica that counted as up to date differs, earlier passes have missed changes. It is then no
-    // state of the VM, and the comparison begins again at the first block.
-    const isMixed = !isBehind && all.some(({ hasFoundMore }) => hasFoundMore);
-    const cursor = isMixed ? 0 : reached;
-    const hasFinishedComparison = from !== undefined && cursor === undefined;
+    // A cursor is the block at which a comparison continues. It is undefined if none is in progress.
+    const isComparisonDue = Math.abs(clock.now() - comparedAt) > compareEveryMs;
+    const startCursor = base?.cursor ?? (isComparisonDue ? 0 : undefined);
+    const endCursor =
+      startCursor === undefined
+        ? undefined
+        : await this.#compare(disks, startCursor, { isBehind, comparedAt });
+    // If a replica that counted as up to date differs, earlier passes have missed changes. The replica is
+    // then no state of the VM, and the comparison begins again at the first block.
+    const isMixed = !isBehind && disks.some(({ hasFoundDifference }) => hasFoundDifference);
+    const cursor = isMixed ? 0 : endCursor;
+    const hasFinishedComparison = startCursor !== undefined && cursor === undefined;
     return {
       isMixed,
-      share: cursor === undefined ? 1 : cursor / all.reduce((sum, { blocks }) => sum + blocks, 0),
+      share: cursor === undefined ? 1 : cursor / totalBlocks(disks),
       base: {
         checkpoint,
         cursor,
@@ -231,6 +224,35 @@ class Pass {
         comparedAt: hasFinishedComparison ? clock.now() : comparedAt,
       },
     };
+  }
+
+  /**
+   * Opens the disks in the snapshot and on the receiver, and sends the definition if it has changed.
+   * `keepsBase` is false if the receiver has dropped what the last pass had left, as when the disks differ.
+   */
+  async #openDisks(
+    definition: string,
+    digest: string,
+  ): Promise<{ disks: DiskSending[]; keepsBase: boolean }> {
+    const { uuid, peer, beforeSending } = this.#request;
+    const sizes = [];
+    for (const target of this.#frozen.targets) {
+      const view = await this.#view(target, this.#snapshot.incremental.has(target) ? 'changes' : 'all');
+      sizes.push({ target, size: view.size });
+    }
+    const { keepsBase } = await peer.ask('open', {
+      uuid,
+      definition: digest === definitionDigest(definition) ? undefined : definition,
+      disks: sizes,
+    });
+    const onRead = (): void => {
+      this.#progressAt = this.#clock.elapsed();
+    };
+    const options = { peer, uuid, beforeSending, onRead, signal: this.#stop.signal };
+    const disks = sizes.map(
+      (disk) => new DiskSending(disk, (what) => this.#view(disk.target, what), options),
+    );
+    return { disks, keepsBase };
   }
 
   /**
@@ -246,24 +268,24 @@ class Pass {
     const { sliceMs } = this.#frozen;
     const { intervalS, onShare } = this.#request;
     const wasNeverCompared = comparedAt === 0;
-    const share = wasNeverCompared ? firstShare : routineShare;
-    const end = clock.elapsed() + (isBehind ? sliceMs : Math.min(sliceMs, share * 1000 * intervalS));
+    const timeShare = wasNeverCompared ? firstTimeShare : routineTimeShare;
+    const deadline = clock.elapsed() + (isBehind ? sliceMs : Math.min(sliceMs, timeShare * 1000 * intervalS));
     let cursor = from;
-    let start = 0;
+    let diskStart = 0;
     for (const disk of disks) {
-      while (cursor < start + disk.blocks) {
-        if (clock.elapsed() > end) return cursor;
-        if (isBehind) onShare?.(cursor / disks.reduce((sum, { blocks }) => sum + blocks, 0));
-        cursor = start + (await disk.compareFrom(cursor - start));
+      while (cursor < diskStart + disk.blocks) {
+        if (clock.elapsed() > deadline) return cursor;
+        if (isBehind) onShare?.(cursor / totalBlocks(disks));
+        cursor = diskStart + (await disk.compareFrom(cursor - diskStart));
       }
-      start += disk.blocks;
+      diskStart += disk.blocks;
     }
     return undefined;
   }
 
   /**
-   * Opens a disk of the snapshot, once for each `what`. A view that opens after the pass has ended is
-   * destroyed.
+   * Returns a view of a disk's changes or of all its data, and opens it at the first call. A view that opens
+   * after the pass has ended is destroyed.
    */
   async #view(target: string, what: 'changes' | 'all'): Promise<DiskView> {
     const view = this.#views.get(`${target} ${what}`) ?? (await this.#snapshot.open(target, what));
@@ -273,3 +295,6 @@ class Pass {
     return view;
   }
 }
+
+const totalBlocks = (disks: readonly DiskSending[]): number =>
+  disks.reduce((sum, { blocks }) => sum + blocks, 0);

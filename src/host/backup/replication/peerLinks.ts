@@ -10,11 +10,15 @@ import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
  */
 const answerMs = { usual: 150_000, commit: hourMs };
 
-/** Keeps one connection to each peer, and opens a new one after a failure. */
+/** An error of one of these kinds closes the connection. Any other error concerns only its call. */
+const connectionErrors = ['unreachable', 'timeout', 'auth-failed', 'host-key-changed'];
+
+/** Keeps one connection to the receiver on each peer, and opens a new one after a failure. */
 export class PeerLinks {
   readonly #clock: Clock;
   readonly #reach: (name: string) => Promise<ReplicaPeer>;
-  readonly #open = new Map<string, Promise<ReplicaPeer>>();
+  /** The connections that are open or being opened, by the peer's name. */
+  readonly #connections = new Map<string, Promise<ReplicaPeer>>();
 
   constructor(clock: Clock, reach: (name: string) => Promise<ReplicaPeer>) {
     this.#clock = clock;
@@ -27,10 +31,10 @@ export class PeerLinks {
    */
   to(name: string, signal?: AbortSignal): ReplicaPeer {
     const clock = this.#clock;
-    const opening = this.#open.get(name) ?? this.#reach(name);
-    this.#open.set(name, opening);
+    const opening = this.#connections.get(name) ?? this.#reach(name);
+    this.#connections.set(name, opening);
     const close = (): void => {
-      if (this.#open.get(name) === opening) this.#open.delete(name);
+      if (this.#connections.get(name) === opening) this.#connections.delete(name);
       // A connection that failed to open needs no closing, and `ask` reports its error.
       opening.then(
         (peer) => peer.close(),
@@ -47,20 +51,24 @@ export class PeerLinks {
           { clock, message: `${name} does not answer. Its storage may hang.` },
         );
         asking.catch((error: unknown) => {
-          if (['unreachable', 'timeout', 'auth-failed', 'host-key-changed'].includes(toErrorInfo(error).kind))
-            close();
+          if (connectionErrors.includes(toErrorInfo(error).kind)) close();
         });
-        return new Promise((resolve, reject) => {
-          const giveUp = (): void => reject(signal?.reason as Error);
-          if (signal?.aborted === true) giveUp();
-          signal?.addEventListener('abort', giveUp);
-          void asking.then(resolve, reject).finally(() => signal?.removeEventListener('abort', giveUp));
-        });
+        return unlessAborted(asking, signal);
       },
     };
   }
 
   close(): void {
-    for (const name of this.#open.keys()) this.to(name).close();
+    for (const name of this.#connections.keys()) this.to(name).close();
   }
+}
+
+/** Settles like `answer`, but rejects as soon as `signal` is aborted. The call itself is not cancelled. */
+function unlessAborted<T>(answer: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const giveUp = (): void => reject(signal?.reason as Error);
+    if (signal?.aborted === true) giveUp();
+    signal?.addEventListener('abort', giveUp);
+    void answer.then(resolve, reject).finally(() => signal?.removeEventListener('abort', giveUp));
+  });
 }

@@ -15,9 +15,15 @@ import { PeerLinks } from './peerLinks.ts';
 import { recordedPeer } from './placing.ts';
 import { type Replicating } from './ports.ts';
 import { ReplicaUpkeep } from './upkeep.ts';
-import { assignedIn, type ReplicatedVms, type SenderParts, type Sighted, VmSender } from './vmSender.ts';
+import { assignedIn, type ObservedVm, type ReplicatedVms, type SenderParts, VmSender } from './vmSender.ts';
 
-/** A round is one look at all replicated VMs of a platform. */
+/*
+ * The sender of a host, which runs in a worker of the agent. `replicate` repeats four things side by side:
+ * the tidying up, the check of this host's own disks, and the rounds of a `PlatformSender` for KVM and of
+ * another for ESXi. A round checks each replicated VM once, and lets its `VmSender` begin a pass if one is
+ * due.
+ */
+
 const roundMs = shortestIntervalS * 1000;
 /** A round waits this long for a peer's answer, so that a slow peer delays no other. */
 const answerMs = 2000;
@@ -30,27 +36,27 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
   const { host } = platform;
   setMaxListeners(0, signal);
   await host.exclusively('backup-replication', async () => {
-    const display = sendingFile(host);
+    const statusFile = sendingFile(host);
     const upkeep = new ReplicaUpkeep(platform, signal);
     const earlier = await readSending(host);
+    // All passes share one rate limit, in MiB per second. It is undefined until the settings have been read.
     let limit: { mib: number; limiter: Limiter } | undefined;
     const ownDisks = new OwnDisks(platform);
     const shared: Shared = {
       platform,
       signal,
       pace: async (bytes, stop) => await limit?.limiter.take(bytes, stop),
-      onChange: () => void display.show(senders.flatMap((sender) => sender.statuses(ownDisks))),
+      onChange: () => void statusFile.show(senders.flatMap((sender) => sender.statuses(ownDisks))),
     };
     // KVM and ESXi each have their own rounds and lanes, so that the replicas of one platform do not age
-    // while they wait for the other.
-    // Only the status of a VM on ESXi has `from`, which names its host.
-    const senders: Sender[] = [
-      new Sender(
+    // while they wait for the other. A status has `from`, the name of an ESXi host, only if its VM is there.
+    const senders: PlatformSender[] = [
+      new PlatformSender(
         shared,
         new KvmVms(platform, ownDisks),
         earlier.filter(({ from }) => from === undefined),
       ),
-      new Sender(
+      new PlatformSender(
         shared,
         new EsxiVms(platform),
         earlier.filter(({ from }) => from !== undefined),
@@ -59,9 +65,8 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
     const repeat = async (work: () => Promise<void>): Promise<void> => {
       while (!signal.aborted) await Promise.all([pause(host.clock, roundMs, { signal }), work()]);
     };
-    // This starts the tidying up that is due, and follows changes of the rate limit.
-    const tend = async (): Promise<void> => {
-      upkeep.look();
+    const tidyUpAndUpdateLimit = async (): Promise<void> => {
+      upkeep.startDueChores();
       const { limit: mib } = await replicaSettings(host);
       if (mib !== limit?.mib) limit = { mib, limiter: new Limiter(mib * MiB, host.clock) };
     };
@@ -69,9 +74,9 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
     const watch = host.hypervisor.watch(() => undefined);
     try {
       await Promise.all([
-        repeat(tend),
+        repeat(tidyUpAndUpdateLimit),
         // Storage that hangs may hold up the senders' rounds, so the check of the disks has its own loop.
-        repeat(() => ownDisks.look(senders.flatMap(({ ownVms }) => ownVms)).then(shared.onChange)),
+        repeat(() => ownDisks.checkIfDue(senders.flatMap(({ ownVms }) => ownVms)).then(shared.onChange)),
         ...senders.map((sender) =>
           repeat(() => sender.round().catch((error: unknown) => sender.failed(error))),
         ),
@@ -83,138 +88,151 @@ export async function replicate(platform: Replicating, signal: AbortSignal): Pro
   });
 }
 
+/** What the senders of both platforms share. */
 type Shared = Pick<SenderParts, 'platform' | 'signal' | 'pace' | 'onChange'>;
 
-/** Runs the rounds for the replicated VMs of one platform, with a `VmSender` for each VM. */
-class Sender {
-  readonly #parts: SenderParts;
-  readonly #kind: ReplicatedVms;
-  readonly #vms = new Map<string, VmSender>();
-  /** The statuses that the previous sender process has published. They are shown until the first round. */
-  #earlier: SendingStatus[];
+/** A peer that has answered in this round, with the VMs that have not changed since their last pass to it. */
+interface AnsweringPeer {
+  link: ReplicaPeer;
+  unchanged: { uuid: string; pass: string }[];
+}
 
-  constructor(shared: Shared, kind: ReplicatedVms, earlier: SendingStatus[]) {
-    this.#kind = kind;
-    this.#earlier = earlier;
+/** Runs the rounds for the replicated VMs of one platform, with a `VmSender` for each VM. */
+class PlatformSender {
+  readonly #parts: SenderParts;
+  readonly #replicatedVms: ReplicatedVms;
+  /** The sender of each VM, by UUID. */
+  readonly #senders = new Map<string, VmSender>();
+  /** The statuses that the previous sender process has published. They are shown until the first round. */
+  #earlierStatuses: SendingStatus[];
+
+  constructor(shared: Shared, replicatedVms: ReplicatedVms, earlier: SendingStatus[]) {
+    this.#replicatedVms = replicatedVms;
+    this.#earlierStatuses = earlier;
     this.#parts = {
       ...shared,
-      links: new PeerLinks(shared.platform.host.clock, (name) => kind.reach(name)),
+      links: new PeerLinks(shared.platform.host.clock, (name) => replicatedVms.reach(name)),
       lanes: { short: pLimit(3), long: pLimit(1), choosing: pLimit(1) },
-      assigned: () => assignedIn(this.#vms),
+      assigned: () => assignedIn(this.#senders),
     };
   }
 
   get ownVms(): OwnVm[] {
-    return [...this.#vms].map(([uuid, { seen }]) => ({ uuid, disks: seen?.disks ?? [] }));
+    return [...this.#senders].map(([uuid, { observed }]) => ({ uuid, disks: observed?.disks ?? [] }));
   }
 
   statuses(ownDisks: OwnDisks): SendingStatus[] {
-    const present = [...this.#vms.values()].map(({ status, seen }) => ({
+    const present = [...this.#senders.values()].map(({ status, observed }) => ({
       ...status,
-      diskFault: ownDisks.faultOf(seen?.disks ?? []) ?? seen?.diskFault,
+      diskFault: ownDisks.faultOf(observed?.disks ?? []) ?? observed?.diskFault,
     }));
-    return [...this.#earlier, ...present];
+    return [...this.#earlierStatuses, ...present];
   }
 
   /**
-   * Looks at each VM once. Begins the passes that are due without waiting for them, and tells each peer which
-   * VMs have not changed.
+   * Checks each VM once. Begins the passes that are due without waiting for them, and renews the replicas of
+   * the VMs that have not changed.
    */
   async round(): Promise<void> {
-    const {
-      platform: { host },
-      links,
-      onChange,
-    } = this.#parts;
-    const { clock } = host;
-    const at = clock.now();
-    // Each peer notes its own time before we look at the VMs. "Unchanged" then renews a replica only up to
-    // that time, and claims nothing about a later one.
-    const looked = new Map<string, { link: ReplicaPeer; idle: { uuid: string; pass: string }[] }>();
-    const look = async (name: string): Promise<void> => {
+    const roundBeganAt = this.#parts.platform.host.clock.now();
+    const peers = await this.#announceRound();
+    for (const [sender, observed] of await this.#observe()) {
+      const peer = sender.status.peer === undefined ? undefined : peers.get(sender.status.peer);
+      // If the peer has not answered, a real pass is due, which reports any error that lasts.
+      if (peer === undefined && sender.working === undefined) sender.renewalFailed();
+      const unchangedSincePass = sender.beginPassIfDue(observed);
+      if (unchangedSincePass !== undefined)
+        peer?.unchanged.push({ uuid: observed.vm.uuid, pass: unchangedSincePass });
+    }
+    this.#earlierStatuses = [];
+    for (const peer of peers.values()) if (peer.unchanged.length > 0) await this.#renew(peer, roundBeganAt);
+    this.#parts.onChange();
+  }
+
+  /**
+   * Makes each peer note its own time, before the VMs are checked. A renewal counts only up to that time, and
+   * so claims nothing about later writes. Returns the peers that have answered, by name.
+   */
+  async #announceRound(): Promise<Map<string, AnsweringPeer>> {
+    const { platform, links } = this.#parts;
+    const { clock } = platform.host;
+    const answering = new Map<string, AnsweringPeer>();
+    const announceTo = async (name: string): Promise<void> => {
       const link = links.to(name);
       const { doubted = [] } = await withTimeout(link.ask('look', {}), answerMs, { clock });
       // The peer has found the images of these replicas changed or missing.
-      for (const uuid of doubted) this.#vms.get(uuid)?.doubtedBy(name);
-      looked.set(name, { link, idle: [] });
+      for (const uuid of doubted) this.#senders.get(uuid)?.doubtedBy(name);
+      answering.set(name, { link, unchanged: [] });
     };
-    // A peer that fails to answer is missing from `looked`. Its VMs then get a real pass, which reports any
-    // error that lasts.
-    await Promise.allSettled(
-      [...new Set([...this.#vms.values()].flatMap(({ peerToAsk }) => peerToAsk ?? []))].map(look),
+    const names = new Set([...this.#senders.values()].flatMap(({ peerToAsk }) => peerToAsk ?? []));
+    await Promise.allSettled([...names].map(announceTo));
+    return answering;
+  }
+
+  /** Reports the unchanged VMs to their peer. Each replica that the peer renews is complete up to `at`. */
+  async #renew({ link, unchanged }: AnsweringPeer, at: number): Promise<void> {
+    const { clock } = this.#parts.platform.host;
+    // If the peer does not answer, no replica counts as renewed, and these VMs get a real pass next.
+    const answer = await withTimeout(link.ask('unchanged', { vms: unchanged }), answerMs, { clock }).catch(
+      () => undefined,
     );
-    for (const [sender, seen] of await this.#sight()) {
-      const peer = sender.status.peer === undefined ? undefined : looked.get(sender.status.peer);
-      // Without the peer's answer the replica cannot be renewed, which makes a real pass due.
-      if (peer === undefined && sender.working === undefined) sender.renewed(undefined);
-      // `look` begins a pass if one is due. For a VM that has not changed, it returns the ID of its last
-      // pass.
-      const lastPass = sender.look(seen);
-      if (lastPass !== undefined) peer?.idle.push({ uuid: seen.vm.uuid, pass: lastPass });
+    for (const { uuid } of unchanged) {
+      const sender = this.#senders.get(uuid);
+      if (answer === undefined || answer.lacking.includes(uuid)) sender?.renewalFailed();
+      else sender?.renewed(at);
     }
-    this.#earlier = [];
-    for (const { link, idle: vms } of [...looked.values()].filter(({ idle }) => idle.length > 0)) {
-      // Without an answer, no replica counts as renewed, and these VMs get a real pass next.
-      const answer = await withTimeout(link.ask('unchanged', { vms }), answerMs, { clock }).catch(
-        () => undefined,
-      );
-      for (const { uuid } of vms) {
-        const isRenewed = answer !== undefined && !answer.lacking.includes(uuid);
-        this.#vms.get(uuid)?.renewed(isRenewed ? at : undefined);
-      }
-    }
-    onChange();
   }
 
   /** Shows the error of a failed round on all VMs. */
   failed(error: unknown): void {
     this.#parts.platform.host.log.warn({ error }, 'cannot look at the replicated VMs');
-    for (const { status } of this.#vms.values()) status.error = toErrorInfo(error);
-    if (this.#vms.size > 0) this.#parts.onChange();
+    for (const { status } of this.#senders.values()) status.error = toErrorInfo(error);
+    if (this.#senders.size > 0) this.#parts.onChange();
   }
 
   async end(): Promise<void> {
     this.#parts.links.close();
-    await Promise.all([...this.#vms.values()].flatMap(({ working }) => working ?? []));
+    await Promise.all([...this.#senders.values()].flatMap(({ working }) => working ?? []));
   }
 
   /**
    * Finds the replicated VMs, each with its sender. Drops the sender of a VM that is gone, unless it is still
    * working.
    */
-  async #sight(): Promise<[VmSender, Sighted][]> {
+  async #observe(): Promise<[VmSender, ObservedVm][]> {
     const settings = await replicaSettings(this.#parts.platform.host);
-    const all = await this.#kind.sight(settings, this.#vms);
-    for (const [uuid, sender] of this.#vms) {
-      if (
-        sender.working !== undefined ||
-        all.some(({ vm, from }) => vm.uuid === uuid && from === sender.status.from)
-      )
-        continue;
-      this.#vms.delete(uuid);
-      if (wishFor(settings, sender.status) === undefined) await sender.endTracking();
+    const all = await this.#replicatedVms.observe(settings, this.#senders);
+    for (const [uuid, sender] of this.#senders) {
+      const isStillThere = all.some(({ vm, from }) => vm.uuid === uuid && from === sender.status.from);
+      if (isStillThere || sender.working !== undefined) continue;
+      this.#senders.delete(uuid);
+      const isStillReplicated = wishFor(settings, sender.status) !== undefined;
+      if (!isStillReplicated) await sender.endTracking();
     }
     return await Promise.all(
-      all.map(async (seen) => [this.#vms.get(seen.vm.uuid) ?? (await this.#add(seen)), seen]),
+      all.map(async (observed) => [
+        this.#senders.get(observed.vm.uuid) ?? (await this.#add(observed)),
+        observed,
+      ]),
     );
   }
 
   /** Creates the sender of one VM. It continues from the status that the previous process has published. */
-  async #add({ vm: { uuid, name }, from }: Sighted): Promise<VmSender> {
+  async #add({ vm: { uuid, name }, from }: ObservedVm): Promise<VmSender> {
     const { host } = this.#parts.platform;
-    const shown = this.#earlier.find((each) => each.uuid === uuid && each.from === from);
-    this.#earlier = this.#earlier.filter((each) => each !== shown);
-    // The peer of a VM on KVM is recorded on disk. For a VM on ESXi, only that status names it.
-    const peer = from === undefined ? await recordedPeer(host, uuid) : shown?.peer;
+    const earlier = this.#earlierStatuses.find((each) => each.uuid === uuid && each.from === from);
+    this.#earlierStatuses = this.#earlierStatuses.filter((each) => each !== earlier);
+    // The peer of a VM on KVM is recorded on disk. For a VM on ESXi, only the earlier status names the peer.
+    const peer = from === undefined ? await recordedPeer(host, uuid) : earlier?.peer;
     const sender = new VmSender(this.#parts, {
       uuid,
       name,
       from,
       peer,
-      at: shown?.peer === peer ? shown?.at : undefined,
+      at: earlier?.peer === peer ? earlier?.at : undefined,
       sent: 0,
     });
-    this.#vms.set(uuid, sender);
+    this.#senders.set(uuid, sender);
     return sender;
   }
 }

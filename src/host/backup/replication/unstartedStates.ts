@@ -13,12 +13,13 @@ import { downButWanted } from '../../wanted/wantedDown.ts';
 import type { Replicating } from './ports.ts';
 
 /**
- * Holds back the passes of a restored or chosen state until it has started. If that state fails to start, it
- * must not have replaced the replica, which may be the next state to try.
+ * Holds back the passes of a copy that an order has just made the VM, such as a restored one, until that
+ * copy has started. A pass would overwrite the replica, which may be the next thing to try if the copy fails
+ * to start. `KvmVms` asks `obstacleOf` in each round.
  */
 export class UnstartedStates {
   readonly #platform: Replicating;
-  /** The IDs of the copies that waited for their first start at the last look. */
+  /** The IDs of the copies that waited for their first start in the last round. */
   readonly #waiting = new Set<string>();
   /**
    * When a poll of the other hosts last showed that one may have a replica from before the VM's restore, by
@@ -30,6 +31,7 @@ export class UnstartedStates {
     this.#platform = platform;
   }
 
+  /** Returns an obstacle while the VM's passes must wait. `entry` is its entry in the record of copies. */
   async obstacleOf(vm: VmRecord, entry: CopyEntry | undefined): Promise<ErrorInfo | undefined> {
     const copyId = kvmCopyId(vm.spec.copyMark);
     if (!(await this.#isWaiting(vm, entry))) {
@@ -48,9 +50,11 @@ export class UnstartedStates {
     if (!isOff(state) || spec.copyMark === undefined) return false;
     const source = await replicaSources.read(host, uuid);
     const copyId = kvmCopyId(spec.copyMark);
-    // Only a pass records `writtenAt`, so passes of this copy have begun already.
+    // Nothing but a pass records `writtenAt`. If it is there, passes of this copy have begun already.
     if (source?.copyId === copyId && source.writtenAt !== undefined) return false;
-    if (entry?.order !== undefined || (await downButWanted(host)).some((vm) => vm.uuid === uuid)) return true;
+    // A start is still to come if an order is in progress, or if the VM should run.
+    if (entry?.order !== undefined) return true;
+    if ((await downButWanted(host)).some((wanted) => wanted.uuid === uuid)) return true;
     if ((await this.#isAsRestored(vm, entry)) && (await this.#mayHaveEarlierReplica(uuid))) return true;
     // `downButWanted` is empty while this host shuts down, and before it has rejoined. During a shutdown the
     // last answer holds, and before the rejoin the copy counts as waiting.
@@ -79,7 +83,7 @@ export class UnstartedStates {
     if (now - (this.#heardOfReplicaAt.get(uuid) ?? Number.NEGATIVE_INFINITY) < minuteMs) return true;
     const { answers, silent } = await pollReplicas(host);
     const held = [...answers.values()].flatMap((each) => each.held);
-    // Only a whole replica of an earlier generation reports `earlierLossS`.
+    // A replica reports `earlierLossS` only if it is whole and of an earlier generation.
     const hasEarlierReplica = held.some((each) => each.uuid === uuid && each.earlierLossS !== undefined);
     if (silent.size === 0 && !hasEarlierReplica) return false;
     this.#heardOfReplicaAt.set(uuid, now);

@@ -27,22 +27,28 @@ import { type Replicating } from './ports.ts';
  * and a QEMU that was still ending is gone.
  */
 const failuresToReport = 3;
+/** How long a chore waits for the lock of a VM's disks, before it is left for the next try. */
+const disksLockWaitS = 5;
 
-/** One piece of tidying up. `name` is the name of its VM. */
+/** One piece of tidying up. */
 interface Chore {
+  /** Identifies the chore from one call of `startDueChores` to the next. */
   key: string;
+  /** The name of the VM. */
   name: string;
   work: () => Promise<void>;
 }
 
 /**
  * Finishes what failovers and moves have left, checks the replicas on this host, and deletes those that
- * nobody needs.
+ * nobody needs. The sender calls `startDueChores` every few seconds. Each call derives the chores anew from
+ * the records, so a chore that has failed is tried again. Failures that last are published in a status file.
  */
 export class ReplicaUpkeep {
   readonly #platform: Replicating;
   readonly #signal: AbortSignal;
-  readonly #display: StatusFile<Untidy[]>;
+  readonly #statusFile: StatusFile<Untidy[]>;
+  /** The keys of the work that is in progress. */
   readonly #running = new Set<string>();
   /** The chores whose last try has failed, by their keys. */
   readonly #failed = new Map<string, Untidy & { times: number }>();
@@ -57,30 +63,33 @@ export class ReplicaUpkeep {
   constructor(platform: Replicating, signal: AbortSignal) {
     this.#platform = platform;
     this.#signal = signal;
-    this.#display = untidyFile(platform.host);
+    this.#statusFile = untidyFile(platform.host);
   }
 
   /** Starts all chores that are due, and waits for none of them, because a seed may take hours. */
-  look(): void {
-    this.#once('logs', () => removeOldLogs(this.#platform));
-    this.#once('proofs', () => this.#checkImages());
-    this.#once('chores', async () => {
-      const chores = [
-        ...(await departures(this.#platform)),
-        ...(await this.#oldDisks()),
-        ...(await this.#replicas()),
-      ];
-      for (const key of this.#failed.keys())
-        if (!chores.some((chore) => chore.key === key)) this.#failed.delete(key);
-      for (const chore of chores) this.#once(chore.key, () => this.#attempt(chore));
-      const lasting = [...this.#failed.values()].filter(({ times }) => times >= failuresToReport);
-      // The map keeps one error for each VM, even if several of its chores fail.
-      await this.#display.show([
-        ...new Map(lasting.map(({ name, error }) => [name, { name, error }])).values(),
-      ]);
-    });
+  startDueChores(): void {
+    this.#startUnlessRunning('logs', () => removeOldLogs(this.#platform));
+    this.#startUnlessRunning('proofs', () => this.#checkImages());
+    this.#startUnlessRunning('chores', () => this.#startVmChores());
   }
 
+  async #startVmChores(): Promise<void> {
+    const chores = [
+      ...(await departureChores(this.#platform)),
+      ...(await this.#oldDiskChores()),
+      ...(await this.#replicaChores()),
+    ];
+    // The failure of a chore that is no longer due is forgotten.
+    for (const key of this.#failed.keys())
+      if (!chores.some((chore) => chore.key === key)) this.#failed.delete(key);
+    for (const chore of chores) this.#startUnlessRunning(chore.key, () => this.#attempt(chore));
+    const lasting = [...this.#failed.values()].filter(({ times }) => times >= failuresToReport);
+    // One error is shown for each VM, even if several of its chores fail.
+    const errorsByVm = new Map(lasting.map(({ name, error }) => [name, { name, error }]));
+    await this.#statusFile.show([...errorsByVm.values()]);
+  }
+
+  /** Does a chore, and counts its failures. A chore that has to wait or is cancelled has not failed. */
   async #attempt({ key, name, work }: Chore): Promise<void> {
     try {
       await work();
@@ -99,23 +108,23 @@ export class ReplicaUpkeep {
    */
   async #checkImages(): Promise<void> {
     const store = localStore(this.#platform);
-    const isOffered = (held: Held | undefined): held is Held =>
+    const isReadyAndFree = (held: Held | undefined): held is Held =>
       held?.isReady === true && held.taken === undefined;
-    for (const seen of (await heldReplicas.all(store.host)).filter(isOffered)) {
+    for (const listed of (await heldReplicas.all(store.host)).filter(isReadyAndFree)) {
       // A doubt says why the images do not match their stamps. The lock is taken only if that has changed.
-      if ((await doubtAbout(store, seen)) === seen.doubt) continue;
-      await this.#locked(seen.uuid, async () => {
-        const held = await store.read(seen.uuid);
-        if (isOffered(held)) await withDoubtRecorded(store, held);
+      if ((await doubtAbout(store, listed)) === listed.doubt) continue;
+      await this.#underReplicaLock(listed.uuid, async () => {
+        const held = await store.read(listed.uuid);
+        if (isReadyAndFree(held)) await withDoubtRecorded(store, held);
       }).catch(logTrouble(store.host));
     }
   }
 
   /**
    * Returns a chore for each VM with old disks that are yet to seed a replica, were being made the VM, or
-   * have expired. Expired disks that were kept for a reason are checked again only when `#mayAsk` allows it.
+   * have expired. Expired disks that were kept for a reason are checked again only now and then.
    */
-  async #oldDisks(): Promise<Chore[]> {
+  async #oldDiskChores(): Promise<Chore[]> {
     const { host } = this.#platform;
     return (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) => {
       const key = `old disks ${uuid}`;
@@ -123,10 +132,12 @@ export class ReplicaUpkeep {
         ({ isSeed, until, takenAs, keptBecause }) =>
           isSeed ||
           takenAs !== undefined ||
-          (host.clock.now() > until && (keptBecause === undefined || this.#mayAsk(key))),
+          (host.clock.now() > until && (keptBecause === undefined || this.#takeTurnToAsk(key))),
       );
       const work = (): Promise<void> =>
-        this.#inTurn(() => this.#locked(uuid, (signal) => tendOldDisks(this.#platform, uuid, signal)));
+        this.#inTurn(() =>
+          this.#underReplicaLock(uuid, (signal) => tendOldDisks(this.#platform, uuid, signal)),
+        );
       return isDue ? { key, name, work } : [];
     });
   }
@@ -135,7 +146,7 @@ export class ReplicaUpkeep {
    * Returns the chores for the replicas on this host: to settle one that was being taken, and to delete one
    * that another has replaced or whose VM is no longer replicated.
    */
-  async #replicas(): Promise<Chore[]> {
+  async #replicaChores(): Promise<Chore[]> {
     const platform = this.#platform;
     const { host } = platform;
     const settings = await replicaSettings(host);
@@ -143,7 +154,7 @@ export class ReplicaUpkeep {
       const { uuid, name, vmware } = held;
       const key = `replica ${uuid}`;
       if (held.taken !== undefined)
-        return { key, name, work: () => this.#locked(uuid, () => settleReplica(platform, uuid)) };
+        return { key, name, work: () => this.#underReplicaLock(uuid, () => settleReplica(platform, uuid)) };
       const isReplicated = wishFor(settings, { uuid, from: vmware?.host }) !== undefined;
       const work = async (): Promise<void> => {
         const isUnneeded = await (isReplicated
@@ -156,24 +167,28 @@ export class ReplicaUpkeep {
         if (isReplicated)
           for (const disk of held.disks) await hasFileOnItsDisk(platform, imagePathOf(held, disk));
         // If the record has changed meanwhile, as after a pass, the decision no longer holds.
-        await this.#locked(uuid, async () => {
+        await this.#underReplicaLock(uuid, async () => {
           if (isSameJson(held, await heldReplicas.read(host, uuid))) await deleteReplica(platform, held);
         });
       };
-      return !isReplicated || this.#mayAsk(key) ? { key, name, work } : [];
+      return !isReplicated || this.#takeTurnToAsk(key) ? { key, name, work } : [];
     });
   }
 
-  /** True if this chore may ask the other hosts again: once in `unusedMs`, or at once after a failure. */
-  #mayAsk(key: string): boolean {
+  /**
+   * Returns true, and notes the time, if this chore may ask the other hosts again. It may do so once in
+   * `unusedMs`, or at once after a failure.
+   */
+  #takeTurnToAsk(key: string): boolean {
     const now = this.#platform.host.clock.elapsed();
-    if (!this.#failed.has(key) && now - (this.#askedAt.get(key) ?? Number.NEGATIVE_INFINITY) < unusedMs)
-      return false;
+    const hasAskedRecently = now - (this.#askedAt.get(key) ?? Number.NEGATIVE_INFINITY) < unusedMs;
+    if (hasAskedRecently && !this.#failed.has(key)) return false;
     this.#askedAt.set(key, now);
     return true;
   }
 
-  #locked(uuid: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
+  /** Runs `work` under the lock of a VM's replica. Its signal is aborted when other work wants the lock. */
+  #underReplicaLock(uuid: string, work: (signal: AbortSignal) => Promise<void>): Promise<void> {
     return givingWay(
       this.#platform.host,
       replicaLock(uuid),
@@ -183,7 +198,7 @@ export class ReplicaUpkeep {
   }
 
   /** Starts `work` in the background, unless the work with this key is still in progress. */
-  #once(key: string, work: () => Promise<void>): void {
+  #startUnlessRunning(key: string, work: () => Promise<void>): void {
     if (this.#running.has(key)) return;
     this.#running.add(key);
     void work()
@@ -192,16 +207,16 @@ export class ReplicaUpkeep {
   }
 }
 
-/** Looks after the disks of replicated VMs that have left this host, or were about to. */
+/** Tidies up after replicated VMs that have left this host, or were about to, and waits for the result. */
 export async function retireCopies(platform: Replicating): Promise<void> {
-  for (const { work } of await departures(platform)) await work().catch(logTrouble(platform.host));
+  for (const { work } of await departureChores(platform)) await work().catch(logTrouble(platform.host));
 }
 
 /**
  * Returns a chore for each VM of this host that has an unsettled move, is outdated here, or is no longer
  * replicated.
  */
-async function departures(platform: Replicating): Promise<Chore[]> {
+async function departureChores(platform: Replicating): Promise<Chore[]> {
   const { host } = platform;
   const [record, { vms }] = await Promise.all([knownCopies(host), replicaSettings(host)]);
   return (await replicaSources.all(host)).flatMap(({ uuid, name, copyId, move }) => {
@@ -212,6 +227,10 @@ async function departures(platform: Replicating): Promise<Chore[]> {
       else if (!isOutdated && (await isGivenUp(host, uuid))) await replicaSources.remove(host, uuid);
       if (isOutdated) await retireCopy(platform, uuid);
     };
-    return { key: `own disks ${uuid}`, name, work: () => host.exclusively(disksLock(uuid), work, 5) };
+    return {
+      key: `own disks ${uuid}`,
+      name,
+      work: () => host.exclusively(disksLock(uuid), work, disksLockWaitS),
+    };
   });
 }

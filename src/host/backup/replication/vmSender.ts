@@ -14,11 +14,19 @@ import { makePass, type PassResult, type PassSource } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 
+/*
+ * Decides for one VM when a pass is due and which peer gets it, and makes that pass. The sender (`sender.ts`)
+ * works in rounds of a few seconds. In each round, `KvmVms` or `EsxiVms` describes each replicated VM as an
+ * `ObservedVm`, and the VM's `VmSender` gets that description in `beginPassIfDue`.
+ */
+
 /**
  * Another peer is chosen after passes have failed for this long. A peer that only reboots is back sooner, and
  * keeps its replicas.
  */
 const replacedAfterMs = 10 * minuteMs;
+/** A VM without a replica that could start is unprotected, so it waits less long for its peer. */
+const replacedWithoutReplicaAfterMs = 2 * minuteMs;
 /** A running VM gets a real pass at least this often, because its write counters miss TRIM. */
 const passAtLeastMs = hourMs;
 
@@ -27,27 +35,28 @@ export interface SenderParts {
   platform: Replicating;
   links: PeerLinks;
   /**
-   * These limit how much runs at a time. Long comparisons have a lane of their own, so that no other replica
-   * ages while it waits for them. Peers are chosen for one VM at a time.
+   * Each lane is a queue that limits how much runs at a time. Long comparisons have a lane of their own,
+   * so that no other replica ages while it waits for them. Peers are chosen for one VM at a time.
    */
   lanes: Record<'short' | 'long' | 'choosing', LimitFunction>;
   signal: AbortSignal;
   /** Resolves when the host's rate limit allows so many bytes to be sent. */
   pace: (bytes: number, signal: AbortSignal) => Promise<void>;
   assigned: () => Assigned;
+  /** Publishes the status of all VMs. */
   onChange: () => void;
 }
 
-/** A VM as a round has found it. */
-export interface Sighted {
+/** A VM as a round has found it, with the calls that differ between KVM and ESXi. */
+export interface ObservedVm {
   vm: NamedVm;
   /** The ESXi host that has the VM. Absent for a VM on KVM. */
   from?: string;
   /** Why no pass can be made now. */
   obstacle: ErrorInfo | undefined;
   /**
-   * Only a VM on KVM has `disks` and `diskFault`. `diskFault` is what the round itself has found; `OwnDisks`
-   * finds further faults.
+   * `disks` and `diskFault` are absent for a VM on ESXi. `diskFault` is what the round itself has found.
+   * `OwnDisks` finds further faults.
    */
   disks?: readonly LocalDiskFile[];
   diskFault?: ErrorInfo | undefined;
@@ -60,20 +69,21 @@ export interface Sighted {
   /** When this changes, the replica no longer counts as one that could start. */
   generation: string | undefined;
   /** This text stays the same as long as there is nothing to send. */
-  mark: string;
+  changeMark: string;
   /**
    * Set while the VM is off and its host cannot tell whether it has failed over: the seconds since its disks
    * were written.
    */
   uncheckedS?: number | undefined;
   /** The host on which a move or an admin wants the replica. */
-  wanted: string | undefined;
+  wantedPeer: string | undefined;
   /** The least time from one snapshot to the next, also after a failure. */
   restMs: number;
+  /** Returns the best host for a new replica, other than `except`. Rejects if there is none. */
   choosePeer(links: PeerLinks, among: { assigned: Assigned; except: string | undefined }): Promise<string>;
   /** Prepares one pass to the peer `to`. */
   source(to: string): Promise<PassSource>;
-  /** Called before and after each pass, with the host that has its replica. */
+  /** Records the VM's disks and its present peer on this host. It is called before and after a pass. */
   record?(peer: string | undefined): Promise<void>;
   /** Removes the bitmap of a replica that is given up. */
   endTracking?(checkpoint: string): Promise<void>;
@@ -83,39 +93,52 @@ export interface Sighted {
 export interface ReplicatedVms {
   reach(peer: string): Promise<ReplicaPeer>;
   /** Returns the VMs as they are now. `senders` has the sender of each VM known so far, by UUID. */
-  sight(settings: ReplicaSettings, senders: ReadonlyMap<string, VmSender>): Promise<Sighted[]>;
+  observe(settings: ReplicaSettings, senders: ReadonlyMap<string, VmSender>): Promise<ObservedVm[]>;
 }
 
+/** Returns the peer of each VM. If another peer is getting a new replica, that one counts. */
 export const assignedIn = (senders: ReadonlyMap<string, VmSender>): Assigned =>
   new Map([...senders].map(([uuid, { peers }]) => [uuid, peers.at(-1)]));
 
-type LastPass = PassResult & { mark: string | undefined; at: number };
+interface LastPass extends PassResult {
+  /** When the pass began, by `clock.elapsed`. */
+  beganAt: number;
+  /**
+   * The VM's `changeMark` at that pass. Undefined if another real pass is needed even though the VM has not
+   * changed: a comparison is in progress, a later pass has not succeeded, or a renewal has failed.
+   */
+  changeMark: string | undefined;
+}
 
 /**
- * Keeps the replica of one VM up to date. While another peer gets a new replica, the old replica is renewed
- * too.
+ * Keeps the replica of one VM up to date. While another peer gets a new replica, the old replica still gets
+ * passes too.
  */
 export class VmSender {
-  /** The replica on `status.peer` has all writes before `status.at`. Without `at`, no replica could start. */
+  /**
+   * The status that is published. The replica on `status.peer` has all writes before `status.at`, which is
+   * undefined while no replica could start.
+   */
   readonly status: SendingStatus;
   /** The passes that are in progress, if any. */
   working: Promise<void> | undefined;
   /** The VM as a round last found it. Rounds leave this as it is while passes are in progress. */
-  seen: Sighted | undefined;
-  /** True if the peer could not run the VM. The next pass then looks for a better peer. */
+  observed: ObservedVm | undefined;
+  /**
+   * `KvmVms` or `EsxiVms` sets this if the peer could not run the VM. The next pass looks for a better peer,
+   * and clears it.
+   */
   isPeerUnfit = false;
   readonly #parts: SenderParts;
-  /**
-   * The last pass to each peer, by the peer's name. `mark` is the VM's mark at that pass, and is set only if
-   * the pass left nothing to do. `at` is when the pass began, by `clock.elapsed`.
-   */
-  readonly #last = new Map<string, LastPass>();
+  /** The last pass to each peer, by the peer's name. */
+  readonly #lastPasses = new Map<string, LastPass>();
   /** The peer that is getting a new replica. It becomes `status.peer` once that replica is complete. */
   #nextPeer: string | undefined;
-  /** Since when passes have kept failing. This time and the next two are those of `clock.elapsed`. */
+  /** Since when passes have kept failing, by `clock.elapsed`. Undefined while they succeed. */
   #failingSince: number | undefined;
+  /** When a pass or a renewal last brought the replica up to date, by `clock.elapsed`. */
   #renewedAt = Number.NEGATIVE_INFINITY;
-  /** No pass begins before this time, unless the VM's `run` changes. */
+  /** No pass begins before this time of `clock.elapsed`, unless the VM's `run` changes. */
   #restUntil = 0;
 
   constructor(parts: SenderParts, status: SendingStatus) {
@@ -123,6 +146,7 @@ export class VmSender {
     this.status = status;
   }
 
+  /** The hosts that get passes: the present peer, and then the peer that is getting a new replica. */
   get peers(): string[] {
     return [this.status.peer, this.#nextPeer].filter((name) => name !== undefined);
   }
@@ -133,9 +157,9 @@ export class VmSender {
    */
   get peerToAsk(): string | undefined {
     const { peer, error, from } = this.status;
-    // A VM on KVM has no `from`.
-    const isHeldUpHere = from === undefined && (error?.kind === 'busy' || this.seen?.obstacle !== undefined);
-    return error === undefined || isHeldUpHere ? peer : undefined;
+    const isOnKvm = from === undefined;
+    const isCausedHere = isOnKvm && (error?.kind === 'busy' || this.observed?.obstacle !== undefined);
+    return error === undefined || isCausedHere ? peer : undefined;
   }
 
   /** Called when `peer` has found its replica changed or missing. The next pass is then due at once. */
@@ -147,72 +171,79 @@ export class VmSender {
    * Begins a pass if one is due. If the VM has not changed since its last pass, returns the ID of that pass
    * instead, which the round reports to the peer as unchanged.
    */
-  look(seen: Sighted): string | undefined {
-    this.status.uncheckedS = seen.uncheckedS;
+  beginPassIfDue(observed: ObservedVm): string | undefined {
+    this.status.uncheckedS = observed.uncheckedS;
     if (this.working !== undefined) return undefined;
     const { clock } = this.#parts.platform.host;
-    const { peer } = this.status;
-    if (this.seen?.generation !== undefined && this.seen.generation !== seen.generation)
-      this.status.at = undefined;
-    const isSameRun = this.seen?.run === seen.run;
-    if (this.seen?.obstacle !== undefined && seen.obstacle === undefined) {
-      this.status.error = undefined;
-      this.#failingSince = undefined;
-    }
-    this.seen = seen;
-    this.status.name = seen.vm.name;
-    if (isSameRun && clock.elapsed() < this.#restUntil && seen.obstacle === undefined) return undefined;
-    // A pass can be skipped or put off only if the last one left nothing to do, the replica could start, and
-    // the replica is to stay on its peer.
-    const last = this.#lastTo(peer);
-    if (
-      last?.mark !== undefined &&
-      seen.obstacle === undefined &&
-      this.#nextPeer === undefined &&
-      (seen.wanted ?? peer) === peer &&
-      !this.isPeerUnfit &&
-      this.status.at !== undefined
-    ) {
-      const isOff = seen.run === undefined;
-      if (last.mark === seen.mark && (isOff || clock.elapsed() - last.at < passAtLeastMs)) return last.pass;
+    const isSameRun = this.observed?.run === observed.run;
+    this.#takeObservation(observed);
+    const isResting = isSameRun && clock.elapsed() < this.#restUntil;
+    if (isResting && observed.obstacle === undefined) return undefined;
+
+    const last = this.#lastPassTo(this.status.peer);
+    if (last?.changeMark !== undefined && this.#isSteady(observed)) {
+      const isOff = observed.run === undefined;
+      const isUnchanged = last.changeMark === observed.changeMark;
+      if (isUnchanged && (isOff || clock.elapsed() - last.beganAt < passAtLeastMs)) return last.pass;
       // The next pass waits for the VM's interval, less half a round, so that it begins in the nearest round.
-      if (
-        isSameRun &&
-        clock.elapsed() - this.#renewedAt < (seen.wish.intervalS - shortestIntervalS / 2) * 1000
-      )
-        return undefined;
+      const waitMs = (observed.wish.intervalS - shortestIntervalS / 2) * 1000;
+      if (isSameRun && clock.elapsed() - this.#renewedAt < waitMs) return undefined;
     }
-    this.working = this.#work(seen).finally(() => {
+    this.working = this.#passToAllPeers(observed).finally(() => {
       this.working = undefined;
       this.#parts.onChange();
     });
     return undefined;
   }
 
+  /** Stores what a round has found, and drops from `status` what no longer holds. */
+  #takeObservation(observed: ObservedVm): void {
+    const before = this.observed;
+    if (before?.generation !== undefined && before.generation !== observed.generation)
+      this.status.at = undefined;
+    if (before?.obstacle !== undefined && observed.obstacle === undefined) {
+      this.status.error = undefined;
+      this.#failingSince = undefined;
+    }
+    this.observed = observed;
+    this.status.name = observed.vm.name;
+  }
+
   /**
-   * Takes the peer's answer to "unchanged". `at` is the time up to which the replica is now complete. It is
-   * undefined if the peer did not answer, or lacks that pass; a real pass follows then.
+   * True if there is no obstacle to report, and the replica could start and is to stay on its peer. A pass
+   * may be skipped or put off only then.
    */
-  renewed(at: number | undefined): void {
-    const last = this.#lastTo(this.status.peer);
-    if (at === undefined && last !== undefined) last.mark = undefined;
-    if (at === undefined) return;
+  #isSteady({ obstacle, wantedPeer }: ObservedVm): boolean {
+    const { peer, at } = this.status;
+    const isPeerWanted = wantedPeer === undefined || wantedPeer === peer;
+    const staysOnPeer = isPeerWanted && this.#nextPeer === undefined && !this.isPeerUnfit;
+    return obstacle === undefined && at !== undefined && staysOnPeer;
+  }
+
+  /** Called when the peer has accepted a renewal. The replica now has all writes before the time `at`. */
+  renewed(at: number): void {
     Object.assign(this.status, { at, error: undefined });
     this.#renewedAt = this.#parts.platform.host.clock.elapsed();
-    this.#restUntil = this.#renewedAt + (this.seen?.restMs ?? 0);
+    this.#restUntil = this.#renewedAt + (this.observed?.restMs ?? 0);
+  }
+
+  /** Called if the peer did not answer, or lacks the last pass. A real pass must follow then. */
+  renewalFailed(): void {
+    const last = this.#lastPassTo(this.status.peer);
+    if (last !== undefined) last.changeMark = undefined;
   }
 
   /**
    * Removes the bitmaps that track changes for these peers. Never rejects: a bitmap that stays costs only
    * some memory.
    */
-  async endTracking(peers = [...this.#last.keys()]): Promise<void> {
+  async endTracking(peers = [...this.#lastPasses.keys()]): Promise<void> {
     const { host } = this.#parts.platform;
     for (const peer of peers) {
-      const checkpoint = this.#last.get(peer)?.base.checkpoint;
-      this.#last.delete(peer);
+      const checkpoint = this.#lastPasses.get(peer)?.base.checkpoint;
+      this.#lastPasses.delete(peer);
       if (typeof checkpoint === 'string')
-        await this.seen
+        await this.observed
           ?.endTracking?.(checkpoint)
           .catch((error: unknown) =>
             host.log.warn({ error, vm: this.status.name }, 'cannot remove the bitmap of a replica'),
@@ -221,134 +252,160 @@ export class VmSender {
   }
 
   /** Returns the last pass to this peer. A VM that has no peer yet has no such pass. */
-  #lastTo(peer: string | undefined): LastPass | undefined {
-    return peer === undefined ? undefined : this.#last.get(peer);
+  #lastPassTo(peer: string | undefined): LastPass | undefined {
+    return peer === undefined ? undefined : this.#lastPasses.get(peer);
   }
 
   /** Makes a pass to each of the VM's peers, and enters the outcome in `status`. */
-  async #work(seen: Sighted): Promise<void> {
-    const {
-      platform: { host },
-      signal,
-    } = this.#parts;
+  async #passToAllPeers(observed: ObservedVm): Promise<void> {
+    const { platform, signal } = this.#parts;
+    const { clock } = platform.host;
+    const beganAt = clock.elapsed();
     const errors: ErrorInfo[] = [];
-    const began = host.clock.elapsed();
-    const note = (error: unknown): void => void errors.push(toErrorInfo(explained(error)));
-    if (seen.obstacle !== undefined) errors.push(seen.obstacle);
+    const addError = (error: unknown): void => void errors.push(toErrorInfo(explained(error)));
+    if (observed.obstacle !== undefined) errors.push(observed.obstacle);
     else {
       // If no better peer is found, passes continue to the present one. So the error counts only for a VM
       // that has no peer.
-      await this.#choose(seen).catch((error: unknown) =>
-        this.status.peer === undefined ? note(error) : undefined,
-      );
-      for (const to of this.peers) await this.#pass(seen, to).catch(note);
+      await this.#chooseNextPeer(observed).catch((error: unknown) => {
+        if (this.status.peer === undefined) addError(error);
+      });
+      for (const to of this.peers) await this.#queuePass(observed, to).catch(addError);
     }
     const error = errors.at(-1);
     // After a failure, even one before the snapshot, the next pass waits at least a tenth of `restMs`.
-    if (error !== undefined && seen.obstacle === undefined)
-      this.#restUntil = Math.max(this.#restUntil, host.clock.elapsed() + seen.restMs / 10);
+    if (error !== undefined && observed.obstacle === undefined)
+      this.#restUntil = Math.max(this.#restUntil, clock.elapsed() + observed.restMs / 10);
     if (signal.aborted) return;
+    if (error === undefined) this.#noteSuccess();
+    else this.#noteError(error, observed.vm, beganAt);
+  }
+
+  #noteSuccess(): void {
+    Object.assign(this.status, { error: undefined, failures: undefined, isRenewed: undefined });
+    this.#failingSince = undefined;
+  }
+
+  /** `beganAt` is when the passes began that have ended with this error. */
+  #noteError(error: ErrorInfo, vm: NamedVm, beganAt: number): void {
+    const { host } = this.#parts.platform;
     // An error of the kind `busy` only says that the pass has to wait, so it is neither logged nor counted.
-    if (error !== undefined && error.kind !== 'busy' && error.message !== this.status.error?.message)
-      host.log.warn({ error: new MinimeError(error), vm: seen.vm.name }, 'cannot renew a replica');
+    const isFailure = error.kind !== 'busy';
+    if (isFailure && error.message !== this.status.error?.message)
+      host.log.warn({ error: new MinimeError(error), vm: vm.name }, 'cannot renew a replica');
     this.status.error = error;
-    if (error?.kind !== 'busy') this.status.failures = error && (this.status.failures ?? 0) + 1;
-    // With two peers, one pass may have renewed the replica although the other has failed.
-    this.status.isRenewed = (error !== undefined && this.#renewedAt >= began) || undefined;
-    if (error === undefined) this.#failingSince = undefined;
-    else if (error.kind !== 'busy') this.#failingSince ??= host.clock.elapsed();
+    if (isFailure) {
+      this.status.failures = (this.status.failures ?? 0) + 1;
+      this.#failingSince ??= host.clock.elapsed();
+    }
+    // If the VM has two peers, one pass may have renewed the replica although the other has failed.
+    this.status.isRenewed = this.#renewedAt >= beganAt ? true : undefined;
   }
 
   /**
    * Decides whether another peer is to get a replica, and sets `#nextPeer`. A wanted peer always wins.
    * Otherwise a peer is chosen if the VM has none, if passes keep failing, or if the present peer is unfit.
    */
-  async #choose(seen: Sighted): Promise<void> {
+  async #chooseNextPeer(observed: ObservedVm): Promise<void> {
     const { platform, links, lanes, assigned } = this.#parts;
     const now = platform.host.clock.elapsed();
     const { peer } = this.status;
-    const { isPeerUnfit } = this;
+    const { wantedPeer } = observed;
+    const wasPeerUnfit = this.isPeerUnfit;
     this.isPeerUnfit = false;
-    // A VM without a replica that could start waits less long for its peer to recover.
-    const hasFailed =
-      now - (this.#failingSince ?? now) > (this.status.at === undefined ? 2 * minuteMs : replacedAfterMs);
-    if (seen.wanted !== undefined) this.#nextPeer = seen.wanted === peer ? undefined : seen.wanted;
-    else if (this.peers.length === 0 || hasFailed || (isPeerUnfit && this.#nextPeer === undefined))
+    const patienceMs = this.status.at === undefined ? replacedWithoutReplicaAfterMs : replacedAfterMs;
+    const keepsFailing = this.#failingSince !== undefined && now - this.#failingSince > patienceMs;
+    const needsBetterPeer = wasPeerUnfit && this.#nextPeer === undefined;
+    if (wantedPeer !== undefined) this.#nextPeer = wantedPeer === peer ? undefined : wantedPeer;
+    else if (this.peers.length === 0 || keepsFailing || needsBetterPeer)
       await lanes.choosing(async () => {
         this.#failingSince = undefined;
         this.#nextPeer = undefined;
-        const best = await seen.choosePeer(links, {
+        // After failures, the present peer is left out, unless its own last pass was complete. A peer that is
+        // unfit stays a candidate, and is ranked with the others.
+        const wasLastPassComplete = this.#lastPassTo(peer)?.changeMark !== undefined;
+        const isPeerLeftOut = keepsFailing && !wasPeerUnfit && !wasLastPassComplete;
+        const best = await observed.choosePeer(links, {
           assigned: assigned(),
-          // After failures, the present peer is left out, unless its own last pass was complete. A peer that
-          // is unfit stays in, and is ranked with the others.
-          except: hasFailed && !isPeerUnfit && this.#lastTo(peer)?.mark === undefined ? peer : undefined,
+          except: isPeerLeftOut ? peer : undefined,
         });
         if (best !== peer) this.#nextPeer = best;
       });
+    // `status.copying` shows the progress of a comparison. It is dropped if its host gets no more passes.
     if (this.#nextPeer === undefined && this.status.copying?.to !== peer) this.status.copying = undefined;
   }
 
-  #pass(seen: Sighted, to: string): Promise<void> {
-    const {
-      vm,
-      mark,
-      wish: { intervalS },
-    } = seen;
-    const { platform, links, lanes, pace, signal: end } = this.#parts;
-    const { host } = platform;
-    const last = this.#last.get(to);
+  /**
+   * Makes a pass to the peer `to`, once its lane has room. The pass holds the lock of the VM's disks, and is
+   * aborted as soon as a backup, a snapshot or a move wants that lock.
+   */
+  #queuePass(observed: ObservedVm, to: string): Promise<void> {
+    const { platform, lanes, signal } = this.#parts;
+    const { uuid, name } = observed.vm;
+    const last = this.#lastPasses.get(to);
     // Until this pass has succeeded, the VM must not count as unchanged.
-    if (last !== undefined) last.mark = undefined;
-    const work = async (signal: AbortSignal): Promise<void> => {
-      setMaxListeners(0, signal);
-      await seen.record?.(this.status.peer);
-      const at = host.clock.now();
-      const began = host.clock.elapsed();
-      const made = await makePass(host, await seen.source(to), {
-        intervalS,
-        onShare: (share) => {
-          this.status.copying = { to, share };
-        },
-        signal,
-        peer: links.to(to, signal),
-        beforeSending: (bytes) => {
-          this.status.sent += bytes;
-          return pace(bytes, signal);
-        },
-        onBegun: (ageMs) => {
-          this.#restUntil = began + seen.restMs;
-          // This peer already has a replica that could start, which an earlier keeper has made.
-          if (this.status.peer === undefined && ageMs !== undefined) {
-            this.status.peer = to;
-            this.#nextPeer = undefined;
-          }
-          if (to === this.status.peer) this.status.at = ageMs === undefined ? undefined : at - ageMs;
-        },
-      });
-      // A `cursor` shows a comparison in progress, which the next pass must continue.
-      this.#last.set(to, { ...made, at: began, mark: made.base.cursor === undefined ? mark : undefined });
-      // The pass was only one slice of a comparison, so the next slice follows without a rest.
-      if (made.base.isBehind) {
-        this.#restUntil = 0;
-        this.status.copying = { to, share: made.share };
-        if (to === this.status.peer && !made.isReady) this.status.at = undefined;
-        return;
-      }
-      if (to === this.#nextPeer) this.#nextPeer = undefined;
-      Object.assign(this.status, {
-        peer: to,
-        at,
-        warnings: made.warnings,
-        copying: this.#nextPeer === undefined ? undefined : this.status.copying,
-      });
-      this.#renewedAt = began;
-      await seen.record?.(this.status.peer);
-      await this.endTracking([...this.#last.keys()].filter((name) => !this.peers.includes(name)));
-    };
+    if (last !== undefined) last.changeMark = undefined;
     // A pass is long if it continues to fill or compare a replica, or is the first to a new peer.
     const isLong = last?.base.isBehind ?? to === this.#nextPeer;
-    return (isLong ? lanes.long : lanes.short)(() =>
-      givingWay(host, disksLock(vm.uuid), { occupied: disksInUse(vm.name), signal: end }, work),
+    const lane = isLong ? lanes.long : lanes.short;
+    return lane(() =>
+      givingWay(platform.host, disksLock(uuid), { occupied: disksInUse(name), signal }, (passSignal) =>
+        this.#pass(observed, to, passSignal),
+      ),
     );
+  }
+
+  /** Makes one pass to the peer `to`, and enters its progress and its result in `status`. */
+  async #pass(observed: ObservedVm, to: string, signal: AbortSignal): Promise<void> {
+    const { platform, links, pace } = this.#parts;
+    const { host } = platform;
+    setMaxListeners(0, signal);
+    await observed.record?.(this.status.peer);
+    // The status needs the time of day, and the waiting times need a clock that is never set.
+    const at = host.clock.now();
+    const beganAt = host.clock.elapsed();
+    const result = await makePass(host, await observed.source(to), {
+      intervalS: observed.wish.intervalS,
+      onShare: (share) => {
+        this.status.copying = { to, share };
+      },
+      signal,
+      peer: links.to(to, signal),
+      beforeSending: (bytes) => {
+        this.status.sent += bytes;
+        return pace(bytes, signal);
+      },
+      onBegun: (ageMs) => {
+        this.#restUntil = beganAt + observed.restMs;
+        // A new peer may already have a replica that could start, as when an earlier keeper has made one.
+        if (this.status.peer === undefined && ageMs !== undefined) {
+          this.status.peer = to;
+          this.#nextPeer = undefined;
+        }
+        if (to === this.status.peer) this.status.at = ageMs === undefined ? undefined : at - ageMs;
+      },
+    });
+    const isComparing = result.base.cursor !== undefined;
+    const changeMark = isComparing ? undefined : observed.changeMark;
+    this.#lastPasses.set(to, { ...result, beganAt, changeMark });
+    if (result.base.isBehind) {
+      // The pass was only one slice of a comparison, so the next slice follows without a rest.
+      this.#restUntil = 0;
+      this.status.copying = { to, share: result.share };
+      if (to === this.status.peer && !result.isReady) this.status.at = undefined;
+      return;
+    }
+    // The replica on `to` is up to date, so that host is the VM's peer from now on.
+    if (to === this.#nextPeer) this.#nextPeer = undefined;
+    Object.assign(this.status, {
+      peer: to,
+      at,
+      warnings: result.warnings,
+      copying: this.#nextPeer === undefined ? undefined : this.status.copying,
+    });
+    this.#renewedAt = beganAt;
+    await observed.record?.(this.status.peer);
+    const formerPeers = [...this.#lastPasses.keys()].filter((name) => !this.peers.includes(name));
+    await this.endTracking(formerPeers);
   }
 }
