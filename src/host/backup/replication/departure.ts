@@ -20,7 +20,15 @@ import { makePass } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 
-/* The old host's part of a move; `placing.ts` has the new host's part. The caller holds `disksLock`. */
+/*
+ * The old host's part of moving a running VM to its replica; `placing.ts` has the new host's part.
+ * `sendUnderOverlays` runs before the migration, and `settleDeparture` after it, also if it has failed. In
+ * between, the field `move` of the VM's record in `replicaSources` says how far the move has come. The caller
+ * holds `disksLock`.
+ */
+
+/** The wait before the second try to flatten a disk. */
+const flattenAgainMs = 5000;
 
 /**
  * Puts overlays on the disks of a VM, and sends the peer all that lies below them, so that a migration need
@@ -43,7 +51,7 @@ export async function sendUnderOverlays(
   )
     throw replicaInUse();
   const { disks } = source;
-  // The sender looks for missing files only now and then.
+  // The files are checked here, because the sender looks for missing files only now and then.
   for (const { path } of disks)
     if (!(await hasFile(images, path))) throw new MinimeError(diskIsGone(await nodeNameOf(host), path));
   const links = new PeerLinks(host.clock, (name) => replication.reach(name));
@@ -57,8 +65,8 @@ export async function sendUnderOverlays(
   try {
     // A pass before the overlays shows most failures early, while backups still have their tracking, which
     // `addOverlays` removes.
-    if ((await makePass(host, await kvmSource(platform, runningVm, to), request)).base.isBehind)
-      throw replicaInUse();
+    const firstPass = await makePass(host, await kvmSource(platform, runningVm, to), request);
+    if (firstPass.base.isBehind) throw replicaInUse();
     const move = {
       to,
       moment: await momentNow(host),
@@ -84,7 +92,7 @@ export async function sendUnderOverlays(
  * has its plain disks again. If it has left, those disks become its replica.
  */
 export async function settleDeparture(platform: Replicating, uuid: string): Promise<void> {
-  const { host, images, replication } = platform;
+  const { host, replication } = platform;
   const source = await replicaSources.read(host, uuid);
   if (source?.move === undefined) return;
   const { move, disks } = source;
@@ -92,8 +100,8 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
   const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
   if (entry?.order?.next !== undefined) {
     // The order has not decided between the two copies. If the VM is off or gone here, it may have arrived on
-    // the new host, and the first start decides. If it still runs here, an interrupted order is decided for
-    // this copy.
+    // the new host, and the first start decides. If it still runs here, `mustBeTheVm` decides an
+    // interrupted order in favour of this copy.
     if (vm === undefined || isOff(vm.state)) return;
     await mustBeTheVm(host, source, { id: source.copyId, host: await nodeNameOf(host) }, 'moved');
   }
@@ -105,43 +113,55 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     generation !== undefined &&
     standingOf(entry, source.copyId) === 'outdated' &&
     entry?.former.find(({ id }) => id === source.copyId)?.overwritten === true;
-  // This rejects for a disk that is not mounted, which must not pass for one that is gone.
+  // This call is made only because it rejects if a file's storage is not mounted. Such a file must not be
+  // mistaken for one that is gone.
   for (const { path } of disks) await hasFileOnItsDisk(platform, path);
   await replication.commitOverlays(uuid, disks);
-  if (!hasLeft || (vm !== undefined && !isOff(vm.state)))
-    return void (await replicaSources.write(host, { ...source, move: undefined }));
+  // The disks stay the VM's own if it has not left, or if it is not off here.
+  if (!hasLeft || (vm !== undefined && !isOff(vm.state))) {
+    await replicaSources.write(host, { ...source, move: undefined });
+    return;
+  }
   await host.hypervisor.undefine(uuid);
   await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
-    const before = await heldReplicas.read(host, uuid);
-    // An earlier try has made the replica, and was cut off just before its end.
-    const isAdopted = before?.generation === generation;
-    if (isAdopted || !(await areFlattened(platform, source, before)))
-      return await replicaSources.remove(host, uuid);
-    // The disks become a replica, whose passes come from the VM's new host.
-    const held = await adoptImages(platform, source, disks, (disk, to) => moveFile(images, disk.path, to));
-    const { to: from, moment, base, definition } = move;
-    await heldReplicas.write(host, {
-      ...held,
-      from,
-      generation,
-      moment,
-      base,
-      definition,
-      // The definition is recorded only after the migration. Without it, the replica cannot start.
-      isReady: definition !== undefined,
-    });
+    await turnDisksIntoReplica(platform, source, move, generation);
     await replicaSources.remove(host, uuid);
   });
 }
 
-const flattenAgainMs = 5000;
+/** Makes the disks that a VM has left behind its replica, whose passes will come from the VM's new host. */
+async function turnDisksIntoReplica(
+  platform: Replicating,
+  source: ReplicaSource,
+  { to: newHost, moment, base, definition }: NonNullable<ReplicaSource['move']>,
+  generation: string,
+): Promise<void> {
+  const { host, images } = platform;
+  const before = await heldReplicas.read(host, source.uuid);
+  // An earlier try has made the replica, and was cut off just before its end.
+  if (before?.generation === generation) return;
+  if (!(await tryToFlatten(platform, source, before))) return;
+  const held = await adoptImages(platform, source, source.disks, (disk, to) =>
+    moveFile(images, disk.path, to),
+  );
+  await heldReplicas.write(host, {
+    ...held,
+    from: newHost,
+    generation,
+    moment,
+    base,
+    definition,
+    // The definition is recorded only after the migration, and the replica cannot start without one.
+    isReady: definition !== undefined,
+  });
+}
 
 /**
- * Flattens the disks that are to become the replica. Returns false if that fails, as when a linked clone
- * lacks the room to take in its base image. The files then stay, so the new host reports them and looks for
- * another peer, instead of waiting for ever.
+ * Flattens the disks that are to become the replica, so that they have no base image, snapshot or bitmap.
+ * Returns false if that fails, as when a linked clone lacks the room to take in its base image. The files
+ * then stay, so the new host reports them and looks for another peer, instead of waiting for ever.
  */
-async function areFlattened(
+async function tryToFlatten(
   { host, images, replication }: Replicating,
   { name, disks }: ReplicaSource,
   held: Held | undefined,

@@ -38,10 +38,13 @@ import { localStore } from '../targets/replica/store.ts';
 import { type Replicating } from './ports.ts';
 
 /*
- * Sets aside the copy that a failover leaves on the host that failed. Only its disks have the writes that the
- * failover has lost.
+ * Turns the disks of a copy into old disks, by recording and renaming them. `retireCopy` does that with the
+ * copy that a failover leaves on the failed host, because only its disks have the writes that the failover
+ * has lost. `setOwnDisksAside` does it when another state is to start on the same host. `oldDisks.ts` looks
+ * after the disks from then on.
  */
 
+/** Old disks are kept at least this long, unless an admin deletes them. */
 const keptMs = 7 * dayMs;
 /** How far the clocks of two hosts may differ. */
 const skewMs = 5000;
@@ -62,12 +65,7 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
   const former = entry.former.find(({ id }) => id === source.copyId);
   const vms = await host.hypervisor.vms();
   const vm = vms.find((each) => each.uuid === uuid && kvmCopyId(each.spec.copyMark) === source.copyId);
-  const usedByOthers = vms
-    .filter((each) => each !== vm)
-    .flatMap(({ spec }) => [
-      ...localDisksOf(spec, () => false).disks.map(({ path }) => path),
-      ...spec.disks.flatMap(({ below = [] }) => below),
-    ]);
+  const usedByOthers = filesOf(vms.filter((each) => each !== vm));
   // If no replica or old disks have replaced this copy, or another VM uses its files, the files are left
   // alone, and only their record is dropped.
   if (former?.replicated !== true || source.disks.some(({ path }) => usedByOthers.includes(path)))
@@ -76,8 +74,9 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
   let state = source.retiring;
   if (vm !== undefined) {
     const times = await Promise.all(source.disks.map(({ path }) => lastWriteTo(platform, path)));
-    if (!isOff(vm.state) || entry.order?.next !== undefined || Math.max(...times) > former.until + skewMs)
-      return;
+    const hasWrittenSinceFailover = Math.max(...times) > former.until + skewMs;
+    const isOrderUndecided = entry.order?.next !== undefined;
+    if (!isOff(vm.state) || isOrderUndecided || hasWrittenSinceFailover) return;
     const { copies } = await locateCopies(host, uuid, { hurried: true });
     const isNewCopyFound = copies.some(({ id }) => id === entry.current?.copy.id);
     if (!isNewCopyFound) return;
@@ -100,6 +99,13 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
       details: [...files, ...bases.map((path) => `They build on ${path}, which stays until you delete it.`)],
     });
 }
+
+/** Returns the paths of the disks of these VMs, and of the base images below the disks. */
+const filesOf = (vms: readonly VmRecord[]): string[] =>
+  vms.flatMap(({ spec }) => [
+    ...localDisksOf(spec, () => false).disks.map(({ path }) => path),
+    ...spec.disks.flatMap(({ below = [] }) => below),
+  ]);
 
 /**
  * Returns when a disk was last written, or 0 if it is gone for good. Rejects if its storage fails or is not
@@ -136,10 +142,10 @@ async function stateOf(
   disks: readonly LocalDiskFile[],
 ): Promise<OldState> {
   const content = await host.hypervisor.content(vm.uuid);
-  const { writtenAt = {} } = (await replicaSources.read(host, vm.uuid)) ?? {};
+  const recordedTimes = (await replicaSources.read(host, vm.uuid))?.writtenAt;
   const times = await Promise.all(
     // If a disk's time cannot be read, the time that a recent pass has recorded stands in.
-    disks.map(({ path }) => replication.writtenAt(path).catch(() => writtenAt[path] ?? 0)),
+    disks.map(({ path }) => replication.writtenAt(path).catch(() => recordedTimes?.[path] ?? 0)),
   );
   return {
     id: randomBytes(4).toString('hex'),
@@ -160,12 +166,12 @@ async function setAside(
 ): Promise<string[]> {
   const { host, images } = platform;
   // The files stay in the same folder, so that a relative name of a base image still holds.
-  const stamp = new Date(outdatedAt).toISOString().slice(0, 19).replace(/[-:]/g, '');
-  const disks = own.map((disk) => ({ ...disk, file: `${disk.path}.before-failover-${stamp}` }));
+  const timeInName = new Date(outdatedAt).toISOString().slice(0, 19).replace(/[-:]/g, '');
+  const disks = own.map((disk) => ({ ...disk, file: `${disk.path}.before-failover-${timeInName}` }));
   const toMove = [];
   for (const disk of disks) if (await hasFileOnItsDisk(platform, disk.path)) toMove.push(disk);
   if (toMove.length === 0) return [];
-  // Each failover leaves one set of old disks. Only the latest set may seed a replica.
+  // Each failover leaves one set of old disks. The earlier sets may no longer seed a replica.
   const earlier = ((await oldDisks.read(host, uuid))?.sets ?? [])
     .filter((each) => !isSameJson(each.disks, disks))
     .map((each) => ({ ...each, isSeed: false }));
@@ -180,14 +186,15 @@ async function setAside(
 }
 
 /**
- * Makes a replica from images on this host. The replica is not ready yet. `bring` copies or moves one image
- * to its place. An interrupted call can be repeated if `bring` can. The caller holds `replicaLock`.
+ * Makes a replica, which is not ready yet, from images on this host: old disks, or the disks that a move has
+ * left. `bringImage` copies or moves one image to its place. An interrupted call can be repeated if
+ * `bringImage` can. The caller holds `replicaLock`.
  */
 export async function adoptImages<Disk extends LocalDiskFile>(
   platform: Replicating,
   vm: NamedVm,
   disks: readonly Disk[],
-  bring: (disk: Disk, to: string) => Promise<void>,
+  bringImage: (disk: Disk, to: string) => Promise<void>,
 ): Promise<Held> {
   const { host, images } = platform;
   const before = await heldReplicas.read(host, vm.uuid);
@@ -203,7 +210,7 @@ export async function adoptImages<Disk extends LocalDiskFile>(
   for (const disk of disks) {
     const file = imagePathOf(held, disk);
     await makeFolderFor(images, file);
-    await bring(disk, file);
+    await bringImage(disk, file);
     const image = await images.open(imageAt(images, file), 'r');
     sized.push({ target: disk.target, path: disk.path, size: image.size });
     await image.close();

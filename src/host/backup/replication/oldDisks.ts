@@ -35,12 +35,13 @@ import type { Replicating } from './ports.ts';
  * Each failover leaves one set of old disks. A disk of a set lies at `file`, and had `path` in the VM.
  */
 
+/** Replaces the sets in a VM's record of old disks, and removes the record if no set is left. */
 const writeSets = (host: Host, old: OldDisks, sets: OldSet[]): Promise<unknown> =>
   sets.length === 0 ? oldDisks.remove(host, old.uuid) : oldDisks.write(host, { ...old, sets });
 
-/** Seeds a replica from old disks, and deletes those whose time is over. */
+/** Seeds a replica from a VM's old disks, and deletes the sets that have expired. The upkeep calls this. */
 export async function tendOldDisks(platform: Replicating, uuid: string, signal: AbortSignal): Promise<void> {
-  const { host, images, replication } = platform;
+  const { host, images } = platform;
   await settleOldDisks(platform, uuid);
   const old = await oldDisks.read(host, uuid);
   if (old === undefined) return;
@@ -49,9 +50,9 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
   const hasReplica = (await heldReplicas.read(host, uuid))?.isReady === true;
   const sets: OldSet[] = [];
   for (const set of old.sets) {
-    const isDue = host.clock.now() > set.until;
-    const keptBecause = isDue ? await whyKept(host, uuid, set) : undefined;
-    const isOver = isDue && keptBecause === undefined;
+    const hasExpired = host.clock.now() > set.until;
+    const keptBecause = hasExpired ? await whyKept(host, uuid, set) : undefined;
+    const mayBeDeleted = hasExpired && keptBecause === undefined;
     // An admin may have deleted one of the files, to make room.
     const areThere = await Promise.all(set.disks.map(({ file }) => hasFileOnItsDisk(platform, file)));
     // A set without any file is dropped. Disks are recorded before they are renamed, and a failed disk may
@@ -59,37 +60,48 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
     if (!isLeaving && !areThere.includes(true)) continue;
     // `isSeed` is true while a replica is yet to be made from this set.
     if (set.isSeed && !hasReplica && (await isReplicated(host, uuid))) {
-      // The seed has to wait. Returning leaves the record as it is, so that the next call tries again.
-      if (isLeaving || !(isOver || (await hasRoomForSeed(platform, set)))) return;
-      await adoptImages(
-        platform,
-        old,
-        set.disks.filter((_, index) => areThere[index]),
-        async ({ file }, to) => {
-          await removeFile(images, to);
-          // Disks whose time is over are moved into the replica. Disks that must stay are copied.
-          await (isOver
-            ? replication.flatten(file).then(() => moveFile(images, file, to))
-            : replication.copyImage(file, to, signal));
-        },
-      ).catch((error: unknown) => {
-        signal.throwIfAborted();
-        host.log.warn({ error, vm: old.name }, 'cannot seed a replica from the old disks; all of it is sent');
-      });
+      // The seed waits until all disks are set aside, and until there is room if they must be copied.
+      // Returning leaves the record as it is, so that the next call tries again.
+      if (isLeaving || !(mayBeDeleted || (await hasRoomForSeed(platform, set)))) return;
+      const disks = set.disks.filter((_, index) => areThere[index]);
+      await seedReplica(platform, old, disks, mayBeDeleted ? 'move' : 'copy', signal);
     }
-    if (!isOver) sets.push({ ...set, isSeed: false, keptBecause });
+    if (!mayBeDeleted) sets.push({ ...set, isSeed: false, keptBecause });
     else for (const { file } of set.disks) await removeFile(images, file);
   }
   await writeSets(host, old, sets);
 }
 
 /**
- * Says why disks stay beyond their date, in words that follow "because". The date 0 means that an admin has
- * requested their deletion.
+ * Makes a seed from old disks. They are copied if they must stay, and moved otherwise. A failure is only
+ * logged, because passes can also fill an empty replica.
+ */
+async function seedReplica(
+  platform: Replicating,
+  old: OldDisks,
+  disks: OldSet['disks'],
+  method: 'move' | 'copy',
+  signal: AbortSignal,
+): Promise<void> {
+  const { host, images, replication } = platform;
+  await adoptImages(platform, old, disks, async ({ file }, to) => {
+    await removeFile(images, to);
+    if (method === 'copy') return await replication.copyImage(file, to, signal);
+    await replication.flatten(file);
+    await moveFile(images, file, to);
+  }).catch((error: unknown) => {
+    signal.throwIfAborted();
+    host.log.warn({ error, vm: old.name }, 'cannot seed a replica from the old disks; all of it is sent');
+  });
+}
+
+/**
+ * Says why expired disks must stay, in words that follow "because". Returns undefined if they may be deleted.
  */
 async function whyKept(host: Host, uuid: string, set: OldSet): Promise<string | undefined> {
   if (await areInUse(host, set)) return 'a VM has them attached';
-  if (set.until === 0) return undefined;
+  const hasAdminRequestedDeletion = set.until === 0;
+  if (hasAdminRequestedDeletion) return undefined;
   if (set.state?.hasSnapshots === true) return 'only they have the snapshots of the VM';
   return (await hasNewerState(host, uuid)) ? undefined : 'no newer state of the VM is known to be safe';
 }
@@ -103,8 +115,8 @@ async function hasNewerState(host: Host, uuid: string): Promise<boolean> {
     return [...(await pollReplicas(host)).answers.values()]
       .flatMap(({ sent }) => sent)
       .some((each) => each.uuid === uuid && each.lossS !== undefined && each.diskFault === undefined);
-  const { id } = (await knownCopies(host)).get(uuid)?.current?.copy ?? {};
-  return (await locateCopies(host, uuid)).copies.some((copy) => copy.id === id);
+  const currentId = (await knownCopies(host)).get(uuid)?.current?.copy.id;
+  return (await locateCopies(host, uuid)).copies.some((copy) => copy.id === currentId);
 }
 
 /** True if a VM on this host has one of these files attached, as an admin may do to get the lost writes. */
@@ -162,6 +174,7 @@ export async function settleOldDisks(platform: Replicating, uuid: string): Promi
     (each) => each.uuid === uuid && each.spec.copyMark === set.takenAs,
   );
   if (await hasBecomeTheVm(host, old, set.takenAs, vm)) {
+    // The disks are the VM's own again, so this host replicates them, and their set leaves the record.
     const { name, mountPoints } = old;
     const disks = set.disks.map(({ target, path }) => ({ target, path }));
     await replicaSources.write(host, {

@@ -8,7 +8,7 @@ import type { VmRecord } from '../../ports/hypervisor.ts';
 import { openDefinition } from '../../replicas/definition.ts';
 import { overlayOf } from '../../replicas/localDisks.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
-import { heldReplicas, replicaSources } from '../../replicas/records.ts';
+import { type Held, heldReplicas, replicaSources } from '../../replicas/records.ts';
 import { headsOf, kvmCopyId, type NamedVm, standingOf } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
 import { withOnlyItsState } from '../targets/replica/fitReplica.ts';
@@ -25,7 +25,11 @@ import {
 import { localStore } from '../targets/replica/store.ts';
 import { type Replicating } from './ports.ts';
 
-/* Turns a replica into the VM's disks, for a failover or a move. The caller holds `replicaLock`. */
+/*
+ * Turns a replica on this host into the VM's disks, for a failover or a move. An order first has
+ * `placeReplica` move the images, and then makes them the VM in the record of copies. `settleReplica`
+ * finishes the work if the order has succeeded, and undoes it otherwise. The caller holds `replicaLock`.
+ */
 
 /**
  * Gives the images of a replica the paths of the VM's disks. In a move, each image also gets an empty
@@ -41,6 +45,7 @@ export async function placeReplica(
   const found = await heldReplicas.read(host, uuid);
   if (found?.isReady !== true || found.taken !== undefined) throw replicaInUse();
   const store = localStore(platform);
+  // The images must be as the last pass has left them. The log is applied, and a next state is dropped.
   const held = await withOnlyItsState(store, await mustBeProved(store, found));
   const xml = translatedXml ?? (await openDefinition(host, uuid, held.definition)).content.xml;
   for (const { path } of held.disks) await mustBeFreePath(platform, path);
@@ -71,6 +76,7 @@ async function mustHaveMedia({ host, images, replication }: Replicating, xml: st
   const { disks, files } = parseDomain(xml);
   const paths = files.map(({ path }) => path);
   for (const { device, optional, source } of disks) {
+    // The replica brings the disks, and the VM can start without an optional medium.
     if (device === 'disk' || optional || source === undefined) continue;
     const found = await replication.findVolume(source);
     if (found.kind === 'volume') throw lacking(`${found.volume} in pool ${found.pool}`);
@@ -85,57 +91,72 @@ async function mustHaveMedia({ host, images, replication }: Replicating, xml: st
  * Completes or undoes `placeReplica`, however far it and its order have come. Afterwards either the VM has
  * the images, or they are a replica again.
  */
-export async function settleReplica({ host, images, replication }: Replicating, uuid: string): Promise<void> {
+export async function settleReplica(platform: Replicating, uuid: string): Promise<void> {
+  const { host } = platform;
   const held = await heldReplicas.read(host, uuid);
   if (held?.taken === undefined) return;
-  const {
-    name,
-    disks,
-    taken: { mark, isMove, resumes },
-  } = held;
+  const { taken } = held;
   const vm = (await host.hypervisor.vms()).find(
-    (each) => each.uuid === uuid && (each.spec.copyMark === mark || each.incoming === true),
+    (each) => each.uuid === uuid && (each.spec.copyMark === taken.mark || each.incoming === true),
   );
   // An `incoming` VM is still arriving by migration, so it is too early to settle.
   if (vm?.incoming === true) throw replicaInUse();
-  if (await hasBecomeTheVm(host, held, mark, vm)) {
-    if (resumes === true && vm?.state === 'paused') await resumeOnKvm(host, uuid);
-    if (isMove) await replication.commitOverlays(uuid, disks);
-    // A VM from KVM stays replicated, now from this host. After a move, its old host is its peer.
-    if (held.vmware === undefined)
-      await replicaSources.write(host, {
-        format: 1,
-        uuid,
-        name,
-        copyId: kvmCopyId(mark),
-        mountPoints: held.mountPoints,
-        disks: disks.map(({ target, path }) => ({ target, path })),
-        peer: isMove ? held.from : undefined,
-      });
-    await removeFile(images, logPathOf(held));
-    return await heldReplicas.remove(host, uuid);
-  }
-  // The copy has not become the VM, so the images go back to the replica.
+  if (await hasBecomeTheVm(host, held, taken.mark, vm)) await completePlacing(platform, held, taken, vm);
+  else await undoPlacing(platform, held, taken, vm);
+}
+
+type Taken = NonNullable<Held['taken']>;
+
+/** Leaves the images to the VM, and removes the replica's record. `vm` is the new copy, if it is defined. */
+async function completePlacing(
+  { host, images, replication }: Replicating,
+  held: Held,
+  { mark, isMove, resumes }: Taken,
+  vm: VmRecord | undefined,
+): Promise<void> {
+  const { uuid, name, disks } = held;
+  if (resumes === true && vm?.state === 'paused') await resumeOnKvm(host, uuid);
+  if (isMove) await replication.commitOverlays(uuid, disks);
+  // A VM from KVM stays replicated, now from this host. After a move, its old host is its peer.
+  if (held.vmware === undefined)
+    await replicaSources.write(host, {
+      format: 1,
+      uuid,
+      name,
+      copyId: kvmCopyId(mark),
+      mountPoints: held.mountPoints,
+      disks: disks.map(({ target, path }) => ({ target, path })),
+      peer: isMove ? held.from : undefined,
+    });
+  await removeFile(images, logPathOf(held));
+  await heldReplicas.remove(host, uuid);
+}
+
+/** Makes the images a replica again. `vm` is the copy that has not become the VM, if it is defined. */
+async function undoPlacing(
+  { host, images }: Replicating,
+  held: Held,
+  { isMove }: Taken,
+  vm: VmRecord | undefined,
+): Promise<void> {
   await undoDefinition(host, vm);
-  for (const disk of disks) {
+  for (const disk of held.disks) {
     if (isMove) await removeFile(images, overlayOf(disk.path));
-    if (
-      !(await hasFile(images, imagePathOf(held, disk))) &&
-      (await hasFileOnItsDisk({ host, images }, disk.path))
-    )
-      await moveFile(images, disk.path, imagePathOf(held, disk));
+    const pathInReplica = imagePathOf(held, disk);
+    if (await hasFile(images, pathInReplica)) continue;
+    if (await hasFileOnItsDisk({ host, images }, disk.path)) await moveFile(images, disk.path, pathInReplica);
   }
-  await heldReplicas.write(host, {
-    ...held,
-    taken: undefined,
-    // If the copy was defined, something may have written to its images. The next check normally notices that
-    // by their stamps, the recorded times of modification (see `proof.ts`). It cannot if the record has no
-    // stamps, or if `mustApply` makes it take a later time for Minime's own write. The replica is then not
-    // ready until it has been compared with the VM.
-    ...(vm !== undefined &&
-      !isMove &&
-      (held.stamps === undefined || held.log.mustApply) && { isReady: false, base: undefined }),
-  });
+  // If the copy was defined, something may have written to the images, unless overlays took the writes.
+  const mayBeWritten = vm !== undefined && !isMove;
+  // The next check normally notices a write by the stamps of the images (see `proof.ts`). It cannot if the
+  // record has no stamps, or if `mustApply` makes it take any write for Minime's own.
+  const wouldMissWrite = held.stamps === undefined || held.log.mustApply;
+  const mustBeCompared = mayBeWritten && wouldMissWrite;
+  const released = { ...held, taken: undefined };
+  await heldReplicas.write(
+    host,
+    mustBeCompared ? { ...released, isReady: false, base: undefined } : released,
+  );
 }
 
 /**
@@ -154,17 +175,16 @@ export async function hasBecomeTheVm(
   // A copy is `pending` while its order has not decided.
   if (defined !== undefined && standingOf(entry, copy.id) === 'pending')
     entry = await mustBeTheVm(host, vm, copy, 'started');
-  return (
-    entry !== undefined &&
-    [...headsOf(entry).map((head) => head.copy), ...entry.former].some(({ id }) => id === copy.id)
-  );
+  if (entry === undefined) return false;
+  const presentCopies = headsOf(entry).map((head) => head.copy);
+  return [...presentCopies, ...entry.former].some(({ id }) => id === copy.id);
 }
 
 /** Removes the definition of a copy that has not become the VM. */
 export async function undoDefinition({ hypervisor }: Host, vm: VmRecord | undefined): Promise<void> {
   if (vm === undefined) return;
-  // Minime has not let this copy run. If an admin has, it is an outdated copy that an admin must decide
-  // about.
+  // Minime has not let this copy run. If it runs, an admin has started it, and must decide what becomes of
+  // it.
   if (vm.state === 'running') throw replicaInUse();
   await hypervisor.destroy(vm.uuid);
   await hypervisor.undefine(vm.uuid);

@@ -10,7 +10,7 @@ import { parseDomain } from '../../adapters/linux/libvirt/definitions/domainXml.
 import { type Reached, withHost } from '../../cluster/vmware-access/reach.ts';
 import { generationIdOf, withOrder } from '../../copies/order.ts';
 import { saveOutdatedHere } from '../../copies/saveDefinition.ts';
-import { nodeNameOf } from '../../host.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
 import { openVmwareDefinition, type VmwareDefinition } from '../../replicas/definition.ts';
 import { generationIn } from '../../replicas/generation.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
@@ -35,15 +35,21 @@ import { localStore, type ReplicaStore } from '../targets/replica/store.ts';
 import { placeReplica, settleReplica } from './placing.ts';
 import { type Replicating } from './ports.ts';
 
+/*
+ * Makes the replica of an ESXi VM the VM, for a failover. The replica lies on another ESXi host, or on this
+ * Linux host. `take` has the checks and the order, which are the same for both. `prepareOnEsxi` and
+ * `prepareOnKvm` turn the images into a copy that can start there.
+ */
+
 /**
  * The request to start the replica on the host `on`. `vmx` names the original, `fencedAt` is when its host
  * was fenced, and `allowedS` is the most seconds of writes that may be lost.
  */
-type Taking = BackupWorkParams<'take-vmware-replica'>;
+type TakeRequest = BackupWorkParams<'take-vmware-replica'>;
 
 /**
- * Prepares the replica to become a copy, under the `mark` of the order. Returns the ID of that copy, and the
- * last step that makes it, if there is one.
+ * Prepares the replica to become a copy, under the `mark` of the order. Returns the `id` of that copy. If a
+ * step must wait until the order switches to the copy, it is returned as `make`.
  */
 type Prepare = (
   held: Held,
@@ -55,15 +61,17 @@ type Prepare = (
  * Makes the replica of a VM on ESXi the VM. Afterwards the VM is registered on ESXi or defined on KVM, and is
  * off. If this is interrupted at any point, it can be repeated.
  */
-export function takeFromEsxi(platform: Replicating, taking: Taking): Promise<void> {
+export function takeFromEsxi(platform: Replicating, request: TakeRequest): Promise<void> {
   const { host } = platform;
-  const { vm: uuid, on } = taking;
+  const { vm: uuid, on } = request;
   return goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
     if (on === (await nodeNameOf(host)))
-      return await take(localStore(platform), taking, forKvm(platform), () => settleReplica(platform, uuid));
+      return await take(localStore(platform), request, prepareOnKvm(platform), () =>
+        settleReplica(platform, uuid),
+      );
     await withHost(host, on, async (reached) => {
       const store = new DatastoreStore(reached, platform.images);
-      await take(store, taking, forEsxi(reached, store), async () => {
+      await take(store, request, prepareOnEsxi(reached, store), async () => {
         const held = await store.read(uuid);
         if (held?.taken !== undefined) await settleOnDatastore(reached, store.folderOf(held), held);
       });
@@ -77,7 +85,7 @@ export function takeFromEsxi(platform: Replicating, taking: Taking): Promise<voi
  */
 async function take(
   store: ReplicaStore,
-  { vm: uuid, on, vmx, fencedAt, allowedS }: Taking,
+  { vm: uuid, on, vmx, fencedAt, allowedS }: TakeRequest,
   prepare: Prepare,
   settle: () => Promise<void>,
 ): Promise<void> {
@@ -89,25 +97,21 @@ async function take(
   // A copy that was made from a replica has `lostS`. If the VM is such a copy on the host `on`, an earlier
   // attempt has already done the work.
   if (entry?.current?.lostS !== undefined && entry.current.copy.host === on) return;
-  const refused = (message: string): MinimeError =>
-    new MinimeError({
-      kind: 'conflict',
-      message,
-      remedy: 'Bring its host back, or restore it from a backup.',
-    });
+  const hasRivals = (entry?.rivals.length ?? 0) > 0;
   if (
     found?.isReady !== true ||
     found.vmware === undefined ||
     // If the caller names the `.vmx` of the original, the replica must have been made from that one.
     found.vmware.vmx !== (vmx ?? found.vmware.vmx) ||
     found.generation !== generationIn(entry) ||
-    (entry?.rivals.length ?? 0) > 0
+    hasRivals
   )
     throw refused(`${on} has no complete replica of its present copy.`);
   const lostS = lossUntil(found.moment, await momentNow(host), fencedAt);
   if (lostS > allowedS)
     throw refused(`Its replica would lose up to ${lossInWords(lostS)}, which no admin has accepted.`);
-  const { host: from } = found.vmware;
+  const originalHost = found.vmware.host;
+  // The images must be as the last pass has left them. The log is applied, and a next state is dropped.
   const held = await withOnlyItsState(store, await mustBeProved(store, found));
   const definition = await openVmwareDefinition(host, uuid, found.definition);
   await withOrder(
@@ -119,11 +123,8 @@ async function take(
       const make = async (): Promise<void> => {
         // No copy can start while `make` runs, so this is the last check of the original. A caller without
         // `vmx` expects that no host has the VM any more. Otherwise the VM's host must still be silent.
-        if (vmx === undefined) await mustBeNowhere(host, vm, from);
-        else if (
-          Object.values(await withHost(host, from, ({ vmware }) => vmware.signsOfLife())).includes(true)
-        )
-          throw refused(`${from} answers again, and has newer data.`);
+        if (vmx === undefined) await mustBeNowhere(host, vm, originalHost);
+        else await mustBeSilent(host, originalHost);
         await copy.make?.();
       };
       await switchTo({ to: { id: copy.id, host: on }, lostS, make });
@@ -132,44 +133,59 @@ async function take(
   await settle();
 }
 
+/** Rejects if the ESXi host gives any sign of life. */
+async function mustBeSilent(host: Host, esxiHost: string): Promise<void> {
+  const signs = await withHost(host, esxiHost, ({ vmware }) => vmware.signsOfLife());
+  if (Object.values(signs).includes(true)) throw refused(`${esxiHost} answers again, and has newer data.`);
+}
+
+const refused = (message: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message,
+    remedy: 'Bring its host back, or restore it from a backup.',
+  });
+
 /**
  * Prepares a replica on a datastore. Its folder gets the VM's name only once the record of copies has the new
  * copy, so that a switch that fails leaves a replica.
  */
-const forEsxi =
+const prepareOnEsxi =
   (reached: Reached, store: DatastoreStore): Prepare =>
   async (held, { files }, mark) => {
     const { vmware } = reached;
     const folder = store.folderOf(held);
     // `base` is the name of the VM's files, without their endings.
     const base = fileStemOf(held.name);
-    const [vmx = Buffer.alloc(0), nvram] = [files.get(vmwareFiles.vmx), files.get(vmwareFiles.nvram)];
-    const names = new Map(held.disks.map((disk) => [disk.target, posix.basename(store.fileOf(held, disk))]));
-    const disks = new Map(
+    const vmx = files.get(vmwareFiles.vmx) ?? Buffer.alloc(0);
+    const nvram = files.get(vmwareFiles.nvram);
+    const fileByTarget = new Map(
+      held.disks.map((disk) => [disk.target, posix.basename(store.fileOf(held, disk))]),
+    );
+    const fileBySlot = new Map(
       [...targetsOf(machineOf(parseVmx(vmx)))].map(([slot, target]) => [
         slot,
-        names.get(target) ?? `${target}.vmdk`,
+        fileByTarget.get(target) ?? `${target}.vmdk`,
       ]),
     );
     // Each disk gets the identity of its original, so that the guest recognises it.
     for (const disk of held.disks)
       await writeIdentity(vmware, store.fileOf(held, disk), restoredIdentity(files, disk, false));
     if (nvram !== undefined) await vmware.writeFile(`${folder}/${base}.nvram`, nvram);
-    // Without these keys the VM gets a new generation ID, which tells a domain controller that it has lost
-    // writes.
-    const changed = editVmx(restoredVmx(vmx, { base, disks, copy: undefined }), {
+    // The keys are removed so that ESXi gives the VM a new `genid`, which tells a domain controller that it
+    // has lost writes.
+    const changed = editVmx(restoredVmx(vmx, { base, disks: fileBySlot, copy: undefined }), {
       'vm.genid': undefined,
       'vm.genidX': undefined,
     });
     await vmware.writeFile(`${folder}/${base}.vmx`, Buffer.from(changed));
     await store.write({ ...held, taken: { mark, isMove: false, isPlaced: false } });
-    return {
-      id: vmwareCopyId(`${await freeFolder(reached, { path: posix.dirname(folder) }, base, [])}/${base}.vmx`),
-    };
+    const vmFolder = await freeFolder(reached, { path: posix.dirname(folder) }, base, []);
+    return { id: vmwareCopyId(`${vmFolder}/${base}.vmx`) };
   };
 
 /** Prepares a replica on this host: translates its `.vmx`, and patches its disks to boot on KVM. */
-const forKvm =
+const prepareOnKvm =
   (platform: Replicating): Prepare =>
   async (held, { files }, mark) => {
     const { host, images } = platform;
@@ -178,13 +194,13 @@ const forKvm =
       ...disk,
       open: () => images.open(imageAt(images, imagePathOf(held, disk)), 'r'),
     }));
-    const { content: plain, patches } = await translatedVmx(
+    const { content: translated, patches } = await translatedVmx(
       platform,
       files.get(vmwareFiles.vmx) ?? Buffer.alloc(0),
       { vm: { uuid, name }, disks, isTest: false },
     );
     // `fit` adapts the translated definition to this host.
-    const { content = plain } = (await images.forVms?.fit(plain, {})) ?? {};
+    const content = (await images.forVms?.fit(translated, {}))?.content ?? translated;
     const paths = new Map(disks.map(({ target, path }) => [target, { path, format: images.vmFormat }]));
     // A VM without UEFI variables has no path for them, and its definition has no place for one.
     const xml = withCopyMark(
