@@ -1,6 +1,11 @@
 /*
  * In a cluster, libvirt's autostart could start a VM that has failed over and runs elsewhere. So Minime
  * switches it off, remembers the VMs that had it, and starts them itself in the rejoin.
+ *
+ * - A sync takes autostart over with `replaceAutostart`.
+ * - A host that leaves its cluster returns it to libvirt with `giveBackAutostart`.
+ * - An admin can exempt a VM that cannot fail over with `leaveAutostartToHypervisor`.
+ * - `forgetAutostart` and `endAutostart` stop a VM from starting with its host.
  */
 
 import { join } from 'node:path';
@@ -34,7 +39,7 @@ export async function replaceAutostart(host: Host, vms: readonly VmRecord[]): Pr
   if (taken.length === 0) return;
   await changeRemembered(
     host,
-    (known) => new Map([...known, ...taken.map((vm) => [vm.uuid, vm.name] as const)]),
+    (remembered) => new Map([...remembered, ...taken.map((vm) => [vm.uuid, vm.name] as const)]),
   );
   for (const { uuid } of taken) await host.hypervisor.setAutostart(uuid, false);
 }
@@ -55,6 +60,7 @@ export async function giveBackAutostart(host: Host): Promise<{ given: string[]; 
         result.given.push(vm.name);
       } catch (error) {
         const { kind, message } = toErrorInfo(error);
+        // These two kinds mean that this copy is not the VM, or that this is not known. Others are failures.
         if (kind !== 'conflict' && kind !== 'busy') throw error;
         result.withheld.push(`${message} If this is the only copy in use, run: virsh autostart ${vm.uuid}`);
       }
@@ -70,9 +76,11 @@ export async function giveBackAutostart(host: Host): Promise<{ given: string[]; 
 }
 
 /**
- * Rejects with `conflict` if the VM may be on another host now. Only a host that has rejoined, and has its
- * quorum disk, knows by itself which of its VMs have failed over. Any other host must assume that the VM has
- * left if another host has a copy of it, or does not answer.
+ * Rejects with `conflict` if the VM may be on another host now.
+ *
+ * A host that has rejoined and can read its quorum disk knows which of its VMs have moved or failed over. So
+ * it ignores stopped copies on other hosts, and Linux hosts that do not answer. A host without that knowledge
+ * must assume in both cases that the VM has left.
  */
 async function mustNotHaveLeft(host: Host, { uuid, name, spec }: VmRecord): Promise<void> {
   const self = await nodeNameOf(host);
@@ -80,29 +88,37 @@ async function mustNotHaveLeft(host: Host, { uuid, name, spec }: VmRecord): Prom
   // A disk that cannot be read counts as missing, which only makes the check stricter.
   const moved = disk && (await movedOrNone(disk).catch(() => undefined));
   const knowsItsMoves = moved !== undefined && (await hasFlag(host, 'rejoined'));
+
   // A copy with a mark was made by an order, and may have come from VMware. We then ask the VMware hosts
   // directly, because their keeper may have stopped with this host's program.
   const everyVmwareHost = spec.copyMark !== undefined;
+  // A `hurried` search asks only the present members, and waits less for them.
   const { copies, silent } = await locateCopies(host, uuid, { hurried: knowsItsMoves, everyVmwareHost });
-  // A move is `cleared` once the definition that was left here is removed. A VM that is here again came home.
+
+  // Four signs can point to another host. The first is a recorded move. A move that is `cleared` is no sign:
+  // the VM's old definition here was removed, so the VM that is here now has come home.
   const movedTo = moved?.find((vm) => vm.uuid === uuid && vm.state !== 'cleared')?.to;
-  const seenElsewhere = copies.find(
-    (copy) => copy.host !== self && copy.silent !== true && (copy.power === 'on' || !knowsItsMoves),
-  );
-  // A VMware host that is silent, or has autostart for its copy, may start that copy at any moment. Nothing
-  // would then keep libvirt from starting the copy here too.
+  // The second is a copy that another host reports.
+  const seenElsewhere = copies
+    .filter((copy) => copy.host !== self && copy.silent !== true)
+    .find((copy) => copy.power === 'on' || !knowsItsMoves);
+  // The third is a copy on a VMware host that is silent, or has autostart for it. That copy may start at any
+  // moment, and nothing would then keep libvirt from starting the copy here too.
   const mayStartOnVmware = copies.find(
     (copy) => vmxOfCopy(copy.id) !== undefined && (copy.silent || copy.autostart),
   );
+  // The fourth is a host that does not answer.
   const silentHost = knowsItsMoves ? undefined : silent[0]?.host;
-  const there = movedTo ?? seenElsewhere?.host ?? mayStartOnVmware?.host ?? silentHost;
-  if (there === undefined) return;
+
+  const otherHost = movedTo ?? seenElsewhere?.host ?? mayStartOnVmware?.host ?? silentHost;
+  if (otherHost === undefined) return;
   throw new MinimeError({
     kind: 'conflict',
-    message: `${name} was not given autostart on ${self}, because it may be on ${there} now.`,
+    message: `${name} was not given autostart on ${self}, because it may be on ${otherHost} now.`,
   });
 }
 
+/** This folder has an empty file, named by UUID, for each VM whose autostart is left to the hypervisor. */
 const keptFolder = (host: Host): string => join(host.paths.state, 'autostart-kept');
 
 /** UUIDs of the VMs whose autostart stays with the hypervisor for as long as they cannot fail over. */
@@ -125,11 +141,7 @@ export async function leaveAutostartToHypervisor(
     throw new MinimeError({ kind: 'not-found', message: `There is no VM ${nameOrUuid} on this host.` });
   const path = join(keptFolder(host), vm.uuid);
   if (!isLeft) return await rm(path, { force: true });
-  // A VM is tied to its host if a failover would not even try to start it.
-  if (
-    !isAlone(await host.config()) &&
-    !isTied(judgePortability(vm, await new PortabilityReader(host).view()))
-  ) {
+  if (await canFailOver(host, vm)) {
     throw new MinimeError({
       kind: 'conflict',
       message: `The autostart of ${vm.name} stays with Minime, because it can fail over.`,
@@ -143,16 +155,22 @@ export async function leaveAutostartToHypervisor(
   });
 }
 
+/** False on a single host, and for a VM that is tied to its host: a failover would not try to start it. */
+async function canFailOver(host: Host, vm: VmRecord): Promise<boolean> {
+  if (isAlone(await host.config())) return false;
+  return !isTied(judgePortability(vm, await new PortabilityReader(host).view()));
+}
+
 /**
  * Stops Minime from starting this VM automatically, like `virsh autostart --disable`. `vm` is its name or
  * UUID. False if Minime did not start it anyway.
  */
 export async function forgetAutostart(host: Host, vm: string): Promise<boolean> {
   let found = false;
-  await changeRemembered(host, (known) => {
-    const kept = [...known].filter(([uuid, name]) => uuid !== vm && name !== vm);
-    found = kept.length < known.size;
-    return new Map(kept);
+  await changeRemembered(host, (remembered) => {
+    const others = [...remembered].filter(([uuid, name]) => uuid !== vm && name !== vm);
+    found = others.length < remembered.size;
+    return new Map(others);
   });
   return found;
 }
@@ -162,13 +180,17 @@ export async function forgetAutostart(host: Host, vm: string): Promise<boolean> 
  * was left to the hypervisor. False if the VM had neither.
  */
 export async function endAutostart(host: Host, nameOrUuid: string): Promise<boolean> {
-  const kept = await keptAutostart(host);
-  const vm = (kept.length === 0 ? [] : await host.hypervisor.vms()).find(
-    ({ uuid, name }) => kept.includes(uuid) && (uuid === nameOrUuid || name === nameOrUuid),
+  const leftToHypervisor = await keptAutostart(host);
+  // The hypervisor is asked only if it has the autostart of some VM.
+  const vms = leftToHypervisor.length === 0 ? [] : await host.hypervisor.vms();
+  const vm = vms.find(
+    ({ uuid, name }) => leftToHypervisor.includes(uuid) && (uuid === nameOrUuid || name === nameOrUuid),
   );
   if (vm !== undefined) {
     await host.hypervisor.setAutostart(vm.uuid, false);
+    // With `false`, this call takes back the admin's earlier choice.
     await leaveAutostartToHypervisor(host, vm.uuid, false);
   }
-  return (await forgetAutostart(host, nameOrUuid)) || vm !== undefined;
+  const wasRemembered = await forgetAutostart(host, nameOrUuid);
+  return wasRemembered || vm !== undefined;
 }

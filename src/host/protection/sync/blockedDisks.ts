@@ -1,18 +1,22 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 
-/** The resources that hold quorum disks and look after their VMs, as deployment names them. */
+/**
+ * Matches the two Pacemaker resources of a home: `quorum-disk-HOME` mounts its quorum disk, and
+ * `vmcl-agent-HOME` makes the agent look after its VMs.
+ */
 const ourResource = /^(quorum-disk|vmcl-agent)-(.+)$/;
 
 /**
- * If storage stalls, stopping a quorum disk fails, and the engine then leaves that disk alone for good,
- * because this host may still write to it. Once nothing here uses the disk any more, we tell the engine to
- * continue. If a disk cannot be released yet, the next sync tries again.
+ * Releases the quorum disks whose stop has failed on this host, as happens when storage stalls. After a
+ * failed stop, the engine leaves the disk alone for good, because this host may still write to it. So we
+ * unmount the disk, and tell the engine to retry the stop. If that fails, the next sync tries again.
  */
 export async function releaseBlockedDisks(host: Host): Promise<void> {
-  if ((await blocked(host)).size === 0) return;
-  // The engine may have mounted a disk again since its last known state.
-  for (const resource of await blocked(host, { fresh: true })) {
+  if ((await failedStops(host)).size === 0) return;
+  // The check above uses the engine's cached state, which is cheap. Before we unmount anything, we need a
+  // fresh state, because the engine may have mounted the disk again meanwhile.
+  for (const resource of await failedStops(host, { fresh: true })) {
     const [, kind, home] = ourResource.exec(resource) ?? [];
     if (home === undefined) continue;
     try {
@@ -26,8 +30,8 @@ export async function releaseBlockedDisks(host: Host): Promise<void> {
   }
 }
 
-/** Resources that could not be stopped here. */
-async function blocked(host: Host, options?: { fresh: boolean }): Promise<Set<string>> {
+/** Returns the names of the resources that could not be stopped here. */
+async function failedStops(host: Host, options?: { fresh: boolean }): Promise<Set<string>> {
   const { failures, localNode } = await host.engine.state(options);
   const stops = failures.filter(({ operation, node }) => operation === 'stop' && node === localNode);
   return new Set(stops.map(({ resource }) => resource));

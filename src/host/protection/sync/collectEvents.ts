@@ -6,7 +6,7 @@ import { notifyInBackground } from '../../cluster/notify/send.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { missingVms } from '../../wanted/vmLists.ts';
 
-/** Events that are older when this host first looks for them are ignored. */
+/** How far back a call looks at most, for example after this host was down for days. */
 const oldestMs = 24 * 60 * 60_000;
 /**
  * How far back to look after the clock was set back. Otherwise new events would have to wait until the clock
@@ -15,17 +15,20 @@ const oldestMs = 24 * 60 * 60_000;
 const sinceSetBackMs = 5 * 60_000;
 
 /**
- * Notes what the cluster engine has noticed since the last call. Does not send it to the other hosts, which
- * notice it themselves. Never rejects: the next sync tries again.
+ * Adds to this host's history what the cluster engine has noticed since the last call, and notifies the
+ * admins if a fencing has failed. The events are not sent to the other hosts, which collect them from their
+ * own engines. Never rejects: the next sync tries again.
  */
 export async function collectEvents(host: Host): Promise<void> {
   try {
     const self = await nodeNameOf(host);
+    // The callback below sets these two. The admins are notified after the history is saved.
     let failedFencings: ClusterEvent[] = [];
     let mustNotify = false;
+    // The journal is the file of the history. `lookedUntil` is the time up to which events were collected.
     await changeJournal(host, async ({ events, lookedUntil }) => {
       const now = host.clock.now();
-      // The last `settleMs` are left to the next call, because what follows an event may still explain it.
+      // The most recent events are left to the next call, because what follows an event may still explain it.
       const until = Math.floor(now - settleMs);
       // `lookedUntil` is undefined at the first call. Events from before this host joined are not noted.
       if (lookedUntil === undefined) return { events, lookedUntil: until };
@@ -34,24 +37,28 @@ export async function collectEvents(host: Host): Promise<void> {
       // `digest` turns what the engine has seen into events. What came before `since` serves only as context.
       const happenings = await host.engine.happened(since - contextMs);
       if (happenings.length === 0) return { events, lookedUntil };
-      const after = digest(events, happenings, since, { self, now, newId: newEventId });
-      const known = new Set(events.map(({ id }) => id));
-      failedFencings = after.filter(({ id, kind }) => kind === 'fencing-failed' && !known.has(id));
-      // We ask before the event is saved. Only new events are reported, so if the question failed afterwards,
-      // the notification would be lost.
+      const updated = digest(events, happenings, since, { self, now, newId: newEventId });
+      const oldIds = new Set(events.map(({ id }) => id));
+      failedFencings = updated.filter(({ id, kind }) => kind === 'fencing-failed' && !oldIds.has(id));
+      // `isFirstMember` may reject, so it is called before the events are saved. A saved event is no longer
+      // new to the next call, which would therefore not make up for the notification.
       mustNotify = failedFencings.length > 0 && (await isFirstMember(host, self));
-      return { events: after, lookedUntil: wasSetBack ? until : Math.max(until, lookedUntil) };
+      return { events: updated, lookedUntil: wasSetBack ? until : Math.max(until, lookedUntil) };
     });
-    if (mustNotify)
-      // Every event of this kind names the host that could not be fenced.
-      for (const target of failedFencings.flatMap((event) => event.host ?? []))
+    if (!mustNotify) return;
+    // The `host` of such an event is the host that could not be fenced.
+    for (const { host: target } of failedFencings)
+      if (target !== undefined)
         notifyInBackground(host, withMissingVms(fencingFailedMessage(target), await missingVms(host)));
   } catch (error) {
     host.log.warn({ error }, 'cannot save Pacemaker events to the history');
   }
 }
 
-/** While fencing fails, no failover has an owner. So the first remaining member notifies the admins. */
+/**
+ * True if this host is the first online member of a cluster with quorum. That member notifies the admins of a
+ * failed fencing, because no failover has begun whose owner could do so.
+ */
 async function isFirstMember(host: Host, self: string): Promise<boolean> {
   const { members, quorate } = await host.engine.state();
   return quorate && members.find(({ online }) => online)?.name === self;

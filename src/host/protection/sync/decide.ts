@@ -1,14 +1,16 @@
-/** If most definitions disappear at once, we accept the loss only after this time. */
+/* This file has the pure rules by which a sync chooses the definitions to write and to remove. */
+
+/** If most VMs disappear from the hypervisor at once, their saved definitions are kept for this long. */
 export const massRemovalAfterMs = 10 * 60_000;
 
 /** All that `decideSync` knows: what the hypervisor has, and what the quorum disk has. */
 export interface SyncView {
   /**
-   * VMs that the hypervisor has. A transient VM has no definition to keep. A VM without a hash cannot be
-   * read.
+   * VMs that the hypervisor has. A VM that is not `persistent` has no definition to save. `hash` is
+   * undefined if the VM's definition cannot be read.
    */
   present: readonly { uuid: string; hash: string | undefined; persistent: boolean }[];
-  /** The definitions on the quorum disk. */
+  /** The definitions on the quorum disk. A definition has a `hash` if it is `good`. */
   stored: readonly { uuid: string; state: 'good' | 'tampered' | 'unreadable'; hash?: string }[];
   /**
    * VMs that the hypervisor does not list although their definitions are on this host: its list is
@@ -53,28 +55,32 @@ export interface SyncDecision {
 export function decideSync(view: SyncView): SyncDecision {
   const persistent = view.present.filter((vm) => vm.persistent);
   const stored = new Map(view.stored.map((each) => [each.uuid, each]));
-  const isStored = ({ uuid, hash }: { uuid: string; hash: string | undefined }): boolean => {
-    const found = stored.get(uuid);
-    return found?.state === 'good' && found.hash === hash;
+  const isUpToDate = ({ uuid, hash }: { uuid: string; hash: string | undefined }): boolean => {
+    const saved = stored.get(uuid);
+    return saved?.state === 'good' && saved.hash === hash;
   };
+
+  // A VM is `missing` if it has a valid definition on the disk, and the hypervisor does not list it. It is
+  // `gone` if this host has no hidden definition of it either.
   const defined = new Set(persistent.map(({ uuid }) => uuid));
-  const missing = view.stored.filter(({ uuid, state }) => state === 'good' && !defined.has(uuid));
-  const keepHidden = missing.filter(({ uuid }) => view.hidden.has(uuid)).map(({ uuid }) => uuid);
-  const gone = missing.map(({ uuid }) => uuid).filter((uuid) => !view.hidden.has(uuid));
-  const missingSince = Object.fromEntries(gone.map((uuid) => [uuid, view.missingSince[uuid] ?? view.now]));
+  const missing = view.stored
+    .filter(({ uuid, state }) => state === 'good' && !defined.has(uuid))
+    .map(({ uuid }) => uuid);
+  const keepHidden = missing.filter((uuid) => view.hidden.has(uuid));
+  const gone = missing.filter((uuid) => !view.hidden.has(uuid));
+
+  const firstMissedAt = (uuid: string): number => view.missingSince[uuid] ?? view.now;
+  const mayBeFault = (uuid: string): boolean =>
+    !view.elsewhere.has(uuid) && view.now - firstMissedAt(uuid) < massRemovalAfterMs;
   const haveMostGone = gone.length > 1 && gone.length * 2 > view.stored.length;
-  const keepMany = haveMostGone
-    ? gone.filter(
-        (uuid) =>
-          !view.elsewhere.has(uuid) && view.now - (missingSince[uuid] ?? view.now) < massRemovalAfterMs,
-      )
-    : [];
+  const keepMany = haveMostGone ? gone.filter(mayBeFault) : [];
+
   return {
-    write: persistent.filter((vm) => vm.hash !== undefined && !isStored(vm)).map(({ uuid }) => uuid),
-    unchanged: persistent.filter(isStored).map(({ uuid }) => uuid),
+    write: persistent.filter((vm) => vm.hash !== undefined && !isUpToDate(vm)).map(({ uuid }) => uuid),
+    unchanged: persistent.filter(isUpToDate).map(({ uuid }) => uuid),
     remove: gone.filter((uuid) => !keepMany.includes(uuid)),
     keepHidden,
     keepMany,
-    missingSince: Object.fromEntries(keepMany.map((uuid) => [uuid, missingSince[uuid] ?? view.now])),
+    missingSince: Object.fromEntries(keepMany.map((uuid) => [uuid, firstMissedAt(uuid)])),
   };
 }

@@ -3,7 +3,10 @@ import type { Finding } from '../../../contract/finding.ts';
 import { libvirtLog } from '../../../provision/libvirtDaemons.ts';
 import { findingOf } from '../../util/findingOf.ts';
 
-/* This file has the findings of a sync. A finding is a problem as admins see it. */
+/*
+ * This file has the findings of a sync. A finding is a problem as admins see it. `host` is the name of the
+ * host that syncs, and `subject` names what the problem is about, usually a VM.
+ */
 
 type Failure = Pick<Finding, 'id' | 'title' | 'cause' | 'remedy'>;
 

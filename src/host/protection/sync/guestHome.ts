@@ -5,14 +5,17 @@ import { writeAtomically } from '../../util/atomicFile.ts';
 import { mkdir, rm } from '../../util/files.ts';
 import { namesIn, readIfExists } from '../../util/filesIfThere.ts';
 
-/**
- * This folder has one file for each guest, a VM that is here but belongs to another host. The file holds the
- * name of that home host. This host's quorum disk has the same information, for the host that restarts the VM
- * after a failure. That alone would not do, because VMs can come and leave while the disk is not mounted
- * here.
+/*
+ * A guest is a VM that is here but belongs to another host, its home. This file remembers the homes of guests
+ * on the system disk: one file for each guest, named by its UUID, holds the name of the home.
+ *
+ * This host's quorum disk lists the guests too, for the host that restarts them after a failure. That list is
+ * not enough, because VMs can come and leave while the quorum disk is not mounted here.
  */
+
 const folderOf = (host: Host): string => join(host.paths.state, 'guests');
 
+/** Returns the home of a guest. Undefined if the VM is not remembered as a guest. */
 export const rememberedHome = (host: Host, uuid: string): Promise<string | undefined> =>
   readIfExists(join(folderOf(host), uuid));
 

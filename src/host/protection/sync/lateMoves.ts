@@ -12,7 +12,8 @@ import { newerFile, writeStored } from '../../util/storedFile.ts';
 
 /*
  * A late move is an entry for the list of moved VMs that could not be written to this host's quorum disk. It
- * waits in a file on the system disk until the quorum disk works again.
+ * waits in a file on the system disk until the quorum disk works again. A migration changes the list with
+ * `changeOwnMoved`, and each sync enters the waiting moves with `noteLateMoves`.
  */
 
 type Change = (moved: readonly MovedVm[]) => readonly MovedVm[];
@@ -23,6 +24,7 @@ const pathOf = (host: Host): string => join(host.paths.state, 'late-moves.json')
 export const readLate = async (host: Host): Promise<MovedVm[]> =>
   (await readJsonIfExists(pathOf(host), lateSchema)) ?? [];
 
+/** Replaces the late moves. Rejects if a newer release wrote their file. */
 async function writeLate(host: Host, moved: readonly MovedVm[]): Promise<void> {
   const newer = await newerLateMoves(host);
   if (newer !== undefined) throw newer;
@@ -31,9 +33,9 @@ async function writeLate(host: Host, moved: readonly MovedVm[]): Promise<void> {
 }
 
 /**
- * Changes the list of VMs that were moved from this host. VMs can leave while its quorum disk has failed:
- * then the change is kept on this host until the disk is back. If the disk is here but the change does not
- * count, the change is kept too, and the call rejects.
+ * Changes the list of VMs that were moved from this host. If the quorum disk is not mounted here, the change
+ * is stored as a late move instead. If the disk is mounted but the commit fails, the change is stored as a
+ * late move too, and the call rejects.
  */
 export async function changeOwnMoved(host: Host, change: Change): Promise<void> {
   await host.exclusively('sync', async () => {
@@ -59,7 +61,9 @@ export async function changeOwnMoved(host: Host, change: Change): Promise<void> 
 export async function noteLateMoves(host: Host, disk: DiskKey): Promise<void> {
   const late = await readLate(host);
   if (late.length === 0) return;
-  await commitTo(host, disk, (open) => changeMoved(open, (moved) => late.reduce(withNewer, moved)));
+  await commitTo(host, disk, (open) =>
+    changeMoved(open, (moved) => late.reduce(withMoveUnlessOutdated, moved)),
+  );
   await writeLate(host, []);
 }
 
@@ -67,7 +71,7 @@ export async function noteLateMoves(host: Host, disk: DiskKey): Promise<void> {
  * Adds `vm` unless the list has a newer entry for it. A host that held the disk meanwhile may have noted
  * where the VM went next.
  */
-const withNewer = (moved: readonly MovedVm[], vm: MovedVm): readonly MovedVm[] =>
+const withMoveUnlessOutdated = (moved: readonly MovedVm[], vm: MovedVm): readonly MovedVm[] =>
   moved.some(({ uuid, at }) => uuid === vm.uuid && at > vm.at) ? moved : withMoved(moved, vm);
 
 /** Returns an error if a newer release wrote the file of late moves, which must then not be replaced. */

@@ -5,9 +5,12 @@ import type { VmRecord } from '../../ports/hypervisor.ts';
 import { rememberedHomes } from './guestHome.ts';
 
 /**
- * Completes the list of guests on this host's quorum disk, since a VM can arrive while that disk is away or
- * read-only. A guest is a VM that belongs to another host. Call this before the definitions are saved: a host
- * that finds a definition on the disk without a home would take the VM for one of this host.
+ * Adds missing guests to the list of guests on this host's quorum disk. A guest is a VM that is here but
+ * belongs to another host. It is missing from the list if it arrived while the disk was not mounted or was
+ * read-only; its home was then remembered on the system disk alone.
+ *
+ * A sync calls this before it saves the definitions. Otherwise a failover could find a guest's definition
+ * without its home, and would conclude that the VM belongs to this host.
  */
 export async function noteGuests(host: Host, disk: WritableDisk, vms: readonly VmRecord[]): Promise<void> {
   const homes = await rememberedHomes(host);

@@ -11,11 +11,12 @@ import { diskTroubles, systemDiskFinding, systemDiskTrouble } from './systemDisk
  */
 export async function noteSystemDisk(host: Host): Promise<void> {
   const self = await nodeNameOf(host);
-  const found = await systemDiskTrouble(host);
-  // Each kind of trouble is an outage of its own in the history, and all but the one that was found are over.
+  const currentTrouble = await systemDiskTrouble(host);
+  // The history tracks each kind of trouble as a separate outage. The current trouble, if there is any,
+  // begins or continues its outage. The outages of the other kinds are over.
   for (const trouble of diskTroubles) {
     const { severity, title, cause = '', remedy = '' } = systemDiskFinding(trouble, self);
-    const { told, news } = await noteOutage(
+    const { told: sentToOtherHosts, news: isNew } = await noteOutage(
       host,
       {
         kind: 'system-disk' as const,
@@ -25,10 +26,10 @@ export async function noteSystemDisk(host: Host): Promise<void> {
         text: title,
         details: [cause, remedy],
       },
-      { over: trouble !== found },
+      { over: trouble !== currentTrouble },
     );
-    // `told` resolves once the other hosts have the event. `news` is false if it was known already.
-    await told;
-    if (news && trouble === found) notifyInBackground(host, systemDiskMessage(title, [cause, remedy]));
+    await sentToOtherHosts;
+    if (isNew && trouble === currentTrouble)
+      notifyInBackground(host, systemDiskMessage(title, [cause, remedy]));
   }
 }

@@ -6,8 +6,8 @@ import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 
 /**
- * The current definition of a VM of this host (`nodeName`), from its hypervisor. Rejects if the hypervisor
- * does not return it.
+ * Builds the current definition of a VM of this host, in the form that a quorum disk stores. Rejects if the
+ * hypervisor does not return the VM's content.
  */
 export async function ownDefinition(
   host: Host,
@@ -30,9 +30,12 @@ export async function ownDefinition(
 }
 
 /**
- * Returns `own`, completed with what the `former` definition knew of the storage of a VM that is off. After a
- * boot that storage may not be mounted, and a file at the same path is then not the VM's disk. Once the VM
- * runs, its present storage is the right one.
+ * Returns the definition `own`, plus the records of disk files that only the `former` saved definition has.
+ *
+ * A definition records the file system of each disk file, so that a start can tell the VM's disk from another
+ * file at the same path. After a boot, shared storage may not be mounted yet, and `own` then lacks these
+ * records. They are carried over only while the VM is off and its XML is unchanged: a VM that runs has the
+ * right storage.
  */
 export function withKnownStorage(own: Definition, former: Definition, state: VmState): Definition {
   if (isActive(state) || former.content.xml !== own.content.xml) return own;

@@ -12,14 +12,15 @@ import { findingOf } from '../../util/findingOf.ts';
 import { writeFailure } from './findings.ts';
 
 /**
- * Writes a definition of no real VM to this host's quorum disk, reads it back, checks it and removes it. The
- * measured time excludes the wait for the sync lock.
+ * Tests this host's quorum disk for the console, which verifies a deployment. It writes a dummy definition,
+ * reads it back, checks it and removes it. A failure of the disk is returned as a `problem`.
  */
 export async function roundTrip(host: Host): Promise<HostCallResult<'quorumDisk.roundTrip'>> {
   let started = host.clock.elapsed();
   const milliseconds = (): number => Math.round(host.clock.elapsed() - started);
   try {
     await host.exclusively('sync', async () => {
+      // The measurement starts again here, so that it excludes the wait for the lock.
       started = host.clock.elapsed();
       await commit(host, {}, (disk) => writeAndReadBack(host, disk));
     });
@@ -27,6 +28,7 @@ export async function roundTrip(host: Host): Promise<HostCallResult<'quorumDisk.
   } catch (error) {
     const name = await nodeNameOf(host);
     const code = (error as NodeJS.ErrnoException).code;
+    // An error that is neither a `MinimeError` nor a system error is a bug of ours.
     if (!(error instanceof MinimeError) && code === undefined) throw error;
     const problem =
       error instanceof MinimeError

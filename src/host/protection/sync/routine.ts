@@ -12,21 +12,22 @@ import { restoreSnapshots } from './snapshots.ts';
 import { sync } from './sync.ts';
 
 /**
- * Runs the regular sync, and the chores that go with it. It records in the history when syncs fail and work
- * again, and what the cluster engine has noticed since the last sync. Rejects whenever `sync` does.
+ * Runs the agent's regular sync, and the chores that go with it, even if the sync fails. The history gets an
+ * event when syncs fail or work again, when VMs are paused, when the system disk has trouble, and for what
+ * the cluster engine has noticed. Quorum disks that are blocked by a failed stop are released last. Rejects
+ * whenever `sync` does.
  */
 export async function syncRoutine(host: Host): Promise<SyncReport> {
   // The snapshots must be restored before the sync, because the saved definitions include them.
   await restoreSnapshots(host);
   try {
     const report = await sync(host);
-    await noteSync(
-      host,
-      report.problems.find(({ severity }) => severity === 'error'),
-    );
+    const firstError = report.problems.find(({ severity }) => severity === 'error');
+    await noteSync(host, firstError);
     return report;
   } catch (error) {
-    // Another sync is in progress, or this host belongs to no cluster.
+    // It is no failure that another sync is in progress (`busy`), or that this host belongs to no cluster
+    // (`not-found`).
     const expected = error instanceof MinimeError && ['busy', 'not-found'].includes(error.kind);
     if (!expected) await noteSync(host, { title: toErrorInfo(error).message });
     throw error;
@@ -48,7 +49,6 @@ async function noteSync(host: Host, problem: Pick<Finding, 'title' | 'cause'> | 
     text: `The definitions of the VMs of ${self} could not be saved to its quorum disk.`,
     details: [problem?.title, problem?.cause].filter((line) => line !== undefined),
   };
-  const { told } = await noteOutage(host, event, { over: problem === undefined });
-  // This waits until the other hosts have the event, or did not answer.
-  await told;
+  const { told: sentToOtherHosts } = await noteOutage(host, event, { over: problem === undefined });
+  await sentToOtherHosts;
 }

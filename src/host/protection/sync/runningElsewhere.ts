@@ -1,6 +1,7 @@
 import { onlineMembers } from '../../cluster/survey/members.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 
+/** How long we wait for the survey of another member. */
 const answerMs = 10_000;
 
 /**

@@ -22,7 +22,7 @@ import { wantedOn } from '../../wanted/wanted.ts';
 import { judgePortability } from '../portability/findings.ts';
 import { PortabilityReader, publishFacts } from '../portability/reader.ts';
 import { keptAutostart, replaceAutostart } from './autostart.ts';
-import { decideSync, type SyncDecision } from './decide.ts';
+import { decideSync, type SyncDecision, type SyncView } from './decide.ts';
 import {
   autostartNotTakenOver,
   diskWasOld,
@@ -41,9 +41,17 @@ import { noteRunning } from './run-record/noteRunning.ts';
 import { noteOwnProcesses, noteOwnVms, type Synced } from './run-record/ownList.ts';
 import { runningElsewhere } from './runningElsewhere.ts';
 
+/*
+ * A sync saves on this host's quorum disk what another host needs to restart this host's VMs: their
+ * definitions, and the run record. The agent syncs regularly and after every change of a VM. A handover syncs
+ * too, before it leaves a VM to this host.
+ *
+ * `sync` takes the lock and stores the report. `SyncRun` does the work, and its `#syncDisk` lists the steps.
+ */
+
 /**
- * A host that has just booted, or is starting all its VMs, may be too busy to answer once. We retry after
- * this time before we report it.
+ * A host that has just booted, or is starting all its VMs, may be too busy to answer once. A sync that
+ * times out is repeated once after this pause, and only a second timeout is reported.
  */
 const retryMs = 5000;
 
@@ -66,7 +74,8 @@ export async function sync(host: Host): Promise<SyncReport> {
     const missingSince = (await readRecord(host.paths.run))?.missingSince ?? {};
     const run = new SyncRun(host, config, missingSince);
     const report = await run.run();
-    // The definitions are saved, even if this host has no room for its own files.
+    // The definitions are saved by now, so the sync does not fail if the system disk has no room for the
+    // report.
     await writeRecord(host.paths.run, { report, missingSince: run.missingSince }).catch((error: unknown) =>
       host.log.error({ error }, 'cannot record the result of the sync'),
     );
@@ -79,25 +88,27 @@ export async function sync(host: Host): Promise<SyncReport> {
 class SyncRun {
   readonly #host: Host;
   readonly #config: HostConfig;
+  /** The problems for the report, by ID and subject. */
   readonly #problems = new Map<string, Finding>();
+  // These three count definitions, for the report.
   #written = 0;
   #removed = 0;
   #unchanged = 0;
   /** True once the sync has come as far as taking over libvirt's autostart. */
-  #hasSeenAutostart = false;
+  #hasReachedAutostart = false;
   /**
-   * The stamp of the run record, which is also that of the cluster's last note about the disk. That note is
-   * in the CIB, and shows when old data was put back on the disk.
+   * The stamp of the run record, or 0 until the record is read. The stamp is the time of the disk note: a
+   * summary of the quorum disk that the CIB keeps, to reveal when old data was put back on the disk.
    */
   #stamp = 0;
   /**
-   * What the sync has found for this host's list of VMs. Undefined if the hypervisor was asked for its VMs
-   * and did not answer.
+   * What the sync has found so far, from which `run` updates this host's list of VMs at the end. Undefined
+   * means that the hypervisor was asked for its VMs and did not answer.
    */
   #seen: Synced | undefined = {};
   /**
-   * When each VM whose definition is still kept was first found missing, by UUID. These are first the times
-   * of the last sync, and then those for the next.
+   * When each VM whose definition is still kept was first found missing, by UUID. The field starts with the
+   * times of the last sync. `#carryOut` replaces them, and `sync` stores them for the next sync.
    */
   missingSince: Record<string, number>;
 
@@ -108,25 +119,24 @@ class SyncRun {
   }
 
   async run(): Promise<SyncReport> {
-    const { nodeName } = this.#config;
-    const syncDisk = (): Promise<void> => commit(this.#host, {}, (disk) => this.#syncDisk(disk));
     try {
-      await syncDisk().catch(async (error: unknown) => {
-        if (!(error instanceof MinimeError) || error.kind !== 'timeout') throw error;
-        this.#host.log.info({ error }, 'timed out in the sync; retrying once');
-        await this.#host.clock.sleep(retryMs);
-        await syncDisk();
-      });
+      await this.#syncDiskWithRetry();
     } catch (error) {
-      // An error that is no `MinimeError` and has no code is a defect of ours. A disk that cannot even be
-      // listed gives an error with a code.
-      if (!(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined) throw error;
+      if (isDefect(error)) throw error;
+      const { nodeName } = this.#config;
       this.#addProblem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
-      // The next holder of the disk would not find this run record, so the list of VMs must stand in for it.
+      // Too few hosts have stored the changes, so the next holder of the disk may not find this run record.
+      // The list of VMs must stand in for the record.
       if (error instanceof UncountedError && this.#seen !== undefined) this.#seen.recorded = undefined;
     }
-    if (!this.#hasSeenAutostart && this.#seen !== undefined) await this.#takeAutostartWithoutDisk();
-    await (this.#seen === undefined ? noteOwnProcesses(this.#host) : noteOwnVms(this.#host, this.#seen));
+    // Autostart and the list of VMs are looked after even if the quorum disk has failed.
+    if (this.#seen === undefined) {
+      // The hypervisor does not answer, so only the processes of VMs show what runs.
+      await noteOwnProcesses(this.#host);
+    } else {
+      if (!this.#hasReachedAutostart) await this.#takeAutostartWithoutDisk();
+      await noteOwnVms(this.#host, this.#seen);
+    }
     return {
       at: this.#host.clock.now(),
       written: this.#written,
@@ -136,6 +146,17 @@ class SyncRun {
     };
   }
 
+  async #syncDiskWithRetry(): Promise<void> {
+    const attempt = (): Promise<void> => commit(this.#host, {}, (disk) => this.#syncDisk(disk));
+    await attempt().catch(async (error: unknown) => {
+      if (!(error instanceof MinimeError) || error.kind !== 'timeout') throw error;
+      this.#host.log.info({ error }, 'timed out in the sync; retrying once');
+      await this.#host.clock.sleep(retryMs);
+      await attempt();
+    });
+  }
+
+  /** Runs the steps of a sync. `disk` is undefined if this host's quorum disk is not mounted here. */
   async #syncDisk(disk: WritableDisk | undefined): Promise<void> {
     const { nodeName } = this.#config;
     if (disk === undefined) {
@@ -144,78 +165,84 @@ class SyncRun {
     }
     const store = new DefinitionStore(disk);
     await this.#tryWrite('the folders', () => store.prepare());
-    // The list of moved VMs must be read before the hypervisor's VMs. Otherwise a VM that leaves in between
-    // would look as if it had come home.
-    await this.#tryWrite('the list of moved VMs', () => noteLateMoves(this.#host, disk));
-    const listedAsMoved = await movedOrNone(disk);
-    // If the hypervisor does not answer, `#seen` stays undefined, and `run` then goes by the processes of
-    // VMs.
-    this.#seen = undefined;
-    const all = await this.#host.hypervisor.vms();
-    this.#seen = {};
-    const madeHere = madeHereSinceMove(await knownCopies(this.#host), nodeName, all, listedAsMoved);
-    await this.#tryWrite('the list of moved VMs', () => this.#forgetMoved(disk, madeHere));
-    const moved = listedAsMoved.filter(({ uuid }) => !madeHere.has(uuid));
-    let record: RunRecord | undefined;
-    const isRecorded = await this.#tryWrite('the run record', async () => {
-      record = await noteRunning(this.#host, disk, all);
-    });
-    // A record that could not be replaced is still the one that a failover would find.
-    if (!isRecorded) record = (await wantedOn(this.#host, disk)).record;
+
+    // Record which VMs should run.
+    const { all, moved } = await this.#readVmsAndMoves(disk);
+    const { record, isUpToDate } = await this.#updateRunRecord(disk, all);
     this.#stamp = record?.stamp ?? 0;
-    // Of the moved VMs, those in `home` have come back. Of those in `stale`, only a leftover definition is
-    // here.
-    const { vms, home, stale } = splitMoved(all, moved);
-    this.#seen = { recorded: isRecorded ? record?.vms : undefined, all, moved };
+    this.#seen = { recorded: isUpToDate ? record?.vms : undefined, all, moved };
+
+    // Record where VMs belong. A `stale` VM has moved away and left only its definition here, so `vms` lacks
+    // it. A guest is a VM that belongs to another host.
+    const { vms, cameHome, stale } = splitMoved(all, moved);
     for (const vm of vms)
       if (vm.unreadable !== undefined) this.#addProblem(notRead(nodeName, vm.name, vm.unreadable));
-    // A guest is a VM that belongs to another host.
-    const settled = new Set([...home, ...goneGuests(moved, record)]);
-    await this.#tryWrite('the list of moved VMs', () => this.#forgetMoved(disk, settled));
+    const finishedMoves = new Set([...cameHome, ...goneGuests(moved, record)]);
+    await this.#tryWrite('the list of moved VMs', () => this.#forgetMoved(disk, finishedMoves));
     await this.#tryWrite('the homes of guests', () => noteGuests(this.#host, disk, vms));
-    const listed = await store.list();
-    const stored = listed.filter(({ uuid }) => !stale.has(uuid));
-    this.#hasSeenAutostart = true;
+
+    // Take over autostart, and save the definitions. The saved definition of a stale VM is left as it is.
+    const allStored = await store.list();
+    const stored = allStored.filter(({ uuid }) => !stale.has(uuid));
+    this.#hasReachedAutostart = true;
     if (!isAlone(this.#config)) await this.#takeAutostartOver(vms);
     await this.#carryOut(store, await this.#decide(vms, stored), vms, stored);
+
+    // Tell the cluster, and record the time of a sync without errors.
     await this.#publishFacts();
     const present = new Set(vms.map(({ uuid }) => uuid));
     const isUnchanged = this.#written + this.#removed === 0;
-    await this.#noteDisk(disk, present, isUnchanged ? listed : undefined);
-    const complete = ![...this.#problems.values()].some(({ severity }) => severity === 'error');
-    if (complete)
+    await this.#updateDiskNote(disk, present, isUnchanged ? allStored : undefined);
+    const hasErrors = [...this.#problems.values()].some(({ severity }) => severity === 'error');
+    if (!hasErrors)
       await this.#tryWrite('the time of the sync', () => markSynced(disk.folder, this.#host.clock.now()));
   }
 
   /**
-   * Updates the cluster's note about the disk, and reports a disk that was older than that note. `listed` has
-   * the definitions on the disk, unless this sync has changed them.
+   * Returns `all` VMs of the hypervisor, and the quorum disk's list of the VMs that have `moved` to other
+   * hosts. It also updates that list: it adds moves that could not be written earlier, and removes VMs that
+   * were restored here since they left.
    */
-  async #noteDisk(
-    disk: DiskKey,
-    present: ReadonlySet<string>,
-    listed: readonly Stored[] | undefined,
-  ): Promise<void> {
-    try {
-      await this.#tryWrite('the run record', async () => {
-        if (await noteDisk(this.#host, disk, { present, listed })) this.#addProblem(diskWasOld(disk.home));
-      });
-    } catch (error) {
-      if (!(error instanceof MinimeError)) throw error;
-      // Another section reports that the engine does not answer. The next sync writes the note.
-      this.#host.log.warn({ error }, 'cannot record in the cluster what is on the quorum disk');
-    }
+  async #readVmsAndMoves(disk: WritableDisk): Promise<{ all: readonly VmRecord[]; moved: MovedVm[] }> {
+    await this.#tryWrite('the list of moved VMs', () => noteLateMoves(this.#host, disk));
+    // The list of moved VMs must be read before the hypervisor's VMs. Otherwise a VM that leaves in between
+    // would look as if it had come home.
+    const listedAsMoved = await movedOrNone(disk);
+    // If `vms` rejects, `#seen` stays undefined, which tells `run` that the hypervisor did not answer.
+    this.#seen = undefined;
+    const all = await this.#host.hypervisor.vms();
+    this.#seen = {};
+    const copies = await knownCopies(this.#host);
+    const madeHere = madeHereSinceMove(copies, this.#config.nodeName, all, listedAsMoved);
+    await this.#tryWrite('the list of moved VMs', () => this.#forgetMoved(disk, madeHere));
+    return { all, moved: listedAsMoved.filter(({ uuid }) => !madeHere.has(uuid)) };
   }
 
-  async #forgetMoved(disk: WritableDisk, settled: ReadonlySet<string>): Promise<void> {
-    if (settled.size === 0) return;
-    await changeMoved(disk, (moved: readonly MovedVm[]) => moved.filter(({ uuid }) => !settled.has(uuid)));
+  /** Updates the run record, and returns the record that the disk has afterwards, if it has a valid one. */
+  async #updateRunRecord(
+    disk: WritableDisk,
+    vms: readonly VmRecord[],
+  ): Promise<{ record: RunRecord | undefined; isUpToDate: boolean }> {
+    let record: RunRecord | undefined;
+    const isUpToDate = await this.#tryWrite('the run record', async () => {
+      record = await noteRunning(this.#host, disk, vms);
+    });
+    // A record that could not be replaced is still the one that a failover would find.
+    if (!isUpToDate) record = (await wantedOn(this.#host, disk)).record;
+    return { record, isUpToDate };
+  }
+
+  async #forgetMoved(disk: WritableDisk, uuids: ReadonlySet<string>): Promise<void> {
+    if (uuids.size === 0) return;
+    await changeMoved(disk, (moved: readonly MovedVm[]) => moved.filter(({ uuid }) => !uuids.has(uuid)));
   }
 
   /**
-   * Takes over libvirt's autostart although the sync has not come that far. The quorum disk may never work,
-   * and the other members already count on this host to start nothing by itself. This needs quorum: after a
-   * deployment that has formed no cluster, only libvirt would start the VMs of this host.
+   * Takes over libvirt's autostart after a sync that ended before that step. This cannot wait for the quorum
+   * disk, which may never work: the other members already rely on this host to start nothing by itself.
+   *
+   * It does nothing unless the cluster has quorum. If a deployment has failed to form a cluster, libvirt's
+   * autostart is all that starts the VMs of this host.
    */
   async #takeAutostartWithoutDisk(): Promise<void> {
     // An engine that does not answer counts as having no quorum. The next sync asks again.
@@ -224,16 +251,17 @@ class SyncRun {
   }
 
   /**
-   * Takes over libvirt's autostart. A VM is spared if an admin has left its autostart to libvirt, and it
-   * still cannot fail over.
+   * Switches libvirt's autostart off, so that Minime starts these VMs after a boot instead. A VM is spared if
+   * an admin has left its autostart to libvirt and the VM is still tied to this host, so cannot fail over.
+   * The hypervisor is asked for its VMs unless the caller passes `knownVms`.
    */
-  async #takeAutostartOver(listed?: readonly VmRecord[]): Promise<void> {
+  async #takeAutostartOver(knownVms?: readonly VmRecord[]): Promise<void> {
     try {
-      const vms = listed ?? (await this.#host.hypervisor.vms());
+      const vms = knownVms ?? (await this.#host.hypervisor.vms());
       const view = await new PortabilityReader(this.#host).view();
-      const kept = await keptAutostart(this.#host);
+      const leftToLibvirt = await keptAutostart(this.#host);
       const isSpared = (vm: VmRecord): boolean =>
-        kept.includes(vm.uuid) && isTied(judgePortability(vm, view));
+        leftToLibvirt.includes(vm.uuid) && isTied(judgePortability(vm, view));
       await replaceAutostart(
         this.#host,
         vms.filter((vm) => !isSpared(vm)),
@@ -243,6 +271,7 @@ class SyncRun {
     }
   }
 
+  /** Collects what `decideSync` needs to know, and returns which definitions to write and to remove. */
   async #decide(vms: readonly VmRecord[], stored: readonly Stored[]): Promise<SyncDecision> {
     const listed = new Set(vms.map(({ uuid }) => uuid));
     // A VM is hidden if libvirt does not list it although its definition is on this host.
@@ -250,28 +279,9 @@ class SyncRun {
     for (const { uuid } of stored) {
       if (!listed.has(uuid) && (await this.#host.hypervisor.hasHiddenDefinition(uuid))) hidden.add(uuid);
     }
-    // Autostart is saved with the definition, but is not in its hash, so we compare both. If the remembered
-    // autostart cannot be read, both sides get the same suffix, and only the hashes count.
     const remembered = await rememberedAutostart(this.#host).catch(() => undefined);
-    const version = (hash: string, autostart: boolean): string => `${hash} ${remembered && autostart}`;
-    const view = {
-      present: vms.map(({ uuid, definitionHash, persistent, unreadable, autostart }) => ({
-        uuid,
-        hash:
-          unreadable === undefined
-            ? version(definitionHash, autostart || remembered?.has(uuid) === true)
-            : undefined,
-        persistent,
-      })),
-      stored: stored.map((each) =>
-        each.state === 'good'
-          ? {
-              uuid: each.uuid,
-              state: each.state,
-              hash: version(each.definition.hash, each.definition.autostart),
-            }
-          : { uuid: each.uuid, state: each.state },
-      ),
+    const view: SyncView = {
+      ...comparableVersions(vms, stored, remembered),
       hidden,
       elsewhere: new Set<string>(),
       missingSince: this.missingSince,
@@ -279,11 +289,12 @@ class SyncRun {
     };
     const decision = decideSync(view);
     if (decision.keepMany.length === 0) return decision;
-    // Most VMs have disappeared at once, so the other hosts are asked what they run. The VMs may have left
-    // while the quorum disk was not mounted, so that this could not be recorded.
+    // Most VMs have disappeared at once. They may have moved away while the quorum disk was not mounted, so
+    // that no move was recorded. So we ask the other hosts what they run, and decide again.
     return decideSync({ ...view, elsewhere: await runningElsewhere(this.#host) });
   }
 
+  /** Writes and removes definitions as decided, and reports the definitions that are kept without a VM. */
   async #carryOut(
     store: DefinitionStore<WritableDisk>,
     decision: SyncDecision,
@@ -292,18 +303,16 @@ class SyncRun {
   ): Promise<void> {
     const { nodeName } = this.#config;
     const nameOf = (uuid: string): string => {
-      const known = stored.find((each) => each.uuid === uuid);
-      return known?.state === 'good' ? known.definition.name : uuid;
+      const saved = stored.find((each) => each.uuid === uuid);
+      return saved?.state === 'good' ? saved.definition.name : uuid;
     };
     for (const vm of vms.filter(({ uuid }) => decision.write.includes(uuid))) {
-      const own = await this.#readDefinition(vm);
+      const current = await this.#readDefinition(vm);
+      if (current === undefined) continue;
       const former = stored.find(({ uuid }) => uuid === vm.uuid);
       const definition =
-        own !== undefined && former?.state === 'good'
-          ? withKnownStorage(own, former.definition, vm.state)
-          : own;
-      if (definition !== undefined && (await this.#tryWrite(vm.name, () => this.#write(store, definition))))
-        this.#written++;
+        former?.state === 'good' ? withKnownStorage(current, former.definition, vm.state) : current;
+      if (await this.#tryWrite(vm.name, () => this.#write(store, definition))) this.#written++;
     }
     for (const uuid of decision.remove) {
       if (await this.#tryWrite(nameOf(uuid), () => store.remove(uuid))) this.#removed++;
@@ -314,9 +323,9 @@ class SyncRun {
     this.missingSince = decision.missingSince;
   }
 
-  async #write(store: DefinitionStore<WritableDisk>, own: Definition): Promise<void> {
-    // Even if the clock was set back, the definition must not look older than the cluster's last note.
-    await store.write({ ...own, savedAt: Math.max(own.savedAt, this.#stamp) });
+  async #write(store: DefinitionStore<WritableDisk>, definition: Definition): Promise<void> {
+    // Even if the clock was set back, the definition must not look older than the disk note.
+    await store.write({ ...definition, savedAt: Math.max(definition.savedAt, this.#stamp) });
   }
 
   /**
@@ -335,30 +344,8 @@ class SyncRun {
   }
 
   /**
-   * True if `work` succeeded. If the disk refused it, or a newer release wrote the file, the report gets a
-   * problem about `subject`. Other errors are passed on.
-   */
-  async #tryWrite(subject: string, work: () => Promise<unknown>): Promise<boolean> {
-    try {
-      await work();
-      return true;
-    } catch (error) {
-      // The commit at the end of the sync tries again, and is reported if it fails too.
-      if (error instanceof UncountedError) return false;
-      if (error instanceof NewerError) {
-        const host = this.#config.nodeName;
-        this.#addProblem({ ...findingOf(error, { id: 'sync-newer', severity: 'error', host }), subject });
-        return false;
-      }
-      if (error instanceof MinimeError || (error as NodeJS.ErrnoException).code === undefined) throw error;
-      this.#addProblem(writeFailure(this.#config.nodeName, subject, error as NodeJS.ErrnoException));
-      return false;
-    }
-  }
-
-  /**
-   * Tells the other hosts what this host offers to VMs, so that they can judge whether theirs could start
-   * here.
+   * Tells the other hosts what this host offers to VMs, so that they can judge whether their VMs could
+   * start here.
    */
   async #publishFacts(): Promise<void> {
     try {
@@ -370,9 +357,89 @@ class SyncRun {
     }
   }
 
+  /**
+   * Updates the disk note in the CIB, and reports a disk that was older than the note. `present` has the
+   * UUIDs of this host's VMs. `listed` has the definitions on the disk, and is undefined if this sync has
+   * changed them, so that they must be read again.
+   */
+  async #updateDiskNote(
+    disk: DiskKey,
+    present: ReadonlySet<string>,
+    listed: readonly Stored[] | undefined,
+  ): Promise<void> {
+    try {
+      await this.#tryWrite('the run record', async () => {
+        const wasReverted = await noteDisk(this.#host, disk, { present, listed });
+        if (wasReverted) this.#addProblem(diskWasOld(disk.home));
+      });
+    } catch (error) {
+      if (!(error instanceof MinimeError)) throw error;
+      // An engine that does not answer is reported elsewhere in the host's state. The next sync writes the
+      // note.
+      this.#host.log.warn({ error }, 'cannot record in the cluster what is on the quorum disk');
+    }
+  }
+
+  /**
+   * Runs `work`, which writes to the quorum disk, and returns true if it succeeded. If the disk refused the
+   * write, or a newer release wrote the file, the report gets a problem about `subject` and the sync
+   * continues. Other errors are passed on.
+   */
+  async #tryWrite(subject: string, work: () => Promise<unknown>): Promise<boolean> {
+    try {
+      await work();
+      return true;
+    } catch (error) {
+      // Too few hosts have stored the change. The commit at the end of the sync tries again, and `run`
+      // reports a problem if that commit fails too.
+      if (error instanceof UncountedError) return false;
+      if (error instanceof NewerError) {
+        const host = this.#config.nodeName;
+        this.#addProblem({ ...findingOf(error, { id: 'sync-newer', severity: 'error', host }), subject });
+        return false;
+      }
+      if (error instanceof MinimeError || isDefect(error)) throw error;
+      this.#addProblem(writeFailure(this.#config.nodeName, subject, error as NodeJS.ErrnoException));
+      return false;
+    }
+  }
+
   /** A problem that recurs when the sync is retried counts once. */
   #addProblem(finding: Finding): void {
     this.#problems.set(`${finding.id} ${finding.subject ?? ''}`, finding);
     this.#host.log.warn({ finding }, finding.title);
   }
+}
+
+/** True for a bug of ours. An expected error is a `MinimeError`, or a system error, which has a `code`. */
+const isDefect = (error: unknown): boolean =>
+  !(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined;
+
+/**
+ * Describes the VMs and their saved definitions for `decideSync`, which compares them by `hash`. Autostart is
+ * saved with a definition but is not part of its hash, so it is appended here.
+ *
+ * `remembered` has the VMs whose autostart Minime has taken over. It is undefined if it cannot be read, and
+ * then autostart is left out of the comparison.
+ */
+function comparableVersions(
+  vms: readonly VmRecord[],
+  stored: readonly Stored[],
+  remembered: ReadonlyMap<string, string> | undefined,
+): Pick<SyncView, 'present' | 'stored'> {
+  const versionOf = ({ hash, autostart }: { hash: string; autostart: boolean }): string =>
+    remembered === undefined ? hash : `${hash} ${autostart}`;
+  return {
+    present: vms.map((vm) => {
+      const autostart = vm.autostart || remembered?.has(vm.uuid) === true;
+      const hash =
+        vm.unreadable === undefined ? versionOf({ hash: vm.definitionHash, autostart }) : undefined;
+      return { uuid: vm.uuid, hash, persistent: vm.persistent };
+    }),
+    stored: stored.map((each) =>
+      each.state === 'good'
+        ? { uuid: each.uuid, state: each.state, hash: versionOf(each.definition) }
+        : { uuid: each.uuid, state: each.state },
+    ),
+  };
 }

@@ -3,9 +3,14 @@ import type { Finding } from '../../../contract/finding.ts';
 import type { Host } from '../../host.ts';
 import { mountOf } from '../../util/proc.ts';
 
+/*
+ * This file finds out whether this host's system disk is full or read-only, and describes that to admins. The
+ * host's state shows the finding, and `noteSystemDisk` records it in the history.
+ */
+
 /** A disk is nearly full if less than `bytes` is free. On a small disk, the limit is `share` of its size. */
 const nearlyFull = { bytes: 2 ** 30, share: 0.05 };
-/** With less free space than this, even writing a small file may fail. */
+/** A disk is full below these limits, which apply in the same way. Even a small file may then not fit. */
 const full = { bytes: 2 ** 22, share: 0.001 };
 
 export type DiskTrouble = 'nearly-full' | 'full' | 'read-only';
@@ -20,7 +25,7 @@ export function troubleOf(disk: { size: number; free: number }): DiskTrouble | u
 
 /**
  * Says what is wrong with the file system that holds the files of Minime and libvirt. Undefined if it is
- * fine, or if the host does not say.
+ * fine, or if its state cannot be read.
  */
 export async function systemDiskTrouble(host: Host): Promise<DiskTrouble | undefined> {
   const { machine, paths, log } = host;
@@ -36,32 +41,32 @@ export async function systemDiskTrouble(host: Host): Promise<DiskTrouble | undef
   }
 }
 
-const unable =
+const consequence =
   'This host cannot take over VMs, nor record when another host fails: the VMs of that host may wait for you.';
 const freeSpace = 'Free space on it, for example with journalctl --vacuum-size=200M.';
 
-const texts: Readonly<Record<DiskTrouble, { is: string; cause: string; remedy: string }>> = {
+const texts: Readonly<Record<DiskTrouble, { condition: string; cause: string; remedy: string }>> = {
   'nearly-full': {
-    is: 'nearly full',
+    condition: 'nearly full',
     cause: 'Once it is full, this host cannot take over VMs.',
     remedy: freeSpace,
   },
-  full: { is: 'full', cause: unable, remedy: freeSpace },
+  full: { condition: 'full', cause: consequence, remedy: freeSpace },
   'read-only': {
-    is: 'read-only',
-    cause: `Linux usually does this after an error of the disk. ${unable}`,
+    condition: 'read-only',
+    cause: `Linux usually does this after an error of the disk. ${consequence}`,
     remedy: 'Look at the kernel log and check the disk. Move the VMs away before you reboot the host.',
   },
 };
 
 /** Describes the trouble with the system disk of the host that is named `host`. */
 export function systemDiskFinding(trouble: DiskTrouble, host: string): Finding {
-  const { is, ...advice } = texts[trouble];
+  const { condition, ...advice } = texts[trouble];
   return {
     id: `system-disk-${trouble}`,
     severity: trouble === 'nearly-full' ? 'warning' : 'error',
     host,
-    title: `The system disk of ${host} is ${is}.`,
+    title: `The system disk of ${host} is ${condition}.`,
     ...advice,
   };
 }

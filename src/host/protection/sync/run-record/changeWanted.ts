@@ -7,6 +7,11 @@ import { commit } from '../../../store/homeState.ts';
 import { listAsOff } from '../../../wanted/vmLists.ts';
 import { type Wanted, wantedOn } from '../../../wanted/wanted.ts';
 
+/*
+ * A sync derives the run record from what the hypervisor shows. This file changes the record for decisions
+ * that the hypervisor cannot show: that a VM which is down should run, or should stay off.
+ */
+
 /**
  * Records that VMs of this host should run although they are down. False if there is no run record here to
  * change. Rejects if the change does not count.
@@ -15,8 +20,8 @@ export async function addWanted(host: Host, vms: readonly WantedVm[]): Promise<b
   return await commit(host, { lock: 'sync' }, async (disk) => {
     const record = disk === undefined ? undefined : await trustedRunRecord(disk);
     if (disk === undefined || record === undefined) return false;
-    const known = new Set(record.vms.map(({ uuid }) => uuid));
-    const added = vms.filter(({ uuid }) => !known.has(uuid));
+    const recorded = new Set(record.vms.map(({ uuid }) => uuid));
+    const added = vms.filter(({ uuid }) => !recorded.has(uuid));
     if (added.length > 0) await writeRunRecord(disk, { ...record, vms: [...record.vms, ...added] });
     return true;
   });
@@ -27,30 +32,41 @@ export async function addWanted(host: Host, vms: readonly WantedVm[]): Promise<b
  * record on a quorum disk mounted here has one of them. Rejects if the change does not count.
  */
 export async function leaveOff(host: Host, uuids: readonly string[]): Promise<boolean> {
-  const leaveOffAt = async (home: string, disk: WritableDisk | undefined): Promise<boolean> => {
-    // `wantedOn` also reads the home's list of VMs, which has the starts that the record has missed. It comes
-    // before `listAsOff` changes that list, so that a VM which only the list has is found.
-    let wanted: Wanted | undefined;
-    try {
-      wanted = disk && (await wantedOn(host, disk));
-    } finally {
-      for (const uuid of uuids) await listAsOff(host, home, uuid);
-    }
-    if (disk === undefined || wanted?.record === undefined) return false;
-    const vms = wanted.vms.filter(({ uuid }) => !uuids.includes(uuid));
-    if (vms.length === wanted.vms.length) return false;
-    // The record takes in the starts that it has missed, and its time moves up to the last of them. So the
-    // lists on other hosts no longer count, and cannot bring the VM back.
-    const at = Math.max(wanted.record.at, ...wanted.missed.map((start) => start.at));
-    await writeRunRecord(disk, { ...wanted.record, at, vms });
-    return true;
-  };
   const wasChanged = await Promise.all(
     (await host.quorumDisks.mounted()).map(({ home }) =>
-      commit(host, { home, lock: 'sync' }, (disk) => leaveOffAt(home, disk)),
+      commit(host, { home, lock: 'sync' }, (disk) => leaveOffAt(host, home, disk, uuids)),
     ),
   );
   return wasChanged.includes(true);
+}
+
+/**
+ * Takes the VMs out of the run record of `home`, and marks them as off in its list of VMs. True if the record
+ * was changed. `disk` is undefined if the quorum disk is no longer mounted here.
+ */
+async function leaveOffAt(
+  host: Host,
+  home: string,
+  disk: WritableDisk | undefined,
+  uuids: readonly string[],
+): Promise<boolean> {
+  // `wantedOn` adds the starts that the record has missed, which it reads from the list of VMs. So it must
+  // run before `listAsOff` changes that list. The list is changed even if the disk cannot be read.
+  let wanted: Wanted | undefined;
+  try {
+    wanted = disk && (await wantedOn(host, disk));
+  } finally {
+    for (const uuid of uuids) await listAsOff(host, home, uuid);
+  }
+  if (disk === undefined || wanted?.record === undefined) return false;
+  const stillWanted = wanted.vms.filter(({ uuid }) => !uuids.includes(uuid));
+  if (stillWanted.length === wanted.vms.length) return false;
+  // Other hosts have the old list, which could bring a VM back. But a list adds only starts that are later
+  // than the record. So the record gets the time of the last missed start, and has the other missed VMs
+  // itself.
+  const at = Math.max(wanted.record.at, ...wanted.missed.map((start) => start.at));
+  await writeRunRecord(disk, { ...wanted.record, at, vms: stillWanted });
+  return true;
 }
 
 /**

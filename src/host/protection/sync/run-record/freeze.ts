@@ -1,5 +1,6 @@
 /*
- * A clean shutdown of the host takes the `shutdown` field of its run record through these states:
+ * This file records a clean shutdown of the host in its run record. The VMs that the shutdown stops should
+ * run again later, so the record is frozen first. Its `shutdown` field goes through these states:
  *
  * | `shutdown` | meaning | what follows |
  * |---|---|---|
@@ -29,13 +30,14 @@ const commitRecord = (host: Host, disk: DiskKey, record: RunRecord): Promise<voi
 export async function freezeRunRecord(host: Host): Promise<void> {
   await host.exclusively('sync', async () => {
     const disk = await ownDisk(host);
+    // The flag is what freezes the record: a sync leaves the record alone while the flag is set.
     const isFrozenAlready = await hasFlag(host, 'shutting-down');
     await setFlag(host, 'shutting-down');
     if (isFrozenAlready) return;
     if (disk === undefined) return await noteOwnVms(host, { isLast: true });
     const before = await trustedRunRecord(disk);
     // Until the rejoin, the record has the VMs of the last boot, which should still run.
-    const record = (await hasFlag(host, 'rejoined')) ? await lastRecord(host, disk, before) : before;
+    const record = (await hasFlag(host, 'rejoined')) ? await recordToFreeze(host, disk, before) : before;
     if (record === undefined) return;
     await commitRecord(host, disk, { ...record, shutdown: { begunAt: host.clock.now() } }).catch(
       async (error: unknown) => {
@@ -60,7 +62,7 @@ async function unlessUnmounted(host: Host, error: unknown): Promise<void> {
  * Returns the run record to freeze. If libvirt does not answer, that is the record of the last sync, which is
  * a few minutes old at most.
  */
-async function lastRecord(host: Host, disk: DiskKey, before: RunRecord | undefined): Promise<RunRecord> {
+async function recordToFreeze(host: Host, disk: DiskKey, before: RunRecord | undefined): Promise<RunRecord> {
   try {
     return await presentRecord(host, disk, await host.hypervisor.vms(), before);
   } catch (error) {

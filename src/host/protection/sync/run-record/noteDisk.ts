@@ -18,17 +18,18 @@ import { commitTo } from '../../../store/homeState.ts';
 
 /*
  * A signature does not show that a file on a quorum disk is the latest: someone may put old data back. So the
- * CIB has a note about each disk. It has a stamp, which is a time that the run record gets too, and short
- * hashes (marks) of the definitions and of the VMs that should run.
+ * CIB has a note about each disk, which this file writes. A note has short hashes (marks) of the definitions
+ * and of the VMs that should run. It also has a stamp, a time that is written to the run record too. A disk
+ * whose run record has an older stamp than the note was reverted.
  */
 
 /** Minimum interval between notes: each change of the CIB makes Pacemaker check the whole cluster again. */
-const leastMs = 10 * 60_000;
+const minIntervalMs = 10 * 60_000;
 
 /**
- * Stores a note in the cluster about what is on this host's quorum disk, if that has changed, at most every
- * ten minutes. If the disk is older than the last note, it was reverted and this sync has just brought it up
- * to date. Then the note is stored at once, and the result is true.
+ * Updates the note about this host's quorum disk at the end of a sync. A changed note is stored at most every
+ * ten minutes. Resolves with true if the disk was reverted. The sync has then just repaired the disk, and the
+ * note is stored at once.
  *
  * `present` has the UUIDs of the hypervisor's VMs. `listed` has the definitions on the disk, if the caller
  * knows them. The caller must hold the sync lock, and have written the definitions.
@@ -38,23 +39,24 @@ export async function noteDisk(
   disk: DiskKey,
   { present, listed }: { present: ReadonlySet<string>; listed: readonly Stored[] | undefined },
 ): Promise<boolean> {
-  // Before the rejoin, the record describes the last boot, and the rejoin must find out whether it is valid.
+  // Before the rejoin, the record describes the last boot, and the rejoin needs the old note to check it.
+  // During a shutdown, the record is frozen.
   if (!(await hasFlag(host, 'rejoined')) || (await hasFlag(host, 'shutting-down'))) return false;
   const record = await trustedRunRecord(disk);
   if (record === undefined) return false;
   const note = await readDiskNote(host.engine, disk.home);
   const wasReverted = isOldRecord(record, note);
-  const isValid = note !== undefined && !wasReverted;
+  const hasValidNote = note !== undefined && !wasReverted;
   const noteAgeMs = host.clock.now() - (note?.stamp ?? 0);
   // The age is negative if the clock was set back.
-  if (isValid && noteAgeMs >= 0 && noteAgeMs < leastMs) return false;
-  // The note covers the definitions of present VMs, which the sync has just brought up to date. It covers any
-  // other definition only if that is not an old one that was put back.
-  const covered = (listed ?? (await new DefinitionStore(disk).list())).filter(
-    (one) => present.has(one.uuid) || (one.state === 'good' && !isOldDefinition(one.definition, note)),
-  );
+  const isNoteRecent = noteAgeMs >= 0 && noteAgeMs < minIntervalMs;
+  if (hasValidNote && isNoteRecent) return false;
+  // The new note vouches for the definitions of present VMs, which the sync has just brought up to date. It
+  // vouches for any other definition only if the last note does not reveal that definition as old.
+  const stored = listed ?? (await new DefinitionStore(disk).list());
+  const covered = stored.filter((each) => present.has(each.uuid) || isValidAndNotOld(each, note));
   const definitions = marksOf(covered);
-  if (isValid && isSame(note, definitions, runningMark(record))) return false;
+  if (hasValidNote && hasSameMarks(note, definitions, runningMark(record))) return false;
   await renewNote(host, disk, { record, note, definitions });
   return wasReverted;
 }
@@ -82,9 +84,7 @@ export async function updateNoteAfterFailover(host: Host, home: string): Promise
     const record = await trustedRunRecord(disk);
     const note = await readDiskNote(host.engine, disk.home);
     if (record === undefined || isOldRecord(record, note)) return;
-    const covered = (await new DefinitionStore(disk).list()).filter(
-      (one) => one.state === 'good' && !isOldDefinition(one.definition, note),
-    );
+    const covered = (await new DefinitionStore(disk).list()).filter((each) => isValidAndNotOld(each, note));
     await renewNote(host, disk, { record, note, definitions: marksOf(covered) });
   });
 }
@@ -101,16 +101,22 @@ async function renewNote(
   // The home host may have come back and taken its disk meanwhile. The new stamp would then be written
   // elsewhere, and the disk would look older than the note.
   if ((await diskOf(host, disk.home)) === undefined) throw gone(disk.home);
+  // The stamp must grow even if the clock was set back.
   const stamp = Math.max(Math.floor(host.clock.now()), (record.stamp ?? 0) + 1, (note?.stamp ?? 0) + 1);
-  // Write to the disk first: the note must not run ahead of it.
+  // The disk gets the stamp first. If only the note had it, the disk would look reverted.
   await commitTo(host, disk, (open) => writeRunRecord(open, { ...record, stamp }));
   await writeDiskNote(host.engine, disk.home, { stamp, definitions, running: runningMark(record) });
 }
 
+const isValidAndNotOld = (stored: Stored, note: DiskNote | undefined): boolean =>
+  stored.state === 'good' && !isOldDefinition(stored.definition, note);
+
+/** Returns the sorted marks of the valid definitions. */
 const marksOf = (stored: readonly Stored[]): string[] =>
   stored
-    .flatMap((one) => (one.state === 'good' ? [definitionMark({ ...one.definition, uuid: one.uuid })] : []))
+    .filter((each) => each.state === 'good')
+    .map(({ uuid, definition }) => definitionMark({ ...definition, uuid }))
     .sort();
 
-const isSame = (note: DiskNote, definitions: readonly string[], running: string): boolean =>
+const hasSameMarks = (note: DiskNote, definitions: readonly string[], running: string): boolean =>
   note.running === running && note.definitions.join() === definitions.join();

@@ -7,6 +7,11 @@ import { shouldRun } from '../../../wanted/rules.ts';
 import { judgePortability, type PortabilityView, usesReplica } from '../../portability/findings.ts';
 import { requirementsOf } from '../../portability/requirements.ts';
 
+/*
+ * This file has the pure rules of the run record. `wantedOf` makes its entries, and `hasChanged` says whether
+ * a new record differs enough from the last to be written.
+ */
+
 /** All that `wantedOf` needs to make the entries of a run record. */
 export interface RunningView {
   vms: readonly VmRecord[];
@@ -28,43 +33,51 @@ export interface RunningView {
  * without a definition.
  */
 export function wantedOf({ vms, usage, portability, before, unfinished }: RunningView): WantedVm[] {
-  const known = new Map(before.map((vm) => [vm.uuid, vm]));
+  const previousEntries = new Map(before.map((vm) => [vm.uuid, vm]));
   const isWanted = (vm: VmRecord): boolean =>
-    shouldRun(vm, { wasWanted: known.has(vm.uuid), isUnfinished: unfinished.has(vm.uuid) });
+    shouldRun(vm, { wasWanted: previousEntries.has(vm.uuid), isUnfinished: unfinished.has(vm.uuid) });
   return vms
     .filter((vm) => vm.persistent && isWanted(vm))
     .map((vm) => {
-      const measured = usage.vms[vm.uuid];
-      // A VM that is not active, or cannot be read, keeps its entry from the previous record.
-      const last = vm.unreadable === undefined && isActive(vm.state) ? undefined : known.get(vm.uuid);
-      if (last !== undefined) return last;
-      return {
-        uuid: vm.uuid,
-        name: vm.name,
-        memory: memoryNeeded(ordinaryMemory(vm.spec), measured?.memoryUsed),
-        vcpus: vm.spec.vcpus,
-        ...(measured?.cpuPercent === undefined ? {} : { cpuPercent: measured.cpuPercent }),
-        ...fitness(vm, portability),
-        ...(usesReplica(vm, portability) && { replicated: true as const }),
-      };
+      const previous = previousEntries.get(vm.uuid);
+      const canBeMeasured = vm.unreadable === undefined && isActive(vm.state);
+      return previous !== undefined && !canBeMeasured ? previous : newEntry(vm, usage, portability);
     });
+}
+
+/** Makes a VM's entry: what the VM needs on another host, and what keeps it from starting there. */
+function newEntry(vm: VmRecord, usage: UsageSample, portability: PortabilityView): WantedVm {
+  const measured = usage.vms[vm.uuid];
+  const entry: WantedVm = {
+    uuid: vm.uuid,
+    name: vm.name,
+    memory: memoryNeeded(ordinaryMemory(vm.spec), measured?.memoryUsed),
+    vcpus: vm.spec.vcpus,
+  };
+  if (measured?.cpuPercent !== undefined) entry.cpuPercent = measured.cpuPercent;
+  Object.assign(entry, fitness(vm, portability));
+  if (usesReplica(vm, portability)) entry.replicated = true;
+  return entry;
 }
 
 /** Says why no other host can start the VM (`unprotected`), or else which hosts cannot, and why (`unfit`). */
 function fitness(vm: VmRecord, view: PortabilityView): Pick<WantedVm, 'unprotected' | 'unfit'> {
-  // The definition that was saved earlier may well start elsewhere, so the failover checks it itself.
+  // A VM that cannot be read cannot be judged. A failover checks the definition that was saved earlier, which
+  // may well start elsewhere.
   if (vm.unreadable !== undefined) return {};
-  const errors = (peers: PortabilityView['peers']): string[] =>
+  /** Returns the reasons why none of `peers` could start the VM, each without its final full stop. */
+  const obstaclesOn = (peers: PortabilityView['peers']): string[] =>
     judgePortability(vm, { ...view, peers })
       .findings.filter(({ severity }) => severity === 'error')
       .map(({ title }) => title.replace(/\.$/, ''));
-  const overall = errors(view.peers);
-  if (overall.length > 0) return { unprotected: overall.join('; ') };
+  const obstacles = obstaclesOn(view.peers);
+  if (obstacles.length > 0) return { unprotected: obstacles.join('; ') };
   const needs = requirementsOf(vm.spec);
-  // A host that lacks something is judged as if it were the only other one.
+  // Each host that lacks something is judged as if it were the only other host. The reason then begins with
+  // "No other host has", and is reworded to speak of that host.
   const unfit = [...view.peers]
     .filter(([, facts]) => needs.some(({ isOn: isMetBy }) => !isMetBy(facts)))
-    .map(([host, facts]) => ({ host, reason: errors(new Map([[host, facts]])).join('; ') }))
+    .map(([host, facts]) => ({ host, reason: obstaclesOn(new Map([[host, facts]])).join('; ') }))
     .filter(({ reason }) => reason !== '')
     .map(({ host, reason }) => ({ host, reason: reason.replace(/^No other host has/, 'It lacks') }));
   return unfit.length === 0 ? {} : { unfit };
@@ -80,7 +93,9 @@ export function hasChanged(before: RunRecord | undefined, after: RunRecord): boo
   if (before.vms.length !== after.vms.length) return true;
   return after.vms.some((vm, index) => {
     const old = before.vms[index];
-    return old === undefined || coarse(vm) !== coarse(old) || changedMuch(old.cpuPercent, vm.cpuPercent);
+    return (
+      old === undefined || coarse(vm) !== coarse(old) || hasCpuChangedMuch(old.cpuPercent, vm.cpuPercent)
+    );
   });
 }
 
@@ -89,8 +104,10 @@ const coarse = (vm: WantedVm): string =>
   JSON.stringify({ ...vm, cpuPercent: undefined, memory: Math.round(vm.memory / 2 ** 24) });
 
 /**
- * True if the CPU use, in percent, is known for the first time, or has changed by more than 10 plus a
- * quarter.
+ * True if the CPU use is known for the first time, or has changed by more than 10 percentage points plus a
+ * quarter of its earlier value.
  */
-const changedMuch = (before: number | undefined, after: number | undefined): boolean =>
-  after !== undefined && (before === undefined || Math.abs(after - before) > 10 + before / 4);
+function hasCpuChangedMuch(before: number | undefined, after: number | undefined): boolean {
+  if (after === undefined) return false;
+  return before === undefined || Math.abs(after - before) > 10 + before / 4;
+}

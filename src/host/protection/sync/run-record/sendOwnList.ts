@@ -5,6 +5,11 @@ import { poll } from '../../../store/voters.ts';
 import { hearsEachChange } from '../../../util/hearsEachChange.ts';
 import { listedHosts, storedVmList } from '../../../wanted/vmLists.ts';
 
+/*
+ * This file sends this host's list of VMs to the other members, which need it if this host fails. The agent
+ * calls `sendOwnList` often, and passes in what it has sent before, so that only changes cause calls.
+ */
+
 /** The version of this host's list of VMs that a member has received. */
 export interface SentList {
   /** All VMs of the list, as JSON. */
@@ -21,10 +26,12 @@ export interface SentList {
 }
 
 /**
- * In a large cluster, most members do not hear of each VM that stops. They get a series of stops together,
- * with the first sync after their list has become this old.
+ * In a large cluster, most members are not told of each VM that stops. They get several stops together, once
+ * their version of the list is this old.
  */
-const seriesMs = 60_000;
+const batchMs = 60_000;
+/** How long we wait for a member to take the list. */
+const answerMs = 5000;
 
 /**
  * Caches the summary of a list. The agent calls `sendOwnList` after each change of the engine's state, and
@@ -39,7 +46,7 @@ function summaryOf(list: VmList): Omit<SentList, 'at'> {
       // `since` changes with each start, so only whether the VM has ever run here (`since > 0`) is urgent.
       list.vms.map(({ wanted: _wanted, needs: _needs, since, ...vm }) => [vm, since > 0]),
     ),
-    wanted: new Set(list.vms.flatMap(({ uuid, wanted }) => (wanted ? uuid : []))),
+    wanted: new Set(list.vms.filter(({ wanted }) => wanted).map(({ uuid }) => uuid)),
   };
   summaries.set(list, summary);
   return summary;
@@ -64,17 +71,23 @@ export async function sendOwnList(
     const received = sent?.get(other);
     if (received?.whole === latest.whole) return received;
     // `hearsEachChange` is true for all members of a small cluster, and for the first few of a large one.
-    // A VM that has become wanted is reported to every member at once, because any of them may be the last
-    // one that can name the VMs that are down.
-    const canWait =
-      !hearsEachChange(other, members) && [...latest.wanted].every((uuid) => received?.wanted.has(uuid));
-    if (canWait && received?.urgent === latest.urgent && latest.at - received.at < seriesMs) return received;
+    const mayGetBatches = !hearsEachChange(other, members);
+    if (mayGetBatches && received !== undefined && canUpdateWait(received, latest)) return received;
     // A member that the last call did not reach may be new, so it also gets the lists of absent hosts.
-    const absent = sent === undefined || received !== undefined ? [] : await listsOfAbsent(host);
-    await host.peers.call(other, 'host.vms', { ...list, absent }, { timeoutMs: 5000 });
+    const mayBeNew = sent !== undefined && received === undefined;
+    const absent = mayBeNew ? await listsOfAbsent(host) : [];
+    await host.peers.call(other, 'host.vms', { ...list, absent }, { timeoutMs: answerMs });
     return latest;
   });
   return answers;
+}
+
+/** True if a member that has the version `received` need not get the `latest` version yet. */
+function canUpdateWait(received: SentList, latest: SentList): boolean {
+  // A VM that has become wanted is reported to every member at once. After a large failure, any member may be
+  // the only host left to tell the admins which VMs are down.
+  const knowsAllWanted = [...latest.wanted].every((uuid) => received.wanted.has(uuid));
+  return knowsAllWanted && received.urgent === latest.urgent && latest.at - received.at < batchMs;
 }
 
 /**
