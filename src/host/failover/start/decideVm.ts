@@ -6,6 +6,11 @@ import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
 import { lastSeenVms, listAsOff } from '../../wanted/vmLists.ts';
 import { wantedOn } from '../../wanted/wanted.ts';
 
+/*
+ * When a VM should run but is down, an admin can have it tried again, or leave it off. This file answers the
+ * two calls for that: `vm.wanted` finds the VM, and `vm.decide` records the decision.
+ */
+
 /** The VMs with this name or UUID that should run, according to the quorum disks that are mounted here. */
 export async function wantedVms(
   host: Host,
@@ -23,33 +28,36 @@ export async function wantedVms(
 
 /**
  * Records an admin's decision about a VM that should run and is down. Takes effect on the host that has
- * mounted the quorum disk with that VM.
+ * mounted the quorum disk with that VM. `known` tells the caller whether this host is that host.
  */
 export async function decideVm(
   host: Host,
   { uuid, what }: DispatchCallParams<'vm.decide'>,
 ): Promise<DispatchCallResult<'vm.decide'>> {
-  // The other decision is to try the VM again. `known` tells the caller that the VM is wanted on a disk here.
-  if (what !== 'leave-off') {
-    const known = await isWanted(host, uuid);
-    if (known) await requestRetry(host, uuid);
-    return { known };
-  }
-  // `leaveOff` rejects if too few hosts have stored the decision. This host has it all the same, and a
-  // failover here obeys it. So `known` is true in that case, and the steps under `finally` still run.
-  let known = true;
+  return { known: what === 'leave-off' ? await leaveVmOff(host, uuid) : await retryVm(host, uuid) };
+}
+
+/** Has the VM tried again. False if no quorum disk that is mounted here wants the VM. */
+async function retryVm(host: Host, uuid: string): Promise<boolean> {
+  const isWanted = (await wantedVms(host, { vm: uuid })).vms.some((vm) => vm.uuid === uuid);
+  if (isWanted) await requestRetry(host, uuid);
+  return isWanted;
+}
+
+/** Records that the VM stays off. False if no quorum disk that is mounted here wanted the VM. */
+async function leaveVmOff(host: Host, uuid: string): Promise<boolean> {
+  // `leaveOff` rejects if too few hosts have stored the decision. This host has the decision all the same,
+  // and a failover here obeys it. So `wasWanted` stays true in that case, and `finally` does all its steps.
+  let wasWanted = true;
   try {
-    known = await leaveOff(host, [uuid]);
-    return { known };
+    wasWanted = await leaveOff(host, [uuid]);
+    return wasWanted;
   } finally {
-    // `leaveOff` changes only the lists of hosts whose quorum disks are mounted here. The host that had the
-    // VM last may be another one.
+    // `leaveOff` changes the lists of VMs only of hosts whose quorum disks are mounted here. The host that
+    // had the VM last may not be among them.
     const last = (await lastSeenVms(host)).get(uuid);
     if (last !== undefined) await listAsOff(host, last.host, uuid);
     // `recheckOnly` starts no VM. It makes the process that tries to start the VM see the decision at once.
-    if (known) await requestRetry(host, recheckOnly);
+    if (wasWanted) await requestRetry(host, recheckOnly);
   }
 }
-
-const isWanted = async (host: Host, uuid: string): Promise<boolean> =>
-  (await wantedVms(host, { vm: uuid })).vms.some((vm) => vm.uuid === uuid);

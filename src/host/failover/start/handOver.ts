@@ -11,9 +11,12 @@ import { type NamedVm, vmxOfCopy } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
 
 /*
- * No image lock reaches another host's local disks. So a replica or old disks may become the VM only if the
- * host that has the VM is off, or gives the VM up. This file checks that, and answers for the host that gives
- * it up.
+ * On shared storage, the lock on a disk image keeps a VM from running twice. Local disks have no such lock
+ * across hosts. So a replica or old disks may become the VM only if the host that has the VM is off, or gives
+ * the VM up.
+ *
+ * The host that wants the VM checks this with `mustBeLost` or `mustBeReleased`. The host that has the VM
+ * answers with `handOver`.
  */
 
 /**
@@ -34,9 +37,11 @@ export async function mustBeLost(host: Host, { name }: NamedVm, from: string): P
     return {
       warning: `${from} has left the cluster with ${name}, which may still run there. Make sure that it is off, and stays off: otherwise it runs twice.`,
     };
-  // The host's run record, if its quorum disk is mounted here, may show that it has stopped all VMs for a
-  // shutdown.
-  const fate = await (await fatesOf(host)).of(from, { record: (await fateSeenHere(host, from)).record });
+  // A fate says what has become of a host, for example that it was fenced. The run record of `from`, if its
+  // quorum disk is mounted here, may also show that it has stopped all VMs for a shutdown.
+  const fates = await fatesOf(host);
+  const { record } = await fateSeenHere(host, from);
+  const fate = await fates.of(from, { record });
   if (runsNothing(fate)) return { fate };
   throw new MinimeError({
     kind: 'conflict',
@@ -57,7 +62,8 @@ export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string
   const { uuid, name } = entry;
   if (entry.current === undefined) throw new Error(`${name} has no current copy that could be released`);
   const { id, host: from } = entry.current.copy;
-  // We refuse if the current copy is on VMware, or on another host than the record of copies names.
+  // `from` can give the VM up only if it is a KVM host and still has the current copy. Otherwise `elsewhere`
+  // names the host that has the copy: the VMware host, or the KVM host to which the VM has moved.
   const isOnKvm = vmxOfCopy(id) === undefined;
   const elsewhere = isOnKvm
     ? (await locateCopies(host, uuid)).copies.find((copy) => copy.id === id && copy.host !== from)?.host
@@ -82,8 +88,9 @@ export async function mustBeReleased(host: Host, entry: CopyEntry, mark?: string
 }
 
 /**
- * Answers another host that asks this one to give up a VM. A real hand-over takes the lock of the VM's
- * starts, so that a start which has already passed `copies/gate.ts` ends first.
+ * Answers another host that asks this one to give up a VM. A call without `mark` is a preview. A call
+ * with `mark` takes the lock of the VM's starts, so that a start which has already passed the gate ends
+ * first.
  */
 export const handOver = (
   host: Host,
@@ -105,6 +112,7 @@ async function giveUp(
   const self = await nodeNameOf(host);
   const entry = await readEntry(host, { uuid, name: 'the VM' });
   const name = entry?.name ?? uuid;
+  // The VM is given up only for the copy that the record of copies names as the next one.
   if (mark !== undefined && entry?.order?.next?.id !== mark)
     throw new MinimeError({
       kind: 'conflict',
@@ -112,7 +120,7 @@ async function giveUp(
       remedy: 'Look at "vmcl copies list", and try again.',
     });
   const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
-  // The sender of a replica notes it if it finds the VM's own disks faulty.
+  // `diskFault` is set if the process that sends the VM's replica has found the VM's disks here faulty.
   const diskFault = (await readSending(host)).find((each) => each.uuid === uuid)?.diskFault;
   const runs = (vm !== undefined && !isOff(vm.state)) || (await host.hypervisor.processes()).includes(uuid);
   if (runs && diskFault === undefined)
@@ -132,7 +140,6 @@ async function giveUp(
     });
   if (vm === undefined) return { warning: `${self} no longer has ${name}.` };
   const reason = diskFault?.message ?? `${self} still has its newest disks.`;
-  return {
-    warning: `${reason} ${self} ${runs ? `forces ${name} off, and gives it` : `gives ${name}`} up. What is left of its disks there is kept for a week.`,
-  };
+  const action = runs ? `forces ${name} off, and gives it up` : `gives ${name} up`;
+  return { warning: `${reason} ${self} ${action}. What is left of its disks there is kept for a week.` };
 }

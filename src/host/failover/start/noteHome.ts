@@ -5,6 +5,11 @@ import { type Host, nodeNameOf } from '../../host.ts';
 import { forgetHome, rememberHome } from '../../protection/sync/guestHome.ts';
 import { commitTo } from '../../store/homeState.ts';
 
+/*
+ * A VM that comes here by a failover or a migration may still belong to another host, its home. It is then a
+ * guest here. This file records the home, so that the VM can return there even after a further failover.
+ */
+
 /** How long `noteHomeEarly` waits. A quorum disk that does not answer must not keep VMs from coming here. */
 const earlyMs = 5000;
 
@@ -14,22 +19,22 @@ const earlyMs = 5000;
  */
 export async function noteHome(host: Host, { uuid, home }: { uuid: string; home: string }): Promise<void> {
   const isOurs = home === (await nodeNameOf(host));
-  const remembered = isOurs ? forgetHome(host, uuid) : rememberHome(host, uuid, home);
-  // This host may have no room for its own files. Then the quorum disk must do.
-  const [disk] = await Promise.all([ownDisk(host), remembered.catch(() => undefined)]);
-  // Without the quorum disk, a failure of the system disk does count.
-  if (disk === undefined) return await remembered;
+  const systemDiskWrite = isOurs ? forgetHome(host, uuid) : rememberHome(host, uuid, home);
+  // The system disk may be full. That failure is ignored, unless there is no quorum disk to write to either.
+  const [disk] = await Promise.all([ownDisk(host), systemDiskWrite.catch(() => undefined)]);
+  if (disk === undefined) return await systemDiskWrite;
+  // The quorum disk lists only guests, so a VM of this host needs no entry.
+  const expectedEntry = home === disk.home ? undefined : home;
   // We read first, because taking the lock costs a process, and the VM's start has usually noted its home.
-  // The disk lists only guests, which are VMs of other hosts, so a VM of this host needs no entry.
-  if ((await readGuests(disk)).get(uuid) === (home === disk.home ? undefined : home)) return;
+  if ((await readGuests(disk)).get(uuid) === expectedEntry) return;
   const guest = { uuid, home, at: Math.floor(host.clock.now()) };
   await host.exclusively('guests', () => commitTo(host, disk, (open) => writeGuest(open, guest)));
 }
 
 /**
- * Calls `noteHome` for a VM that is about to arrive. The first sync after its arrival saves its definition
- * here, and the host that would have confirmed its home may be dead by then. Never rejects, and waits for the
- * disk only briefly: the call `vm.secured` later makes sure that the home is recorded.
+ * Calls `noteHome` for a VM that is about to arrive. The call `vm.secured` records the home reliably, but
+ * later, and its caller may die before that. The first sync after the arrival would then save the VM as if it
+ * belonged to this host. Never rejects, and waits for the quorum disk only briefly.
  */
 export async function noteHomeEarly(host: Host, vm: { uuid: string; home: string }): Promise<void> {
   try {

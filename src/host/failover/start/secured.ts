@@ -16,11 +16,19 @@ import { knownCopies } from '../../store/register/entryFiles.ts';
 import { wantedOn } from '../../wanted/wanted.ts';
 import { noteHome } from './noteHome.ts';
 
+/*
+ * This file answers the call `vm.secured`. After a failover or a migration has brought a VM here, the caller
+ * asks whether the VM is secured: whether this host's quorum disk has all that the next failover would need.
+ * The caller stays responsible for the VM until the answer is yes.
+ */
+
 type Answer = DispatchCallResult<'vm.secured'>;
 
 /** The result of one sync and one query of the hypervisor, for all VMs. */
-interface Look {
-  home: string;
+interface SyncedState {
+  /** The name of this host. */
+  self: string;
+  /** The problems of the sync. */
   problems: readonly Finding[];
   /** The host's own quorum disk. Undefined if it is not mounted here. */
   disk: DiskKey | undefined;
@@ -30,16 +38,17 @@ interface Look {
 }
 
 /** A failover asks about each of its VMs, but one sync covers them all, so calls share it. */
-const looks = new WeakMap<Host, () => Promise<Look | undefined>>();
+const sharedSyncs = new WeakMap<Host, () => Promise<SyncedState | undefined>>();
 
-function lookOf(host: Host): () => Promise<Look | undefined> {
-  const known = looks.get(host) ?? coalesce(() => look(host));
-  looks.set(host, known);
-  return known;
+/** Calls `syncAndRead`, and lets concurrent callers share a call. */
+function sharedSyncAndRead(host: Host): Promise<SyncedState | undefined> {
+  const shared = sharedSyncs.get(host) ?? coalesce(() => syncAndRead(host));
+  sharedSyncs.set(host, shared);
+  return shared();
 }
 
-/** Undefined if this host belongs to no cluster. */
-async function look(host: Host): Promise<Look | undefined> {
+/** Syncs, and reads the state afterwards. Undefined if this host belongs to no cluster. */
+async function syncAndRead(host: Host): Promise<SyncedState | undefined> {
   const config = await host.config();
   if (config === undefined) return undefined;
   const { problems } = await sync(host);
@@ -49,7 +58,7 @@ async function look(host: Host): Promise<Look | undefined> {
   const vms = await host.hypervisor.vms();
   // Only the run record itself secures a VM, so the starts that `wantedOn` adds from the list are left out.
   const record = disk && (await wantedOn(host, disk)).record;
-  return { home: config.nodeName, problems, disk, vms, wanted: new Set(record?.vms.map((vm) => vm.uuid)) };
+  return { self: config.nodeName, problems, disk, vms, wanted: new Set(record?.vms.map((vm) => vm.uuid)) };
 }
 
 /**
@@ -70,31 +79,37 @@ export async function secured(
 ): Promise<Answer> {
   const no = (reason: string): Answer => ({ secured: false, reason });
   try {
-    const found = await lookOf(host)();
-    if (found === undefined) return no('This host belongs to no cluster.');
-    const { home, problems, disk, vms, wanted } = found;
-    if (disk === undefined) return no(`The quorum disk of ${home} is not mounted there.`);
+    const state = await sharedSyncAndRead(host);
+    if (state === undefined) return no('This host belongs to no cluster.');
+    const { self, problems, disk, vms, wanted } = state;
+    if (disk === undefined) return no(`The quorum disk of ${self} is not mounted there.`);
+
     const vm = vms.find((each) => each.uuid === uuid);
-    if (vm === undefined) return no(`${home} does not have this VM.`);
+    if (vm === undefined) return no(`${self} does not have this VM.`);
     if (isOutdatedOnKvm(await knownCopies(host), vm))
-      return no(`${home} has only an outdated copy of this VM.`);
-    const verdict = await new DefinitionStore(disk).readIfThere(uuid);
-    if (verdict === undefined) return no(`The quorum disk of ${home} does not have this VM yet.`);
-    if (verdict.state !== 'good') return no(verdict.cause);
+      return no(`${self} has only an outdated copy of this VM.`);
+    const saved = await new DefinitionStore(disk).readIfThere(uuid);
+    if (saved === undefined) return no(`The quorum disk of ${self} does not have this VM yet.`);
+    if (saved.state !== 'good') return no(saved.cause);
+
     if (!wanted.has(uuid)) {
-      const notYet = `The run record of ${home} does not have this VM yet.`;
-      if (await hasFlag(host, 'shutting-down')) return no(`${home} is shutting down.`);
+      const notYet = `The run record of ${self} does not have this VM yet.`;
+      if (await hasFlag(host, 'shutting-down')) return no(`${self} is shutting down.`);
       if (!isOff(vm.state)) return no(notYet);
       const { memory, vcpus } = vm.spec;
       // A VM is off `by-will` if its owner or an admin has shut it down.
       const shouldRun = isWantedByCaller && vm.off !== 'by-will';
-      if (shouldRun && !(await addWanted(host, [{ uuid, name: vm.name, memory, vcpus }]))) return no(notYet);
+      if (shouldRun) {
+        const isRecorded = await addWanted(host, [{ uuid, name: vm.name, memory, vcpus }]);
+        if (!isRecorded) return no(notYet);
+      }
     }
+
     if (belongsTo !== undefined) await noteHome(host, { uuid, home: belongsTo });
     const syncError = problems.find(({ severity }) => severity === 'error');
-    // A booting VM keeps writing to its NVRAM, so its hash may have changed again. A sync without errors is
-    // recent enough.
-    if (syncError === undefined || verdict.definition.hash === vm.definitionHash) return { secured: true };
+    // After a sync without errors, the saved definition is recent enough even if its hash differs: a booting
+    // VM keeps writing to its NVRAM, which changes the hash. After a sync with errors, the hashes must match.
+    if (syncError === undefined || saved.definition.hash === vm.definitionHash) return { secured: true };
     return no(syncError.title);
   } catch (error) {
     // The disk is missing or full: a reason to retry later, not a defect.

@@ -28,6 +28,20 @@ import { noteHomeEarly } from './noteHome.ts';
 import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';
 import { needsReplica, takeReplica } from './takeReplica.ts';
 
+/*
+ * This file answers the call `vm.start`, with which a failover, a rejoin or an admin has a VM started on this
+ * host. `home` is the host from whose quorum disk the VM's saved definition comes.
+ *
+ * `startVm` verifies the request and takes the VM's lock. `startUnderLock` then runs the steps:
+ * 1. `presenceHere` finds out whether the VM runs here already.
+ * 2. `prepareStart` chooses the definition, checks it, and defines the VM if necessary.
+ * 3. `startDefined`, in `superviseStart.ts`, starts the VM.
+ * 4. `tidyUp` removes the definition again if the start has failed.
+ *
+ * The caller may start the VM on another host next, so an outcome must never claim wrongly that the VM is
+ * off.
+ */
+
 /** The time limit for each step before the start itself. */
 const prepareMs = 30_000;
 /** The time that a start may take beyond its timeout: to check, to prepare and to stop the VM again. */
@@ -41,30 +55,31 @@ const tidyUpS = 5;
 /**
  * Defines and starts a VM of `home` here. If the start fails, the outcome says whether the VM is confirmed
  * not to run. If another start of this VM is in progress, waits for it, and does not try again if that start
- * is given up.
+ * is given up. A request that arrives after the time `until` starts nothing. `belongsTo` is the host to
+ * which the VM belongs, which differs from `home` if the VM was only a guest there.
  */
 export async function startVm(
   host: Host,
   { home, belongsTo, definition: file, timeoutS, until, replicated }: DispatchCallParams<'vm.start'>,
 ): Promise<StartOutcome> {
-  const verdict = await verifyDefinition(host, home, Buffer.from(file, 'base64'));
-  // The verdict is the definition, or a sentence that says why it is not trusted.
-  if (typeof verdict === 'string') return { outcome: 'refused', reason: verdict };
+  const definition = await verifyDefinition(host, home, Buffer.from(file, 'base64'));
+  // A string instead of a definition says why the definition is not trusted.
+  if (typeof definition === 'string') return { outcome: 'refused', reason: definition };
   // The shutdown would stop the VM at once, and no record would show that it should run.
   if (await hasFlag(host, 'shutting-down'))
     return { outcome: 'failed', reason: 'This host is shutting down.' };
   // The start does not wait until the VM's home is written to the quorum disk.
-  if (belongsTo !== undefined) void noteHomeEarly(host, { uuid: verdict.uuid, home: belongsTo });
+  if (belongsTo !== undefined) void noteHomeEarly(host, { uuid: definition.uuid, home: belongsTo });
   const askedAt = host.clock.now();
   // If another start of this VM has failed while we waited for the lock, its outcome is ours too.
   const start = async (): Promise<StartOutcome> =>
-    (await gaveUpSince(host, verdict.uuid, askedAt)) ??
-    (await startAlone(host, home, verdict, { timeoutS, until, replicated }));
+    (await gaveUpSince(host, definition.uuid, askedAt)) ??
+    (await startUnderLock(host, home, definition, { timeoutS, until, replicated }));
   try {
-    return await host.exclusively(`start-${verdict.uuid}`, start, timeoutS);
+    return await host.exclusively(`start-${definition.uuid}`, start, timeoutS);
   } catch (error) {
     const { kind, message } = toErrorInfo(error);
-    host.log.error({ error, vm: verdict.name }, 'cannot start a VM');
+    host.log.error({ error, vm: definition.name }, 'cannot start a VM');
     // `busy` means that another start has kept the lock, so the VM may still come up.
     if (kind !== 'busy') return { outcome: 'failed', reason: message };
     return { outcome: 'hung', reason: 'Another start of it is under way on this host.', stopped: false };
@@ -72,47 +87,36 @@ export async function startVm(
 }
 
 /**
- * Carries out a start. The caller holds the lock `start-UUID`. Unless the VM runs here already, it starts
- * from one of these:
- *
- * - this host's own definition, if this is the home host and has one;
- * - this host's replica, if the VM is replicated and has local disks;
- * - otherwise the saved `definition`, or this host's own if a snapshot taken here has outdated the saved one.
+ * Carries out a start. The caller holds the lock `start-UUID`. From beginning to end, a note in `/run` shows
+ * in this host's surveys that the VM is starting here.
  */
-async function startAlone(
+async function startUnderLock(
   host: Host,
   home: string,
   definition: Definition,
   { timeoutS, until, replicated }: Pick<DispatchCallParams<'vm.start'>, 'timeoutS' | 'until' | 'replicated'>,
 ): Promise<StartOutcome> {
-  const { uuid, name, vcpus, content } = definition;
-  const memory = ordinaryMemory(definition);
-  const since = host.clock.now();
-  // The note shows in this host's surveys that the VM is starting here.
-  const note: StartingVm = { uuid, name, memory, vcpus, since, until: since + timeoutS * 1000 + graceMs };
+  const { uuid, name } = definition;
+  const note = startingNote(definition, host.clock.now(), timeoutS);
   // We hold the lock of this VM, so a start that has not ended was left behind by a program that died.
-  const abandoned = (await startingVms(host)).some((one) => one.uuid === uuid && one.endedAt === undefined);
+  const wasAbandoned = (await startingVms(host)).some((vm) => vm.uuid === uuid && vm.endedAt === undefined);
   await noteStarting(host, note);
   // We look at the clock only after writing the note. So a host that surveys us after `until` either sees the
   // note, or can be sure that this request starts nothing.
   const isLate = host.clock.now() > until;
+  // `finally` records the outcome. It stays undefined if the request is late, or a step rejects before there
+  // is an outcome.
   let outcome: StartOutcome | undefined;
-  /**
-   * True if the VM starts from a definition that only this host has, which must stay even if the start fails.
-   */
-  let isOnlyDefinition = false;
-  let isFromReplica = false;
-  let lostS: number | undefined;
   try {
-    const isThere = await patiently(host, () => runsHere(host, uuid));
-    // A string says that another host may be migrating the VM here, so it is not confirmed to be off.
-    if (typeof isThere === 'string') {
-      outcome = { outcome: 'hung', reason: isThere, stopped: false };
+    const presence = await patiently(host, () => presenceHere(host, uuid));
+    if (presence.state === 'arriving') {
+      outcome = { outcome: 'hung', reason: presence.reason, stopped: false };
       return outcome;
     }
-    if (isThere) {
-      outcome = abandoned ? await comesUp(host, uuid, timeoutS) : { outcome: 'running' };
-      if (outcome.outcome !== 'running' && !(await hasOnlyDefinition(host, definition, replicated)))
+    if (presence.state === 'active') {
+      // Nobody has seen an abandoned start succeed, so we supervise it to its end.
+      outcome = wasAbandoned ? await comesUp(host, uuid, timeoutS) : { outcome: 'running' };
+      if (outcome.outcome !== 'running' && !(await mayHaveOnlyDefinition(host, definition, replicated)))
         await tidyUp(host, home, definition, outcome);
       return outcome;
     }
@@ -120,140 +124,136 @@ async function startAlone(
       host.log.warn({ vm: name, until }, 'refused to start a VM: the request is too old');
       return { outcome: 'late' };
     }
+
+    let prepared: Prepared;
     try {
-      // The home host uses its own definition, with its own NVRAM and TPM state.
-      const own = (await host.config())?.nodeName === home ? await definedHere(host, uuid) : undefined;
-      if (own !== undefined)
-        await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, own, content)]);
-      else if (replicated === true || (await needsReplica(host, definition))) {
-        lostS = await takeReplica(host, definition);
-        isFromReplica = true;
-        isOnlyDefinition = true;
-      } else {
-        // We check before defining: the definition of an outdated copy must not replace that of the copy
-        // which is the VM.
-        const entry = await mustBeTheVm(
-          host,
-          definition,
-          { id: copyIdOf(content), host: await nodeNameOf(host) },
-          'started',
-        );
-        await withTimeout(saveOutdatedHere(host, entry), prepareMs, { clock: host.clock }).catch(
-          (error: unknown) =>
-            host.log.error(
-              { error, vm: name },
-              'cannot save the definition of an outdated copy; the VM replaces it',
-            ),
-        );
-        const current = await currentContent(host, uuid, content);
-        isOnlyDefinition = current !== content;
-        await mustNotHaveOtherFile(host, uuid, current.xml);
-        const define = (): Promise<void> =>
-          withTimeout(host.hypervisor.define(uuid, content), prepareMs, { clock: host.clock });
-        if (!isOnlyDefinition) await patiently(host, define);
-      }
+      prepared = await prepareStart(host, home, definition, replicated);
     } catch (error) {
       outcome = { outcome: 'failed', reason: reasonOf(error) };
       return outcome;
     }
+
     outcome = await startDefined(host, definition, timeoutS);
-    if (outcome.outcome === 'running' && lostS !== undefined) outcome = { ...outcome, lostS };
-    // The replica has become the VM, and is in this host's run record. So this host retries the start itself.
-    else if (isFromReplica && outcome.outcome !== 'running')
-      await host.agent
-        .startOwnVms()
-        .catch((error: unknown) =>
-          host.log.warn({ error, vm: name }, 'cannot ask the agent to retry a start'),
-        );
-    if (outcome.outcome === 'running' && definition.autostart) await keepAutostart(host, definition);
-    if (outcome.outcome !== 'running' && !isOnlyDefinition) await tidyUp(host, home, definition, outcome);
+    if (outcome.outcome === 'running') {
+      if (prepared.lostS !== undefined) outcome = { ...outcome, lostS: prepared.lostS };
+      if (definition.autostart) await keepAutostart(host, definition);
+    } else if (prepared.source === 'replica') {
+      // The replica has become the VM, and is in this host's run record. So this host retries the start.
+      await askAgentToRetry(host, name);
+    } else if (prepared.source !== 'newer-snapshot') {
+      // A definition with a newer snapshot must stay, because no other host has it.
+      await tidyUp(host, home, definition, outcome);
+    }
     return outcome;
   } finally {
     await noteEnd(host, note, outcome);
   }
 }
 
-/** Never rejects: the caller would take that for a failed start, although the VM may run. */
-async function noteEnd(host: Host, note: StartingVm, outcome: StartOutcome | undefined): Promise<void> {
-  const endedAt = host.clock.now();
+function startingNote(definition: Definition, since: number, timeoutS: number): StartingVm {
+  const { uuid, name, vcpus } = definition;
+  const memory = ordinaryMemory(definition);
+  return { uuid, name, memory, vcpus, since, until: since + timeoutS * 1000 + graceMs };
+}
+
+/**
+ * Whether a VM is on this host before its start. `arriving` means that another host is migrating the VM here,
+ * or may be, so the VM is not confirmed to be off.
+ */
+type Presence = { state: 'active' | 'off' } | { state: 'arriving'; reason: string };
+
+/**
+ * Finds out whether the VM is active here, according to the hypervisor or because it has a process. Rejects
+ * if the hypervisor does not answer and there is no process.
+ */
+async function presenceHere(host: Host, uuid: string): Promise<Presence> {
+  const { hypervisor, clock } = host;
+  const message = 'libvirt does not answer on this host.';
+  const listed = withTimeout(hypervisor.vms(), prepareMs, { clock, message });
+  // This only prevents an unhandled rejection while we look for the process. The error is handled below.
+  listed.catch(() => undefined);
+  const hasProcess = (await hypervisor.processes()).includes(uuid);
+  let vm: VmRecord | undefined;
   try {
-    // There is no outcome if the request came too late, or if the start threw an error.
-    if (outcome === undefined) await forgetStarting(host, note.uuid);
-    else if (outcome.outcome === 'running') await noteStarting(host, { ...note, endedAt });
-    else await noteStarting(host, { ...note, endedAt, gaveUp: outcome });
+    vm = (await listed).find((each) => each.uuid === uuid);
   } catch (error) {
-    host.log.warn({ error, vm: note.name }, 'cannot note the end of a start');
+    if (hasProcess) return { state: 'active' };
+    throw error;
   }
+  if (vm?.incoming === true) return await settleIncoming(host, vm);
+  return hasProcess ? { state: 'active' } : presenceOf(vm);
 }
 
+const presenceOf = (vm: VmRecord | undefined): Presence => ({
+  state: vm !== undefined && isActive(vm.state) ? 'active' : 'off',
+});
+
 /**
- * True if a start that a dead program has begun may use a definition that only this host has: that of a
- * replica, or one with a newer snapshot. If that cannot be told, the definition stays too.
+ * Handles a VM that the hypervisor is receiving by live migration. If no host can be sending the VM, it is
+ * destroyed, so that it can start afresh.
  */
-async function hasOnlyDefinition(host: Host, saved: Definition, replicated = false): Promise<boolean> {
-  try {
-    if (replicated || (await needsReplica(host, saved))) return true;
-    return (await layerAbove(host, saved.content)) !== undefined;
-  } catch (error) {
-    host.log.warn({ error, vm: saved.name }, 'cannot tell which definition a start has used');
-    return true;
+async function settleIncoming(host: Host, { uuid, name }: VmRecord): Promise<Presence> {
+  const reason = await reasonToKeepArriving(host, uuid);
+  if (reason !== undefined) return { state: 'arriving', reason };
+  // The VM may have arrived while the other hosts were asked.
+  const latest = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
+  if (latest?.incoming !== true) return presenceOf(latest);
+  host.log.warn({ vm: name }, 'dropping an incoming VM, so that it can start here');
+  await host.hypervisor.destroy(uuid);
+  return { state: 'off' };
+}
+
+/** What a VM is about to start from. */
+interface Prepared {
+  /**
+   * - `home`: this host's own definition, because this host is `home` and still has the VM.
+   * - `replica`: this host's replica, because the VM is replicated and has local disks.
+   * - `saved`: the saved definition from the request.
+   * - `newer-snapshot`: this host's own definition, because a snapshot taken here has outdated the saved one.
+   */
+  source: 'home' | 'replica' | 'saved' | 'newer-snapshot';
+  /** How many seconds of writes a start from a replica loses at most. */
+  lostS?: number | undefined;
+}
+
+/** Makes sure that the VM is defined here with the right definition. Rejects if the VM must not start. */
+async function prepareStart(
+  host: Host,
+  home: string,
+  definition: Definition,
+  replicated: true | undefined,
+): Promise<Prepared> {
+  const { uuid, content } = definition;
+  // The home host uses its own definition, with its own NVRAM and TPM state.
+  const isHome = (await host.config())?.nodeName === home;
+  const own = isHome ? await definedHere(host, uuid) : undefined;
+  if (own !== undefined) {
+    await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, own, content)]);
+    return { source: 'home' };
   }
+  if (replicated === true || (await needsReplica(host, definition)))
+    return { source: 'replica', lostS: await takeReplica(host, definition) };
+  return await defineFromSaved(host, definition);
 }
 
-/** Finds the disks of this definition on top of which a snapshot has begun a newer file, a layer. */
-const layersAbove = ({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer[]> =>
-  withTimeout(hypervisor.layersAbove(content), prepareMs, { clock });
-
-const layerAbove = async (host: Host, content: VmContent): Promise<DiskLayer | undefined> =>
-  (await layersAbove(host, content))[0];
-
-const diskPathsOf = ({ spec }: VmRecord): Set<string> =>
-  new Set(spec.disks.flatMap(({ source }) => (source !== undefined && 'path' in source ? source.path : [])));
-
-/** Undefined if this host has no definition of the VM, or cannot read all of it. */
-const contentHere = ({ clock, hypervisor, log }: Host, uuid: string): Promise<VmContent | undefined> =>
-  withTimeout(hypervisor.content(uuid), prepareMs, { clock }).catch((error: unknown) => {
-    if (toErrorInfo(error).kind !== 'not-found')
-      log.warn({ error, uuid }, 'cannot read the own definition of a VM');
-    return undefined;
-  });
-
-/**
- * Rejects with `conflict` if a snapshot has outdated this host's own definition. That happens even to the
- * home host, if the VM got the snapshot on a host that died before the handover.
- *
- * libvirt may be able to start a VM whose definition we cannot read whole. The `saved` definition then stands
- * in, for those disks that the VM still has. It is the one from which the other host has started the VM.
- */
-async function mustBeCurrent(host: Host, vm: VmRecord, saved: VmContent): Promise<void> {
-  const own = await contentHere(host, vm.uuid);
-  const layer =
-    own === undefined
-      ? (await layersAbove(host, saved)).find(({ disk }) => diskPathsOf(vm).has(disk))
-      : await layerAbove(host, own);
-  if (layer !== undefined) throw outdated(layer);
+/** Defines the VM from its saved definition, unless this host has a definition with a newer snapshot. */
+async function defineFromSaved(host: Host, definition: Definition): Promise<Prepared> {
+  const { uuid, name, content } = definition;
+  const { clock, log } = host;
+  // A host has one definition per UUID. So we check before defining: the definition of an outdated copy must
+  // not replace that of the copy which is the VM.
+  const copy = { id: copyIdOf(content), host: await nodeNameOf(host) };
+  const entry = await mustBeTheVm(host, definition, copy, 'started');
+  await withTimeout(saveOutdatedHere(host, entry), prepareMs, { clock }).catch((error: unknown) =>
+    log.error({ error, vm: name }, 'cannot save the definition of an outdated copy; the VM replaces it'),
+  );
+  const current = await currentContent(host, uuid, content);
+  // An earlier trial may have found that the path of a disk leads to another file on this host.
+  await mustNotHaveOtherFile(host, uuid, current.xml);
+  if (current !== content) return { source: 'newer-snapshot' };
+  await patiently(host, () => withTimeout(host.hypervisor.define(uuid, content), prepareMs, { clock }));
+  return { source: 'saved' };
 }
-
-/**
- * Returns the definition to start from, which is `saved` unless a snapshot has outdated it. If the snapshot
- * was taken here, this host still has the right definition, which is returned instead. Otherwise rejects with
- * `conflict`.
- */
-async function currentContent(host: Host, uuid: string, saved: VmContent): Promise<VmContent> {
-  const layer = await layerAbove(host, saved);
-  if (layer === undefined) return saved;
-  const own = await contentHere(host, uuid);
-  // This host's definition is right if it uses the newer file, and no still newer one lies on top.
-  if (own?.xml.includes(layer.above) === true && (await layerAbove(host, own)) === undefined) return own;
-  throw outdated(layer);
-}
-
-const outdated = ({ disk, above }: DiskLayer): MinimeError =>
-  new MinimeError({
-    kind: 'conflict',
-    message: `${outdatedDefinition}: ${above} was begun on top of ${disk} since, by a snapshot.`,
-    cause: `Started from ${disk}, it would lose what it wrote since. Define it by hand with ${above}, and start it.`,
-  });
 
 async function definedHere(host: Host, uuid: string): Promise<VmRecord | undefined> {
   const vms = await withTimeout(host.hypervisor.vms(), prepareMs, { clock: host.clock });
@@ -278,6 +278,66 @@ async function mustHaveDisks(host: Host, vm: VmRecord, { devices = [] }: VmConte
   }
 }
 
+/*
+ * An external snapshot puts a new file, a layer, on top of each disk, and the VM writes to the layer from
+ * then on. A definition that still names the disk below is outdated: a start from it would lose those writes.
+ */
+
+/**
+ * Rejects with `conflict` if a snapshot has outdated this host's own definition. That happens even to the
+ * home host, if the VM got the snapshot on a host that died before the handover.
+ *
+ * libvirt may be able to start a VM whose definition we cannot read whole. We then check the `saved`
+ * definition instead, from which that other host started the VM, but only the disks that the VM still has.
+ */
+async function mustBeCurrent(host: Host, vm: VmRecord, saved: VmContent): Promise<void> {
+  const own = await contentHere(host, vm.uuid);
+  const layer =
+    own === undefined
+      ? (await layersAbove(host, saved)).find(({ disk }) => diskPathsOf(vm).has(disk))
+      : await layerAbove(host, own);
+  if (layer !== undefined) throw outdatedBy(layer);
+}
+
+/**
+ * Returns the definition to start from, which is `saved` unless a snapshot has outdated it. If the snapshot
+ * was taken here, this host still has the right definition, which is returned instead. Otherwise rejects with
+ * `conflict`.
+ */
+async function currentContent(host: Host, uuid: string, saved: VmContent): Promise<VmContent> {
+  const layer = await layerAbove(host, saved);
+  if (layer === undefined) return saved;
+  const own = await contentHere(host, uuid);
+  // This host's definition is right if it uses the newer file, and no further layer lies on top.
+  if (own?.xml.includes(layer.above) === true && (await layerAbove(host, own)) === undefined) return own;
+  throw outdatedBy(layer);
+}
+
+const outdatedBy = ({ disk, above }: DiskLayer): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${outdatedDefinition}: ${above} was begun on top of ${disk} since, by a snapshot.`,
+    cause: `Started from ${disk}, it would lose what it wrote since. Define it by hand with ${above}, and start it.`,
+  });
+
+/** Finds the layers that lie on top of the disks of this definition. */
+const layersAbove = ({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer[]> =>
+  withTimeout(hypervisor.layersAbove(content), prepareMs, { clock });
+
+const layerAbove = async (host: Host, content: VmContent): Promise<DiskLayer | undefined> =>
+  (await layersAbove(host, content))[0];
+
+const diskPathsOf = ({ spec }: VmRecord): Set<string> =>
+  new Set(spec.disks.flatMap(({ source }) => (source !== undefined && 'path' in source ? source.path : [])));
+
+/** Undefined if this host has no definition of the VM, or cannot read all of it. */
+const contentHere = ({ clock, hypervisor, log }: Host, uuid: string): Promise<VmContent | undefined> =>
+  withTimeout(hypervisor.content(uuid), prepareMs, { clock }).catch((error: unknown) => {
+    if (toErrorInfo(error).kind !== 'not-found')
+      log.warn({ error, uuid }, 'cannot read the own definition of a VM');
+    return undefined;
+  });
+
 /** Keeps the autostart that the VM had at home: vmcl starts it when this host boots. */
 async function keepAutostart(host: Host, { uuid, name }: Definition): Promise<void> {
   try {
@@ -287,37 +347,24 @@ async function keepAutostart(host: Host, { uuid, name }: Definition): Promise<vo
   }
 }
 
+async function askAgentToRetry(host: Host, vmName: string): Promise<void> {
+  await host.agent
+    .startOwnVms()
+    .catch((error: unknown) => host.log.warn({ error, vm: vmName }, 'cannot ask the agent to retry a start'));
+}
+
 /**
- * True if the VM runs here, according to the hypervisor or because it has a process. If another host is
- * migrating the VM here, or may be, the result is a sentence that says so. An incoming VM that no host can be
- * sending is destroyed, so that it can start afresh. Rejects if the hypervisor does not answer and there is
- * no process.
+ * True if an abandoned start may have used a definition that only this host has, which `tidyUp` must not
+ * remove: the definition of a replica, or a definition with a newer snapshot. Also true if the check fails.
  */
-async function runsHere(host: Host, uuid: string): Promise<boolean | string> {
-  const { hypervisor, clock } = host;
-  const silent = 'libvirt does not answer on this host.';
-  const listed = withTimeout(hypervisor.vms(), prepareMs, { clock, message: silent });
-  // This only prevents an unhandled rejection while we look for the process. The error is handled below.
-  listed.catch(() => undefined);
-  const hasProcess = (await hypervisor.processes()).includes(uuid);
-  let vm: VmRecord | undefined;
+async function mayHaveOnlyDefinition(host: Host, saved: Definition, replicated = false): Promise<boolean> {
   try {
-    vm = (await listed).find((each) => each.uuid === uuid);
+    if (replicated || (await needsReplica(host, saved))) return true;
+    return (await layerAbove(host, saved.content)) !== undefined;
   } catch (error) {
-    if (hasProcess) return true;
-    throw error;
+    host.log.warn({ error, vm: saved.name }, 'cannot tell which definition a start has used');
+    return true;
   }
-  if (vm?.incoming === true) {
-    const reason = await reasonToKeepArriving(host, uuid);
-    if (reason !== undefined) return reason;
-    // The VM may have arrived while the other hosts were asked.
-    const latest = (await hypervisor.vms()).find((each) => each.uuid === uuid);
-    if (latest?.incoming !== true) return latest !== undefined && isActive(latest.state);
-    host.log.warn({ vm: vm.name }, 'dropping an incoming VM, so that it can start here');
-    await hypervisor.destroy(uuid);
-    return false;
-  }
-  return hasProcess || (vm !== undefined && isActive(vm.state));
 }
 
 /**
@@ -330,6 +377,7 @@ async function tidyUp(
   definition: Definition,
   outcome: StartOutcome,
 ): Promise<void> {
+  // `certain` is true if the VM is confirmed to be off.
   const certain = outcome.outcome === 'failed' || (outcome.outcome === 'hung' && outcome.stopped);
   if (!certain || (await host.config())?.nodeName === home) return;
   const { uuid } = definition;
@@ -343,5 +391,20 @@ async function tidyUp(
       });
   } catch (error) {
     host.log.warn({ error, vm: definition.name }, 'cannot undefine a VM that did not start here');
+  }
+}
+
+/**
+ * Records the end of a start in its note, or removes the note if there is no outcome. Never rejects: the
+ * caller would take that for a failed start, although the VM may run.
+ */
+async function noteEnd(host: Host, note: StartingVm, outcome: StartOutcome | undefined): Promise<void> {
+  const endedAt = host.clock.now();
+  try {
+    if (outcome === undefined) await forgetStarting(host, note.uuid);
+    else if (outcome.outcome === 'running') await noteStarting(host, { ...note, endedAt });
+    else await noteStarting(host, { ...note, endedAt, gaveUp: outcome });
+  } catch (error) {
+    host.log.warn({ error, vm: note.name }, 'cannot note the end of a start');
   }
 }

@@ -7,28 +7,31 @@ import type { Host } from '../../host.ts';
 import { replicaSources } from '../../replicas/records.ts';
 import type { NamedVm } from '../../store/register/entry.ts';
 
-const lookEveryMs = 1000;
+/*
+ * This file starts a VM that is already defined here, and watches the start until its outcome is known.
+ * `startVm` and the admin's start from a replica use it. A start that fails or hangs ends with the VM powered
+ * off, so that another host can try.
+ */
+
+const pollMs = 1000;
 /** How long a start waits for libvirt to come back. After that it fails, and another host may take the VM. */
 const restartMs = 20_000;
 
 /**
- * Starts a VM that is defined here, and resolves with the outcome. If libvirt ends during the start, nobody
- * learns the result. So once libvirt answers again, the VM is started again only if it neither runs nor is
- * about to.
+ * Starts a VM that is defined here, and resolves with the outcome. If libvirt ends during the start, the
+ * start is repeated once libvirt is back.
  */
-export const startDefined = (host: Host, { uuid, name }: NamedVm, timeoutS: number): Promise<StartOutcome> =>
-  supervised(host, uuid, timeoutS, (signal) =>
-    patiently(
-      host,
-      async (isAgain) => {
-        if (!isAgain) await mustHaveNewestDisks(host, uuid);
-        // Before a repetition, the earlier start may have succeeded although libvirt ended.
-        if (!isAgain || !(await comesUpByItself(host, uuid, signal)))
-          await startOnKvm(host, { uuid, name }, signal);
-      },
-      signal,
-    ),
-  );
+export function startDefined(host: Host, { uuid, name }: NamedVm, timeoutS: number): Promise<StartOutcome> {
+  return supervised(host, uuid, timeoutS, (signal) => {
+    const attempt = async (isRetry: boolean): Promise<void> => {
+      // The earlier attempt may have started the VM although libvirt ended before it could answer.
+      if (isRetry && (await comesUpByItself(host, uuid, signal))) return;
+      if (!isRetry) await mustHaveNewestDisks(host, uuid);
+      await startOnKvm(host, { uuid, name }, signal);
+    };
+    return patiently(host, attempt, signal);
+  });
+}
 
 /**
  * Rejects if a disk of a replicated VM is older than its replica. This must be found before the start: the
@@ -36,11 +39,12 @@ export const startDefined = (host: Host, { uuid, name }: NamedVm, timeoutS: numb
  * disk.
  */
 async function mustHaveNewestDisks(host: Host, uuid: string): Promise<void> {
-  // `writtenAt` has the times of the disks at a recent pass. Without it, there is nothing to compare with.
-  const check = async (): Promise<ErrorInfo | undefined> =>
-    (await replicaSources.read(host, uuid))?.writtenAt &&
-    (await host.backupWork.do('check-own-disks', { vm: uuid })).fault;
-  // A check that cannot be made keeps no VM down.
+  const check = async (): Promise<ErrorInfo | undefined> => {
+    // `writtenAt` has the times of the disks at a recent pass. The check needs these times to compare with.
+    if ((await replicaSources.read(host, uuid))?.writtenAt === undefined) return undefined;
+    return (await host.backupWork.do('check-own-disks', { vm: uuid })).fault;
+  };
+  // If the check itself fails, the VM starts all the same.
   const fault = await check().catch((error: unknown) =>
     host.log.warn({ error, uuid }, 'cannot check the age of disks'),
   );
@@ -49,14 +53,15 @@ async function mustHaveNewestDisks(host: Host, uuid: string): Promise<void> {
 
 /**
  * Repeats work that failed only because libvirt was not there, since libvirt restarts within seconds. Such a
- * failure says nothing about the VM, so it must not count as a failed start. `isAgain` is true for each
+ * failure says nothing about the VM, so it must not count as a failed start. `isRetry` is true for each
  * repetition.
  */
 export async function patiently<T>(
   { clock, log }: Host,
-  work: (isAgain: boolean) => Promise<T>,
+  work: (isRetry: boolean) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
+  // `until` is the end of the wait for libvirt. It is undefined until the first attempt has failed.
   let until: number | undefined;
   for (;;) {
     try {
@@ -68,7 +73,7 @@ export async function patiently<T>(
       if (clock.elapsed() >= until) throw error;
       log.warn({ error }, 'waiting for libvirt to start a VM');
     }
-    await clock.sleep(lookEveryMs, signal);
+    await clock.sleep(pollMs, signal);
   }
 }
 
@@ -84,11 +89,11 @@ async function untilRunning(host: Host, uuid: string, signal: AbortSignal): Prom
 /** Waits for a VM that is being started. True as soon as it runs, and false as soon as it is off. */
 async function comesUpByItself(host: Host, uuid: string, signal: AbortSignal): Promise<boolean> {
   for (;;) {
-    const vm = (await host.hypervisor.vms()).find((one) => one.uuid === uuid);
+    const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
     if (vm?.state === 'running') return true;
-    const isActiveYet = vm !== undefined && isActive(vm.state);
-    if (!isActiveYet && !(await host.hypervisor.processes()).includes(uuid)) return false;
-    await host.clock.sleep(lookEveryMs, signal);
+    const isListedAsActive = vm !== undefined && isActive(vm.state);
+    if (!isListedAsActive && !(await host.hypervisor.processes()).includes(uuid)) return false;
+    await host.clock.sleep(pollMs, signal);
   }
 }
 
@@ -108,27 +113,28 @@ async function supervised(
     await withTimeout(start, timeoutS * 1000, { clock: host.clock });
     return { outcome: 'running' };
   } catch (error) {
-    const hung = error instanceof MinimeError && error.kind === 'timeout';
+    const hasTimedOut = error instanceof MinimeError && error.kind === 'timeout';
     giveUp.abort();
-    const stopped = await stop(host, uuid);
-    const reason = hung ? `It did not start within ${timeoutS} s.` : reasonOf(error);
-    if (stopped === true && !hung) return { outcome: 'failed', reason };
-    const doubt = stopped === true ? '' : ` ${stopped}`;
-    return { outcome: 'hung', reason: `${reason}${doubt}`, stopped: stopped === true };
+    const stopFailure = await powerOff(host, uuid);
+    const reason = hasTimedOut ? `It did not start within ${timeoutS} s.` : reasonOf(error);
+    if (stopFailure !== undefined)
+      return { outcome: 'hung', reason: `${reason} ${stopFailure}`, stopped: false };
+    return hasTimedOut ? { outcome: 'hung', reason, stopped: true } : { outcome: 'failed', reason };
   }
 }
 
-/** True if the VM is confirmed off, else the reason why it is not. */
-async function stop(host: Host, uuid: string): Promise<true | string> {
+/** Powers the VM off. Resolves with undefined if it is confirmed off, or else with the reason. */
+async function powerOff(host: Host, uuid: string): Promise<string | undefined> {
   try {
     await host.hypervisor.destroy(uuid);
-    return true;
+    return undefined;
   } catch (error) {
     host.log.error({ error, uuid }, 'cannot stop a VM whose start failed');
     return reasonOf(error);
   }
 }
 
+/** Turns an error into the `reason` of an outcome: its message, followed by its cause. */
 export function reasonOf(error: unknown): string {
   const { message, cause } = toErrorInfo(error);
   return cause === undefined ? message : `${message} ${cause}`;

@@ -9,6 +9,8 @@ import { wantHere } from '../../protection/sync/run-record/wantHere.ts';
 import { openDefinition } from '../../replicas/definition.ts';
 import { kvmCopyId } from '../../store/register/entry.ts';
 
+/* This file has the last step that `takeReplica` and `takeOldDisks` share: making their disks the VM. */
+
 /**
  * A state of a VM on this host's own disks: a replica, or the old disks from before a failover. Both methods
  * get the `mark` of the copy that this state becomes.
@@ -21,11 +23,11 @@ interface LocalState {
   /** How many seconds of writes a start from this state loses at most. */
   lossS: number;
   /**
-   * Rejects unless the present copy is off afterwards. By the time of this call, the record of copies no
-   * longer lets that copy start, so it stays off.
+   * Makes sure that the present copy is off, or rejects. The record of copies already forbids that copy to
+   * start, so it stays off.
    */
   release(mark: string): Promise<unknown>;
-  /** Gives the images the paths of the VM's disks. */
+  /** Puts the disk images of this state at the paths that the VM's definition names. */
   place(mark: string): Promise<unknown>;
 }
 
@@ -42,8 +44,8 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
   await withOrder(host, { uuid, name, generation: current?.id }, state.cause, async ({ mark, switchTo }) => {
     const make = async (): Promise<void> => {
       if (current?.copy.host === self) {
-        // The present copy is here and has the same paths, so its disks must be set aside first. As old
-        // disks, they remain a state to start from.
+        // The present copy is here and has the same paths, so its disks must be set aside first. They are
+        // kept as old disks, to which an admin can go back.
         await state.release(mark);
         await host.backupWork.do('set-aside', { vm: uuid });
         await state.place(mark);

@@ -10,10 +10,15 @@ import { pollReplicas } from '../../store/voters.ts';
 import { mustBeReleased } from './handOver.ts';
 import { notAccepted, switchToState } from './switchToState.ts';
 
+/*
+ * When a VM fails over to its replica, its former host keeps the disks that the VM had there: its old disks.
+ * This file lets an admin go back to them. A host may have several sets of old disks of a VM, and `id`
+ * selects a set. `previewOldDisks` says what the admin would lose, and `takeOldDisks` makes the set the VM.
+ */
+
 /**
- * Says what a start from old disks would lose, and changes nothing. Old disks are those that the VM had on
- * this host before a failover, and `id` selects one set of them. Rejects unless an admin could start the VM
- * from that set.
+ * Says how many seconds of writes (`lossS`) a start from old disks would lose, and changes nothing. Rejects
+ * unless an admin could start the VM from these disks.
  */
 export async function previewOldDisks(
   host: Host,
@@ -21,11 +26,10 @@ export async function previewOldDisks(
   id: string,
 ): Promise<{ entry: CopyEntry; definition: string; lossS: number; warning: string | undefined }> {
   const [old, entry] = await Promise.all([oldDisks.read(host, vm.uuid), readEntry(host, vm)]);
-  // A set cannot start if an admin has requested its deletion, which sets the end of its keeping (`until`) to
-  // 0, or if an order is taking it (`takenAs`).
-  const state = old?.sets.find(
-    (set) => set.state?.id === id && set.until > 0 && set.takenAs === undefined,
-  )?.state;
+  // `until` is the time until which a set is kept, and is 0 once an admin has requested its deletion.
+  // `takenAs` is set while an order is taking the set. In both cases the VM cannot start from the set.
+  const usableSets = old?.sets.filter((set) => set.until > 0 && set.takenAs === undefined);
+  const state = usableSets?.find((set) => set.state?.id === id)?.state;
   if (state === undefined || entry?.current === undefined)
     throw new MinimeError({
       kind: 'not-found',
@@ -38,7 +42,8 @@ export async function previewOldDisks(
       message: `Two copies of ${vm.name} claim to be the VM.`,
       remedy: 'Choose one of them first: "vmcl copies list".',
     });
-  // Without a mark, `mustBeReleased` only checks that the VM's host is lost or would give the VM up.
+  // This call of `mustBeReleased` changes nothing. It checks that the VM's host is lost or would give the VM
+  // up.
   const warnings = [
     (await mustBeReleased(host, entry)).warning,
     ...(await newerReplicas(host, vm, state.at)),
@@ -50,10 +55,10 @@ export async function previewOldDisks(
   return { entry, definition: state.definition, lossS, warning };
 }
 
-/** Returns a warning for each member whose replica of the VM is newer than the time `than`. */
-async function newerReplicas(host: Host, { uuid }: NamedVm, than: number): Promise<string[]> {
+/** Returns a warning for each member whose replica of the VM is newer than the old disks. */
+async function newerReplicas(host: Host, { uuid }: NamedVm, oldDisksAt: number): Promise<string[]> {
   return [...(await pollReplicas(host)).answers]
-    .filter(([, { held }]) => held.some((each) => each.uuid === uuid && (each.at ?? 0) > than))
+    .filter(([, { held }]) => held.some((each) => each.uuid === uuid && (each.at ?? 0) > oldDisksAt))
     .map(
       ([name]) =>
         `The replica on ${name} is newer. Once the VM runs from these disks, that replica is given up.`,

@@ -11,13 +11,22 @@ import { canStart, type Held, heldReplicas, oldDisks } from '../../replicas/reco
 import { isReplicated } from '../../replicas/settings.ts';
 import { type NamedVm } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
-import { mustBeLost, mustBeReleased } from './handOver.ts';
+import { mustBeLost, mustBeReleased, type Released } from './handOver.ts';
 import { notAccepted, switchToState } from './switchToState.ts';
+
+/*
+ * This file turns a replica on this host into the VM, so that the VM can start here. A failover does that
+ * when the VM's host is lost and the replica is recent enough. An admin can command it in more cases, after
+ * `previewReplica` has shown how many seconds of writes would be lost.
+ */
 
 /**
  * Makes this host's replica the VM, defines it here and enters it in the run record. Resolves with the
- * seconds of writes that this loses at most. Only an admin's request has `acceptedS`: the loss that the admin
- * has agreed to, which may be beyond the limit.
+ * seconds of writes that this loses at most, or with undefined if the VM was here already and did not come
+ * from a replica.
+ *
+ * A failover passes no `acceptedS`. An admin's command passes the loss that the admin has agreed to, which
+ * may be more than a failover is allowed to lose.
  */
 export function takeReplica(
   host: Host,
@@ -34,13 +43,16 @@ export function takeReplica(
     // share this read.
     const found = await readEntry(host, { uuid, name });
     const current = found?.current;
-    const hasChoice = isCommanded && (await heldReplicas.read(host, uuid)) !== undefined;
-    // The VM may be this host's already, and then there is nothing to take unless an admin chooses a replica
-    // that is still here. Either the answer to an earlier start was lost, or the VM was restored here. A
-    // restore is no loss of a replica, so it has no `lostS`.
-    if (current?.copy.host === (await nodeNameOf(host)) && !hasChoice) return current.lostS;
-    const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, isCommanded);
-    // An obstacle needs an admin's consent to the loss. Without `acceptedS`, even a loss of 0 is refused.
+    const hasAdminChosenReplica = isCommanded && (await heldReplicas.read(host, uuid)) !== undefined;
+    // The VM is this host's already if the answer to an earlier start was lost, or if it was restored here.
+    // Then there is nothing to take, unless an admin has chosen a replica that is still here.
+    const isHereAlready = current?.copy.host === (await nodeNameOf(host));
+    if (isHereAlready && !hasAdminChosenReplica) return current.lostS;
+    const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, {
+      isCommanded,
+    });
+    // A replica with an obstacle starts only if an admin has accepted its loss. A failover accepts nothing:
+    // the -1 refuses even a loss of 0.
     if (obstacle !== undefined && lossS > (acceptedS ?? -1)) throw notAccepted('Its replica', lossS, entry);
     await switchToState(
       host,
@@ -60,16 +72,19 @@ export function takeReplica(
 
 interface StartableReplica {
   entry: CopyEntry;
+  /** This host's record of the replica. */
   held: Held;
+  /** How many seconds of writes a start from the replica loses at most. */
   lossS: number;
   /** Why the replica starts only at an admin's request. Undefined if a failover may start it. */
   obstacle: string | undefined;
+  /** What the admin must know before the start, if anything. */
   warning: string | undefined;
 }
 
 /** Says what an admin's request to start the replica would do, and rejects if it would be refused. */
 export const previewReplica = async (host: Host, vm: NamedVm): Promise<StartableReplica> =>
-  mustBeStartable(host, vm, await readEntry(host, vm), true);
+  mustBeStartable(host, vm, await readEntry(host, vm), { isCommanded: true });
 
 /**
  * Rejects unless the replica could start. `isCommanded` is true for an admin's request: then the host of the
@@ -79,10 +94,10 @@ async function mustBeStartable(
   host: Host,
   vm: NamedVm,
   entry: CopyEntry | undefined,
-  isCommanded: boolean,
+  { isCommanded }: { isCommanded: boolean },
 ): Promise<StartableReplica> {
   const [held, old] = await Promise.all([heldReplicas.read(host, vm.uuid), oldDisks.read(host, vm.uuid)]);
-  // The obstacles are worded for another host ("its replica there"), so that word is dropped.
+  // An obstacle speaks of "its replica there". This message is about this host, so "there" is dropped.
   const refused = (why: string): MinimeError =>
     new MinimeError({
       kind: 'conflict',
@@ -94,25 +109,27 @@ async function mustBeStartable(
     throw refused('it is from ESXi, so only the host that looks after VMware starts it');
   if (entry?.current === undefined) throw refused('the record of copies does not know it');
   if (entry.rivals.length > 0) throw refused('two of its copies claim to be the VM');
+
+  const checkHostOfVm = (): Promise<Released> =>
+    isCommanded ? mustBeReleased(host, entry) : mustBeLost(host, held, held.from);
   // The VM's host is checked only for a replica that is complete and trusted. Any other replica gets no
   // `lossS` below, and is refused with its obstacle.
-  const { fate, warning } = canStart(held)
-    ? await (isCommanded ? mustBeReleased(host, entry) : mustBeLost(host, held, held.from))
-    : {};
+  const released: Released = canStart(held) ? await checkHostOfVm() : {};
+
+  const judged = await judgeReplica(host, held, released.fate);
+  const { earlierLossS, obstacle } = judged;
   // A replica of an earlier generation has `earlierLossS` instead of `lossS`, and only an admin may start it.
-  const {
-    earlierLossS,
-    lossS = isCommanded ? earlierLossS : undefined,
-    obstacle,
-  } = await judgeReplica(host, held, fate);
+  const lossS = judged.lossS ?? (isCommanded ? earlierLossS : undefined);
   if (lossS === undefined) throw refused(obstacle ?? 'its loss is not known');
-  const undone = earlierLossS !== undefined && `This undoes the last ${entry.current.cause} of ${vm.name}.`;
-  return { entry, held, lossS, obstacle, warning: [warning, undone].filter(Boolean).join(' ') || undefined };
+  const warnings = [released.warning];
+  if (earlierLossS !== undefined) warnings.push(`This undoes the last ${entry.current.cause} of ${vm.name}.`);
+  return { entry, held, lossS, obstacle, warning: warnings.filter(Boolean).join(' ') || undefined };
 }
 
 /**
  * True if the VM is replicated and has local disks. A file at the path of its disk here is then not the VM's,
- * so it must start from a replica. The run record usually says this; the check is for a start without one.
+ * so it must start from a replica. The VM's entry in the run record usually says so. This check covers a
+ * start for which there is no such entry.
  */
 export const needsReplica = async (host: Host, { uuid, content }: Definition): Promise<boolean> =>
   (await isReplicated(host, uuid)) &&
