@@ -1,6 +1,12 @@
 import { z } from 'zod';
 import { wantedVmSchema } from './survey.ts';
 
+/*
+ * Each Linux host sends a list of its VMs to the other hosts. They use the list when neither that host nor
+ * its quorum disk answers, and to learn of starts that the host could not write to its run record.
+ */
+
+/** One VM in a list. "This host" and "here" mean the host that the list describes. */
 const listedVmSchema = z.object({
   uuid: z.string().max(36),
   name: z.string().max(1000),
@@ -19,20 +25,18 @@ const listedVmSchema = z.object({
   autostart: z.boolean(),
   /** Set if an admin has left the VM's autostart to libvirt. */
   startsByItself: z.literal(true).optional(),
-  /** The entry that the VM should have in the run record. It is set while that record cannot be written. */
+  /** The entry that the run record lacks. It is set if the VM's start could not be recorded. */
   unsaved: wantedVmSchema.optional(),
   /**
-   * The size of a VM that is off. If libvirt fails right after starting the VM, `unsaved` is made from this.
-   * An invalid size is dropped, and the rest of the list stays valid.
+   * The size of the VM, which is set while the VM is not `wanted`. If libvirt fails right after starting the
+   * VM, the host can no longer ask for the size, and makes `unsaved` from this field. An invalid size is
+   * dropped, and the rest of the list stays valid.
    */
   needs: wantedVmSchema.pick({ memory: true, vcpus: true }).optional().catch(undefined),
 });
 export type ListedVm = z.infer<typeof listedVmSchema>;
 
-/**
- * The VMs of one Linux host. Every host keeps the lists of all hosts, and uses a list when neither its host
- * nor that host's quorum disk answers.
- */
+/** The list of the VMs of one Linux host. */
 export const vmListSchema = z.object({
   vms: z.array(listedVmSchema).max(10_000),
   /**

@@ -7,13 +7,14 @@ import type { RunRecord } from '../cluster/quorum-disk/runRecord.ts';
 import type { VmRecord } from '../ports/hypervisor.ts';
 
 /**
- * Infers from what the hypervisor reports whether a VM should run. A shutdown is `isUnfinished` if it is a
- * step of something else, such as a migration, an order, or a start that hung and was given up.
+ * Infers from what the hypervisor reports whether a VM should run. `wasWanted` is true if the VM should
+ * run so far. `isUnfinished` is true if Minime may have shut the VM down as a step of other work: a
+ * migration, an order, or a start that hung and was given up.
  *
  * | the hypervisor reports | `wasWanted` | result |
  * |---|---|---|
  * | active, in any state | | wanted |
- * | shut down by its owner or an admin | | not wanted |
+ * | shut down by its owner or an admin (`by-will`) | | not wanted |
  * | shut down, and `isUnfinished` | yes | wanted |
  * | no state, or off for another reason: it crashed, it could not be started, the host booted | yes | wanted |
  * | not active | no | not wanted |
@@ -30,7 +31,7 @@ export interface MissedStart {
   at: number;
 }
 
-/** What a host knows of one home, from which follows what should run there. */
+/** What this host knows about one home host, as the input of `missedStartsOf`. */
 export interface HomeKnowledge {
   home: string;
   /** The run record of the home. Undefined if there is none that can be trusted. */
@@ -47,10 +48,10 @@ export interface HomeKnowledge {
 }
 
 /**
- * Returns the starts that the home's list of VMs adds to its run record. A list only ever adds: an old one
- * must not keep a VM down.
+ * Returns the starts that the home's list of VMs adds to its run record. A list never takes a VM out of the
+ * record, because the list may be old, and must not keep a VM down.
  *
- * | the list has a start that it could not save, and | it counts |
+ * | the list has a start that the home could not record, and | does the start count? |
  * |---|---|
  * | the record has the VM, or was written after the start | no: the record is right |
  * | another host has run the VM since, or this copy is outdated | no: the VM is no longer this home's |
@@ -59,12 +60,17 @@ export interface HomeKnowledge {
  */
 export function missedStartsOf({ home, record, listed, lastSeen, saved }: HomeKnowledge): MissedStart[] {
   const recorded = new Set(record?.vms.map(({ uuid }) => uuid));
-  return listed.flatMap(({ uuid, since, unsaved }) => {
+  const missed: MissedStart[] = [];
+  for (const { uuid, since, unsaved } of listed) {
     // `unsaved` is the entry that the home could not write to its run record. `since` is the time of the
     // start.
-    if (unsaved === undefined || recorded.has(uuid) || since <= (record?.at ?? 0)) return [];
+    if (unsaved === undefined) continue;
+    const isRecordRight = recorded.has(uuid) || since <= (record?.at ?? 0);
+    if (isRecordRight) continue;
     const last = lastSeen.get(uuid);
-    if (last?.host !== home || (last.isListedTwice && saved?.includes(uuid) === false)) return [];
-    return { vm: unsaved, at: since };
-  });
+    if (last?.host !== home) continue;
+    const isOnOtherDisk = last.isListedTwice && saved?.includes(uuid) === false;
+    if (!isOnOtherDisk) missed.push({ vm: unsaved, at: since });
+  }
+  return missed;
 }

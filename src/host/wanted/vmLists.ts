@@ -4,7 +4,7 @@ import { nextStamp } from '../../contract/cluster/failover.ts';
 import type { DispatchCallParams } from '../../contract/host-api/dispatchProtocol.ts';
 import { type ListedVm, type VmList, vmListSchema } from '../../contract/host-api/vmList.ts';
 import { isSameJson } from '../../contract/stored/unknownFields.ts';
-import type { Sighting } from '../../contract/vm/copies.ts';
+import type { Copy, Sighting } from '../../contract/vm/copies.ts';
 import { minuteMs } from '../../util/units.ts';
 import { clusterHosts, configOf, type Host, nodeNameOf } from '../host.ts';
 import { type NamedVm, standingOf, vmxOfCopy } from '../store/register/entry.ts';
@@ -15,10 +15,13 @@ import { parseJson } from '../util/json.ts';
 import { writeStored } from '../util/storedFile.ts';
 import { vmMark } from '../util/vmMark.ts';
 
-/**
- * This host keeps on its own disk the list of VMs that each Linux host has last sent. The list of a host that
- * has left the cluster stays. The `stamp` of a list is the time of its last change, and only the host that it
- * describes sets it.
+/*
+ * Each Linux host makes a list of its VMs and sends it to the others. So every host knows where VMs are, and
+ * which should run, even when a host and its quorum disk are both out of reach.
+ *
+ * The first half of this file stores the lists on the system disk, one file for each host. The list of a host
+ * that has left the cluster stays. The `stamp` of a list is the time of its last change, and is set only by
+ * the host that the list describes. The second half, from `lastSeenVms` on, answers questions from all lists.
  */
 
 const fileSchema = vmListSchema.extend({ format: z.literal(1) });
@@ -30,7 +33,7 @@ export const vmListsFolder = async (host: Host): Promise<string> =>
  * Caches the file of each host as it was last read, by host name. Each sync reads the lists of all hosts, and
  * few have changed.
  */
-const parsed = new Map<string, { text: string; list: VmList | undefined }>();
+const cache = new Map<string, { text: string; list: VmList | undefined }>();
 
 /**
  * Returns the list of the host `home`, or undefined if it is missing or damaged. The result is cached, so the
@@ -39,11 +42,11 @@ const parsed = new Map<string, { text: string; list: VmList | undefined }>();
 export async function storedVmList(host: Host, home: string): Promise<VmList | undefined> {
   const text = await readIfExists(join(await vmListsFolder(host), `${home}.json`));
   if (text === undefined) return undefined;
-  const known = parsed.get(home);
-  if (known?.text === text) return known.list;
+  const cached = cache.get(home);
+  if (cached?.text === text) return cached.list;
   const found = fileSchema.safeParse(parseJson(text)).data;
   const list = found && { vms: found.vms, stamp: found.stamp };
-  parsed.set(home, { text, list });
+  cache.set(home, { text, list });
   return list;
 }
 
@@ -57,6 +60,7 @@ async function saveVmList(host: Host, home: string, { vms, stamp }: VmList): Pro
   await writeStored(join(folder, `${home}.json`), fileSchema, { format: 1, vms, stamp });
 }
 
+/** Stores this host's own list with a new stamp, if it has changed. */
 export async function saveOwnVmList(host: Host, vms: ListedVm[]): Promise<void> {
   const self = await nodeNameOf(host);
   const before = await storedVmList(host, self);
@@ -65,8 +69,8 @@ export async function saveOwnVmList(host: Host, vms: ListedVm[]): Promise<void> 
 }
 
 /**
- * Returns the ID of this host's copy of a VM by its own list, for when libvirt does not answer. Undefined if
- * the list names none, or cannot be read.
+ * Looks up the ID of this host's copy of a VM in this host's own list. Callers use this when libvirt does not
+ * answer. Undefined if the list lacks the VM, or cannot be read.
  */
 export async function listedCopyId(host: Host, uuid: string): Promise<string | undefined> {
   try {
@@ -87,17 +91,16 @@ export const hasOwnVmList = async (host: Host): Promise<boolean> =>
  */
 export async function listAsOff(host: Host, home: string, uuid: string): Promise<void> {
   try {
-    const { vms = [], stamp = 0 } = (await storedVmList(host, home)) ?? {};
-    if (vms.some((vm) => vm.uuid === uuid && vm.wanted))
-      await saveVmList(host, home, {
-        stamp,
-        vms: vms.map((vm) => (vm.uuid === uuid ? { ...vm, wanted: false, unsaved: undefined } : vm)),
-      });
+    const list = await storedVmList(host, home);
+    if (list === undefined || !list.vms.some((vm) => vm.uuid === uuid && vm.wanted)) return;
+    const vms = list.vms.map((vm) => (vm.uuid === uuid ? { ...vm, wanted: false, unsaved: undefined } : vm));
+    await saveVmList(host, home, { stamp: list.stamp, vms });
   } catch (error) {
     host.log.info({ error }, `cannot change the list of the VMs of ${home}`);
   }
 }
 
+/** Returns the sorted names of the hosts whose lists are stored here. */
 export const listedHosts = async (host: Host): Promise<string[]> =>
   (await namesIn(await vmListsFolder(host))).flatMap((name) => /^(.+)\.json$/.exec(name)?.[1] ?? []).sort();
 
@@ -112,12 +115,16 @@ export async function receiveVmLists(
 ): Promise<void> {
   await saveVmList(host, sender, own);
   const self = await nodeNameOf(host);
-  for (const list of absent)
-    if (list.host !== self && list.stamp > ((await storedVmList(host, list.host))?.stamp ?? -1))
-      await saveVmList(host, list.host, list);
+  for (const list of absent) {
+    if (list.host === self) continue;
+    const stored = await storedVmList(host, list.host);
+    // A missing list gets the stamp -1, so that even a list with the stamp 0 is newer.
+    if (list.stamp > (stored?.stamp ?? -1)) await saveVmList(host, list.host, list);
+  }
 }
 
 export interface LastSeenVm extends ListedVm {
+  /** The host that began to run the VM last, or the host to which the VM has moved from there. */
   host: string;
   /** True if the VM has also run on another host that still lists it, and whose quorum disk may have it. */
   isListedTwice: boolean;
@@ -131,18 +138,11 @@ export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> 
   const seen = new Map<string, LastSeenVm>();
   try {
     if ((await host.config()) === undefined) return seen;
-    const record = await knownCopies(host);
+    const copies = await knownCopies(host);
     for (const home of await listedHosts(host)) {
       for (const vm of await readVmList(host, home)) {
-        if (standingOf(record.get(vm.uuid), vm.copyId) === 'outdated') continue;
-        const other = seen.get(vm.uuid);
-        // `since` is when the VM last became wanted on that host, and 0 if it has never run there. A VM with
-        // `movedTo` has moved to a host whose own list does not show it yet.
-        const last =
-          other === undefined || vm.since > other.since ? { ...vm, host: vm.movedTo ?? home } : other;
-        const hasRunOnBoth = other !== undefined && Math.min(other.since, vm.since) > 0;
-        const isListedTwice = other?.isListedTwice === true || hasRunOnBoth;
-        seen.set(vm.uuid, { ...last, isListedTwice });
+        if (standingOf(copies.get(vm.uuid), vm.copyId) === 'outdated') continue;
+        seen.set(vm.uuid, mergeListings(seen.get(vm.uuid), vm, home));
       }
     }
   } catch (error) {
@@ -151,10 +151,23 @@ export async function lastSeenVms(host: Host): Promise<Map<string, LastSeenVm>> 
   return seen;
 }
 
+/** Merges the entry `vm` from the list of `home` with what `other` lists have said of the same VM so far. */
+function mergeListings(other: LastSeenVm | undefined, vm: ListedVm, home: string): LastSeenVm {
+  // A VM with `movedTo` has moved to a host whose own list does not show it yet.
+  const listing = { ...vm, host: vm.movedTo ?? home };
+  if (other === undefined) return { ...listing, isListedTwice: false };
+  // `since` is when the VM last became wanted on a host, and 0 if it has never run there.
+  const latest = vm.since > other.since ? listing : other;
+  const hasRunOnBoth = other.since > 0 && vm.since > 0;
+  return { ...latest, isListedTwice: other.isListedTwice || hasRunOnBoth };
+}
+
 /**
- * Returns the VMs of the cluster that should run, and that neither this host nor a heartbeat shows. Needs no
- * engine, no libvirt and no quorum disk. Never rejects. `mayHaveStarted` returns true for a host whose list
- * is known to be old, so that the VMs which it lists as off count too.
+ * Returns the VMs of the cluster that should run but seem to be down: they have no process here, and no
+ * heartbeat of another host names them. Needs no engine, no libvirt and no quorum disk. Never rejects.
+ *
+ * `mayHaveStarted` returns true for a host whose list is known to be old. That host may have started any of
+ * its VMs since, so the VMs that it lists as off count too.
  */
 export async function missingVms(
   host: Host,
@@ -165,7 +178,7 @@ export async function missingVms(
     host.heartbeats.heard(),
     // If the processes cannot be listed, more VMs count as missing, never fewer.
     host.hypervisor.processes().catch(() => []),
-    // A configuration that cannot be read has a finding of its own, and leaves no host to report on.
+    // If the configuration cannot be read, no VM is returned. That problem is reported elsewhere.
     clusterHosts(host).catch(() => undefined),
   ]);
   // A heartbeat names the VMs that run on its host by marks, which are short hashes of their UUIDs.
@@ -174,17 +187,27 @@ export async function missingVms(
     ...heard.flatMap(({ state, last }) => (state === 'beating' ? (last?.marks ?? []) : [])),
   ]);
   const wanted = [...seen.values()].filter((vm) => vm.wanted || mayHaveStarted(vm.host));
-  // A VM whose order has completed its switch counts too: the host of a restore may have fallen silent before
-  // it sent its next list.
-  const ordered = [...(await knownCopies(host)).values()].flatMap(({ uuid, name, order, current }) => {
-    const hasSwitchedToKvm =
-      order !== undefined && order.id === current?.id && vmxOfCopy(current.copy.id) === undefined;
-    return hasSwitchedToKvm && !wanted.some((vm) => vm.uuid === uuid) ? { uuid, name, host: order.host } : [];
-  });
-  return [...wanted, ...ordered, ...(await unlistedVms(host))].filter(
-    (vm) => !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true,
-  );
+  const ordered = (await switchedToKvm(host)).filter(({ uuid }) => !wanted.some((vm) => vm.uuid === uuid));
+  const expected = [...wanted, ...ordered, ...(await unlistedVms(host))];
+  return expected.filter((vm) => !running.has(vmMark(vm.uuid)) && cluster?.hosts.includes(vm.host) === true);
 }
+
+/**
+ * Returns the VMs for which an order, such as a restore, has made a new copy on KVM the VM, and has not ended
+ * yet. The order's host may have fallen silent before it sent a list with that VM.
+ */
+async function switchedToKvm(host: Host): Promise<(NamedVm & { host: string })[]> {
+  const vms = [];
+  for (const { uuid, name, order, current } of (await knownCopies(host)).values()) {
+    // An order has switched once the current generation has the order's ID.
+    const hasSwitched = order !== undefined && order.id === current?.id;
+    if (hasSwitched && isOnKvm(current.copy)) vms.push({ uuid, name, host: order.host });
+  }
+  return vms;
+}
+
+/** A copy on VMware has the path of its `.vmx` file in its ID. */
+const isOnKvm = (copy: Copy): boolean => vmxOfCopy(copy.id) === undefined;
 
 /** Returns all copies in the lists, including outdated ones. Here `on` means that the copy should run. */
 export async function listedCopies(host: Host): Promise<(Sighting & { uuid: string })[]> {
@@ -196,18 +219,20 @@ export async function listedCopies(host: Host): Promise<(Sighting & { uuid: stri
 }
 
 /**
- * Returns the VMs that a host has received by a restore or from a replica since the last list that this host
- * has from it.
+ * Returns the VMs that are in no list yet, because their host has only just received them by a restore or
+ * from a replica. They are found in the record of copies instead.
  */
 export async function unlistedVms(host: Host): Promise<(NamedVm & { host: string })[]> {
-  const found = [];
+  const arrivals = [];
   for (const { uuid, name, order, current } of (await knownCopies(host)).values()) {
-    if (current === undefined || order !== undefined || vmxOfCopy(current.copy.id) !== undefined) continue;
+    if (current === undefined || order !== undefined || !isOnKvm(current.copy)) continue;
     // A list that cannot be read counts as too old, so the VM is not overlooked.
-    const { stamp = 0 } = (await storedVmList(host, current.copy.host).catch(() => undefined)) ?? {};
-    const mayPredateArrival = stamp < current.at + minuteMs;
-    if (mayPredateArrival) found.push({ uuid, name, host: current.copy.host });
+    const list = await storedVmList(host, current.copy.host).catch(() => undefined);
+    // The VM arrived at `current.at`. A list from up to a minute later may still lack it.
+    const mayPredateArrival = (list?.stamp ?? 0) < current.at + minuteMs;
+    if (mayPredateArrival) arrivals.push({ uuid, name, host: current.copy.host });
   }
-  const seen = found.length === 0 ? undefined : await lastSeenVms(host);
-  return found.filter(({ uuid }) => seen?.has(uuid) !== true);
+  if (arrivals.length === 0) return [];
+  const seen = await lastSeenVms(host);
+  return arrivals.filter(({ uuid }) => !seen.has(uuid));
 }

@@ -1,6 +1,7 @@
 /*
- * This file answers which VMs should run on a home. That stands in two files: the run record on its quorum
- * disk, and its list of VMs, which has the starts that the record has missed. Lint refuses both outside this
+ * This file answers which VMs should run on a home host. The answer has two sources: the run record on the
+ * home's quorum disk, and the home's list of VMs, which has the starts that could not be written to the
+ * record. A reader of only one source would miss VMs. So lint refuses to read them directly outside this
  * folder, except in `protection/sync/run-record`, which writes them.
  */
 
@@ -32,6 +33,7 @@ export async function wantedOn(host: Host, disk: DiskKey, found?: FoundRecord): 
   return { vms: [...(record?.vms ?? []), ...missed.map(({ vm }) => vm)], record, missed };
 }
 
+/** Returns the starts that the home's list of VMs has, and its run record lacks. */
 async function missedStarts(
   host: Host,
   disk: DiskKey,
