@@ -10,11 +10,15 @@ import { configOf, type Host } from '../host.ts';
 import { type VmContent, type VmRecord } from '../ports/hypervisor.ts';
 import { diskTargetSchema, type Held, heldSchema, type LocalDiskFile } from './records.ts';
 
-/* Signs and checks the definition that is stored with a replica, for VMs on KVM and on ESXi. */
+/*
+ * Signs and checks the definition that is stored with a replica. The sender signs it with the cluster key.
+ * The receiver, and each start of the replica, open it. VMs on KVM come first, then VMs on ESXi.
+ */
 
 /**
  * Returns the signed definition with which the replica of a VM is started. It leaves out the VM's snapshots.
- * An unchanged VM gives the same text (so `savedAt` is 0), which a pass then need not send again.
+ * `savedAt` and `hash` are constant, so that an unchanged VM gives the same text, which a pass need not send
+ * again.
  */
 export async function signedDefinition(
   host: Host,
@@ -39,7 +43,10 @@ export async function signedDefinition(
   return encodeDefinition(definition, await host.clusterKey()).toString();
 }
 
-/** A new replica has no definition yet. It gets the digest of the empty text, so the next pass sends one. */
+/**
+ * Returns the digest by which a sender sees whether the receiver has the present definition. A new replica
+ * has no definition yet, and gets the digest of the empty text, which matches no definition.
+ */
 export const definitionDigest = (signed = ''): string => createHash('sha256').update(signed).digest('hex');
 
 /**
@@ -48,8 +55,9 @@ export const definitionDigest = (signed = ''): string => createHash('sha256').up
  */
 export async function openDefinition(host: Host, uuid: string, signed = ''): Promise<Definition> {
   const verdict = decodeDefinition(Buffer.from(signed), await host.clusterKey());
-  if (verdict.state === 'good' && verdict.definition.uuid === uuid) return verdict.definition;
-  throw untrusted(verdict.state === 'good' ? undefined : verdict.cause);
+  if (verdict.state !== 'good') throw untrusted(verdict.cause);
+  if (verdict.definition.uuid !== uuid) throw untrusted();
+  return verdict.definition;
 }
 
 const untrusted = (cause = 'It is that of another VM.'): MinimeError =>
@@ -104,12 +112,13 @@ export async function definedDisks(
   uuid: string,
   signed = '',
 ): Promise<Pick<Held, 'name' | 'vmware'> & { disks: LocalDiskFile[] }> {
-  // Only the definition of a VM on ESXi begins like this, since `seal` has made it.
-  if (signed.startsWith('{"body":')) return await openVmwareDefinition(host, uuid, signed);
+  // The output of `seal` begins like this, and only the definition of a VM on ESXi is made with `seal`.
+  const isOfVmware = signed.startsWith('{"body":');
+  if (isOfVmware) return await openVmwareDefinition(host, uuid, signed);
   const { name, content } = await openDefinition(host, uuid, signed);
   return {
     name,
-    // A disk on the network has no path. It stays in the list, so that the receiver refuses the pass.
+    // A disk on the network gets an empty path. It stays in the list, so that the receiver refuses the pass.
     disks: disksIn(content.xml).flatMap(({ device, target, source }) =>
       device === 'disk' && source !== undefined ? { target, path: pathOf(source) ?? '' } : [],
     ),

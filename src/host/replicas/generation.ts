@@ -12,25 +12,30 @@ import { replicaSettings } from './settings.ts';
 
 /*
  * A replica belongs to one generation of its VM. A failover starts it only while that generation is current.
+ * This file reads the generation from the record of copies, and begins a new one where replicas need that.
  */
 
-/** Begins a new generation of the same copy, so that no earlier replica starts. */
+/**
+ * Begins a new generation of the copy on this host, so that no earlier replica starts. `cause` says why, in
+ * words for the record of copies.
+ */
 export async function renewGeneration(host: Host, vm: VmRecord, cause: string): Promise<void> {
-  const to = { id: kvmCopyId(vm.spec.copyMark), host: await nodeNameOf(host) };
-  const entry = await mustBeTheVm(host, vm, to, 'replicated');
+  const ownCopy = { id: kvmCopyId(vm.spec.copyMark), host: await nodeNameOf(host) };
+  const entry = await mustBeTheVm(host, vm, ownCopy, 'replicated');
   const current = entry?.current;
   // An admin may have copied the VM to this host by hand. Such a copy has the same ID as its original.
   if (await isNewHere(host, vm, current)) await mustBeOnlyCopy(host, vm, current);
   const generation = generationIdOf(entry);
   await withOrder(host, { uuid: vm.uuid, name: vm.name, generation }, cause, (order) =>
     // The copy exists already, so the order has nothing to make.
-    order.switchTo({ to, make: async () => undefined }),
+    order.switchTo({ to: ownCopy, make: async () => undefined }),
   );
 }
 
 /**
- * Call this before one of two hosts goes on without having asked the other. Its replicated VMs may have
- * failed over to that host, so each gets a generation of its own when it starts here: see `startOnKvm`.
+ * Marks the generations of this host's replicated VMs as doubted. Call this before one of two hosts continues
+ * without having asked the other host, because the VMs may have failed over to that host. A VM whose
+ * generation is doubted gets a new generation when it starts here: see `startOnKvm`.
  */
 export async function doubtReplicatedVms(host: Host): Promise<void> {
   if (!(await isUnchecked(host))) return;
@@ -39,32 +44,31 @@ export async function doubtReplicatedVms(host: Host): Promise<void> {
     knownCopies(host),
     nodeNameOf(host),
   ]);
-  const known = Object.keys(vms).flatMap((uuid) => copies.get(uuid)?.current ?? []);
-  await doubtGenerations(
-    host,
-    known.flatMap(({ id, copy }) => (copy.host === self ? id : [])),
-  );
+  const generations = Object.keys(vms).flatMap((uuid) => copies.get(uuid)?.current ?? []);
+  const ownIds = generations.filter(({ copy }) => copy.host === self).map(({ id }) => id);
+  await doubtGenerations(host, ownIds);
 }
 
 /**
- * Returns the generation that a pass names. A receiver accepts passes only from the host that the generation
- * names, so this first records a new generation if none names this host.
+ * Returns the ID of the generation that the sender states in a pass. A receiver accepts passes only from the
+ * host of the current generation, so a new generation is recorded first unless that host is this host.
  */
 export async function generationToSend(host: Host, vm: VmRecord): Promise<string> {
   const self = await nodeNameOf(host);
   const copyId = kvmCopyId(vm.spec.copyMark);
-  const current = async (): Promise<Generation | undefined> =>
+  const readCurrent = async (): Promise<Generation | undefined> =>
     (await knownCopies(host)).get(vm.uuid)?.current;
   await mustBeWorthBackingUp(host, { ...vm, copyId });
-  if ((await current())?.copy.host !== self) await renewGeneration(host, vm, 'replication');
+  if ((await readCurrent())?.copy.host !== self) await renewGeneration(host, vm, 'replication');
   // The generation is missing if this host cannot read the entry that it has just written. Every receiver
-  // refuses a pass that names none.
-  return (await current())?.id ?? '';
+  // refuses a pass with an empty ID.
+  return (await readCurrent())?.id ?? '';
 }
 
 /**
- * Returns the ID of the current generation, or the nil UUID if there is none. A VM on ESXi gets no entry in
- * the record of copies just for its replica: the entry would make the VM outdated when its files are moved.
+ * Returns the ID of the current generation, or the nil UUID if there is none. A replicated VM on ESXi often
+ * has none: it gets no entry in the record of copies just for its replica, because the entry would make the
+ * VM outdated when its files are moved.
  */
 export const generationIn = (entry: CopyEntry | undefined): string =>
   entry?.current?.id ?? '00000000-0000-0000-0000-000000000000';

@@ -5,6 +5,8 @@ import { type VmSpec } from '../ports/hypervisor.ts';
 import { disksByPlace } from '../util/sharedPaths.ts';
 import { type LocalDiskFile } from './records.ts';
 
+/* Decides which disks of a VM on KVM go into its replica, and refuses disks that cannot be replicated. */
+
 export interface LocalDisks {
   /** The disks that a replica of the VM holds. Empty if the VM is on shared storage. */
   disks: LocalDiskFile[];
@@ -18,15 +20,15 @@ export interface LocalDisks {
  */
 export function localDisksOf(spec: VmSpec, isShared: (path: string) => boolean): LocalDisks {
   // Only a disk that is a local file has a `path` here.
-  const all = disksByPlace(spec, isShared);
-  const disks = all.flatMap(({ target, path }) => (path === undefined ? [] : { target, path }));
-  const other = all.find(({ path }) => path === undefined);
-  if (other === undefined) return { disks };
+  const allDisks = disksByPlace(spec, isShared);
+  const disks = allDisks.flatMap(({ target, path }) => (path === undefined ? [] : { target, path }));
+  const nonLocalDisk = allDisks.find(({ path }) => path === undefined);
+  if (nonLocalDisk === undefined) return { disks };
   return {
     disks,
     obstacle: {
       kind: 'unsupported',
-      message: `Disk ${other.target} is no file on this host's own storage.`,
+      message: `Disk ${nonLocalDisk.target} is no file on this host's own storage.`,
       cause:
         disks.length > 0
           ? 'After a failover, it would be newer than the replicated disks.'
@@ -37,7 +39,10 @@ export function localDisksOf(spec: VmSpec, isShared: (path: string) => boolean):
   };
 }
 
-/** Throws unless the changes of these disks can be tracked, and a plain image can stand in for each. */
+/**
+ * Throws unless the changes of each of these `disks` can be tracked, and a plain image can stand in for it.
+ * `xml` is the VM's definition, and `format` is the image format that tracks changes.
+ */
 export function mustBeReplicable(xml: string, disks: readonly LocalDiskFile[], format: string): void {
   for (const disk of disksIn(xml)) {
     const path = disks.find(({ target }) => target === disk.target)?.path;

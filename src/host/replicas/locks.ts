@@ -3,8 +3,9 @@ import { type Host } from '../host.ts';
 import { exclusivelyOr, isLocked } from '../util/exclusively.ts';
 
 /*
- * Passes yield their locks to other work. That work announces itself by taking a second lock, `LOCK-next`
- * (`goingFirst`), which the pass watches (`givingWay`).
+ * The locks of replicas, and how passes yield them to other work, such as a backup or a start. A pass takes a
+ * lock with `givingWay`, and other work with `goingFirst`. The other work announces itself by first taking a
+ * second lock, `LOCK-next`. The pass watches that second lock, and ends when it is taken.
  */
 
 type Lock = `backup-${string}`;
@@ -15,15 +16,16 @@ export const disksLock = (uuid: string): Lock => `backup-${uuid}`;
 export const replicaLock = (uuid: string): Lock => `backup-replica-${uuid}`;
 
 /** How often a pass checks whether other work wants its lock. Most passes end before the first check. */
-const lookMs = 1500;
+const checkEveryMs = 1500;
 /**
- * How long other work waits for the lock. It is long because a pass does not stop while it applies its log.
+ * How long other work waits for the lock. The wait is long because a pass does not stop while it applies its
+ * log.
  */
-const patienceS = 120;
+const waitForPassS = 120;
 
 /**
- * Runs a pass, or upkeep of replicas, under the lock. The signal that `work` gets is aborted with `occupied`
- * as soon as other work wants the lock.
+ * Runs a pass, or upkeep of replicas, under the lock. Rejects with the error `occupied` if the lock is taken.
+ * The signal that `work` gets is aborted with that same error as soon as other work wants the lock.
  */
 export function givingWay<T>(
   host: Host,
@@ -35,15 +37,15 @@ export function givingWay<T>(
     signal.throwIfAborted();
     const stop = new AbortController();
     const cancel = (): void => stop.abort(signal.reason);
-    const watch = async (): Promise<void> => {
-      do await host.clock.sleep(lookMs, stop.signal);
+    const stopWhenLockIsWanted = async (): Promise<void> => {
+      do await host.clock.sleep(checkEveryMs, stop.signal);
       while (!(await isLocked(host, `${lock}-next`)));
       stop.abort(occupied);
     };
     signal.addEventListener('abort', cancel);
-    // The watch rejects when `stop` ends its sleep. If it fails otherwise, the work just keeps the lock until
-    // it is done.
-    watch().catch(() => undefined);
+    // The watching rejects when `stop` ends its sleep. If it fails for another reason, `work` just keeps the
+    // lock until it is done.
+    stopWhenLockIsWanted().catch(() => undefined);
     try {
       return await work(stop.signal);
     } finally {
@@ -64,7 +66,7 @@ export const goingFirst = <T>(
   work: () => Promise<T>,
 ): Promise<T> =>
   exclusivelyOr(host, `${lock}-next`, { waitS: 2, occupied }, () =>
-    exclusivelyOr(host, lock, { waitS: patienceS, occupied }, work),
+    exclusivelyOr(host, lock, { waitS: waitForPassS, occupied }, work),
   );
 
 export const disksInUse = (name: string): MinimeError =>

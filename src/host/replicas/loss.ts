@@ -23,7 +23,14 @@ import { generationIn } from './generation.ts';
 import { type Held, heldReplicas, type Moment, momentSchema } from './records.ts';
 import { replicaSettings } from './settings.ts';
 
-/* How old a replica is, and what a start from it loses. Whatever is in doubt counts as lost. */
+/*
+ * Calculates how many seconds of writes a start from a replica would lose, and whether a failover may start
+ * the replica. The loss runs from the replica's moment to the last write that the VM's host can have made.
+ * Whatever is in doubt counts as lost.
+ *
+ * The file first measures time between moments, then finds the moment of a replica, and then judges
+ * replicas, for the status of this host and for each start.
+ */
 
 export async function momentNow({ clock, machine }: Host): Promise<Moment> {
   const at = clock.now();
@@ -32,28 +39,39 @@ export async function momentNow({ clock, machine }: Host): Promise<Moment> {
 }
 
 /**
- * The allowance for errors of clocks, which is added to a loss. The time of a boot is known to about a
- * second, so only a larger change of it shows that the clock was set.
+ * The allowance for errors of clocks, which is added to a loss. It is also the least shift of the boot time
+ * that counts as setting the clock, because the boot time is only known to about a second.
  */
 const clockErrorMs = 2000;
 /** Stands for an age that cannot be calculated. It is more than any loss limit. */
 const unknownMs = 365 * dayMs;
 
 /**
- * Returns the milliseconds from `then` until `end`, a time that the clock showed at some point up to `now`.
- * If the clock was set in between, `end` may be from before or after that, so the time counts until `now`,
- * corrected by the step. If `then` lies in the future, the age is unknown. Pure.
+ * Returns the milliseconds from `then` until `end`, which is a reading of the clock and by default the
+ * present one. Pure.
  */
 export function timeBetween(then: Moment, now: Moment, end = now.at): number {
-  // Within one boot, the time of that boot shifts by as much as the clock was set.
-  const step = then.bootId === now.bootId ? now.bootedAt - then.bootedAt : 0;
-  if (Math.abs(step) > clockErrorMs) return now.at - then.at - step + clockErrorMs;
-  return then.at > now.at + clockErrorMs ? unknownMs : Math.max(0, Math.min(end, now.at) - then.at);
+  // Setting the clock shifts the boot time by the same amount, which shows only within one boot.
+  const clockShiftMs = then.bootId === now.bootId ? now.bootedAt - then.bootedAt : 0;
+  // If the clock was set, `end` may have been read before or after that. So the time counts until now.
+  if (Math.abs(clockShiftMs) > clockErrorMs) return now.at - then.at - clockShiftMs + clockErrorMs;
+  const isInFuture = then.at > now.at + clockErrorMs;
+  return isInFuture ? unknownMs : Math.max(0, Math.min(end, now.at) - then.at);
 }
 
 /**
- * Renewals, by the UUID of the VM. Each says that the VM wrote nothing from `pass` until `moment`, so its
- * replica is as new as that moment. They change every few seconds, so they are kept only in memory (`/run`).
+ * Returns the seconds of writes that a VM on ESXi loses if it starts from its state at `then`. The loss
+ * counts until `fencedAt`, or until now if the fencing is absent or older than the replica. Pure.
+ */
+export function lossUntil(then: Moment, now: Moment, fencedAt = 0): number {
+  const end = fencedAt >= then.at ? fencedAt : now.at;
+  return Math.ceil((timeBetween(then, now, end) + clockErrorMs) / 1000);
+}
+
+/**
+ * The renewals from one sender, by the UUID of the VM. A renewal says that the VM wrote nothing from the pass
+ * with the ID `pass` until `moment`, so the replica is as new as that moment. Renewals change every few
+ * seconds, so they are stored only in `/run`, in one file for each sender's host (`from`).
  */
 const renewalsSchema = z.record(z.string(), z.object({ pass: z.string(), moment: momentSchema }));
 export type Renewals = z.infer<typeof renewalsSchema>;
@@ -66,52 +84,74 @@ export const readRenewals = async (host: Host, from: string): Promise<Renewals> 
 export const writeRenewals = (host: Host, from: string, renewals: Renewals): Promise<void> =>
   writeUntilReboot(replicasRunPath(host, `from-${from}.json`), JSON.stringify(renewals));
 
-const latestOf = ({ uuid, pass, moment }: Held, renewals: Renewals = {}): Moment =>
-  renewals[uuid]?.pass === pass ? renewals[uuid].moment : moment;
-
 /**
  * Returns the moment up to which the replica has all writes: that of its last pass, or of a later renewal.
  */
 export const momentOf = async (host: Host, held: Held): Promise<Moment> =>
-  latestOf(held, await readRenewals(host, held.from));
+  renewedMoment(held, await readRenewals(host, held.from));
+
+const renewedMoment = ({ uuid, pass, moment }: Held, renewals: Renewals = {}): Moment =>
+  renewals[uuid]?.pass === pass ? renewals[uuid].moment : moment;
 
 /**
- * Returns the latest time at which the VM's host can have written, or undefined if nothing proves that it has
- * stopped. `since` is the time of the replica's state.
+ * Returns what a start from this replica would lose, and the obstacle if a failover must not start it.
  *
- * An isolated host keeps writing until it is fenced, and longer if no SBD has reset it. The times in a fate
- * are in whole seconds and come from the clock of any member, so `clockErrorMs` is added.
- *
- * The fate is what a member knows of the VM's host: `loss` is the engine's view, `record` comes from its run
- * record, and `heard` has its heartbeats, each with the number of VMs that ran at the last beat.
+ * A `fate` is what this host knows about the end of the VM's host: how the engine has lost that host
+ * (`loss`), its run record (`record`), and its heartbeats (`heard`). If no fate is given, the loss counts
+ * until now.
  */
-function lastWriteOf({ loss, record, heard = [] }: HostFate, since: number): number | undefined {
-  const { stoppedAt } = record?.shutdown ?? {};
-  const beats = heard.flatMap(({ last }) => last ?? []);
-  // A last pass follows a clean shutdown, so the stop may be a little older than the replica. A stop long
-  // before the pass belongs to an earlier shutdown, and proves nothing.
-  if (stoppedAt !== undefined)
-    return stoppedAt < since - 2 * minuteMs
-      ? undefined
-      : Math.max(stoppedAt, since, ...beats.map(({ at, vms }) => (vms > 0 ? at : 0))) + clockErrorMs;
-  const { state, fencedAt = 0, how, doubtful } = loss;
-  // A fencing counts if an admin has confirmed it, or if neither the engine nor the verdict of the heartbeats
-  // leaves a doubt.
-  const isProved =
-    how === confirmedByHand ||
-    (doubtful !== true && ['stopped', 'none'].includes(heartbeatVerdictOf(heard).kind));
-  return state === 'fenced' && isProved && fencedAt >= since
-    ? Math.max(fencedAt, record?.at ?? 0, ...beats.map(({ at }) => at)) + clockErrorMs
-    : undefined;
+export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> =>
+  judge(await readLossInputs(host, [held]), held, fate);
+
+/**
+ * Judges all replicas that this host stores, without asking another host. Never rejects: a survey must not
+ * fail because the system disk is broken.
+ */
+export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
+  try {
+    const replicas = await heldReplicas.all(host);
+    if (replicas.length === 0) return [];
+    // Only a Linux host has a fate. If the VM is on ESXi, `from` names the keeper and not the VM's host.
+    const isOnKvm = (held: Held): boolean => held.vmware === undefined;
+    const sources = [...new Set(replicas.filter(isOnKvm).map(({ from }) => from))];
+    const fates = await Promise.all(sources.map((source) => fateIfOffline(host, source)));
+    const inputs = await readLossInputs(host, replicas);
+    return replicas.map((held) =>
+      judge(inputs, held, isOnKvm(held) ? fates[sources.indexOf(held.from)] : undefined),
+    );
+  } catch (error) {
+    host.log.warn({ error }, 'cannot read the records of replicas; none is offered');
+    return [];
+  }
 }
 
+const fateTimeoutMs = 2000;
+
 /**
- * Reads what is needed to judge these replicas. Consoles ask every few seconds, so it is read once for all of
- * them.
+ * Returns the fate of the host `source`, or undefined if that host is online or its fate cannot be read in
+ * time. The loss then counts until now. A start judges the replica again, with the fate
+ * (`failover/start/takeReplica.ts`).
  */
-async function readLossInputs(host: Host, all: readonly Held[]): Promise<LossInputs> {
+function fateIfOffline(host: Host, source: string): Promise<HostFate | undefined> {
+  const readFate = async (): Promise<HostFate | undefined> =>
+    (await onlineMembers(host.engine)).includes(source) ? undefined : await fateSeenHere(host, source);
+  return withTimeout(readFate(), fateTimeoutMs, { clock: host.clock }).catch(() => undefined);
+}
+
+interface LossInputs {
+  /** The name of this host. */
+  self: string;
+  /** The renewals from each sender, by the name of the sender's host. */
+  renewals: ReadonlyMap<string, Renewals>;
+  copies: CopyRecord;
+  settings: ReplicaSettings;
+  now: Moment;
+}
+
+/** Reads the inputs once for all these replicas, because consoles ask every few seconds. */
+async function readLossInputs(host: Host, replicas: readonly Held[]): Promise<LossInputs> {
   const renewals = new Map<string, Renewals>();
-  for (const from of new Set(all.map((held) => held.from)))
+  for (const from of new Set(replicas.map((held) => held.from)))
     renewals.set(from, await readRenewals(host, from));
   return {
     self: await nodeNameOf(host),
@@ -122,22 +162,8 @@ async function readLossInputs(host: Host, all: readonly Held[]): Promise<LossInp
   };
 }
 
-interface LossInputs {
-  self: string;
-  renewals: ReadonlyMap<string, Renewals>;
-  copies: CopyRecord;
-  settings: ReplicaSettings;
-  now: Moment;
-}
-
-/**
- * Returns what a start from this replica would lose, and why a failover must not start it, if so. `fate` is
- * what is known of the VM's host. Without it, the loss is that of a power cut now.
- */
-export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Promise<HeldReplica> =>
-  judged(await readLossInputs(host, [held]), held, fate);
-
-function judged(
+/** Does the work of `judgeReplica`. The first obstacle that applies is returned. Pure. */
+function judge(
   { self, renewals, copies, settings, now }: LossInputs,
   held: Held,
   fate?: HostFate,
@@ -148,26 +174,32 @@ function judged(
   if (!held.isReady) return { ...replica, obstacle: 'its replica there is not complete' };
   if (held.doubt !== undefined)
     return { ...replica, obstacle: `its replica there cannot be trusted. ${held.doubt.replace(/\.$/, '')}` };
-  const moment = latestOf(held, renewals.get(held.from));
+
+  const moment = renewedMoment(held, renewals.get(held.from));
   const { at } = moment;
-  if (generationIn(copies.get(uuid)) !== held.generation)
-    return {
-      ...replica,
-      // An admin may still choose this earlier state, unless an order has taken it already.
-      ...(held.taken === undefined && { at, earlierLossS: Math.ceil(timeBetween(moment, now) / 1000) }),
-      obstacle: 'its replica there is from before a restore, a move, a failover or a return to a snapshot',
-    };
-  const lastWrite = fate && lastWriteOf(fate, at);
-  const lossS = Math.ceil(timeBetween(moment, now, lastWrite) / 1000);
-  // A clean shutdown must lose nothing. The VM's host records which replicas have its last writes, and a
-  // failover starts only those.
-  // `stoppedAt` is when that shutdown had stopped all VMs. `replicas` names the receivers of those replicas.
-  const { stoppedAt, replicas } = fate?.record?.shutdown ?? {};
+  if (generationIn(copies.get(uuid)) !== held.generation) {
+    const obstacle =
+      'its replica there is from before a restore, a move, a failover or a return to a snapshot';
+    // An admin may still choose this earlier state, unless an order has taken it already.
+    if (held.taken !== undefined) return { ...replica, obstacle };
+    return { ...replica, at, earlierLossS: Math.ceil(timeBetween(moment, now) / 1000), obstacle };
+  }
+
+  const lastWriteAt = fate && lastPossibleWrite(fate, at);
+  const lossS = Math.ceil(timeBetween(moment, now, lastWriteAt) / 1000);
+
+  // A clean shutdown of the VM's host must lose nothing. So that host records when it had stopped all VMs,
+  // and for each VM the receiver that has the last writes. A failover starts the replica only there.
+  const shutdown = fate?.record?.shutdown;
+  const stoppedAt = shutdown?.stoppedAt;
   if (stoppedAt !== undefined) {
-    // This is false if the stop was an earlier one, or if a later heartbeat has shown running VMs.
-    const hasStayedOff = lastWrite === Math.max(stoppedAt, at) + clockErrorMs;
-    if (replicas?.[uuid] === self && hasStayedOff) return { ...replica, at, lossS: 0 };
-    if (replicas !== undefined || !looksLikeLastPass(held, lossS))
+    const receivers = shutdown?.replicas;
+    // The times differ if the record is of an earlier shutdown, or if a later heartbeat showed running VMs.
+    const hasStayedOff = lastWriteAt === Math.max(stoppedAt, at) + clockErrorMs;
+    if (receivers?.[uuid] === self && hasStayedOff) return { ...replica, at, lossS: 0 };
+    // A host of release 0.4.1 records no receivers, so the replica's own record has to decide.
+    const seemsComplete = receivers === undefined && looksLikeLastPass(held, lossS);
+    if (!seemsComplete)
       return {
         ...replica,
         at,
@@ -175,8 +207,9 @@ function judged(
         obstacle: `its replica there may lack its last writes, and ${from} was only shut down`,
       };
   }
+
   // A VM that is no longer replicated has no wish, so a failover accepts no loss.
-  const { mostLossS = 0 } = wishFor(settings, { uuid, from: vmware?.host }) ?? {};
+  const mostLossS = wishFor(settings, { uuid, from: vmware?.host })?.mostLossS ?? 0;
   const obstacle =
     lossS > mostLossS
       ? `its replica there would lose more than the limit of ${lossInWords(mostLossS)}`
@@ -185,43 +218,44 @@ function judged(
 }
 
 /**
- * True if the replica seems to have the last writes before a clean shutdown. A host of release 0.4.1 does not
- * record which replicas have them, but its sender renews the replicas until the host is off.
- * `isAll` says that the VM was off at the last pass, and had no snapshots.
+ * In a clean shutdown, the last pass follows the stop of the VMs. A stop that is older than the replica by
+ * more than this belongs to an earlier shutdown, and proves nothing.
+ */
+const lastPassWithinMs = 2 * minuteMs;
+
+/**
+ * Returns the latest time at which the VM's host can have written, or undefined if nothing proves that the
+ * host has stopped. `replicaAt` is the time of the replica's state. The times in a fate are in whole seconds
+ * and come from the clock of any member, so `clockErrorMs` is added.
+ */
+function lastPossibleWrite({ loss, record, heard = [] }: HostFate, replicaAt: number): number | undefined {
+  const lastBeats = heard.flatMap(({ last }) => last ?? []);
+
+  // After a clean shutdown, the host has written until it stopped its VMs.
+  const stoppedAt = record?.shutdown?.stoppedAt;
+  const wasShutDown = stoppedAt !== undefined;
+  if (wasShutDown) {
+    const isEarlierShutdown = stoppedAt < replicaAt - lastPassWithinMs;
+    if (isEarlierShutdown) return undefined;
+    const beatsWithRunningVms = lastBeats.map(({ at, vms }) => (vms > 0 ? at : 0));
+    return Math.max(stoppedAt, replicaAt, ...beatsWithRunningVms) + clockErrorMs;
+  }
+
+  // An isolated host writes until it is fenced, and longer if no SBD has reset it. So a fencing counts only
+  // if an admin has confirmed it, or if neither the engine nor the heartbeats leave a doubt.
+  const { state, fencedAt = 0, how, doubtful } = loss;
+  const isProved =
+    how === confirmedByHand ||
+    (doubtful !== true && ['stopped', 'none'].includes(heartbeatVerdictOf(heard).kind));
+  const isFencedSinceReplica = state === 'fenced' && isProved && fencedAt >= replicaAt;
+  if (!isFencedSinceReplica) return undefined;
+  return Math.max(fencedAt, record?.at ?? 0, ...lastBeats.map(({ at }) => at)) + clockErrorMs;
+}
+
+/**
+ * True if the replica seems to have the last writes before a clean shutdown of a host of release 0.4.1. The
+ * last pass must be complete, and of a VM that was off and had no snapshots (`isAll`). The loss must be
+ * small, because the sender of that release renews its replicas until the host is off.
  */
 const looksLikeLastPass = ({ base }: Held, lossS: number): boolean =>
   base?.isAll === true && !base.isBehind && lossS <= 3 * shortestIntervalS;
-
-/**
- * Returns the seconds of writes that a VM on ESXi loses if it starts from its state at `then`. The loss
- * counts until `fencedAt`. If that is absent or older than the replica, it counts until now. Pure.
- */
-export const lossUntil = (then: Moment, now: Moment, fencedAt = 0): number =>
-  Math.ceil((timeBetween(then, now, fencedAt >= then.at ? fencedAt : undefined) + clockErrorMs) / 1000);
-
-/**
- * Judges all replicas that this host stores, without asking another host. Never rejects: a survey must not
- * fail because the system disk is broken.
- */
-export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
-  const fateOf = async (from: string): Promise<HostFate | undefined> =>
-    (await onlineMembers(host.engine)).includes(from) ? undefined : await fateSeenHere(host, from);
-  try {
-    const all = await heldReplicas.all(host);
-    if (all.length === 0) return [];
-    // Only a Linux host has a fate. For a VM on ESXi, `from` names the keeper, not the VM's host.
-    const sources = [...new Set(all.flatMap(({ from, vmware }) => (vmware === undefined ? from : [])))];
-    // If a fate cannot be read in time, the loss counts until now. A start judges the replica again, with the
-    // fate (`failover/start/takeReplica.ts`).
-    const fates = await Promise.all(
-      sources.map((from) => withTimeout(fateOf(from), 2000, { clock: host.clock }).catch(() => undefined)),
-    );
-    const inputs = await readLossInputs(host, all);
-    return all.map((held) =>
-      judged(inputs, held, held.vmware === undefined ? fates[sources.indexOf(held.from)] : undefined),
-    );
-  } catch (error) {
-    host.log.warn({ error }, 'cannot read the records of replicas; none is offered');
-    return [];
-  }
-}

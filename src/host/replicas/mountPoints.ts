@@ -4,18 +4,22 @@ import { type Host, nodeNameOf } from '../host.ts';
 import { heldReplicas, oldDisks, replicaSources } from './records.ts';
 
 /*
- * A folder whose disk is not mounted looks like an empty one, and whatever is written there fills the system
- * disk.
+ * Keeps replicas from being written, or given up for lost, while their disk is not mounted. The mount point
+ * then looks like an empty folder, and whatever is written there fills the system disk. So the records of
+ * replicas note their mount points (`mountPointsOf`), and `mustBeMounted` checks a path against them.
  */
 
-/** Returns the folders at which the disks that hold these paths are mounted. The system disk has none. */
+/** Returns the mount points of the file systems that hold these files, except those of the system disk. */
 export async function mountPointsOf(
   { machine }: Host,
   disks: readonly { path: string }[],
 ): Promise<string[]> {
   const system = await machine.mountAt('/');
   const mounts = await Promise.all(disks.map(({ path }) => machine.mountAt(posix.dirname(path))));
-  const points = mounts.flatMap((mount) => (mount?.source === system?.source ? [] : (mount?.folder ?? [])));
+  const points = mounts
+    .filter((mount) => mount !== undefined)
+    .filter(({ source }) => source !== system?.source)
+    .map(({ folder }) => folder);
   return [...new Set(points)];
 }
 
@@ -28,16 +32,15 @@ export async function mustBeMounted(host: Host, path: string): Promise<void> {
   const { machine } = host;
   const records = await Promise.all([heldReplicas.all(host), replicaSources.all(host), oldDisks.all(host)]);
   const planned = await machine.plannedMountPoints();
-  for (const point of new Set([
-    ...planned,
-    ...records.flat().flatMap(({ mountPoints = [] }) => mountPoints),
-  ])) {
+  const recorded = records.flat().flatMap(({ mountPoints = [] }) => mountPoints);
+  for (const point of new Set([...planned, ...recorded])) {
     if (!path.startsWith(`${point}/`)) continue;
     // The mount point may be a link, so its mount may have another name. A disk is mounted there if the
     // folder above belongs to a different mount.
     const own = await machine.mountAt(point);
     const above = await machine.mountAt(posix.dirname(point));
-    if (own?.folder !== above?.folder) continue;
+    const isMounted = own?.folder !== above?.folder;
+    if (isMounted) continue;
     const fstabAdvice = planned.includes(point) ? 'remove it from /etc/fstab, and ' : '';
     throw new MinimeError({
       kind: 'storage',

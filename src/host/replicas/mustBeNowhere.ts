@@ -7,9 +7,12 @@ import { isClone } from './origins.ts';
 import { replicaSettings } from './settings.ts';
 
 /**
- * Guards the start of a replica without a fencing. Rejects unless the VM's ESXi host `from` was removed, or
- * answers and no longer has the VM. Also rejects if another host has the VM, or if a clone of it runs.
- * Resolves with the hosts that have clones.
+ * Guards the start of the replica of an ESXi VM when no fencing proves that the VM is off. The replica may
+ * then start only if no host has the VM any more. `from` is the ESXi host that had the VM: it must answer,
+ * unless it was removed from Minime.
+ *
+ * A clone is another VM on ESXi with the same UUID. A clone that runs forbids the start too. Resolves with
+ * the names of the hosts that have clones.
  */
 export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Promise<string[]> {
   const [settings, entry, { copies, silentVmware }] = await Promise.all([
@@ -17,11 +20,10 @@ export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Prom
     readEntry(host, vm),
     locateCopies(host, vm.uuid, { everyVmwareHost: true }),
   ]);
-  // `holder` is a host that has the VM itself, or the VM's ESXi host if that is silent and so may have it.
-  const holder =
-    copies.find(
-      ({ id }) => standingOf(entry, id) === 'current' && !isClone(settings, { ...vm, vmx: vmxOfCopy(id) }),
-    )?.host ?? silentVmware.find((name) => name === from);
+  const currentCopies = copies.filter(({ id }) => standingOf(entry, id) === 'current');
+  const original = currentCopies.find(({ id }) => !isClone(settings, { ...vm, vmx: vmxOfCopy(id) }));
+  // If the VM's ESXi host is silent, that host may still have the VM.
+  const holder = original?.host ?? silentVmware.find((name) => name === from);
   if (holder !== undefined)
     throw new MinimeError({
       kind: 'conflict',
@@ -29,14 +31,13 @@ export async function mustBeNowhere(host: Host, vm: NamedVm, from: string): Prom
       remedy:
         'Start it there. If that host has failed, start the replica in the console, or on the host that looks after VMware.',
     });
-  // Any copy that still counts as current is a clone: another VM on ESXi with the same UUID.
-  const clones = copies.filter(({ id }) => standingOf(entry, id) === 'current');
-  const running = clones.find(({ power, silent }) => power === 'on' && silent !== true);
+  // No host has the original, so all current copies are clones.
+  const running = currentCopies.find(({ power, silent }) => power === 'on' && silent !== true);
   if (running !== undefined)
     throw new MinimeError({
       kind: 'conflict',
       message: `Another copy of ${vm.name} runs on ${running.host}.`,
       remedy: 'It may have newer data than the replica. If it has not, shut it down first.',
     });
-  return clones.map((each) => each.host);
+  return currentCopies.map((clone) => clone.host);
 }

@@ -20,12 +20,15 @@ import { isReplaced, logTrouble } from './unneeded.ts';
 
 /*
  * A replica on an ESXi host is a folder with flat disks and a signed record. It gets its `.vmx` only when it
- * is taken, that is, when an order makes it the VM.
+ * is taken, that is, when an order makes it the VM. The keeper uses this file to name and find those folders,
+ * to read and write their records, and to clean them up. In a `Reached`, `host` is the keeper, `known` has
+ * the name of the ESXi host, and `vmware` is the connection to it.
  */
 
 /**
- * The keeper removes leftover folders that have the prefix of the cluster. The plus sign protects a replica
- * from that in every release of Minime, because `idOf` in `ownThings.ts` accepts none.
+ * Returns the name of a replica's folder. The keeper removes leftover folders whose names begin with the
+ * cluster's `prefix`, but in no release a name with a plus sign (see `idOf` in `ownThings.ts`). So the plus
+ * sign protects the replica.
  */
 export const replicaFolderName = (prefix: string, uuid: string): string => `${prefix}replica+${uuid}`;
 export const uuidOfFolder = (folder: string): string | undefined =>
@@ -37,23 +40,22 @@ const mostRecordBytes = 16 * MiB;
 const recordSchema = heldSchema.extend({ keeper: z.string() });
 
 /**
- * Reads the record of the replica in this folder. The replica's log, which holds the blocks that are not yet
- * in the images, lies on the keeper that wrote the record. Another keeper cannot reach it, so it drops the
- * log and the `base`, and its next pass compares all blocks. If the old keeper was applying the log, the
- * images may have only a part of it, and the replica is not ready.
+ * Reads the record of the replica in this folder. A record that is missing, too large or damaged counts as
+ * none. That is safe, because no replica starts without its record.
  */
 export async function readOnDatastore({ host, vmware }: Reached, folder: string): Promise<Held | undefined> {
-  // A record that is missing, too large or damaged counts as none. No replica starts without its record.
-  const bytes = await vmware
-    .readFile(`${folder}/${recordName}`, mostRecordBytes)
-    .catch((error: unknown) =>
-      ['not-found', 'invalid-input'].includes(toErrorInfo(error).kind) ? '' : Promise.reject(error as Error),
-    );
+  const bytes = await vmware.readFile(`${folder}/${recordName}`, mostRecordBytes).catch((error: unknown) => {
+    const isMissingOrTooLarge = ['not-found', 'invalid-input'].includes(toErrorInfo(error).kind);
+    if (isMissingOrTooLarge) return '';
+    throw error;
+  });
   const opened = unseal('replica', bytes.toString(), await host.clusterKey());
   const record = opened.state === 'good' ? recordSchema.safeParse(opened.body).data : undefined;
   if (record === undefined || record.uuid !== uuidOfFolder(folder)) return undefined;
   const { keeper, ...held } = record;
   if (held.log.bytes === 0 || keeper === (await nodeNameOf(host))) return held;
+  // The log lies on an earlier keeper, out of reach. So the log and the base are dropped, and the next pass
+  // compares all blocks. If that keeper was applying the log, the images may have only a part of it.
   return {
     ...held,
     isReady: held.isReady && !held.log.mustApply,
@@ -73,13 +75,13 @@ export async function writeOnDatastore({ host, vmware }: Reached, folder: string
 
 /** Returns the datastores that only this ESXi host has, as the keeper last saw them. */
 export async function datastoresForReplicas({ host, known }: Reached): Promise<Datastore[]> {
-  const { hosts = [] } = (await readVmwareStatus(host)).keeper ?? {};
+  const hosts = (await readVmwareStatus(host)).keeper?.hosts ?? [];
   return hosts.flatMap((each) => (each.name === known.name ? ownDatastores(each, hosts) : []));
 }
 
 /**
- * Finds the replica of a VM on this ESXi host. A datastore that was away may have a second one; the newest is
- * returned.
+ * Finds the replica of a VM on this ESXi host. A datastore that was away for a while may hold a second
+ * replica. The newest replica is returned.
  */
 export async function findOnDatastores(
   reached: Reached,
@@ -95,58 +97,63 @@ export async function findOnDatastores(
 }
 
 /**
- * Completes or undoes the taking of a replica, however far the order has come. If the record of copies has
- * made it the VM, its folder gets the VM's name and it is registered. If the order has not decided yet (the
- * copy is its `next`), nothing changes. Otherwise it is a replica again. The caller holds `replicaLock`.
+ * Completes or undoes the taking of a replica, however far the order has come. The caller holds
+ * `replicaLock`.
  */
 export async function settleOnDatastore(reached: Reached, folder: string, held: Held): Promise<void> {
   const entry = await readEntry(reached.host, held);
   // The generation that an order makes has the order's mark as its ID. It may be current, or a rival.
-  const made = entry && headsOf(entry).find(({ id }) => id === held.taken?.mark);
-  const vmx = made && vmxOfCopy(made.copy.id);
+  const mark = held.taken?.mark;
+  const generation = entry && headsOf(entry).find(({ id }) => id === mark);
+  const vmx = generation && vmxOfCopy(generation.copy.id);
   if (vmx !== undefined) {
+    // The order has made the replica the VM, so the folder gets the VM's name and the VM is registered.
     await reached.vmware.renameFolder(folder, posix.dirname(vmx));
     await registerOnVmware(reached, { ...held, vmx });
-  } else if (entry?.order?.next?.id !== held.taken?.mark)
-    await writeOnDatastore(reached, folder, { ...held, taken: undefined });
+    return;
+  }
+  const isOrderUndecided = entry?.order?.next?.id === mark;
+  if (isOrderUndecided) return;
+  // The order has ended without making the replica the VM, so the folder is a replica again.
+  await writeOnDatastore(reached, folder, { ...held, taken: undefined });
 }
 
 /**
- * Looks after the replicas among these folders that get no passes. It settles those that were taken, and
- * deletes those that were given up or replaced. Never rejects.
+ * Cleans up the replicas among these folders of one ESXi host. A replica that gets its passes is skipped,
+ * unless its VM has a second folder. Never rejects.
  */
 export async function tendReplicaFolders(reached: Reached, folders: readonly string[]): Promise<void> {
-  const {
-    host,
-    known: { name },
-    vmware,
-  } = reached;
-  const tend = async (uuid: string, folder: string): Promise<void> => {
-    const held = await readOnDatastore(reached, folder);
-    if (held?.taken !== undefined) return await settleOnDatastore(reached, folder, held);
-    const newest = await findOnDatastores(reached, uuid);
-    const hasNewerFolder = canStart(newest?.held) && newest?.folder !== folder;
-    const isUnneeded =
-      hasNewerFolder ||
-      (await isGivenUp(host, uuid, true)) ||
-      (held !== undefined && (await isReplaced(host, held, name)));
-    if (!isUnneeded) return;
-    await mustStillBeKeeper(host);
-    await vmware.removeOwnFolder(folder);
-  };
+  const { host } = reached;
   const uuids = folders.map(uuidOfFolder);
   for (const folder of folders) {
     const uuid = uuidOfFolder(folder);
     if (uuid === undefined) continue;
     try {
       const sent = (await readSending(host)).find((each) => each.uuid === uuid);
-      const getsPasses = sent?.peer === name && sent.error === undefined;
+      const getsPasses = sent?.peer === reached.known.name && sent.error === undefined;
       const isOnlyFolder = uuids.indexOf(uuid) === uuids.lastIndexOf(uuid);
       if (getsPasses && isOnlyFolder) continue;
-      // This does not wait for the lock: a replica that is in use is left for the next call.
-      await host.exclusively(replicaLock(uuid), () => tend(uuid, folder), 0);
+      // The wait for the lock is 0: a replica that is in use is left for the next call.
+      await host.exclusively(replicaLock(uuid), () => settleOrDelete(reached, uuid, folder), 0);
     } catch (error) {
       logTrouble(host)(error);
     }
   }
+}
+
+/** Settles a replica that an order has taken, or deletes a replica that was given up or replaced. */
+async function settleOrDelete(reached: Reached, uuid: string, folder: string): Promise<void> {
+  const { host, known, vmware } = reached;
+  const held = await readOnDatastore(reached, folder);
+  if (held?.taken !== undefined) return await settleOnDatastore(reached, folder, held);
+  const newest = await findOnDatastores(reached, uuid);
+  const hasNewerFolder = canStart(newest?.held) && newest?.folder !== folder;
+  const ofVmware = true;
+  const isUnneeded =
+    hasNewerFolder ||
+    (await isGivenUp(host, uuid, ofVmware)) ||
+    (held !== undefined && (await isReplaced(host, held, known.name)));
+  if (!isUnneeded) return;
+  await mustStillBeKeeper(host);
+  await vmware.removeOwnFolder(folder);
 }

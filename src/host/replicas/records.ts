@@ -7,16 +7,24 @@ import { namesIn, readJsonIfExists } from '../util/filesIfThere.ts';
 import { writeStored } from '../util/storedFile.ts';
 
 /*
- * The records of replicas that a host keeps on its system disk. Times are Unix milliseconds of that host's
- * own clock.
+ * The records of replicas that a host keeps on its system disk. A VM can have three kinds:
+ *
+ * - `Held` describes a replica that this host stores as a receiver.
+ * - `ReplicaSource` describes a VM that this host has and replicates.
+ * - `OldDisks` lists the disks that the VM had on this host before a failover.
+ *
+ * Their schemas come first, and then the class that reads and writes the files. Times are Unix milliseconds
+ * of this host's own clock.
  */
 
+/** The name of a disk within its VM, such as `vda`. */
 export const diskTargetSchema = z.string().regex(/^[a-z0-9]{1,32}$/);
 const count = z.number().int().nonnegative();
 const disk = z.object({ target: diskTargetSchema, path: z.string() });
 export type LocalDiskFile = z.infer<typeof disk>;
 
-const vm = z.object({
+/** The fields that all three kinds of records have. */
+const commonFields = z.object({
   format: z.literal(1),
   uuid: vmUuidSchema,
   name: z.string(),
@@ -24,9 +32,9 @@ const vm = z.object({
   mountPoints: z.array(z.string()).optional(),
 });
 
-/** What the next pass builds on. The receiver keeps it, so that it changes together with the data. */
+/** What the next pass builds on. The receiver stores the base, so that base and images change together. */
 export const passBaseSchema = z.object({
-  /** The checkpoint from which the sender's changes are tracked. */
+  /** The checkpoint from which the sender's changes are tracked, or null if there is none. */
   checkpoint: z
     .string()
     .regex(/^[a-z0-9-]{1,64}$/)
@@ -46,12 +54,18 @@ export const passBaseSchema = z.object({
 });
 export type PassBase = z.infer<typeof passBaseSchema>;
 
-/** A time, with the boot in which it was read. Setting the clock shifts `bootedAt`, so that shows later. */
+/**
+ * A time, with the boot in which it was read. Setting the clock shifts `bootedAt`, so two moments of one boot
+ * reveal whether the clock was set between them.
+ */
 export const momentSchema = z.object({ at: z.number(), bootId: z.string(), bootedAt: z.number() });
 export type Moment = z.infer<typeof momentSchema>;
 
 const fileId = z.string().regex(/^[0-9a-f]{8}$/);
-/** An image has an `id` of its own if another one for the same disk had to stay while it was made. */
+/**
+ * One image of a replica. `id` becomes a part of its file name. It is set only if the image was made beside
+ * an earlier image of the same disk, and so needed another name.
+ */
 const heldDisk = disk.extend({ size: count, id: fileId.optional() });
 export type HeldDisk = z.infer<typeof heldDisk>;
 
@@ -75,7 +89,7 @@ export type ImageStamp = z.infer<typeof stampSchema>;
  * | `doubt` | The images do not match the record, or their storage fails. It cannot start. | The doubt ends if the right images return. A pass that finds them changed makes it not ready. |
  * | `taken` | An order is making it the VM. | It becomes the VM's disks, or a replica again. |
  */
-export const heldSchema = vm.extend({
+export const heldSchema = commonFields.extend({
   /** A random part of the names of the replica's files, so that no other file is mistaken for one of them. */
   id: fileId,
   /** The host that sends the passes. */
@@ -111,9 +125,9 @@ export const heldSchema = vm.extend({
   vmware: z.object({ host: z.string(), vmx: z.string() }).optional(),
   base: passBaseSchema.optional(),
   /**
-   * `bytes` is the committed length of the log. `mustApply` is true if these bytes end in a state of the VM,
-   * and the images may already have a part of them. With 0 bytes, it says that Minime is changing the images
-   * directly, so that they need new stamps.
+   * `bytes` is the committed length of the log. `mustApply` has two uses:
+   * - If the log has bytes, they end in a state of the VM, and the images may already have a part of them.
+   * - If the log is empty, Minime is changing the images directly, so that they need new stamps.
    */
   log: z.object({ bytes: count, mustApply: z.boolean() }),
   /**
@@ -133,7 +147,10 @@ export const canStart = (held: Held | undefined): boolean =>
 export const disksInWork = ({ disks, next }: Held): HeldDisk[] => next?.disks ?? disks;
 export const generationInWork = ({ generation, next }: Held): string => next?.generation ?? generation;
 
-/** What old disks need to start: their signed `definition`. `at` is when they were last written. */
+/**
+ * What a set of old disks needs to be started: the `id` by which an admin chooses it, and the VM's signed
+ * `definition`. `at` is when the disks were last written.
+ */
 const oldStateSchema = z.object({
   id: fileId,
   definition: z.string(),
@@ -143,9 +160,11 @@ const oldStateSchema = z.object({
 export type OldState = z.infer<typeof oldStateSchema>;
 
 /** What a host records of a replicated VM of its own, so that it knows the disks after a failover or move. */
-const sourceSchema = vm.extend({
+const sourceSchema = commonFields.extend({
+  /** The ID of the VM's copy on this host, as the record of copies has it. */
   copyId: z.string(),
   disks: z.array(disk),
+  /** The host that stores the replica. */
   peer: z.string().optional(),
   /**
    * The time of modification that each disk had at a recent pass, by its path. A disk whose time is earlier
@@ -154,35 +173,37 @@ const sourceSchema = vm.extend({
   writtenAt: z.record(z.string(), z.number()).optional(),
   /** Set from just before an outdated copy is undefined until its disks are set aside. */
   retiring: oldStateSchema.optional(),
-  /**
-   * Set during a move, from before the disks get overlays. `mark` is that of the new copy on the host `to`,
-   * and `definition` is the VM's at its departure. `xml` describes the VM without overlays. `moment` and
-   * `base` describe the disks below the overlays, which become the replica.
-   */
+  /** Set during a move of the VM to its replica, from before the disks get overlays. */
   move: z
     .object({
+      /** The host that the VM moves to. */
       to: z.string(),
+      /** The moment of the disks below the overlays. Those disks become the replica after the move. */
       moment: momentSchema,
+      /** The VM's XML without overlays. */
       xml: z.string(),
+      /** The base of the disks below the overlays. */
       base: passBaseSchema.optional(),
+      /** The mark of the new copy on the host `to`. */
       mark: z.string().optional(),
+      /** The VM's definition at its departure. */
       definition: z.string().optional(),
     })
     .optional(),
 });
 export type ReplicaSource = z.infer<typeof sourceSchema>;
 
-const oldSchema = vm.extend({
-  /**
-   * Each failover leaves one set of disks. `isSeed` is true while a replica is yet to be made from the set,
-   * so that only differences need to be sent.
-   */
+const oldSchema = commonFields.extend({
+  /** Each failover leaves one set of disks. */
   sets: z.array(
     z.object({
+      /** `path` is where the VM had the disk, and `file` is where the disk lies now. */
       disks: z.array(disk.extend({ file: z.string() })),
       /** The set is kept until this time. 0 means that an admin has requested its deletion. */
       until: z.number(),
+      /** True while a replica is yet to be made from the set, so that only differences need to be sent. */
       isSeed: z.boolean(),
+      /** Absent if the VM's definition was not kept. The set then cannot be started. */
       state: oldStateSchema.optional(),
       /** Says why the set is kept although `until` has passed. */
       keptBecause: z.string().optional(),
@@ -197,10 +218,15 @@ export type OldSet = OldDisks['sets'][number];
 
 export const replicasFolder = (host: Host): string => join(host.paths.state, 'replicas');
 
+const uuidLength = 36;
+/** The time of modification of a folder may be as coarse as a second, so it is trusted only at this age. */
+const settledAfterMs = 2000;
+
 /** The records of one kind. Each VM has its own file, `UUID.KIND.json`. */
 class Records<T extends { uuid: string }> {
   readonly #kind: string;
   readonly #schema: z.ZodType<T>;
+  /** All records as last read, with the folder's time then. One process may run several simulated hosts. */
   readonly #cache = new WeakMap<Host['paths'], { mtimeMs: number; all: readonly T[] }>();
 
   constructor(kind: string, schema: z.ZodType<T>) {
@@ -215,28 +241,25 @@ class Records<T extends { uuid: string }> {
 
   /**
    * Returns all records, from a cache if possible. Each write renames a file, so the folder's time of
-   * modification shows whether to read again. That time may be as coarse as a second, so nothing is cached
-   * until it is 2 s old.
+   * modification shows whether to read again.
    */
   async all(host: Host): Promise<readonly T[]> {
     const now = host.clock.now();
     // If `stat` fails, NaN matches no cached time, so the records are read anew.
-    const { mtimeMs = Number.NaN } = (await stat(replicasFolder(host)).catch(() => undefined)) ?? {};
-    const known = this.#cache.get(host.paths);
-    if (known?.mtimeMs === mtimeMs) return known.all;
+    const mtimeMs = (await stat(replicasFolder(host)).catch(() => undefined))?.mtimeMs ?? Number.NaN;
+    const cached = this.#cache.get(host.paths);
+    if (cached?.mtimeMs === mtimeMs) return cached.all;
     const all = await this.#readAll(host);
-    if (now - mtimeMs > 2000) this.#cache.set(host.paths, { mtimeMs, all });
+    if (now - mtimeMs > settledAfterMs) this.#cache.set(host.paths, { mtimeMs, all });
     return all;
   }
 
   async #readAll(host: Host): Promise<T[]> {
     const names = (await namesIn(replicasFolder(host)))
-      // A UUID has 36 characters.
-      .filter((name) => name.slice(36) === `.${this.#kind}.json`)
+      .filter((name) => name.slice(uuidLength) === `.${this.#kind}.json`)
       .sort();
-    return (await Promise.all(names.map((name) => this.read(host, name.slice(0, 36))))).filter(
-      (each) => each !== undefined,
-    );
+    const records = await Promise.all(names.map((name) => this.read(host, name.slice(0, uuidLength))));
+    return records.filter((record) => record !== undefined);
   }
 
   async write(host: Host, record: T): Promise<T> {

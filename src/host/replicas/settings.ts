@@ -13,7 +13,8 @@ import { replicasFolder } from './records.ts';
 
 /*
  * The settings say which VMs are replicated, and how. They are a document in the CIB, and each host keeps
- * them in a file too.
+ * them in a file too, so that passes continue without the engine. The agent calls `fetchReplicaSettings` to
+ * keep the file up to date. The readers below differ in what they answer when the settings are unknown.
  */
 
 export const replicaDocument = new SharedDocument(
@@ -37,8 +38,8 @@ async function ownSettings(host: Host): Promise<ReplicaSettings | Error> {
 }
 
 /**
- * Returns the settings in the cluster's document. A single host has no peer for VMs on KVM, so it drops
- * those.
+ * Returns the settings in the cluster's document. A single host has no peer for its VMs on KVM, so their
+ * wishes are left out there.
  */
 const clusterSettings = async (host: Host): Promise<ReplicaSettings> => ({
   ...(await replicaDocument.read(host.engine)),
@@ -46,9 +47,8 @@ const clusterSettings = async (host: Host): Promise<ReplicaSettings> => ({
 });
 
 /**
- * Reads the settings from this host's own file, so that passes continue without the cluster engine. If the
- * file cannot be read, the cluster's document stands in until `fetchReplicaSettings` has replaced the file.
- * Rejects if neither can be read.
+ * Reads the settings from this host's own file. If the file cannot be read, the cluster's document stands in
+ * until `fetchReplicaSettings` has replaced the file. Rejects if neither can be read.
  */
 async function readSettings(host: Host): Promise<ReplicaSettings> {
   const own = await ownSettings(host);
@@ -74,8 +74,8 @@ export const replicaSettings = (host: Host): Promise<ReplicaSettings> =>
   });
 
 /**
- * True if the VM is replicated from KVM. The entries for VMs on ESXi do not count. Rejects if that is not
- * known, because a wrong "no" would switch off guards against an old copy.
+ * True if the VM is replicated from KVM; the wishes for VMs on ESXi do not count. Rejects if the settings
+ * cannot be read, because a wrong "no" would switch off guards against an old copy.
  */
 export const isReplicated = async (host: Host, uuid: string): Promise<boolean> =>
   uuid in (await readSettings(host)).vms;
@@ -87,16 +87,18 @@ export async function getsPasses(host: Host, uuid: string): Promise<boolean> {
 }
 
 /**
- * True if the replication of the VM has been ended. Callers ask this before they delete anything, so it reads
- * the cluster's document instead of this host's file, and is false without quorum or without a document. For
- * a VM on KVM it is also false on a host that is alone now, which may hold all that is left of the VM.
+ * True if the replication of the VM has been ended. Callers ask before they delete anything, so the answer
+ * comes from the cluster's document instead of this host's file, and is false in any doubt. `ofVmware` says
+ * that the replica is of a VM on ESXi.
  */
 export async function isGivenUp(host: Host, uuid: string, ofVmware = false): Promise<boolean> {
   const { quorate, alone } = await host.engine.state();
   const settings = await replicaDocument.read(host.engine);
   // `read` returns this very object, `noReplicas`, if the cluster has no document.
   if (quorate !== true || settings === noReplicas) return false;
-  return ofVmware ? settings.vmware?.[uuid] === undefined : alone !== true && !(uuid in settings.vms);
+  if (ofVmware) return settings.vmware?.[uuid] === undefined;
+  // A host that is alone now may hold all that is left of a VM on KVM.
+  return alone !== true && !(uuid in settings.vms);
 }
 
 /** Updates this host's own file of the settings from the cluster's document. */
