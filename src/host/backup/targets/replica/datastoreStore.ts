@@ -23,29 +23,43 @@ import { FlatImage } from './flatImage.ts';
 import { noRoomForReplica, type ReplicaStorage, removeFile, roomBeside } from './replicaFiles.ts';
 import { type ReplicaStore } from './store.ts';
 
+/*
+ * The `ReplicaStore` for replicas on an ESXi host. No Minime runs there, so the keeper runs the receiver
+ * itself. The images and the record lie in a folder on a datastore, and the log lies on the keeper's host.
+ */
+
 const logsFolder = `${hostPaths.state}/replicas`;
+const uuidLength = 36;
+/** While it writes to an image, the store checks this often that this host is still the keeper. */
+const keeperCheckEveryMs = 1000;
 
 /** Removes the logs of replicas that were given up. */
 export async function removeOldLogs({ host, images }: ReplicaStorage): Promise<void> {
   const { vmware = {} } = await replicaSettings(host);
   for (const name of await namesIn(images.at(logsFolder))) {
     // A log is named `UUID.HOST.log`.
-    const uuid = name.slice(0, 36);
-    if (name.endsWith('.log') && !(uuid in vmware) && (await isGivenUp(host, uuid, true)))
+    const uuid = name.slice(0, uuidLength);
+    const isLogWithoutWish = name.endsWith('.log') && !(uuid in vmware);
+    const ofVmware = true;
+    if (isLogWithoutWish && (await isGivenUp(host, uuid, ofVmware)))
       await removeFile(images, `${logsFolder}/${name}`);
   }
 }
 
-/** The store for replicas on an ESXi host. Their logs lie on the keeper's own host. */
+/** The replicas on one ESXi host. `reached` has the keeper's connection to that host. */
 export class DatastoreStore implements ReplicaStore {
   readonly host: Host;
   readonly #reached: Reached;
   readonly #images: Images;
   /**
-   * The folder that `read` has found or chosen for each VM, by UUID. `isNew` is true until it has a record.
+   * The folder that `read` has found or chosen for each VM, by UUID. `isNew` is true until `write` has
+   * created the folder.
    */
   readonly #folders = new Map<string, { path: string; isNew: boolean }>();
-  /** The last measurement of the datastores, and the bytes that this store has written since. */
+  /**
+   * The last measurement of the datastores, and the bytes that this store has written since. `room` makes the
+   * first measurement, and replaces a measurement that is older than a minute.
+   */
   #measured: { at: number; state: Promise<VmwareState>; written: number } | undefined;
 
   constructor(reached: Reached, images: Images) {
@@ -63,12 +77,12 @@ export class DatastoreStore implements ReplicaStore {
     await mustStillBeKeeper(this.host);
     const [emptiest] = (await datastoresForReplicas(reached)).sort((one, other) => other.free - one.free);
     if (emptiest === undefined) throw noRoomForReplica(reached.known.name);
-    // A VM without a replica gets a folder on the emptiest datastore. `write` creates it.
-    const { folder = `${emptiest.path}/${replicaFolderName(reached.prefix, uuid)}`, held } =
-      (await findOnDatastores(reached, uuid)) ?? {};
-    this.#folders.set(uuid, { path: folder, isNew: held === undefined });
+    const found = await findOnDatastores(reached, uuid);
+    // A VM without a replica gets a folder on the emptiest datastore. `write` creates the folder.
+    const path = found?.folder ?? `${emptiest.path}/${replicaFolderName(reached.prefix, uuid)}`;
+    this.#folders.set(uuid, { path, isNew: found === undefined });
     await mkdir(dirname(this.logOf({ uuid })), { recursive: true, mode: 0o700 });
-    return held;
+    return found?.held;
   }
 
   async write(held: Held): Promise<Held> {
@@ -105,9 +119,9 @@ export class DatastoreStore implements ReplicaStore {
   async stampOf(file: string): Promise<ImageStamp | undefined> {
     const { vmware } = this.#reached;
     const names = await vmware.list(posix.dirname(file));
-    const isThere = ['.vmdk', '-flat.vmdk'].every((end) =>
-      names.includes(posix.basename(file, '.vmdk') + end),
-    );
+    // A flat disk is two files: its descriptor and its data.
+    const diskName = posix.basename(file, '.vmdk');
+    const isThere = names.includes(`${diskName}.vmdk`) && names.includes(`${diskName}-flat.vmdk`);
     return isThere ? await vmware.diskStamp(file) : undefined;
   }
 
@@ -133,18 +147,19 @@ export class DatastoreStore implements ReplicaStore {
   open(file: string): Promise<Image> {
     const { clock } = this.host;
     let checkedAt = Number.NEGATIVE_INFINITY;
-    // Before each write, this counts its bytes for `room`. Once a second, it checks that this host is the
-    // keeper.
-    return FlatImage.open(this.#reached.vmware, file, async (bytes) => {
+    const beforeWrite = async (bytes: number): Promise<void> => {
       if (this.#measured !== undefined) this.#measured.written += bytes;
-      if (clock.elapsed() - checkedAt < 1000) return;
+      if (clock.elapsed() - checkedAt < keeperCheckEveryMs) return;
       await mustStillBeKeeper(this.host);
       checkedAt = clock.elapsed();
-    });
+    };
+    return FlatImage.open(this.#reached.vmware, file, beforeWrite);
   }
 
   /**
-   * Leaves twice the reserve free: with less, the VMs on the datastore get no snapshots for their backups.
+   * Returns the bytes that the replica may still take on its datastore. Twice the datastore's reserve stays
+   * free, because with less the VMs there get no snapshots for their backups. Rejects if the keeper has no
+   * room for the log.
    */
   async room(uuid: string): Promise<number> {
     const { host, known } = this.#reached;

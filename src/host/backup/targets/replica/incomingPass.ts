@@ -2,7 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { aborted, pause } from '../../../../util/time.ts';
 import { definedDisks } from '../../../replicas/definition.ts';
-import { disksInWork, type Held } from '../../../replicas/records.ts';
+import {
+  disksInWork,
+  type Held,
+  type HeldDisk,
+  type LocalDiskFile,
+  type PassBase,
+} from '../../../replicas/records.ts';
 import { garbled } from '../remote/jobBytes.ts';
 import { fitReplica, withOnlyItsState } from './fitReplica.ts';
 import { OpenReplica, withLogApplied } from './openReplica.ts';
@@ -17,21 +23,35 @@ import { type ReplicaStore } from './store.ts';
  */
 const silenceMs = 150_000;
 
-/** The receiver's side of one pass. The receiver holds the lock of the replica throughout. */
+/** Limits the steps that run at a time, because each may take the memory of a job. */
+const mostSteps = 16;
+
+/** The VM of a pass, the host that sends it, the VM's generation, and the moment at which the pass began. */
+type PassIdentity = Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>;
+/** What the definition says of the VM. A commit puts these fields into the record. */
+type VmDescription = Pick<Held, 'name' | 'disks' | 'definition' | 'vmware'>;
+
+/**
+ * The receiver's side of one pass. `ReplicaReceiver` holds the replica's lock while it waits in `untilEnded`,
+ * and meanwhile passes on the sender's calls: `open`, then `use` for the blocks, and finally `commit`. Each
+ * of these calls is a step. A step that fails ends the pass, so that no commit can follow it.
+ */
 export class IncomingPass {
   readonly #store: ReplicaStore;
-  readonly #of: Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>;
-  readonly #steps = new Set<Promise<unknown>>();
-  readonly #over = new AbortController();
-  /** Set once `open` has succeeded. `next` has the fields that the commit will put into the record. */
-  #open: { replica: OpenReplica; next: Pick<Held, 'name' | 'disks' | 'definition' | 'vmware'> } | undefined;
+  readonly #identity: PassIdentity;
+  readonly #runningSteps = new Set<Promise<unknown>>();
+  /** Aborted when the pass ends, with the error that any later step gets. */
+  readonly #ended = new AbortController();
+  /** Set once `open` has succeeded. */
+  #opened: { replica: OpenReplica; vm: VmDescription } | undefined;
+  /** The time of the sender's last call, by `clock.elapsed`. */
   #heardAt: number;
   /** True if the latest step allows no other step beside it. */
-  #isAlone = false;
+  #isLatestStepExclusive = false;
 
-  constructor(store: ReplicaStore, of: Pick<Held, 'uuid' | 'from' | 'generation' | 'moment'>) {
+  constructor(store: ReplicaStore, identity: PassIdentity) {
     this.#store = store;
-    this.#of = of;
+    this.#identity = identity;
     this.#heardAt = store.host.clock.elapsed();
   }
 
@@ -39,18 +59,18 @@ export class IncomingPass {
    * Waits for as long as the pass lasts: until it is ended, `signal` is aborted, or the sender falls silent.
    * Resolves once the files of the pass are closed.
    */
-  async last(signal: AbortSignal): Promise<void> {
+  async untilEnded(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#store.host;
     void aborted(signal).then(() => this.end(signal.reason));
-    while (!this.#over.signal.aborted && clock.elapsed() - this.#heardAt < silenceMs)
-      await pause(clock, silenceMs, { signal: this.#over.signal });
+    while (!this.#ended.signal.aborted && clock.elapsed() - this.#heardAt < silenceMs)
+      await pause(clock, silenceMs, { signal: this.#ended.signal });
     this.end();
     // A step that fails rejects to its own caller. Here we only wait until no step uses the files.
-    await Promise.allSettled(this.#steps);
-    await this.#open?.replica
+    await Promise.allSettled(this.#runningSteps);
+    await this.#opened?.replica
       .giveUp()
       .catch((error: unknown) => log.info({ error }, 'cannot stamp a replica whose pass has failed'));
-    await this.#open?.replica.close();
+    await this.#opened?.replica.close();
   }
 
   /** Notes a sign of life from the sender. */
@@ -59,129 +79,154 @@ export class IncomingPass {
   }
 
   end(reason: unknown = noPass()): void {
-    this.#over.abort(reason);
+    this.#ended.abort(reason);
   }
 
   /**
    * Fits the replica to the VM's disks, and opens it. Paths come only from the signed definition; the sender
    * adds the sizes.
    */
-  open({ definition: sent, disks: sizes }: ReplicaParams<'open'>): Promise<{ keepsBase: boolean }> {
-    return this.#step(true, async () => {
-      const { host } = this.#store;
-      const { uuid, from, generation, moment } = this.#of;
-      const found = await this.#store.read(uuid);
-      // The images are checked against their stamps again, since the sender's snapshot may have taken
-      // minutes.
-      const { held: before, fault } = found === undefined ? {} : await provedForPass(this.#store, found);
-      if (fault !== undefined) throw new MinimeError(fault);
+  open({ definition: sentDefinition, disks: sizes }: ReplicaParams<'open'>): Promise<{ keepsBase: boolean }> {
+    return this.#step({ isExclusive: true }, async () => {
+      const store = this.#store;
+      const { uuid, from, generation, moment } = this.#identity;
+      const before = await this.#readProvedRecord();
+
       // The sender omits a definition that has not changed.
-      const definition = sent ?? before?.definition;
-      const { name, vmware, disks: defined } = await definedDisks(host, uuid, definition);
-      const disks = defined.map((disk) => ({
-        ...disk,
-        size: sizes.find(({ target }) => target === disk.target)?.size ?? 0,
-      }));
-      if (
-        this.#open !== undefined ||
-        // A disk has the size 0 if the sender has not named it.
-        disks.some(({ size }) => size === 0) ||
-        // The sender must name exactly the disks of the definition, and no two may share a path or target.
-        new Set(disks.flatMap(({ path, target }) => [path, target])).size !== 2 * sizes.length
-      )
-        throw garbled();
-      for (const { path } of disks) await this.#store.mustBeFree(path);
-      if (vmware !== undefined) await this.#store.mustTakeName?.({ uuid, name });
-      const held = await fitReplica(
-        this.#store,
-        before ?? { ...newReplica({ uuid, name }, moment), vmware },
-        {
-          disks,
-          from,
-          generation,
-        },
-      );
-      // A damaged image is deleted, so that the next pass makes a new one. If the pass was collecting a new
-      // state (`next`) beside the one that can start, only the new state is deleted. Otherwise the whole
-      // replica is.
-      const replica = await OpenReplica.open(this.#store, held).catch(async (error: unknown) => {
-        const { kind, message } = toErrorInfo(error);
-        const isDamaged = /^(The image .* is damaged|QEMU cannot open)/.test(message) && kind === 'storage';
-        if (isDamaged)
-          await (held.next === undefined ? this.#store.delete(held) : withOnlyItsState(this.#store, held));
-        throw error;
-      });
-      // The log lies beside the first disk, so the disks must keep the sequence that they have in the record.
-      const inOrder = disksInWork(held).flatMap(({ target, id }) =>
-        disks.filter((disk) => disk.target === target).map((disk) => ({ ...disk, id })),
-      );
-      this.#open = { replica, next: { name, definition, vmware, disks: inOrder } };
+      const definition = sentDefinition ?? before?.definition;
+      const { name, vmware, disks: defined } = await definedDisks(store.host, uuid, definition);
+      if (this.#opened !== undefined) throw garbled();
+      const disks = withSizes(defined, sizes);
+      for (const { path } of disks) await store.mustBeFree(path);
+      if (vmware !== undefined) await store.mustTakeName?.({ uuid, name });
+
+      const record = before ?? { ...newReplica({ uuid, name }, moment), vmware };
+      const held = await fitReplica(store, record, { disks, from, generation });
+      const replica = await this.#openOrDeleteDamaged(held);
+      this.#opened = { replica, vm: { name, definition, vmware, disks: inSequenceOfRecord(disks, held) } };
       return { keepsBase: held.base !== undefined };
     });
   }
 
+  /**
+   * Returns the replica's record, or undefined if the VM has no replica here yet. The images are checked
+   * against their stamps again, because the sender's snapshot may have taken minutes.
+   */
+  async #readProvedRecord(): Promise<Held | undefined> {
+    const found = await this.#store.read(this.#identity.uuid);
+    if (found === undefined) return undefined;
+    const { held, fault } = await provedForPass(this.#store, found);
+    if (fault !== undefined) throw new MinimeError(fault);
+    return held;
+  }
+
+  /**
+   * Opens the replica. If an image is damaged, this deletes images before it rejects, so that the next pass
+   * makes new ones: only the next state if the replica has one, and otherwise the whole replica.
+   */
+  async #openOrDeleteDamaged(held: Held): Promise<OpenReplica> {
+    try {
+      return await OpenReplica.open(this.#store, held);
+    } catch (error) {
+      const { kind, message } = toErrorInfo(error);
+      const isDamaged = /^(The image .* is damaged|QEMU cannot open)/.test(message) && kind === 'storage';
+      if (!isDamaged) throw error;
+      if (held.next === undefined) await this.#store.delete(held);
+      else await withOnlyItsState(this.#store, held);
+      throw error;
+    }
+  }
+
   /** Runs a step on the open replica. Several of these steps may run at a time. */
   use<T>(work: (replica: OpenReplica) => Promise<T>): Promise<T> {
-    return this.#step(
-      false,
-      async () => await (this.#open === undefined ? Promise.reject(noPass()) : work(this.#open.replica)),
-    );
+    return this.#step({ isExclusive: false }, async () => {
+      if (this.#opened === undefined) throw noPass();
+      return await work(this.#opened.replica);
+    });
   }
 
   /** Stores what the pass has sent, and ends the pass. `isReady` is true if the replica can start now. */
   commit({ base, isMixed }: ReplicaParams<'commit'>): Promise<{ pass: string; isReady: boolean }> {
-    return this.#step(true, async () => {
-      if (this.#open === undefined) throw noPass();
-      const { replica, next } = this.#open;
+    return this.#step({ isExclusive: true }, async () => {
+      if (this.#opened === undefined) throw noPass();
+      const { replica, vm } = this.#opened;
       // A comparison of all blocks may take several passes, and `isBehind` says that it is not finished. The
       // replica then keeps its last state, which can start, and the new blocks wait in the log for the rest.
-      // That is not possible with `isMixed`: the sender has found that the last state lacks changes.
-      if (base.isBehind && replica.held.isReady && !isMixed)
-        await replica.commit({ ...replica.held, base }, false);
-      else {
-        const { held } = replica;
-        const kept = next.disks.map((disk) => this.#store.fileOf(held, disk));
-        const dropped = held.disks
-          .map((disk) => this.#store.fileOf(held, disk))
-          .filter((file) => !kept.includes(file));
-        const state = { ...this.#of, ...next, base, pass: randomUUID(), isReady: !base.isBehind };
-        await replica.commit(
-          { ...held, ...state, next: undefined, leftovers: dropped.length > 0 ? dropped : undefined },
-          true,
-        );
-        // The commit has applied the log already. This call deletes the dropped images.
-        await withLogApplied(this.#store, replica.held);
-      }
+      // `isMixed` forbids that: the sender has found that the last state lacks changes.
+      const keepsLastState = base.isBehind && replica.held.isReady && !isMixed;
+      if (keepsLastState) await replica.commit({ ...replica.held, base }, { isWhole: false });
+      else await this.#commitNewState(replica, vm, base);
       this.end();
       return { pass: replica.held.pass, isReady: replica.held.isReady };
     });
   }
 
-  /**
-   * Runs one call of the sender. A step that fails ends the pass, so no commit can follow it. If `isAlone` is
-   * true, no other step may overlap this one.
-   */
-  async #step<T>(isAlone: boolean, work: () => Promise<T>): Promise<T> {
-    const mostOtherSteps = isAlone || this.#isAlone ? 0 : mostSteps;
-    if (this.#steps.size > mostOtherSteps) this.end(garbled());
-    this.#over.signal.throwIfAborted();
-    this.#isAlone = isAlone;
+  /** Replaces the last state by what the passes have sent, and deletes the images that are not needed now. */
+  async #commitNewState(replica: OpenReplica, vm: VmDescription, base: PassBase): Promise<void> {
+    const { held } = replica;
+    const filesOf = (disks: readonly HeldDisk[]): string[] =>
+      disks.map((disk) => this.#store.fileOf(held, disk));
+    const neededFiles = filesOf(vm.disks);
+    const droppedFiles = filesOf(held.disks).filter((file) => !neededFiles.includes(file));
+    const record: Held = {
+      ...held,
+      ...this.#identity,
+      ...vm,
+      base,
+      pass: randomUUID(),
+      isReady: !base.isBehind,
+      next: undefined,
+      leftovers: droppedFiles.length > 0 ? droppedFiles : undefined,
+    };
+    await replica.commit(record, { isWhole: true });
+    // The commit has applied the log already. This call deletes the dropped images.
+    await withLogApplied(this.#store, replica.held);
+  }
+
+  /** Runs one call of the sender. The pass ends if an exclusive step overlaps another, or if too many run. */
+  async #step<T>({ isExclusive }: { isExclusive: boolean }, work: () => Promise<T>): Promise<T> {
+    const mostOtherSteps = isExclusive || this.#isLatestStepExclusive ? 0 : mostSteps;
+    if (this.#runningSteps.size > mostOtherSteps) this.end(garbled());
+    this.#ended.signal.throwIfAborted();
+    this.#isLatestStepExclusive = isExclusive;
     this.heard();
     const step = work();
-    this.#steps.add(step);
+    this.#runningSteps.add(step);
     try {
       return await step;
     } catch (error) {
       this.end(error);
       throw error;
     } finally {
-      this.#steps.delete(step);
+      this.#runningSteps.delete(step);
     }
   }
 }
 
-/** Limits the steps that run at a time, because each may take the memory of a job. */
-const mostSteps = 16;
+/**
+ * Gives each disk of the definition the size that the sender has stated. Throws unless the sender has named
+ * exactly those disks, and no two disks share a path or a target.
+ */
+function withSizes(defined: readonly LocalDiskFile[], sizes: ReplicaParams<'open'>['disks']): HeldDisk[] {
+  const disks = defined.map((disk) => {
+    const size = sizes.find(({ target }) => target === disk.target)?.size ?? 0;
+    if (size === 0) throw garbled();
+    return { ...disk, size };
+  });
+  // Each disk that the sender has named must add two different names: its path and its target.
+  const names = new Set(disks.flatMap(({ path, target }) => [path, target]));
+  if (names.size !== 2 * sizes.length) throw garbled();
+  return disks;
+}
+
+/**
+ * Returns the disks in the sequence that they have in the record, each with the `id` of its image. The
+ * sequence must not change, because the log lies beside the first disk.
+ */
+const inSequenceOfRecord = (disks: readonly HeldDisk[], held: Held): HeldDisk[] =>
+  disksInWork(held).flatMap(({ target, id }) =>
+    disks.filter((disk) => disk.target === target).map((disk) => ({ ...disk, id })),
+  );
 
 export const noPass = (): MinimeError =>
   new MinimeError({ kind: 'busy', message: 'The host that keeps its replica has ended the pass.' });

@@ -54,7 +54,7 @@ async function receiver() {
       });
       return keepsBase;
     } finally {
-      await incoming.last(new AbortController().signal);
+      await incoming.untilEnded(new AbortController().signal);
     }
   };
   /** What a start would find. */

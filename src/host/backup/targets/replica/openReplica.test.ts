@@ -42,7 +42,7 @@ async function dyingPass() {
     await stored(),
   );
   for (const { target } of disks) await replica.take(clearing(target));
-  await expect(replica.commit(replica.held, true)).rejects.toThrow('no power');
+  await expect(replica.commit(replica.held, { isWhole: true })).rejects.toThrow('no power');
   await replica.close();
 }
 

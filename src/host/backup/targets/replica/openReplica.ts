@@ -30,24 +30,39 @@ interface OpenDisk {
 /** The seed of the fingerprints. Guests do not know it, and so cannot make two pieces look alike. */
 const seed = randomBytes(seedBytes);
 
-/** The images and the log of a replica. The caller holds its lock. */
+/** A hash that is filled with this byte matches no data, so the sender treats its block as different. */
+const impossibleHashByte = 0xff;
+const roomCheckEveryBytes = 128 * MiB;
+
+/**
+ * The open images and the log of a replica, during one pass. The caller holds the replica's lock.
+ *
+ * `IncomingPass` opens the replica, answers the sender with `data` and `known`, stores the sender's jobs with
+ * `take`, ends with `commit` or `giveUp`, and then calls `close`. A job is a batch of changed blocks.
+ *
+ * An image that belongs to the state that can start is called guarded. Jobs for a guarded image wait in the
+ * log until the commit, so that a pass that is cut off leaves that state intact. Jobs for any other image are
+ * written to the image at once.
+ */
 export class OpenReplica {
+  /** The replica's record. It is replaced as opening, committing and giving up store a new one. */
   held: Held;
   readonly #store: ReplicaStore;
   readonly #log: ReplicaLog;
+  /** The open disks, by their targets. The map is emptied when the images are closed. */
   readonly #disks = new Map<string, OpenDisk>();
   /** The stamps that the images had just after they were opened, by their files. */
-  readonly #opened = new Map<string, ImageStamp | undefined>();
-  /** Bytes that may be written before the free room is looked at again. */
+  readonly #stampsAtOpening = new Map<string, ImageStamp | undefined>();
+  /** The bytes that may still be written before the free room is checked again. */
   #bytesUntilRoomCheck = 0;
   /** The length of the log that a commit may have recorded. Closing drops whatever follows. */
-  #keptBytes: number;
+  #committedLogBytes: number;
 
   private constructor(store: ReplicaStore, held: Held, log: ReplicaLog) {
     this.held = held;
     this.#store = store;
     this.#log = log;
-    this.#keptBytes = log.bytes;
+    this.#committedLogBytes = log.bytes;
   }
 
   /**
@@ -57,30 +72,9 @@ export class OpenReplica {
   static async open(store: ReplicaStore, held: Held): Promise<OpenReplica> {
     const replica = new OpenReplica(store, held, await ReplicaLog.open(store.logOf(held), held.log.bytes));
     try {
-      for (const disk of disksInWork(held)) {
-        const file = store.fileOf(held, disk);
-        const image = await store.open(file);
-        replica.#disks.set(disk.target, {
-          image,
-          isGuarded: isGuarded(store, held, file),
-          logged: new BlockSet(),
-        });
-        if (image.size !== disk.size && !held.isReady)
-          throw new MinimeError({
-            kind: 'storage',
-            message: `The image ${file} is damaged: it has another size than its disk.`,
-          });
-        replica.#opened.set(file, await store.stampOf(file));
-      }
-      if (held.log.mustApply) await replica.#apply();
-      else {
-        await replica.#eachLogged('heads', async ({ target, blocks }) =>
-          replica.#disk(target, blocks).logged.add(blocks),
-        );
-        // Writes that bypass the log destroy stamps. `isWritten` tells the next check that they were ours.
-        if ([...replica.#disks.values()].some((disk) => !disk.isGuarded))
-          replica.held = await store.write({ ...held, isWritten: true });
-      }
+      await replica.#openImages();
+      if (held.log.mustApply) await replica.#applyLog();
+      else await replica.#prepareForJobs();
       return replica;
     } catch (error) {
       await replica.close();
@@ -88,12 +82,40 @@ export class OpenReplica {
     }
   }
 
+  async #openImages(): Promise<void> {
+    const { held } = this;
+    const store = this.#store;
+    for (const disk of disksInWork(held)) {
+      const file = store.fileOf(held, disk);
+      const image = await store.open(file);
+      this.#disks.set(disk.target, {
+        image,
+        isGuarded: isGuarded(store, held, file),
+        logged: new BlockSet(),
+      });
+      if (image.size !== disk.size && !held.isReady)
+        throw new MinimeError({
+          kind: 'storage',
+          message: `The image ${file} is damaged: it has another size than its disk.`,
+        });
+      this.#stampsAtOpening.set(file, await store.stampOf(file));
+    }
+  }
+
+  async #prepareForJobs(): Promise<void> {
+    // The log may have blocks from earlier passes of a comparison that is not finished.
+    await this.#eachLogged('heads', async ({ target, blocks }) =>
+      this.#disk(target, blocks).logged.add(blocks),
+    );
+    // Writes that bypass the log destroy stamps. `isWritten` tells the next check that Minime made them.
+    const bypassesLog = [...this.#disks.values()].some((disk) => !disk.isGuarded);
+    if (bypassesLog) this.held = await this.#store.write({ ...this.held, isWritten: true });
+  }
+
   /** Returns the blocks of the window at `first` that may hold data, in the image or in the log. */
   async data(target: string, first: number): Promise<Range[]> {
-    const {
-      image: { size, allocation: extents },
-      logged,
-    } = this.#disk(target, [first]);
+    const { image, logged } = this.#disk(target, [first]);
+    const { size, allocation: extents } = image;
     const length = Math.min(windowBlocks * blockBytes, size - first * blockBytes);
     // If the image cannot report its holes, every block may hold data.
     if (extents === undefined) return [{ start: 0, end: blockCount(length) }];
@@ -109,11 +131,11 @@ export class OpenReplica {
    */
   async known({ target, blocks, withPrints, areZeros }: ReplicaParams<'known'>): Promise<Known> {
     const { image, logged } = this.#disk(target, blocks);
-    // If the source has only zeros here, we read nothing, and return hashes that match no data. The sender
-    // then has the blocks cleared. An image that cannot clear is compared instead, because written zeros
-    // would fill its holes.
+    // If the source has only zeros here, nothing is read: the hashes match no data, so the sender has the
+    // blocks cleared. An image that cannot clear blocks is compared instead, because writing zeros would fill
+    // its holes.
     if (areZeros === true && image.clear !== undefined)
-      return { hashes: Buffer.alloc(blocks.length * hashBytes, 0xff) };
+      return { hashes: Buffer.alloc(blocks.length * hashBytes, impossibleHashByte) };
     return await threads.withBuffer(lengthOf(blocks, image.size), async (data) => {
       await readBlocks(image, blocks, data);
       // The fingerprints of a block's pieces let the sender send only the pieces that differ.
@@ -122,62 +144,68 @@ export class OpenReplica {
         hashes: Buffer.alloc(blocks.length * hashBytes),
         cache,
       });
-      // The image is out of date for a block in the log. No data has this hash, so the block is sent whole.
+      // The image is out of date for a block in the log, so the sender must send that block again.
       for (const [index, block] of blocks.entries())
-        if (logged.has(block)) hashes.fill(0xff, index * hashBytes, (index + 1) * hashBytes);
+        if (logged.has(block)) hashes.fill(impossibleHashByte, index * hashBytes, (index + 1) * hashBytes);
       return { hashes, cache: cache && { seed, entries } };
     });
   }
 
   /** Stores one job: in the log if its image belongs to the state that can start, otherwise in the image. */
   async take(job: LoggedJob): Promise<void> {
-    const { image, logged, isGuarded: isLogged } = this.#disk(job.target, job.blocks);
-    // A job has one mark for each block, which says what to do with it. A cleared block takes no room.
+    const disk = this.#disk(job.target, job.blocks);
+    // A job has one mark for each block, which says what to do with the block. A cleared block takes no room.
     this.#bytesUntilRoomCheck -= job.marks.filter((mark) => mark !== marks.cleared).length * blockBytes;
     if (this.#bytesUntilRoomCheck < 0) {
+      const freeBytes = await this.#store.room(this.held.uuid, disksInWork(this.held));
       // Applying the log may take as much room again as the log has.
-      if ((await this.#store.room(this.held.uuid, disksInWork(this.held))) < this.#log.bytes)
-        throw (this.held.isReady ? noRoomForBoth : noRoomForReplica)(await this.#store.name());
-      this.#bytesUntilRoomCheck = 128 * MiB;
+      if (freeBytes < this.#log.bytes) {
+        const noRoom = this.held.isReady ? noRoomForBoth : noRoomForReplica;
+        throw noRoom(await this.#store.name());
+      }
+      this.#bytesUntilRoomCheck = roomCheckEveryBytes;
     }
-    if (!isLogged) return await this.#write(job);
-    // Decode the job as a test: a job that cannot be applied must not be committed.
-    await threads.withBuffer(lengthOf(job.blocks, image.size), async (data) => decodeJob(job, data));
-    logged.add(job.blocks);
+    if (!disk.isGuarded) return await this.#writeToImage(job);
+    // The job is decoded as a test: a job that cannot be applied must not be committed.
+    await threads.withBuffer(lengthOf(job.blocks, disk.image.size), async (data) => decodeJob(job, data));
+    disk.logged.add(job.blocks);
     await this.#log.append(job);
   }
 
   /**
-   * Commits a pass by writing the record `next`. Until that is written, the log counts only up to its old
-   * length. `isWhole` is false if the log waits for further slices of a comparison; it is then not applied.
+   * Commits a pass by writing the record `next`. Until that record is written, the log counts only up to its
+   * old length. `isWhole` is false if a comparison needs further passes. The log is then kept, not applied.
    */
-  async commit(next: Held, isWhole: boolean): Promise<void> {
+  async commit(next: Held, { isWhole }: { isWhole: boolean }): Promise<void> {
     const { bytes } = this.#log;
     const unguarded = [...this.#disks.values()].filter((disk) => !disk.isGuarded);
     await allSucceed([this.#log.flush(), ...unguarded.map(({ image }) => image.flush())]);
     await this.#mustBeAsOpened();
     const mustApply = isWhole && bytes > 0;
     const record = { ...next, log: { bytes, mustApply } };
-    // If the log is applied next, `#apply` closes and stamps the images.
+    // If the log is applied next, `#applyLog` closes and stamps the images.
     const toWrite = mustApply ? record : await this.#closeAndStamp(record);
     // A write of the record that fails may still have taken effect, so the log must be kept from here on.
-    this.#keptBytes = bytes;
+    this.#committedLogBytes = bytes;
     this.held = await this.#store.write(toWrite);
-    if (mustApply) await this.#apply();
+    if (mustApply) await this.#applyLog();
   }
 
   /** Ends a pass without a commit. The images get stamps again, so that any later write by others shows. */
   async giveUp(): Promise<void> {
-    // Nothing is stamped if the images are closed already, or if a commit may have been cut off.
-    if (this.#disks.size === 0 || !isSameJson(this.held, await this.#store.read(this.held.uuid))) return;
-    if (this.held.log.mustApply) return;
+    const areImagesClosed = this.#disks.size === 0;
+    if (areImagesClosed) return;
+    // A commit that was cut off may have stored another record, or applied a part of the log. The images must
+    // get no stamps then.
+    const isRecordUnchanged = isSameJson(this.held, await this.#store.read(this.held.uuid));
+    if (!isRecordUnchanged || this.held.log.mustApply) return;
     await this.#mustBeAsOpened();
     const held = await this.#closeAndStamp(this.held);
     if (!isSameJson(held, this.held)) this.held = await this.#store.write(held);
   }
 
   async close(): Promise<void> {
-    await allSucceed([this.#log.close(this.#keptBytes), this.#closeImages()]);
+    await allSucceed([this.#log.close(this.#committedLogBytes), this.#closeImages()]);
   }
 
   async #closeImages(): Promise<void> {
@@ -189,31 +217,32 @@ export class OpenReplica {
   /** Closes the images before it stamps them, because QEMU may write to an image as it closes it. */
   async #closeAndStamp(held: Held): Promise<Held> {
     await this.#closeImages();
-    return await stamped(this.#store, held, this.#opened);
+    return await stamped(this.#store, held, this.#stampsAtOpening);
   }
 
   /** Rejects if an image was replaced since it was opened, or if a guarded image was written to. */
   async #mustBeAsOpened(): Promise<void> {
-    for (const [file, opened] of this.#opened) {
+    for (const [file, opened] of this.#stampsAtOpening) {
       const found = await this.#store.stampOf(file);
-      const mayDiffer = !isGuarded(this.#store, this.held, file);
-      if (found?.inode !== opened?.inode || !(mayDiffer || isSameStamp(opened, found)))
-        throw changedMeanwhile(file);
+      const isSameFile = found?.inode === opened?.inode;
+      const isWrittenByOthers = isGuarded(this.#store, this.held, file) && !isSameStamp(opened, found);
+      if (!isSameFile || isWrittenByOthers) throw changedMeanwhile(file);
     }
   }
 
   /** Writes the log into the images, closes and stamps them, and records that the log is empty. */
-  async #apply(): Promise<void> {
-    await this.#eachLogged('all', (job) => this.#write(job));
-    await this.#flush();
+  async #applyLog(): Promise<void> {
+    await this.#eachLogged('all', (job) => this.#writeToImage(job));
+    await this.#flushImages();
     this.held = await this.#store.write(await this.#closeAndStamp({ ...this.held, log: emptyLog }));
     this.#log.bytes = 0;
-    this.#keptBytes = 0;
+    this.#committedLogBytes = 0;
   }
 
   /**
-   * Calls `work` for each job in the log. A damaged log is dropped, with the base. If it was being applied
-   * (`all`), the images may have a part of it, so the replica is no longer ready.
+   * Calls `work` for each job in the log. `heads` reads only which blocks the jobs change. `all` reads their
+   * data too, in order to apply the log. A damaged log is dropped, with the base. If the log was being
+   * applied, the images may have a part of it, so the replica is no longer ready.
    */
   async #eachLogged(what: 'heads' | 'all', work: (job: LoggedJob) => Promise<void>): Promise<void> {
     try {
@@ -230,7 +259,7 @@ export class OpenReplica {
     }
   }
 
-  #write(sent: LoggedJob): Promise<void> {
+  #writeToImage(sent: LoggedJob): Promise<void> {
     const { image } = this.#disk(sent.target, sent.blocks);
     return threads.withBuffer(lengthOf(sent.blocks, image.size), async (data) => {
       const job = decodeJob(sent, data);
@@ -245,18 +274,17 @@ export class OpenReplica {
     });
   }
 
-  async #flush(): Promise<void> {
+  async #flushImages(): Promise<void> {
     await allSucceed([...this.#disks.values()].map(({ image }) => image.flush()));
   }
 
   /** Returns an open disk. Throws unless it exists, and the blocks ascend and lie within it. */
   #disk(target: string, blocks: readonly number[]): OpenDisk {
     const disk = this.#disks.get(target);
-    if (
-      disk === undefined ||
-      blocks.some((block, index) => block >= (blocks[index + 1] ?? blockCount(disk.image.size)))
-    )
-      throw garbled();
+    if (disk === undefined) throw garbled();
+    // Each block must lie before the following block, and the last block before the end of the disk.
+    const end = blockCount(disk.image.size);
+    if (blocks.some((block, index) => block >= (blocks[index + 1] ?? end))) throw garbled();
     return disk;
   }
 }
@@ -272,7 +300,7 @@ const changedMeanwhile = (what: string): MinimeError =>
 export async function withLogApplied(store: ReplicaStore, found: Held): Promise<Held> {
   let held = found;
   // `mustApply` with an empty log says that Minime has changed the images directly, as `fitReplica` does.
-  // They only need new stamps.
+  // The images then only need new stamps.
   if (held.log.mustApply && held.log.bytes === 0)
     held = await store.write(await stamped(store, { ...held, log: emptyLog }));
   if (held.log.mustApply) {

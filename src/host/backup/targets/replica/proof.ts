@@ -6,9 +6,12 @@ import { emptyLog } from './replicaFiles.ts';
 import type { ReplicaStore } from './store.ts';
 
 /*
- * The record of a replica may lie on another disk than its images, so it proves nothing by itself. Each pass
- * leaves a stamp on the images that it has written: their time of modification. The stamp travels with the
- * data through snapshots, mounts and faithful copies of the file, and any other write destroys it.
+ * Proves that the images of a replica are what its record describes. The record may lie on another disk than
+ * the images, so it proves nothing by itself. Each pass therefore leaves a stamp on the images that it has
+ * written: their size and time of modification. The stamp travels with the data through snapshots, mounts and
+ * faithful copies of the file, and any other write destroys it.
+ *
+ * `mustBeProved` checks the stamps before a start, and `provedForPass` before a pass. `stamped` sets them.
  */
 
 export const isSameStamp = (one: ImageStamp | undefined, other: ImageStamp | undefined): boolean =>
@@ -25,8 +28,8 @@ export const isGuarded = (store: ReplicaStore, held: Held, file: string): boolea
   held.isReady && held.disks.some((disk) => store.fileOf(held, disk) === file);
 
 /**
- * Says in a sentence which image is not what the record describes. Rejects if the storage of an image is
- * missing or broken.
+ * Says in a sentence which image is not what the record describes, or returns undefined if all images match.
+ * Rejects if the storage of an image is missing or broken.
  */
 async function firstDifference(
   store: ReplicaStore,
@@ -43,14 +46,14 @@ async function firstDifference(
     if (held.stamps === undefined || isSameStamp(recorded, found)) continue;
     // A later time is acceptable only if the record says that Minime itself was writing to this image,
     // by applying the log (`mustApply`) or by bypassing it (`isWritten`).
-    const wasCutOff = held.log.mustApply || (held.isWritten === true && !isGuarded(store, held, file));
-    if (!(wasCutOff && isContinued(recorded, found)))
-      return `${file} was replaced, set back or written to since the last update.`;
+    const wasBeingWritten = held.log.mustApply || (held.isWritten === true && !isGuarded(store, held, file));
+    const isOwnWrite = wasBeingWritten && isContinued(recorded, found);
+    if (!isOwnWrite) return `${file} was replaced, set back or written to since the last update.`;
   }
   return undefined;
 }
 
-/** Says why a replica that its record calls ready cannot start. Changes nothing. */
+/** Says why the images of a replica cannot be trusted, or returns undefined if they can. Changes nothing. */
 export const doubtAbout = (store: ReplicaStore, held: Held): Promise<string | undefined> =>
   firstDifference(store, held, held.disks).catch((error: unknown) => {
     const { kind, message } = toErrorInfo(error);
@@ -101,19 +104,20 @@ export async function provedForPass(
     if (fault.kind !== 'storage') throw error;
     return { held: await withDoubtRecorded(store, held), fault };
   }
-  const isChanged = (differenceInState ?? differenceInNext) !== undefined;
+  const isChanged = differenceInState !== undefined || differenceInNext !== undefined;
   if (!isChanged && held.stamps !== undefined && held.doubt === undefined) return { held };
-  const next: Held = { ...held, doubt: undefined };
-  // Without a base, the pass compares all blocks. The replica stays ready if only its next state differs.
-  if (isChanged)
-    Object.assign(next, {
-      isReady: held.isReady && differenceInState === undefined,
-      base: undefined,
-      log: emptyLog,
-    });
-  // A record of release 0.4.1 has no stamps. Its replica stays in use while all of it is compared once.
-  else if (held.stamps === undefined) next.base &&= { ...next.base, cursor: 0, comparedAt: 0 };
-  const written = await store.write(await stamped(store, { ...next, stamps: held.stamps ?? {} }));
+
+  const updated: Held = { ...held, doubt: undefined };
+  if (isChanged) {
+    // The replica stays ready if only its next state differs. Dropping the base has all blocks compared.
+    updated.isReady = held.isReady && differenceInState === undefined;
+    updated.base = undefined;
+    updated.log = emptyLog;
+  } else if (held.stamps === undefined && held.base !== undefined) {
+    // A record of release 0.4.1 has no stamps. Its replica stays in use while all blocks are compared once.
+    updated.base = { ...held.base, cursor: 0, comparedAt: 0 };
+  }
+  const written = await store.write(await stamped(store, { ...updated, stamps: held.stamps ?? {} }));
   if (held.isReady && differenceInState !== undefined) await reportDifference(store, held, differenceInState);
   return { held: written };
 }
@@ -136,9 +140,10 @@ async function reportDifference(store: ReplicaStore, { name }: Held, difference:
 }
 
 /**
- * Stamps the images that were written, and returns the record to store. The images must be closed. `opened`
- * has the stamps that were found when they were opened: a file that has since taken the place of an image
- * gets no stamp.
+ * Stamps the images that were written, and returns the record to store. The images must be closed.
+ *
+ * A pass gives `opened`, the stamps that it found when it opened the images. Only those files then get a new
+ * stamp, and not a file that has since taken the place of an image.
  */
 export async function stamped(
   store: ReplicaStore,
@@ -152,11 +157,14 @@ export async function stamped(
   for (const file of new Set(disks.map((disk) => store.fileOf(held, disk)))) {
     const recorded = held.stamps[file];
     const found = await store.stampOf(file);
-    const isOurs = opened === undefined || (opened.has(file) && opened.get(file)?.inode === found?.inode);
-    if (found !== undefined && isOurs)
+    if (opened?.has(file) === false) {
+      // An image that the pass has not opened keeps its recorded stamp.
+      if (recorded !== undefined) stamps[file] = recorded;
+      continue;
+    }
+    const isSameFile = opened === undefined || opened.get(file)?.inode === found?.inode;
+    if (found !== undefined && isSameFile)
       stamps[file] = isSameStamp(recorded, found) ? found : await store.stamp(file, found);
-    // An image that was not opened keeps its recorded stamp.
-    else if (recorded !== undefined && opened?.has(file) === false) stamps[file] = recorded;
   }
   return { ...held, stamps, isWritten: undefined, mountPoints: await store.mountPointsOf?.(disks) };
 }

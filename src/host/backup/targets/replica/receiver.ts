@@ -29,11 +29,15 @@ import { localStore, type ReplicaStore } from './store.ts';
 
 /**
  * Answers the calls of one sender, and stores its replicas. `from` is the name of the sender's host, which
- * its SSH key has proved.
+ * its SSH key has proved. `serveReplicas` and `receiverHere`, at the end of this file, make a receiver.
+ *
+ * This class decides whether the sender may make a pass, holds the replica's lock meanwhile, and records
+ * renewals. An `IncomingPass` does the work of each pass.
  */
 export class ReplicaReceiver {
   readonly #store: ReplicaStore;
   readonly #from: string;
+  /** The passes that have begun, by the UUID of the VM. `ended` resolves when the lock is free again. */
   readonly #passes = new Map<string, { pass: IncomingPass; ended: Promise<void> }>();
   /** Aborted when this receiver is closed, which ends all its passes. */
   readonly #closed = new AbortController();
@@ -44,9 +48,9 @@ export class ReplicaReceiver {
    */
   #lookedAt: Moment | undefined;
   /**
-   * A replica can start only if no other file has the paths of the VM's disks. This caches the replicas that
-   * passed that check, by the ID of their last pass. It is emptied once a minute, so that they are checked
-   * again.
+   * A replica can start only if no other file has the paths of the VM's disks. `passes` has the ID of the
+   * last pass of each replica whose paths were found free. The set is emptied once a minute, so that the
+   * paths are checked again.
    */
   #pathsChecked = { since: 0, passes: new Set<string>() };
 
@@ -56,48 +60,43 @@ export class ReplicaReceiver {
       const store = this.#store;
       await store.mustHaveNoOldCopy(uuid);
       for (const path of paths) await store.mustBeFree(path);
-      return {
-        has: (await store.read(uuid)) !== undefined,
-        free: await store.room(
-          uuid,
-          paths.map((path) => ({ path })),
-        ),
-      };
+      const disks = paths.map((path) => ({ path }));
+      return { has: (await store.read(uuid)) !== undefined, free: await store.room(uuid, disks) };
     },
     look: async () => {
       this.#lookedAt = await momentNow(this.#store.host);
-      const all = await this.#store.readAll?.();
+      const records = await this.#store.readAll?.();
       // A record has a `doubt` if its images do not match their stamps, or their storage fails.
-      return { doubted: all?.flatMap(({ uuid, doubt }) => (doubt === undefined ? [] : uuid)) };
+      return { doubted: records?.filter(({ doubt }) => doubt !== undefined).map(({ uuid }) => uuid) };
     },
     unchanged: ({ vms }) => this.#renew(vms),
     begin: (params) => this.#begin(params),
-    open: async (params) => await this.#pass(params).open(params),
-    data: async (at) => ({
-      ranges: await this.#pass(at).use((replica) => replica.data(at.target, at.first)),
+    open: async (params) => await this.#passOf(params).open(params),
+    data: async (params) => ({
+      ranges: await this.#passOf(params).use((replica) => replica.data(params.target, params.first)),
     }),
-    known: async (at) => ({
-      bytes: encodeKnown(await this.#pass(at).use((replica) => replica.known(at))),
+    known: async (params) => ({
+      bytes: encodeKnown(await this.#passOf(params).use((replica) => replica.known(params))),
     }),
     job: async (job) =>
       await done(
-        this.#pass(job)
+        this.#passOf(job)
           .use((replica) => replica.take(job))
           // The job's buffer returns to the pool, to be used again.
           .finally(() => giveBack(job.bytes)),
       ),
     commit: async (params) => {
       try {
-        return await this.#pass(params).commit(params);
+        return await this.#passOf(params).commit(params);
       } finally {
-        await this.#end(params.uuid);
+        await this.#endPass(params.uuid);
       }
     },
-    goOn: async (at) => {
-      this.#pass(at).heard();
+    goOn: async (params) => {
+      this.#passOf(params).heard();
       return {};
     },
-    end: ({ uuid }) => done(this.#end(uuid)),
+    end: ({ uuid }) => done(this.#endPass(uuid)),
   };
 
   constructor(store: ReplicaStore, from: string) {
@@ -108,7 +107,7 @@ export class ReplicaReceiver {
 
   async close(): Promise<void> {
     this.#closed.abort(noPass());
-    await Promise.all([...this.#passes.keys()].map((uuid) => this.#end(uuid)));
+    await Promise.all([...this.#passes.keys()].map((uuid) => this.#endPass(uuid)));
   }
 
   /**
@@ -123,35 +122,14 @@ export class ReplicaReceiver {
     fault: ErrorInfo | undefined;
   }> {
     const { host } = this.#store;
-    await this.#end(uuid);
+    await this.#endPass(uuid);
     if (!(await getsPasses(host, uuid)))
       throw new MinimeError({
         kind: 'busy',
         message: `${await nodeNameOf(host)} does not know yet that the VM is replicated.`,
       });
     const moment = await momentNow(host);
-    const pass = new IncomingPass(this.#store, { uuid, generation, moment, from: this.#from });
-    // The lock outlasts this call: the promise resolves once the pass has begun, and `ended` once the lock is
-    // free again. An error in closing the files comes too late to reject, and is dropped. The next pass
-    // checks the stamps of the images, and cuts the log to its committed length.
-    const { held, fault } = await new Promise<{ held?: Held; fault?: ErrorInfo }>((resolve, reject) => {
-      const ended = givingWay(
-        host,
-        replicaLock(uuid),
-        { occupied: replicaInUse(), signal: this.#closed.signal },
-        async (signal) => {
-          await this.#mustBeSource(uuid, generation);
-          await this.#store.mustHaveNoOldCopy(uuid);
-          const found = await this.#store.read(uuid);
-          if (found?.taken !== undefined) throw replicaInUse();
-          const proved = found === undefined ? {} : await provedForPass(this.#store, found);
-          this.#passes.set(uuid, { pass, ended });
-          resolve(proved);
-          // This waits until the pass has ended, and so holds the lock for that long.
-          await pass.last(signal);
-        },
-      ).catch(reject);
-    });
+    const { held, fault } = await this.#startPassUnderLock(uuid, generation, moment);
     const isStartable = held?.generation === generation && canStart(held);
     return {
       // The base belongs to the images that passes write to, which may be those of a next state.
@@ -163,27 +141,53 @@ export class ReplicaReceiver {
   }
 
   /**
-   * Rejects unless the record of copies names this generation and the sender's copy, without a rival. If this
-   * host's own entry disagrees, it may be out of date, so a majority is asked.
+   * Resolves as soon as the pass has begun, with the replica's record if there is one. The lock outlasts this
+   * call: it is held in the background until the pass ends.
+   *
+   * An error in closing the files of the pass comes too late to reject, and is dropped. That is safe, because
+   * the next pass checks the stamps of the images, and cuts the log to its committed length.
    */
+  #startPassUnderLock(
+    uuid: string,
+    generation: string,
+    moment: Moment,
+  ): Promise<{ held?: Held; fault?: ErrorInfo }> {
+    const pass = new IncomingPass(this.#store, { uuid, generation, moment, from: this.#from });
+    return new Promise((resolve, reject) => {
+      const ended = givingWay(
+        this.#store.host,
+        replicaLock(uuid),
+        { occupied: replicaInUse(), signal: this.#closed.signal },
+        async (signal) => {
+          await this.#mustBeSource(uuid, generation);
+          await this.#store.mustHaveNoOldCopy(uuid);
+          const found = await this.#store.read(uuid);
+          if (found?.taken !== undefined) throw replicaInUse();
+          const proved = found === undefined ? {} : await provedForPass(this.#store, found);
+          this.#passes.set(uuid, { pass, ended });
+          resolve(proved);
+          await pass.untilEnded(signal);
+        },
+      ).catch(reject);
+    });
+  }
+
+  /** Rejects unless the record of copies names this generation and the sender's copy, without a rival. */
   async #mustBeSource(uuid: string, generation: string): Promise<void> {
     const { host } = this.#store;
-    const ofVmware = (await replicaSettings(host)).vmware?.[uuid] !== undefined;
-    const isSource = (entry: CopyEntry | undefined): boolean => {
+    const hasVmwareWish = (await replicaSettings(host)).vmware?.[uuid] !== undefined;
+    const allowsSender = (entry: CopyEntry | undefined): boolean => {
+      const hasRivals = entry !== undefined && entry.rivals.length > 0;
+      if (generationIn(entry) !== generation || hasRivals) return false;
       const copy = entry?.current?.copy;
-      return (
-        generationIn(entry) === generation &&
-        (entry?.rivals.length ?? 0) === 0 &&
-        // A copy on KVM must be sent by its own host. A VM on ESXi, which may have no entry, is sent by the
-        // keeper, and any Linux host may be that.
-        (copy === undefined || vmxOfCopy(copy.id) !== undefined ? ofVmware : copy.host === this.#from)
-      );
+      // A copy on KVM must be sent by its own host. A VM on ESXi, which may have no entry, is sent by the
+      // keeper, and any Linux host may be the keeper.
+      const isOnKvm = copy !== undefined && vmxOfCopy(copy.id) === undefined;
+      return isOnKvm ? copy.host === this.#from : hasVmwareWish;
     };
-    if (
-      isSource((await knownCopies(host)).get(uuid)) ||
-      isSource(await readEntry(host, { uuid, name: 'the VM' }))
-    )
-      return;
+    if (allowsSender((await knownCopies(host)).get(uuid))) return;
+    // This host's own entry may be out of date, so a majority is asked before the sender is refused.
+    if (allowsSender(await readEntry(host, { uuid, name: 'the VM' }))) return;
     throw new MinimeError({
       kind: 'conflict',
       message: `The copy on ${this.#from} is not the VM, or not the only one.`,
@@ -192,7 +196,8 @@ export class ReplicaReceiver {
   }
 
   /**
-   * Records that these replicas were still up to date at the last `look`, and returns those that were not.
+   * Records that the replicas of these VMs were still up to date at the last `look`. `lacking` has the UUIDs
+   * of the VMs whose replicas cannot be renewed, and so need a pass.
    */
   async #renew(vms: ReplicaParams<'unchanged'>['vms']): Promise<{ lacking: string[] }> {
     const { host } = this.#store;
@@ -200,12 +205,12 @@ export class ReplicaReceiver {
       this.#pathsChecked = { since: host.clock.elapsed(), passes: new Set() };
     const moment = this.#lookedAt;
     const renewals = await readRenewals(host, this.#from);
-    const all = await this.#store.readAll?.();
+    const records = await this.#store.readAll?.();
     const lacking: string[] = [];
     for (const { uuid, pass } of vms) {
-      const isThere = await this.#hasPass(uuid, pass, all);
-      if (isThere) this.#pathsChecked.passes.add(pass);
-      if (isThere && moment !== undefined) renewals[uuid] = { pass, moment };
+      const isRenewable = await this.#canRenew(uuid, pass, records);
+      if (isRenewable) this.#pathsChecked.passes.add(pass);
+      if (isRenewable && moment !== undefined) renewals[uuid] = { pass, moment };
       else lacking.push(uuid);
     }
     await writeRenewals(host, this.#from, renewals);
@@ -213,24 +218,24 @@ export class ReplicaReceiver {
   }
 
   /** True if the replica is of this pass and this sender, and could start now. */
-  async #hasPass(uuid: string, pass: string, all: readonly Held[] | undefined): Promise<boolean> {
+  async #canRenew(uuid: string, pass: string, records: readonly Held[] | undefined): Promise<boolean> {
     const store = this.#store;
-    const held = all?.find((each) => each.uuid === uuid) ?? (await store.read(uuid));
+    const held = records?.find((each) => each.uuid === uuid) ?? (await store.read(uuid));
     if (held?.pass !== pass || !canStart(held) || held.from !== this.#from) return false;
     if ((await doubtAbout(store, held)) !== undefined) return false;
     if (this.#pathsChecked.passes.has(pass)) return true;
-    // The pass that follows reports why a path is not free.
+    // The reason why a path is not free can be dropped here: the sender then makes a pass, which reports it.
     const paths = await Promise.allSettled(held.disks.map(({ path }) => store.mustBeFree(path)));
     return paths.every(({ status }) => status === 'fulfilled');
   }
 
-  #pass({ uuid }: { uuid: string }): IncomingPass {
+  #passOf({ uuid }: { uuid: string }): IncomingPass {
     const open = this.#passes.get(uuid);
     if (open === undefined) throw noPass();
     return open.pass;
   }
 
-  async #end(uuid: string): Promise<void> {
+  async #endPass(uuid: string): Promise<void> {
     const open = this.#passes.get(uuid);
     this.#passes.delete(uuid);
     open?.pass.end();
@@ -254,11 +259,12 @@ export function receiverHere(store: ReplicaStore, from: string, onClosed: () => 
   return {
     close: () => void receiver.close().then(onClosed, onClosed),
     ask: async (name, params) => {
-      const given = replicaCalls[name].params.parse(params);
-      // The bytes are copied, because sender and receiver each give their own buffer back (`giveBack`).
-      return (await (receiver.handlers[name] as unknown as (given: never) => Promise<unknown>)(
-        ('bytes' in given ? { ...given, bytes: Buffer.from(given.bytes) } : given) as never,
-      )) as never;
+      const parsed = replicaCalls[name].params.parse(params);
+      // The bytes are copied, because sender and receiver each return their own buffer to the pool.
+      const ownParams = 'bytes' in parsed ? { ...parsed, bytes: Buffer.from(parsed.bytes) } : parsed;
+      // TypeScript cannot see that the handler, the parameters and the result all belong to the call `name`.
+      const handler = receiver.handlers[name] as unknown as (params: unknown) => Promise<never>;
+      return await handler(ownParams);
     },
   };
 }

@@ -7,7 +7,7 @@ import { mostJobBytes } from '../remote/jobBytes.ts';
 import { RepositoryConnection } from '../remote/repositoryConnection.ts';
 
 export const mostReplicaDisks = 64;
-/** The blocks in a window, which is what one `data` call covers: 1 GiB. */
+/** The number of blocks in a window. A window is the 1 GiB of a disk that one `data` call covers. */
 export const windowBlocks = 16_384;
 
 const count = z.number().int().nonnegative();
@@ -18,9 +18,12 @@ const blocks = disk.extend({ blocks: z.array(count).min(1).max(jobBlocks) });
 const bytes = z.custom<Buffer>((value) => Buffer.isBuffer(value) && value.length <= mostJobBytes);
 
 /**
- * The calls that the sender of one host makes to the receiver that it starts on another. A pass is `begin`,
- * `open`, any number of `data`, `known` and `job`, and then `commit` or `end`. Calls may be added, but not
- * changed.
+ * The calls that the sender of one host makes to the receiver that it starts on another host. `receiver.ts`
+ * answers them. Hosts may run different releases, so calls may be added, but not changed.
+ *
+ * - `room` helps the sender to choose a peer.
+ * - `look` and then `unchanged` renew the replicas of VMs that have written nothing, without a pass.
+ * - A pass is `begin`, `open`, any number of `data`, `known` and `job`, and then `commit` or `end`.
  */
 export const replicaCalls = {
   /**
@@ -40,23 +43,22 @@ export const replicaCalls = {
     }),
   },
   /**
-   * Reports that these VMs have written nothing from their `pass` until after the last `look`. `lacking`
-   * lists the UUIDs of those whose replica is not of that pass, or could not start.
+   * Reports that each of these VMs has written nothing between the pass with the ID `pass` and the last
+   * `look`. `lacking` has the UUIDs of the VMs whose replica is from another pass, or could not start.
    */
   unchanged: {
     params: z.object({ vms: z.array(vm.extend({ pass: z.uuid() })).max(10_000) }),
     result: z.object({ lacking: z.array(z.string()) }),
   },
-  /**
-   * Begins a pass: the receiver notes its own time, and holds the replica's lock until `commit` or `end`.
-   * `digest` is that of the definition that the receiver has. `ageMs` is absent unless the replica could
-   * start.
-   */
+  /** Begins a pass: the receiver notes its own time, and holds the replica's lock until `commit` or `end`. */
   begin: {
     params: vm.extend({ generation: z.uuid() }),
     result: z.object({
+      /** What the last pass of this generation has left. Without a base, all blocks must be compared. */
       base: passBaseSchema.optional(),
+      /** The digest of the definition that the receiver has. */
       digest: z.string(),
+      /** The age of the replica. Absent unless the replica could start. */
       ageMs: z.number().optional(),
       /** The storage of the replica is missing or broken, so the pass cannot go on. */
       fault: errorInfoSchema.optional(),
@@ -85,16 +87,17 @@ export const replicaCalls = {
     }),
   },
   /**
-   * Returns the hashes of these blocks in the replica, and with `withPrints` the fingerprints of their
-   * pieces. `areZeros` says that the source has holes there, so the receiver need not read what it has.
+   * Returns the hashes of these blocks in the replica, encoded as `bytes`. `withPrints` adds a fingerprint of
+   * each piece of a block, so that the sender can leave out the pieces that are the same. `areZeros` says
+   * that the source has holes at these blocks, so the receiver need not read its own data.
    */
   known: {
     params: blocks.extend({ withPrints: z.boolean(), areZeros: z.boolean().optional() }),
     result: z.object({ bytes }),
   },
   /**
-   * Sends the pieces of these blocks that differ. `marks` says for each block which pieces, or that it is
-   * zeros.
+   * Sends the pieces of these blocks that differ. `marks` has one number for each block, which says which of
+   * its pieces are in `bytes`, or that the block is all zeros now.
    */
   job: { params: blocks.extend({ marks: z.array(count).max(jobBlocks), bytes }), result: nothing },
   /**

@@ -12,7 +12,7 @@ import {
   heldReplicas,
   type LocalDiskFile,
   type Moment,
-  type OldDisks,
+  type OldSet,
 } from '../../../replicas/records.ts';
 import { type NamedVm } from '../../../store/register/entry.ts';
 import { diskSteps } from '../../../util/atomicFile.ts';
@@ -23,6 +23,8 @@ import { type Images } from '../../images/images.ts';
 
 /*
  * The files of the replicas on a Linux host: where they lie, how they are moved and deleted, and their room.
+ * `localStore` and the code in `backup/replication` use these functions. Paths are those that a VM's
+ * definition has. `images.at` turns such a path into the one to open, which differs on a simulated host.
  */
 
 export interface ReplicaStorage {
@@ -37,7 +39,7 @@ export interface ReplicaStorage {
 export const besideDisk = (path: string, name: string): string =>
   posix.join(posix.dirname(path), '.minime-replicas', name);
 
-/** An image is named with the `id` of its replica, unless it has one of its own. */
+/** Returns the path of an image. The name has the image's own `id` if there is one, or else the replica's. */
 export const imagePathOf = (
   { uuid, id }: Pick<Held, 'uuid' | 'id'>,
   disk: LocalDiskFile & Pick<HeldDisk, 'id'>,
@@ -98,6 +100,7 @@ export async function makeFolderFor(images: Images, path: string): Promise<void>
 export async function moveFile(images: Images, from: string, to: string): Promise<void> {
   if (await hasFile(images, to)) {
     if (await hasFile(images, from)) throw pathTaken(to, 'This host');
+    // An earlier call has moved the file already.
     return;
   }
   await makeFolderFor(images, to);
@@ -138,13 +141,11 @@ const pathTaken = (path: string, host: string): MinimeError =>
 /** Replicas leave this much free, because the host's own VMs must be able to keep writing. */
 const reserveBytes = 1024 * MiB;
 
-/** Bytes that replicas may still take beside these disks. */
+/** Returns the bytes that replicas may still take beside these disks. The fullest file system decides. */
 export async function roomBeside({ machine }: Host, disks: readonly { path: string }[]): Promise<number> {
   const folders = [...new Set(disks.map(({ path }) => posix.dirname(path)))];
-  return (
-    Math.min(...(await Promise.all(folders.map(async (folder) => (await machine.space(folder)).free)))) -
-    reserveBytes
-  );
+  const freeBytes = await Promise.all(folders.map(async (folder) => (await machine.space(folder)).free));
+  return Math.min(...freeBytes) - reserveBytes;
 }
 
 export const noRoomForReplica = (peer: string): MinimeError =>
@@ -172,26 +173,25 @@ export async function deleteReplica({ host, images }: ReplicaStorage, held: Held
   await heldReplicas.remove(host, held.uuid);
 }
 
+/** `stat` counts the room of a file in units of this size. */
+const statBlockBytes = 512;
+
 /** Returns the bytes that these files take on their disks. Files that are missing count as empty. */
 export async function bytesOnDisk(images: Images, paths: readonly string[]): Promise<number> {
-  const all = await Promise.all(
+  const sizes = await Promise.all(
     paths.map((path) =>
       localFiles.stat(images.at(path)).then(
-        ({ blocks }) => 512 * blocks,
+        ({ blocks }) => statBlockBytes * blocks,
         () => 0,
       ),
     ),
   );
-  return all.reduce((sum, bytes) => sum + bytes, 0);
+  return sizes.reduce((sum, bytes) => sum + bytes, 0);
 }
 
 /** True if there is room to copy this set of old disks, as the seed of a replica. */
-export const hasRoomForSeed = async (
-  { host, images }: ReplicaStorage,
-  { disks }: OldDisks['sets'][number],
-): Promise<boolean> =>
-  (await roomBeside(host, disks)) >
-  (await bytesOnDisk(
-    images,
-    disks.map(({ file }) => file),
-  ));
+export async function hasRoomForSeed({ host, images }: ReplicaStorage, { disks }: OldSet): Promise<boolean> {
+  const freeBytes = await roomBeside(host, disks);
+  const files = disks.map(({ file }) => file);
+  return freeBytes > (await bytesOnDisk(images, files));
+}

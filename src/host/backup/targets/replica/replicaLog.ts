@@ -13,16 +13,28 @@ import { mostJobBytes } from '../remote/jobBytes.ts';
 import { type ReplicaParams, replicaCalls } from './replicaCalls.ts';
 
 /*
- * The log is a sequence of records, one for each job. A record has the lengths of its head and its data in
- * four bytes each, the SHA-256 of head and data, the head in JSON, and the data.
+ * The log is a sequence of records, one for each job, which is a batch of changed blocks. A record has:
+ *
+ * | part | bytes | content |
+ * |---|---|---|
+ * | prefix | 4 | the length of the head |
+ * | | 4 | the length of the data |
+ * | | 32 | the SHA-256 of head and data |
+ * | head | | JSON: the disk, the numbers of the blocks, and a mark for each that says how it changes |
+ * | data | | the changed pieces of the blocks |
  */
 
-const prefixBytes = 8 + hashBytes;
+/** Where each field of the prefix begins. */
+const offsets = { headLength: 0, dataLength: 4, checksum: 8 };
+const prefixBytes = offsets.checksum + hashBytes;
 const mostHeadBytes = 4096;
 
 export type LoggedJob = Omit<ReplicaParams<'job'>, 'uuid'>;
 
 const headSchema = replicaCalls.job.params.omit({ uuid: true, bytes: true });
+
+const checksumOf = (head: Buffer, data: Buffer): Buffer =>
+  createHash('sha256').update(head).update(data).digest();
 
 export const damagedLog = new MinimeError({
   kind: 'storage',
@@ -32,7 +44,7 @@ export const damagedLog = new MinimeError({
 
 /**
  * Holds the passes of a replica until they are whole, so that its images only ever go from one state of the
- * VM to another.
+ * VM to another. `OpenReplica` appends the jobs, and reads them back to write them into the images.
  */
 export class ReplicaLog {
   /** The length of the log, including what is not committed yet. */
@@ -59,39 +71,33 @@ export class ReplicaLog {
 
   async append({ target, blocks, marks, bytes }: LoggedJob): Promise<void> {
     const head = Buffer.from(JSON.stringify({ target, blocks, marks }));
-    const start = Buffer.concat([
-      Buffer.alloc(8),
-      createHash('sha256').update(head).update(bytes).digest(),
-      head,
-    ]);
-    start.writeUInt32BE(head.length, 0);
-    start.writeUInt32BE(bytes.length, 4);
+    const prefixAndHead = Buffer.concat([Buffer.alloc(offsets.checksum), checksumOf(head, bytes), head]);
+    prefixAndHead.writeUInt32BE(head.length, offsets.headLength);
+    prefixAndHead.writeUInt32BE(bytes.length, offsets.dataLength);
     // The room is reserved before the first wait, because several jobs may be appended at a time.
     const at = this.bytes;
-    this.bytes += start.length + bytes.length;
-    await writeAll(this.#file, at, start);
-    await writeAll(this.#file, at + start.length, bytes);
+    this.bytes += prefixAndHead.length + bytes.length;
+    await writeAll(this.#file, at, prefixAndHead);
+    await writeAll(this.#file, at + prefixAndHead.length, bytes);
   }
 
   /**
-   * Yields the logged jobs, and throws `damagedLog` at a damaged record. With `heads`, their data is neither
-   * read nor checked.
+   * Yields the logged jobs, and throws `damagedLog` at a damaged record. If `what` is `heads`, the data of
+   * the jobs is neither read nor checked.
    */
   async *read(what: 'heads' | 'all'): AsyncGenerator<LoggedJob, void> {
     for (let at = 0; at < this.bytes; ) {
+      // The length of the head is not known yet, so this reads as much as the longest head would need.
       const start = await readAll(this.#file, at, Buffer.alloc(prefixBytes + mostHeadBytes));
-      const head = start.subarray(prefixBytes, prefixBytes + start.readUInt32BE(0));
-      const length = start.readUInt32BE(4);
+      const head = start.subarray(prefixBytes, prefixBytes + start.readUInt32BE(offsets.headLength));
+      const dataLength = start.readUInt32BE(offsets.dataLength);
+      const checksum = start.subarray(offsets.checksum, prefixBytes);
       const job = headSchema.safeParse(parseJson(head.toString())).data;
-      if (job === undefined || length > mostJobBytes) throw damagedLog;
+      if (job === undefined || dataLength > mostJobBytes) throw damagedLog;
       at += prefixBytes + head.length;
-      const bytes = await readAll(this.#file, at, Buffer.allocUnsafe(what === 'all' ? length : 0));
-      if (
-        what === 'all' &&
-        !createHash('sha256').update(head).update(bytes).digest().equals(start.subarray(8, prefixBytes))
-      )
-        throw damagedLog;
-      at += length;
+      const bytes = await readAll(this.#file, at, Buffer.allocUnsafe(what === 'all' ? dataLength : 0));
+      if (what === 'all' && !checksumOf(head, bytes).equals(checksum)) throw damagedLog;
+      at += dataLength;
       yield { ...job, bytes };
     }
   }

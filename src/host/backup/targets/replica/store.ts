@@ -29,16 +29,21 @@ import {
   roomBeside,
 } from './replicaFiles.ts';
 
-/** Where a receiver keeps replicas: on its own disks, or on the datastores of an ESXi host. */
+/**
+ * Where a receiver keeps replicas: their records, their images and their logs. `localStore` below uses this
+ * host's own disks, and `DatastoreStore` uses the datastores of an ESXi host. Only `localStore` has the
+ * optional methods.
+ */
 export interface ReplicaStore {
   host: Host;
   /** Returns the name of the host that would start these replicas. */
   name(): Promise<string>;
-  /** Reads the record of a VM. Call it before any other method for that VM: on ESXi, it finds the folder. */
+  /** Reads the record of a VM. Call this first for each VM, because on ESXi it also finds the folder. */
   read(uuid: string): Promise<Held | undefined>;
-  /** A store has this if it can return all records without reading each one again. */
+  /** Returns all records, from a cache if possible. */
   readAll?(): Promise<readonly Held[]>;
   write(held: Held): Promise<Held>;
+  /** Deletes the replica: its record and its images. */
   delete(held: Held): Promise<void>;
   /** Returns the path of the image for this disk. */
   fileOf(held: Held, disk: HeldDisk): string;
@@ -54,18 +59,25 @@ export interface ReplicaStore {
    * the image has now.
    */
   stamp(file: string, found: ImageStamp): Promise<ImageStamp>;
+  /** Returns the mount points that the record notes for these disks. */
   mountPointsOf?(disks: readonly HeldDisk[]): Promise<string[]>;
   create(file: string, size: number): Promise<void>;
   grow(file: string, size: number): Promise<void>;
   remove(file: string): Promise<void>;
   open(file: string): Promise<Image>;
-  /** Bytes that the replica may still take. */
+  /** Returns the bytes that the replica may still take. The result is negative if a reserve is used up. */
   room(uuid: string, disks: readonly { path: string }[]): Promise<number>;
   /** Rejects unless a replica could get this path when it starts. */
   mustBeFree(path: string): Promise<void>;
-  /** Rejects if another VM has the name that a VM from ESXi would get here. No trial start finds that. */
+  /**
+   * Rejects if another VM has the name that a VM from ESXi would get here. The pass checks this because no
+   * trial would find the conflict before a failover.
+   */
   mustTakeName?(vm: NamedVm): Promise<void>;
-  /** Rejects while an old copy is about to become the replica, so that only differences travel. */
+  /**
+   * Rejects while the receiver has an old copy of the VM that is yet to become the seed of the replica. A
+   * pass waits for the seed, because it then has to send only the differences.
+   */
   mustHaveNoOldCopy(uuid: string): Promise<void>;
 }
 
@@ -94,7 +106,7 @@ export function localStore(storage: ReplicaStorage): ReplicaStore {
     remove: (file) => removeFile(images, file),
     open: (file) => images.open(imageAt(images, file), 'r+'),
     room: async (uuid, disks) => {
-      // For a replica that exists, the check of its stamps notices a disk that is not mounted.
+      // Only a new replica needs this check. The stamps of an existing replica reveal a missing disk.
       if ((await heldReplicas.read(host, uuid)) === undefined)
         for (const { path } of disks) await mustBeMounted(host, path);
       return await roomBeside(host, disks);
@@ -124,10 +136,10 @@ async function mustHaveNoOldCopy(storage: ReplicaStorage, uuid: string): Promise
       message: `${self} still has its old copy.`,
       remedy: 'If this lasts, decide about that copy on the Overview.',
     });
-  const seed = (await oldDisks.read(host, uuid))?.sets.at(-1);
-  if (seed?.isSeed !== true) return;
+  const latestOldDisks = (await oldDisks.read(host, uuid))?.sets.at(-1);
+  if (latestOldDisks?.isSeed !== true) return;
   // The latest old disks are yet to become the seed. If there is room for that, the sender only has to wait.
-  if (await hasRoomForSeed(storage, seed)) throw replicaInUse();
+  if (await hasRoomForSeed(storage, latestOldDisks)) throw replicaInUse();
   throw new MinimeError({
     kind: 'storage',
     message: `${self} has no room for a replica beside the disks from before the failover.`,
