@@ -3,13 +3,22 @@ import { errorInfoSchema } from '../errors.ts';
 import { folderSchema } from '../folder.ts';
 import { vmUuidSchema } from './vm.ts';
 
-/* A replica is a VM's local disks, kept off-line by another host, from which a failover starts the VM. */
+/*
+ * A replica is a VM's local disks, kept off-line by another host, from which a failover starts the VM. This
+ * file has what consoles and hosts exchange about replicas, in four parts: the settings, the status that a
+ * host reports, texts about losses, and the start from a replica.
+ *
+ * The comments of most fields are also the text of `docs/reference/status.md`.
+ */
 
 const host = z.string().max(200);
-const day = 86_400;
+const dayS = 86_400;
+
+// 1. Settings
 
 export const shortestIntervalS = 10;
 
+/** An admin's settings for the replica of one VM on KVM. */
 export const replicaWishSchema = z.object({
   /** Name of the VM when this was set. */
   name: z.string().max(1000),
@@ -18,13 +27,13 @@ export const replicaWishSchema = z.object({
     .number()
     .int()
     .min(shortestIntervalS, 'The interval is at least 10 s.')
-    .max(day, 'The interval is at most a day.'),
+    .max(dayS, 'The interval is at most a day.'),
   /** A failover that would lose more seconds waits for an admin. */
   mostLossS: z
     .number()
     .int()
     .min(1)
-    .max(30 * day, 'The loss limit is at most 30 days.'),
+    .max(30 * dayS, 'The loss limit is at most 30 days.'),
   /** The host that is to keep the replica, unless the VM runs there. Absent: Minime chooses. */
   peer: host.optional(),
 });
@@ -33,6 +42,7 @@ export type ReplicaWish = z.infer<typeof replicaWishSchema>;
 /** The shortest interval on ESXi is longer, because each pass takes a snapshot there. */
 export const shortestVmwareIntervalS = 300;
 
+/** An admin's settings for the replica of one VM on ESXi. */
 export const vmwareWishSchema = replicaWishSchema.extend({
   /** Seconds from one pass to the next. */
   intervalS: replicaWishSchema.shape.intervalS.min(
@@ -44,28 +54,6 @@ export const vmwareWishSchema = replicaWishSchema.extend({
 });
 export type VmwareWish = z.infer<typeof vmwareWishSchema>;
 
-/** The replica of a VM on ESXi, as a failover would find it. */
-export const vmwareReplicaSchema = z.object({
-  /** A failover that would lose more seconds waits for an admin. */
-  mostLossS: z.number(),
-  /** The host that keeps it. Absent while none could start. */
-  host: host.optional(),
-  /** Set if that is a Linux host. */
-  onKvm: z.literal(true).optional(),
-  /** Seconds of writes that a start from it would lose, at most. */
-  lossS: z.number().optional(),
-  /** When the VM had this state, in Unix milliseconds. Present once its host is confirmed to be off. */
-  at: z.number().optional(),
-  /** Set once the VM's host is confirmed to be off. */
-  isFenced: z.literal(true).optional(),
-});
-export type VmwareReplica = z.infer<typeof vmwareReplicaSchema>;
-
-export const isWithinLimit = (
-  replica: VmwareReplica | undefined,
-): replica is VmwareReplica & { host: string; lossS: number } =>
-  replica?.lossS !== undefined && replica.lossS <= replica.mostLossS;
-
 /** Returns the default loss limit for an interval, in seconds. */
 export const usualLossS = (intervalS: number): number => Math.max(300, 3 * intervalS);
 /**
@@ -74,9 +62,10 @@ export const usualLossS = (intervalS: number): number => Math.max(300, 3 * inter
  */
 export const leastLossS = (intervalS: number): number => intervalS + 60;
 
+/** The most clones of one VM that its origin lists. */
 export const mostClones = 50;
 
-/** Which of the ESXi VMs with one UUID is replicated. */
+/** A clone on ESXi keeps the UUID of its original. An origin says which of those VMs is replicated. */
 export const replicaOriginSchema = z.object({
   /** Path of its `.vmx`. */
   vmx: z.string(),
@@ -85,6 +74,7 @@ export const replicaOriginSchema = z.object({
 });
 export type ReplicaOrigin = z.infer<typeof replicaOriginSchema>;
 
+/** The settings of all replicas in a cluster. */
 export const replicaSettingsSchema = z.object({
   /** The replicated VMs, by UUID. */
   vms: z.record(vmUuidSchema, replicaWishSchema),
@@ -98,11 +88,18 @@ export const replicaSettingsSchema = z.object({
 export type ReplicaSettings = z.infer<typeof replicaSettingsSchema>;
 
 /**
- * The settings of a cluster that has made none. The limit is about two thirds of a gigabit, so that
+ * The settings of a cluster that has stored none. The limit is about two thirds of a gigabit, so that
  * heartbeats on the same network get through.
  */
 export const noReplicas: ReplicaSettings = { vms: {}, limit: 80 };
 
+/** Returns the settings of one VM's replica. `from` is set only for a VM on ESXi. */
+export const wishFor = (
+  { vms, vmware = {} }: ReplicaSettings,
+  { uuid, from }: Pick<SentReplica, 'uuid' | 'from'>,
+): VmwareWish | undefined => (from === undefined ? vms : vmware)[uuid];
+
+/** An admin's request to change the settings. Whatever it does not name stays as it is. */
 export const replicaChangeSchema = z.object({
   /** Null ends the replication of that VM, and deletes its replica. */
   vms: z.record(vmUuidSchema, replicaWishSchema.nullable()),
@@ -111,14 +108,20 @@ export const replicaChangeSchema = z.object({
 });
 export type ReplicaChange = z.infer<typeof replicaChangeSchema>;
 
-const named = z.object({
+/** The command that a sender asks the sshd of its peer to run. */
+export const receiverCommand = 'vmcl replica receive';
+
+// 2. The status that a host reports
+
+const namedVm = z.object({
   /** UUID of the VM. */
   uuid: z.string(),
   /** Name of the VM. */
   name: z.string(),
 });
 
-export const sentReplicaSchema = named.extend({
+/** What a sender reports about one VM that it replicates. */
+export const sentReplicaSchema = namedVm.extend({
   /** The ESXi host that has the VM, if one does. */
   from: host.optional(),
   /** The host that keeps its replica. */
@@ -149,13 +152,8 @@ export const sentReplicaSchema = named.extend({
 });
 export type SentReplica = z.infer<typeof sentReplicaSchema>;
 
-/** Returns the settings of one VM's replica. `from` is set only for a VM on ESXi. */
-export const wishFor = (
-  { vms, vmware = {} }: ReplicaSettings,
-  { uuid, from }: Pick<SentReplica, 'uuid' | 'from'>,
-): VmwareWish | undefined => (from === undefined ? vms : vmware)[uuid];
-
-export const heldReplicaSchema = named.extend({
+/** What a receiver reports about one replica that it stores. */
+export const heldReplicaSchema = namedVm.extend({
   /** The host that has the VM. */
   from: host,
   /** Set if that is an ESXi host. */
@@ -173,7 +171,31 @@ export const heldReplicaSchema = named.extend({
 });
 export type HeldReplica = z.infer<typeof heldReplicaSchema>;
 
-export const oldDisksSchema = named.extend({
+/** The replica of a VM on ESXi, as a failover would find it. */
+export const vmwareReplicaSchema = z.object({
+  /** A failover that would lose more seconds waits for an admin. */
+  mostLossS: z.number(),
+  /** The host that keeps it. Absent while none could start. */
+  host: host.optional(),
+  /** Set if that is a Linux host. */
+  onKvm: z.literal(true).optional(),
+  /** Seconds of writes that a start from it would lose, at most. */
+  lossS: z.number().optional(),
+  /** When the VM had this state, in Unix milliseconds. Present once its host is confirmed to be off. */
+  at: z.number().optional(),
+  /** Set once the VM's host is confirmed to be off. */
+  isFenced: z.literal(true).optional(),
+});
+export type VmwareReplica = z.infer<typeof vmwareReplicaSchema>;
+
+/** True if the replica could start, and would lose no more than its limit allows. */
+export const isWithinLimit = (
+  replica: VmwareReplica | undefined,
+): replica is VmwareReplica & { host: string; lossS: number } =>
+  replica?.lossS !== undefined && replica.lossS <= replica.mostLossS;
+
+/** One set of disks that a VM had on this host before a failover. */
+export const oldDisksSchema = namedVm.extend({
   /** Their files. */
   files: z.array(z.string()),
   /** When they are deleted, in Unix milliseconds. */
@@ -186,6 +208,7 @@ export const oldDisksSchema = named.extend({
   at: z.number().optional(),
 });
 
+/** All that one host reports about replicas. */
 export const replicasSectionSchema = z.object({
   /** Name of this host in the cluster. */
   host,
@@ -202,12 +225,17 @@ export const replicasSectionSchema = z.object({
 });
 export type ReplicasSection = z.infer<typeof replicasSectionSchema>;
 
+// 3. Texts about losses
+
 const hasWorkingDisks = (uuid: string, sections: readonly ReplicasSection[]): boolean =>
   sections.some(({ sent }) => sent.some((each) => each.uuid === uuid && each.diskFault === undefined));
 
-/** Says what giving up the disks from before a failover loses. */
+/**
+ * Tells an admin what is lost if the old disks of a VM are deleted. `sections` come from the hosts that
+ * answer.
+ */
 export function lossOfOldDisks(
-  { uuid, name }: z.infer<typeof named>,
+  { uuid, name }: z.infer<typeof namedVm>,
   sections: readonly ReplicasSection[],
 ): string {
   const isReplicated = sections.some(({ settings }) => uuid in settings.vms);
@@ -219,24 +247,27 @@ export function lossOfOldDisks(
     : 'Only these files have the writes that the failover has lost, and the VM can no longer start from them.';
 }
 
-/** Says what deleting the replica of a VM gives up. `sections` are those of the hosts that answer. */
+/** Tells an admin what is lost if the replica of a VM is deleted. `sections` are as in `lossOfOldDisks`. */
 export const lossOfReplica = (
-  { uuid, name }: z.infer<typeof named>,
+  { uuid, name }: z.infer<typeof namedVm>,
   sections: readonly ReplicasSection[],
 ): string =>
   hasWorkingDisks(uuid, sections)
     ? `${name} is not touched, but stays down if its host fails.`
     : `No host that answers has working disks of ${name}. Apart from backups, its replica is all that is left of it.`;
 
-/** Rounds up: a loss is never shown as less than it is. */
+/**
+ * Words a loss in seconds, minutes, hours or days. The figure is rounded up, so that a loss is never shown as
+ * less than it is.
+ */
 export function lossInWords(seconds: number): string {
   if (seconds <= 119) return `${Math.ceil(seconds)} s`;
-  if (seconds <= 7140) return `${Math.ceil(seconds / 60)} min`;
-  return seconds <= 2 * day ? `${Math.ceil(seconds / 3600)} h` : `${Math.ceil(seconds / day)} days`;
+  if (seconds <= 119 * 60) return `${Math.ceil(seconds / 60)} min`;
+  if (seconds <= 2 * dayS) return `${Math.ceil(seconds / 3600)} h`;
+  return `${Math.ceil(seconds / dayS)} days`;
 }
 
-/** What a sender asks the sshd of its peer to run. */
-export const receiverCommand = 'vmcl replica receive';
+// 4. The start from a replica
 
 /**
  * An admin's request to start a VM from its replica. `acceptedS` is the loss that the admin has seen and
@@ -248,9 +279,10 @@ export const replicaStartSchema = z.object({
   /** Starts the old disks with this ID, instead of the replica. */
   oldDisks: z.string().max(100).optional(),
 });
+/** The host's answer to such a request: the seconds of writes that the start loses. */
 export const replicaLossSchema = z.object({ lossS: z.number(), warning: z.string().optional() });
 
-/** What allows the start of a replica of a VM on ESXi. */
+/** The keeper's consent that the replica of a VM on ESXi starts. */
 export const replicaPermitSchema = z.object({
   /** When its host was confirmed to be off, in Unix milliseconds. */
   fencedAt: z.number(),
