@@ -1,24 +1,31 @@
 import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
 
+/*
+ * An attempt is one start of a VM on one host. This file merges the attempts that journals have, and finds
+ * the hosts on which a VM is not started again because an attempt has failed there.
+ */
+
 /**
  * Merges the starts of one VM from two journals, oldest first. Both journals may have the same start, and its
  * outcome may be in only one of them, if the owner died between the two writes.
  */
 export function mergeAttempts(one: readonly StartAttempt[], other: readonly StartAttempt[]): StartAttempt[] {
   const merged = [...one];
+  // Each attempt of `one` matches at most once. A match replaces it with a new object, which `one` lacks.
+  const isUnmatched = (attempt: StartAttempt): boolean => one.includes(attempt);
   for (const attempt of other) {
-    // Only an untouched entry of `one` can match. An entry that this loop has added or merged is another
-    // object.
-    const index = merged.findIndex((known) => one.includes(known) && isSame(known, attempt));
-    const known = merged[index];
-    if (known === undefined) merged.push(attempt);
-    else {
-      // The version with an outcome wins.
-      const startedAt = Math.min(known.startedAt, attempt.startedAt);
-      merged[index] = { ...(known.outcome === undefined ? attempt : known), startedAt };
-    }
+    const index = merged.findIndex((candidate) => isUnmatched(candidate) && isSame(candidate, attempt));
+    const match = merged[index];
+    if (match === undefined) merged.push(attempt);
+    else merged[index] = mergeVersions(match, attempt);
   }
   return merged.sort((a, b) => a.startedAt - b.startedAt);
+}
+
+/** Merges two versions of the same start. The first version wins, unless it has no outcome. */
+function mergeVersions(first: StartAttempt, second: StartAttempt): StartAttempt {
+  const winner = first.outcome === undefined ? second : first;
+  return { ...winner, startedAt: Math.min(first.startedAt, second.startedAt) };
 }
 
 /** A VM has only one start at a time, so two starts that overlap on one host are the same start. */
@@ -33,5 +40,8 @@ export const excludedBy = (attempts: readonly StartAttempt[]): { host: string; r
     .filter(({ outcome }) => outcome === 'failed' || outcome === 'hung')
     .map(({ host, outcome, reason }) => ({ host, reason: exclusionText(outcome ?? 'failed', reason) }));
 
-export const exclusionText = (outcome: string, reason: string | undefined): string =>
-  `its start there ${outcome === 'hung' ? 'was given up' : 'failed'}${reason === undefined ? '' : ` (${reason.replace(/\.$/, '')})`}`;
+/** Says why a host is excluded, worded to follow the host's name and a colon. */
+export function exclusionText(outcome: string, reason: string | undefined): string {
+  const text = `its start there ${outcome === 'hung' ? 'was given up' : 'failed'}`;
+  return reason === undefined ? text : `${text} (${reason.replace(/\.$/, '')})`;
+}

@@ -3,11 +3,13 @@ import type { HostLoss } from '../../../../contract/host-api/survey.ts';
 import type { JournalEvent } from '../../../cluster/quorum-disk/journalEvents.ts';
 import type { RoundVm } from './roundVm.ts';
 
-/**
+/*
  * A VM can bring down its host, e.g. through a passed-through device, a driver or nested virtualisation.
- * Restarted again and again, the VM would bring down one host after the other. So once this many hosts have
- * died just after they began to start it, the VM stays down until an admin starts it.
+ * Restarted again and again, the VM would bring down one host after the other. So each plan counts the VM's
+ * *deaths*: the hosts that died just after they began to start it. This file decides which deaths count.
  */
+
+/** After this many deaths, the VM stays down until an admin starts it. */
 const deathsToStayDown = 2;
 /** A host's death is blamed on a VM only if the other hosts notice it within this time of the VM's start. */
 const suspectMs = 60_000;
@@ -55,25 +57,33 @@ export function deathsOf(
   losses: ReadonlyMap<string, HostLoss>,
   now: number,
 ): HostDeath[] {
-  const deaths = new Map<string, HostDeath>();
-  const add = (death: HostDeath): void => void deaths.set(`${death.host} ${death.at}`, death);
-  for (const death of [...(past?.deaths ?? []), ...(vm.deaths ?? [])]) add(death);
-  for (const { host, startedAt, outcome } of [...(past?.attempts ?? []), ...vm.attempts]) {
-    // A host that left cleanly, for a reboot or because its engine was stopped, was not fenced and did not
-    // die.
-    const loss = losses.get(host);
-    const at = loss?.state === 'fenced' ? lostAt(loss) : undefined;
-    const diedSoonAfterStart = at !== undefined && at >= startedAt && at - startedAt <= suspectMs;
-    // A host that has reported a failed start has survived that start.
-    if (!diedSoonAfterStart || outcome === 'failed') continue;
-    // A loss without a time counts as long ago.
-    const diedAlone = [...losses].every(
-      ([other, loss]) => other === host || Math.abs((lostAt(loss) ?? 0) - at) > togetherMs,
-    );
-    if (diedAlone) add({ host, at: Math.floor(at) });
-  }
+  const attempts = [...(past?.attempts ?? []), ...vm.attempts];
+  const newDeaths = attempts
+    .map((attempt) => deathAfter(attempt, losses))
+    .filter((death) => death !== undefined);
+  const all = [...(past?.deaths ?? []), ...(vm.deaths ?? []), ...newDeaths];
+  const distinct = new Map(all.map((death) => [`${death.host} ${death.at}`, death]));
   const since = Math.max(now - rememberedMs, vm.forgivenAt ?? 0, past?.forgivenAt ?? 0);
-  return [...deaths.values()].filter(({ at }) => at > since);
+  return [...distinct.values()].filter(({ at }) => at > since);
+}
+
+/** Returns the death of the host that made this start, if the start may have caused it. */
+function deathAfter(
+  { host, startedAt, outcome }: StartAttempt,
+  losses: ReadonlyMap<string, HostLoss>,
+): HostDeath | undefined {
+  // A host that has reported a failed start has survived that start.
+  if (outcome === 'failed') return undefined;
+  const loss = losses.get(host);
+  // A host that left cleanly, for a reboot or because its engine was stopped, was not fenced and did not die.
+  const at = loss?.state === 'fenced' ? lostAt(loss) : undefined;
+  const diedSoonAfterStart = at !== undefined && at >= startedAt && at - startedAt <= suspectMs;
+  if (!diedSoonAfterStart) return undefined;
+  // Another host's loss without a time counts as long ago.
+  const diedAlone = [...losses].every(
+    ([other, otherLoss]) => other === host || Math.abs((lostAt(otherLoss) ?? 0) - at) > togetherMs,
+  );
+  return diedAlone ? { host, at: Math.floor(at) } : undefined;
 }
 
 /** When a host was lost. If this host has booted since then, it only knows the time of the fencing. */
@@ -86,5 +96,6 @@ const lostAt = (loss: HostLoss | undefined): number | undefined => loss?.detecte
 export const diedOf = (uuid: string, deaths: readonly HostDeath[]): JournalEvent[] =>
   deaths.map(({ host, at }) => ({ what: 'host-died', uuid, host, diedAt: at }));
 
+/** True if the VM has so many deaths that it must stay down. */
 export const bringsHostsDown = ({ deaths = [] }: Pick<RoundVm, 'deaths'>): boolean =>
   deaths.length >= deathsToStayDown;

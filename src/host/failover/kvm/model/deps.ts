@@ -12,8 +12,12 @@ import type { ClusterEngine } from '../../../ports/clusterEngine.ts';
 import type { Heartbeats } from '../../../ports/heartbeats.ts';
 import type { Peers } from '../../../ports/peers.ts';
 
-/** Everything a failover or a rejoin needs from the outside. */
+/**
+ * Everything that a failover or a rejoin needs from the outside. ../world.ts builds it from the host's ports.
+ * A *home* is a host whose VMs are being started, and a *record* is what the history shows of one failover.
+ */
 export interface FailoverWorld {
+  /** The name of this host. */
   self: string;
   clusterId: string;
   clock: Clock;
@@ -21,13 +25,13 @@ export interface FailoverWorld {
   peers: Peers;
   heartbeats: Heartbeats;
   /**
-   * Says what is known about a host that may be lost. `runsNothing` decides from that fate whether its VMs
-   * may start elsewhere.
+   * Collects what is known about a host that may be lost, which is called its fate. The function
+   * `runsNothing` decides from the fate whether the host's VMs may start elsewhere.
    */
   fates: { of(host: string, question?: FateQuestion): Promise<Fate> };
   /**
-   * Quorum disks of other hosts that are mounted here. Returns the same object for as long as a disk stays
-   * mounted.
+   * Returns the quorum disks of other hosts that are mounted here. A disk is the same object in every result
+   * for as long as it stays mounted.
    */
   awayDisks(): Promise<HomeDisk[]>;
   /** True if this disk is still mounted here. */
@@ -46,13 +50,16 @@ export interface FailoverWorld {
    * Ends the alarm of `home`, which is the cluster's note that the admins were notified of VMs being down.
    * Returns the VMs that the alarm named, or undefined if there is no alarm.
    *
-   * Also returns undefined if `home` is this host and the alarm still lacks VMs that this host has reported.
-   * A later rejoin ends the alarm then. Never rejects.
+   * If `home` is this host, and the alarm still lacks VMs that this host has reported, the result is
+   * undefined too, and a later rejoin ends the alarm. Never rejects.
    */
   endAlarm(home: string): Promise<{ uuid: string; name: string }[] | undefined>;
-  /** True if this host knows that the copy on KVM with this mark is no longer the VM. */
+  /**
+   * True if this host knows that a copy on KVM is no longer the VM. `mark` is the mark in the copy's
+   * definition, or undefined if the definition has none.
+   */
   isOutdated(uuid: string, mark: string | undefined): Promise<boolean>;
-  /** The policy as far as it is known, and its problems. Never rejects. */
+  /** Returns the policy as far as it is known, and its problems. Never rejects. */
   policy(): Promise<{ policy: Policy; problems: Finding[] }>;
   /**
    * Saves the record on this host only. Never rejects, not even if the disk is full: a failover must not wait
@@ -61,14 +68,14 @@ export interface FailoverWorld {
   saveRecord(record: FailoverRecord): Promise<void>;
   /** Returns the record with this id, or undefined if this host has none that it can read. */
   storedRecord(id: string): Promise<FailoverRecord | undefined>;
-  /** All records that this host has, newest first. Never rejects. */
+  /** Returns all records that this host has, newest first. Never rejects. */
   records(): Promise<FailoverRecord[]>;
   /**
-   * Returns those of these VMs that an admin wants to try again now, each with the host that the admin chose,
-   * or an empty string if any host will do. Returns each request once. Never rejects.
+   * Takes the admins' requests to try these VMs again, so that each request is returned only once. The result
+   * has the host that the admin chose by uuid, or an empty string if any host will do. Never rejects.
    */
   takeRetries(uuids: readonly string[]): Promise<ReadonlyMap<string, string>>;
-  /** Uuids of all VMs that an admin wants to try again, and that no failover has taken yet. Never rejects. */
+  /** Returns the uuids of the VMs whose requests no failover has taken yet. Never rejects. */
   pendingRetries(): Promise<readonly string[]>;
   /**
    * Resolves once no other failover or rejoin of this host is planning. The result is a function that ends
@@ -93,8 +100,8 @@ export interface FailoverWorld {
   /** Reports the ids of the failovers in progress, and the current problems. Never rejects. */
   show(running: readonly string[], problems: readonly Finding[]): Promise<void>;
   /**
-   * Notifies the admins in the background. Never throws. Only a process that is about to end waits for the
-   * sending, with `notified`.
+   * Notifies the admins in the background. Never throws. A process that is about to end calls `notified` to
+   * wait for the sending.
    */
   notify(message: Message): void;
   /** Resolves when all notifications are sent or given up. */

@@ -1,9 +1,12 @@
 import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
 
 /**
- * Returns, by uuid, the host on which a VM was running without having been handed over to it, according to
- * the newest record that has the VM. Such a host still has the VM, but its quorum disk could not be written,
- * so possibly no journal shows the VM. `records` must be sorted newest first.
+ * Finds the VMs that ran on a host after an earlier failover, but were never handed over to that host, e.g.
+ * because its quorum disk could not be written. Possibly no journal shows such a VM, so a new round looks for
+ * the VM on that host before it plans a start.
+ *
+ * Returns the host by the VM's uuid. The newest record that has a result for the VM decides, so `records`
+ * must be sorted newest first.
  */
 export function lastKnownHosts(records: readonly FailoverRecord[]): Map<string, string> {
   const decided = new Set<string>();

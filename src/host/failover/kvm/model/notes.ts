@@ -12,16 +12,21 @@ interface NotesListener {
 }
 
 /**
- * Writes to the journals of a failover, from which the next owner continues if this one dies. Never rejects:
- * VMs must not stay down because a journal cannot be written. Without a journal, the next owner can still ask
- * all hosts what runs.
+ * Writes the journals of one round. Each quorum disk of the round has a journal, from which the next owner
+ * continues if this owner dies. A *home* is the host that such a disk belongs to.
+ *
+ * No method rejects: VMs must not stay down because a journal cannot be written. Without a journal, the next
+ * owner can still ask all hosts what runs.
  */
 export class Notes {
   readonly #world: Pick<FailoverWorld, 'clock' | 'log'>;
   readonly #listener: NotesListener;
   /** The id of the failover. */
   readonly id: string;
-  /** The quorum disks of this failover, by home. Each disk has a journal of its own. */
+  /**
+   * The quorum disks of this failover, by home. The round adds a disk when it takes on that home, and removes
+   * the disk once it is no longer mounted here.
+   */
   readonly disks = new Map<string, HomeDisk>();
   /**
    * The homes whose journals say that this failover has ended. If the disk of any other home moves, the host
@@ -39,7 +44,7 @@ export class Notes {
     return this.#ended.has(home);
   }
 
-  /** Replaces the journal on the disk of this home. */
+  /** Replaces the journal on the disk of this home with a new one that has these events. */
   async begin(home: string, events: readonly JournalEvent[]): Promise<void> {
     this.#ended.delete(home);
     const at = this.#world.clock.now();
@@ -54,23 +59,26 @@ export class Notes {
     const { clock, log } = this.#world;
     log.info({ failover: this.id, homes, ...event }, `failover: ${event.what}`);
     const line = { id: this.id, at: clock.now(), event };
-    const areHere = await Promise.all(
+    const isDiskHere = await Promise.all(
       homes.map(async (home) => {
         const isHere = await this.#write(home, (disk) => disk.append(line));
         if (isHere && event.what === 'ended') this.#ended.add(home);
         return isHere;
       }),
     );
-    return areHere.includes(true);
+    return isDiskHere.includes(true);
   }
 
-  /** Returns false if the disk has moved to another host. Any other error is reported, and returns true. */
+  /**
+   * Runs one write, and returns whether the disk is still here. A write that fails on a disk that is still
+   * here is reported as a problem.
+   */
   async #write(home: string, work: (disk: HomeDisk) => Promise<void>): Promise<boolean> {
     const disk = this.disks.get(home);
     if (disk === undefined) return false;
     try {
       await work(disk);
-      // A finding is recognized without its cause, so the cause is left empty.
+      // The home alone identifies the problem, so the cause is left empty.
       this.#listener.onSolved(journalNotWritten(home, ''));
     } catch (error) {
       if (error instanceof MinimeError && error.kind === 'not-found') return false;

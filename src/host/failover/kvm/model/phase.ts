@@ -2,6 +2,10 @@ import type { Log } from '../../../host.ts';
 import { changePhase, type Transitions } from '../../shared/phase.ts';
 import type { Phase, RoundVm } from './roundVm.ts';
 
+/*
+ * This file says which phase of a VM may follow which. `Phase` in roundVm.ts says what the phases mean.
+ */
+
 /** The phases to which a survey can lead for a VM that this failover has not started yet. */
 const found = ['running', 'elsewhere', 'shut-down', 'planned'] as const;
 /**
@@ -10,14 +14,14 @@ const found = ['running', 'elsewhere', 'shut-down', 'planned'] as const;
  */
 const freed = ['to-plan', 'refused'] as const;
 /**
- * The phases that a VM can return to if the host that it ran on has failed too. That host's quorum disk then
- * says anew where the VM stands.
+ * The phases that a VM can return to if the host that it ran on has failed too. The VM's phase is then read
+ * anew from that host's quorum disk.
  */
 const readAgain = ['to-check', 'to-plan', 'refused', 'not-wanted', 'handed'] as const;
 
 /**
- * The phases that may follow each phase; `Phase` says what they mean. The only way to `starting` leads
- * through `planned`, so no VM starts without a survey and a plan.
+ * The phases that may follow each phase. The only way to `starting` leads through `planned`, so no VM
+ * starts without a survey and a plan.
  */
 const next: Transitions<Phase> = {
   'to-check': [...found, ...freed, 'down'],
@@ -33,5 +37,6 @@ const next: Transitions<Phase> = {
   'not-wanted': ['to-plan', 'to-check', 'down'],
 };
 
+/** Changes the VM's phase and logs why. A change that `next` lacks is made too, but logged as an error. */
 export const setPhase = (log: Log, vm: RoundVm, to: Phase, why: string): void =>
   changePhase(next, log, vm, to, why);

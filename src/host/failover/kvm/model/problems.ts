@@ -5,7 +5,8 @@ import type { Finding } from '../../../../contract/finding.ts';
 import type { RoundVm } from './roundVm.ts';
 
 /*
- * This file words the problems that a failover or rejoin reports. A home is a host whose VMs it looks after.
+ * This file has the texts of the problems that a failover or rejoin reports, one function per problem. A
+ * *home* is a host whose VMs the failover or rejoin starts.
  */
 
 export const waitingForFencing = (home: string): Finding => ({
@@ -21,20 +22,29 @@ export const waitingForFencing = (home: string): Finding => ({
  * Reports a host that has left the cluster, but is not confirmed to run nothing. `running` is the number of
  * VMs that the host says it runs, or undefined if it does not answer.
  */
-export const waitingForConfirmation = (home: string, running?: number): Finding => ({
-  id: running === undefined ? 'failover-waits-for-word' : 'failover-host-runs-on',
+export const waitingForConfirmation = (home: string, running?: number): Finding =>
+  running === undefined ? leftAndSilent(home) : leftButAnswers(home, running);
+
+const startEngine = 'systemctl start corosync pacemaker';
+
+const leftAndSilent = (home: string): Finding => ({
+  id: 'failover-waits-for-word',
   severity: 'error',
   host: home,
-  title:
-    running === undefined
-      ? `${home} has left the cluster without a shutdown or a failure, and does not answer. Its VMs are not restarted elsewhere.`
-      : `${home} has left the cluster but still answers and runs ${running === 1 ? '1 VM' : `${running} VMs`}.`,
-  cause:
-    running === undefined
-      ? 'Its VMs may still be running there. Started elsewhere as well, they would destroy their disks.'
-      : 'Its cluster engine has stopped. While it is stopped, the VMs there are not protected by failover.',
-  remedy: `Start its cluster engine: systemctl start corosync pacemaker.${running === undefined ? ` If ${home} is off, confirm that it is off.` : ''}`,
-  command: 'systemctl start corosync pacemaker',
+  title: `${home} has left the cluster without a shutdown or a failure, and does not answer. Its VMs are not restarted elsewhere.`,
+  cause: 'Its VMs may still be running there. Started elsewhere as well, they would destroy their disks.',
+  remedy: `Start its cluster engine: ${startEngine}. If ${home} is off, confirm that it is off.`,
+  command: startEngine,
+});
+
+const leftButAnswers = (home: string, running: number): Finding => ({
+  id: 'failover-host-runs-on',
+  severity: 'error',
+  host: home,
+  title: `${home} has left the cluster but still answers and runs ${vmsText(running)}.`,
+  cause: 'Its cluster engine has stopped. While it is stopped, the VMs there are not protected by failover.',
+  remedy: `Start its cluster engine: ${startEngine}.`,
+  command: startEngine,
 });
 
 const vmsText = (count = 0): string => (count === 1 ? '1 VM' : `${count} VMs`);
@@ -225,7 +235,7 @@ export function vmsDown(vms: readonly RoundVm[], unixOffset: number): Finding[] 
   const firstHomes = new Set(vms.map(({ homes }) => homes[0]));
   return [...firstHomes].map((home) => {
     const ofHome = vms.filter(({ homes }) => homes[0] === home);
-    const next = Math.min(...ofHome.map(({ retry }) => retry?.at ?? Number.POSITIVE_INFINITY));
+    const nextTry = Math.min(...ofHome.map(({ retry }) => retry?.at ?? Number.POSITIVE_INFINITY));
     const down = ofHome.map(({ uuid, name, attempts, reasons, why }) => ({
       uuid,
       name,
@@ -237,9 +247,9 @@ export function vmsDown(vms: readonly RoundVm[], unixOffset: number): Finding[] 
       severity: 'error',
       host: home,
       down,
-      title: `${ofHome.length === 1 ? '1 VM' : `${ofHome.length} VMs`} of ${home} could not be started.`,
+      title: `${vmsText(ofHome.length)} of ${home} could not be started.`,
       cause: down.map(({ name, reason }) => `${name}: ${reason}`).join('\n'),
-      remedy: `Next try at ${new Date(next + unixOffset).toISOString().slice(11, 19)} UTC, or sooner if another host joins.`,
+      remedy: `Next try at ${new Date(nextTry + unixOffset).toISOString().slice(11, 19)} UTC, or sooner if another host joins.`,
     };
   });
 }

@@ -10,15 +10,17 @@ import type { Policy } from '../../../../contract/cluster/policy.ts';
 import type { Finding } from '../../../../contract/finding.ts';
 import type { HostLoss } from '../../../../contract/host-api/survey.ts';
 import { isWaiting } from './again.ts';
+import { definedFields } from './definedFields.ts';
 import { homeOf, isHandedOver, type RoundVm, waitsForLock } from './roundVm.ts';
 import { notTrusted } from './why.ts';
 
 /*
  * This file turns the state of a round into its record, which is what admins see of a failover in the
- * history.
+ * history. The owner makes a new record after every change. If an earlier owner died, the last record of that
+ * owner is merged in, because it has what no journal has. `recordOf` comes first, and its parts follow.
  */
 
-/** The parts of a round's state from which its record is made. */
+/** The parts of a round's state from which its record is made. Times are Unix milliseconds. */
 export interface RecordView {
   id: string;
   clusterId: string;
@@ -43,25 +45,9 @@ export interface RecordView {
 
 /** Returns the record of a failover or rejoin as it stands now, merged with the previous owner's record. */
 export function recordOf(view: RecordView): FailoverRecord {
-  const losses = [...view.losses.values()];
-  const earliest = (times: (number | undefined)[]): number | undefined => {
-    const known = times.filter((time) => time !== undefined);
-    return known.length === 0 ? undefined : Math.floor(Math.min(...known));
-  };
-  // A host that is back no longer counts as lost, but the record must still show the loss.
-  const earlierTimes = view.earlier?.times;
-  const lost = earliest(losses.map(({ detectedAt }) => detectedAt)) ?? earlierTimes?.detected;
-  // A host that shuts down cleanly releases its disk before it leaves, so the mount can be the first sign of
-  // the loss.
-  const detected = lost === undefined ? undefined : earliest([lost, view.mountedAt]);
-  const fenced = earliest(losses.map(({ fencedAt }) => fencedAt)) ?? earlierTimes?.fenced;
-  const planned = earlierTimes?.planned ?? view.plannedAt;
-  // `seen` says in sentences what the heartbeats of a lost host showed. The earlier record's text wins.
-  const seenNow = [...view.losses].flatMap(([host, loss]) =>
-    loss.seen === undefined ? [] : [[host, loss.seen] as const],
-  );
-  const seen = { ...Object.fromEntries(seenNow), ...view.earlier?.seen };
-  const plan = planFrom(view.earlier?.plan, view.plan);
+  const { earlier } = view;
+  const seen = heartbeatTextsOf(view);
+  const vms = [...view.vms.map((vm) => vmOf(vm, view)), ...handledElsewhere(view)];
   return {
     format: 1,
     id: view.id,
@@ -69,30 +55,56 @@ export function recordOf(view: RecordView): FailoverRecord {
     kind: view.kind,
     failed: [...view.failed],
     owners: view.owners.map(({ host, from }) => ({ host, from: Math.floor(from) })),
-    times: {
-      begun: Math.floor(view.begunAt),
-      lastSeen: earliest(losses.map(({ lastSeenAt }) => lastSeenAt)) ?? earlierTimes?.lastSeen,
-      detected,
-      fenced,
-      ...(view.mountedAt === undefined ? {} : { mounted: Math.floor(view.mountedAt) }),
-      ...(planned === undefined ? {} : { planned: Math.floor(planned) }),
-      ...(view.endedAt === undefined ? {} : { ended: Math.floor(view.endedAt) }),
-    },
+    times: timesOf(view),
     fencing: Object.fromEntries(
-      [...view.losses].map(([host, loss]) => [host, fencingText(loss, view.earlier?.fencing?.[host])]),
+      [...view.losses].map(([host, loss]) => [host, fencingText(loss, earlier?.fencing?.[host])]),
     ),
     ...(Object.keys(seen).length === 0 ? {} : { seen }),
-    vms: [
-      ...view.vms.map((vm) => {
-        const reported = view.earlier?.vms.find(({ uuid }) => uuid === vm.uuid)?.attempts ?? [];
-        return vmOf(vm, view, reported);
-      }),
-      ...handledElsewhere(view),
-    ].sort((a, b) => a.tier - b.tier),
-    plan,
+    vms: vms.sort((a, b) => a.tier - b.tier),
+    plan: mergePlans(earlier?.plan, view.plan),
     drill: view.drill,
     findings: [...view.findings],
   };
+}
+
+/** Returns when each step of the failover was reached. If several hosts failed, the earliest time counts. */
+function timesOf(view: RecordView): FailoverRecord['times'] {
+  const losses = [...view.losses.values()];
+  // A host that is back no longer counts as lost, but the record must still show the loss. Its times then
+  // come from the earlier record.
+  const earlier = view.earlier?.times;
+  const lostAt = earliest(losses.map(({ detectedAt }) => detectedAt)) ?? earlier?.detected;
+  return {
+    begun: Math.floor(view.begunAt),
+    lastSeen: earliest(losses.map(({ lastSeenAt }) => lastSeenAt)) ?? earlier?.lastSeen,
+    // A host that shuts down cleanly releases its disk before it leaves, so the mount can be the first sign
+    // of the loss.
+    detected: lostAt === undefined ? undefined : earliest([lostAt, view.mountedAt]),
+    fenced: earliest(losses.map(({ fencedAt }) => fencedAt)) ?? earlier?.fenced,
+    ...definedFields({
+      mounted: wholeMs(view.mountedAt),
+      planned: wholeMs(earlier?.planned ?? view.plannedAt),
+      ended: wholeMs(view.endedAt),
+    }),
+  };
+}
+
+/** Returns the earliest of the times that are known, in whole milliseconds. */
+function earliest(times: readonly (number | undefined)[]): number | undefined {
+  const known = times.filter((time) => time !== undefined);
+  return known.length === 0 ? undefined : Math.floor(Math.min(...known));
+}
+
+/** The schema of a record accepts only whole milliseconds. */
+const wholeMs = (time: number | undefined): number | undefined =>
+  time === undefined ? undefined : Math.floor(time);
+
+/** Returns, by host, the sentences that say what its heartbeats showed. The earlier record's text wins. */
+function heartbeatTextsOf({ losses, earlier }: RecordView): Record<string, string> {
+  const texts = [...losses].flatMap(([host, { seen }]) =>
+    seen === undefined ? [] : [[host, seen] as const],
+  );
+  return { ...Object.fromEntries(texts), ...earlier?.seen };
 }
 
 /**
@@ -100,28 +112,33 @@ export function recordOf(view: RecordView): FailoverRecord {
  * this failover has ended, none of them is shown as pending.
  */
 function handledElsewhere({ earlier, vms, endedAt }: RecordView): FailoverVm[] {
-  const left = (earlier?.vms ?? []).filter(({ uuid }) => !vms.some((vm) => vm.uuid === uuid));
-  if (endedAt === undefined) return left;
-  return left.map((vm) => ({
-    ...vm,
-    attempts: vm.attempts.map((one) => ({ ...one, outcome: one.outcome ?? ('unknown' as const) })),
-    ...(vm.outcome === 'pending'
-      ? { outcome: 'stays-down' as const, reasons: [...vm.reasons, 'Another failover continued with it.'] }
-      : {}),
-  }));
+  const movedAway = (earlier?.vms ?? []).filter(({ uuid }) => !vms.some((vm) => vm.uuid === uuid));
+  if (endedAt === undefined) return movedAway;
+  return movedAway.map((vm): FailoverVm => {
+    const attempts = vm.attempts.map(withOutcome);
+    if (vm.outcome !== 'pending') return { ...vm, attempts };
+    const reasons = [...vm.reasons, 'Another failover continued with it.'];
+    return { ...vm, attempts, outcome: 'stays-down', reasons };
+  });
 }
+
+/** Returns a copy of the start, with the outcome `unknown` if it had none. */
+const withOutcome = (attempt: StartAttempt): StartAttempt => ({
+  ...attempt,
+  outcome: attempt.outcome ?? 'unknown',
+});
 
 /**
  * Merges two plans, and takes each VM from the first plan that had it. What later plans changed shows in the
  * VM's starts.
  */
-function planFrom(earlier: Plan | undefined, own: Plan | undefined): Plan | undefined {
+function mergePlans(earlier: Plan | undefined, own: Plan | undefined): Plan | undefined {
   if (earlier === undefined || own === undefined) return earlier ?? own;
-  const known = new Set(earlier.vms.map(({ uuid }) => uuid));
+  const inEarlier = new Set(earlier.vms.map(({ uuid }) => uuid));
   return {
     ...earlier,
     failed: own.failed,
-    vms: [...earlier.vms, ...own.vms.filter(({ uuid }) => !known.has(uuid))],
+    vms: [...earlier.vms, ...own.vms.filter(({ uuid }) => !inEarlier.has(uuid))],
   };
 }
 
@@ -132,6 +149,7 @@ function fencingText(loss: HostLoss, before: string | undefined): string {
   return before.endsWith(text) ? before : `${before}; ${text}`;
 }
 
+/** Says in a few words how a host was lost, for the record and the journal. */
 export function lossText({ state, how, fencedAt }: HostLoss): string {
   switch (state) {
     case 'member':
@@ -154,11 +172,9 @@ export function lossText({ state, how, fencedAt }: HostLoss): string {
  */
 function ownAttempts(vm: RoundVm): StartAttempt[] {
   // `mayComeUpOn` is the host on which a start may still succeed, although the VM counts as down.
-  const awaited = vm.mayComeUpOn ?? (outcomeOf(vm) === 'pending' ? vm.host : undefined);
-  const current = vm.attempts.findLast(({ host, outcome }) => host === awaited && outcome === undefined);
-  return vm.attempts.map((attempt) =>
-    attempt === current ? { ...attempt } : { ...attempt, outcome: attempt.outcome ?? 'unknown' },
-  );
+  const awaitedHost = vm.mayComeUpOn ?? (outcomeOf(vm) === 'pending' ? vm.host : undefined);
+  const current = vm.attempts.findLast(({ host, outcome }) => host === awaitedHost && outcome === undefined);
+  return vm.attempts.map((attempt) => (attempt === current ? { ...attempt } : withOutcome(attempt)));
 }
 
 /**
@@ -173,26 +189,19 @@ function withReportedAttempts(vm: RoundVm, reported: readonly StartAttempt[]): S
   const missing = reported.filter(
     ({ host }, index) => countOn(host, reported.slice(0, index + 1)) > countOn(host, vm.attempts),
   );
-  return [
-    ...ownAttempts(vm),
-    ...missing.map((attempt) => ({ ...attempt, outcome: attempt.outcome ?? ('unknown' as const) })),
-  ].sort((a, b) => a.startedAt - b.startedAt);
+  return [...ownAttempts(vm), ...missing.map(withOutcome)].sort((a, b) => a.startedAt - b.startedAt);
 }
 
-function vmOf(
-  vm: RoundVm,
-  { policy, endedAt, unixOffset }: Pick<RecordView, 'policy' | 'endedAt' | 'unixOffset'>,
-  reported: readonly StartAttempt[],
-): FailoverVm {
+/** Returns the record's entry for one VM of the round. */
+function vmOf(vm: RoundVm, { policy, endedAt, unixOffset, earlier }: RecordView): FailoverVm {
   const outcomeNow = outcomeOf(vm);
-  // After the end, only VMs that had stayed down are tried again. During such a try, the VM keeps that
-  // outcome and is marked as `trying`.
+  // After the end of the failover, only VMs that had stayed down are tried again. During such a try, the VM
+  // keeps the outcome `stays-down` and is marked as `trying`.
   const isTriedAgain = outcomeNow === 'pending' && endedAt !== undefined;
   const outcome = isTriedAgain ? 'stays-down' : outcomeNow;
   const runs = outcome === 'running' || outcome === 'running-elsewhere';
-  // In other phases, `vm.why` may be left over from an earlier try.
-  const currentWhy = vm.phase === 'down' || waitsForLock(vm) ? vm.why : undefined;
-  const why = vm.phase === 'refused' ? notTrusted(vm) : currentWhy;
+  const reportedAttempts = earlier?.vms.find(({ uuid }) => uuid === vm.uuid)?.attempts ?? [];
+  const retry = isWaiting(vm) ? vm.retry : undefined;
   return {
     uuid: vm.uuid,
     name: vm.name,
@@ -201,19 +210,31 @@ function vmOf(
     // The tier may be gone, since each new try reads the policy again.
     tierName: policy.tiers[vm.tier]?.name ?? '',
     planned: vm.planned,
-    attempts: withReportedAttempts(vm, reported),
+    attempts: withReportedAttempts(vm, reportedAttempts),
     outcome,
-    ...(runs && vm.host !== undefined ? { host: vm.host } : {}),
-    ...(runs && vm.runningAt !== undefined ? { runningAt: Math.floor(vm.runningAt) } : {}),
-    ...(vm.deaths === undefined || vm.deaths.length === 0 ? {} : { deaths: [...vm.deaths] }),
-    ...(vm.ends === undefined || vm.ends.length === 0 ? {} : { ends: [...vm.ends] }),
-    ...(vm.forgivenAt === undefined ? {} : { forgivenAt: Math.floor(vm.forgivenAt) }),
-    ...(isTriedAgain || isRequested(vm) ? { trying: true as const } : {}),
-    ...(isWaiting(vm) && vm.retry !== undefined ? { nextTry: Math.floor(vm.retry.at + unixOffset) } : {}),
+    ...definedFields({
+      host: runs ? vm.host : undefined,
+      runningAt: runs ? wholeMs(vm.runningAt) : undefined,
+      deaths: copyUnlessEmpty(vm.deaths),
+      ends: copyUnlessEmpty(vm.ends),
+      forgivenAt: wholeMs(vm.forgivenAt),
+      trying: isTriedAgain || isRequested(vm) ? (true as const) : undefined,
+      nextTry: retry === undefined ? undefined : Math.floor(retry.at + unixOffset),
+    }),
     reasons: [...vm.reasons],
-    why,
+    why: whyOf(vm),
     handedOver: isHandedOver(vm),
   };
+}
+
+const copyUnlessEmpty = <Item>(items: readonly Item[] | undefined): Item[] | undefined =>
+  items === undefined || items.length === 0 ? undefined : [...items];
+
+/** Returns what keeps the VM from running now, if anything does. */
+function whyOf(vm: RoundVm): FailoverVm['why'] {
+  if (vm.phase === 'refused') return notTrusted(vm);
+  // In any other situation, `vm.why` may be left over from an earlier try.
+  return vm.phase === 'down' || waitsForLock(vm) ? vm.why : undefined;
 }
 
 /**

@@ -14,6 +14,13 @@ import { Notes } from './notes.ts';
 import { recordOf } from './recordOf.ts';
 import type { RoundVm } from './roundVm.ts';
 
+/*
+ * This file has the state that all parts of a round share, and the functions with which they report to it:
+ * `report` and `clear` for problems, `explain` for what happened to a VM, and `changed` after every change.
+ *
+ * A *home* is a host whose VMs the round starts. The *record* is what admins see of the round in the history.
+ */
+
 /**
  * The state of a round, which is one failover or rejoin as this owner knows it. Everything that works on the
  * round shares this object. Times are Unix milliseconds, unless they are said to be monotonic.
@@ -21,8 +28,9 @@ import type { RoundVm } from './roundVm.ts';
 export interface RoundState {
   readonly world: FailoverWorld;
   readonly kind: FailoverRecord['kind'];
-  /** True if the host starts its own VMs on itself. */
+  /** True in a rejoin: this host is itself the home whose VMs the round starts. */
   readonly atHome: boolean;
+  /** The policy is read again before each new try of the VMs that stayed down. */
   policy: Policy;
   /** Writes the journals, and has the round's id and quorum disks. */
   readonly notes: Notes;
@@ -30,6 +38,7 @@ export interface RoundState {
   readonly bell: Wakeup;
   /** The hosts that have carried out this failover, oldest first. The last one is this host. */
   readonly owners: FailoverRecord['owners'];
+  /** When the first owner began the round. */
   readonly begunAt: number;
   /** When this owner began to work on the round, in monotonic time. */
   readonly joinedAt: number;
@@ -47,7 +56,9 @@ export interface RoundState {
    * the VM is known to be dead.
    */
   readonly starts: Map<string, AbortController>;
+  /** The first plan of this owner. Absent until then, and if the planner was not needed. */
   plan?: Plan;
+  /** Set if a fire drill caused the failover. */
   drill?: Drill;
   /** The record as the previous owner last sent it. */
   readonly earlier?: FailoverRecord;
@@ -56,11 +67,14 @@ export interface RoundState {
    * version of the record is newer.
    */
   stamp?: number;
-  /** All problems so far, for the record. */
+  /** All problems so far, including the solved ones, for the record. The keys come from `keyOf`. */
   readonly findings: Map<string, Finding>;
-  /** Problems that exist now. */
+  /** The problems that exist now, with the same keys. */
   readonly problems: Map<string, Finding>;
-  /** The members of the cluster, including this host, but without the failed hosts. */
+  /**
+   * The members of the cluster, including this host, but without the failed hosts. `refreshMembers` updates
+   * this field, and also `back`, `absent` and `heard`.
+   */
   members: string[];
   /**
    * Failed hosts that are members again but do not have their quorum disks yet. They are asked what runs
@@ -71,11 +85,11 @@ export interface RoundState {
   absent: string[];
   /** The heartbeats on storage and cables, as they were when the list of members was last read. */
   heard: readonly Heard[];
-  /** Members that answered neither a call nor a question through the cluster engine. */
+  /** Members that answered neither a call nor a question through the cluster engine, until they answer. */
   readonly mute: Set<string>;
   /** How many milliseconds each host's clock was ahead of ours when that host last answered. */
   ahead: ReadonlyMap<string, number>;
-  /** What earlier records say about starts, by VM. */
+  /** What earlier records say about the starts of each VM, by uuid. */
   past: ReadonlyMap<string, PastStarts>;
   /** When all members were last asked what runs there, in monotonic time, and which of them answered. */
   surveyed?: { at: number; hosts: ReadonlySet<string> };
@@ -98,10 +112,11 @@ export interface RoundState {
    * are not notified of such a round as a new failover.
    */
   byAdmin?: true;
+  /** Saves the record and sends it to the other members. */
   readonly sender: RecordSender;
 }
 
-/** How a round begins or continues. */
+/** What the caller knows when a round begins, or when it continues the round of an earlier owner. */
 export interface Beginning
   extends Pick<RoundState, 'kind' | 'atHome' | 'policy' | 'owners' | 'begunAt' | 'mountedAt' | 'earlier'> {
   /** Id of the failover to continue. Undefined for a new one. */
@@ -142,6 +157,7 @@ export function newRoundState(world: FailoverWorld, { id, ...beginning }: Beginn
   return state;
 }
 
+/** Identifies a problem. Its texts are no part of the key, so they may change while the problem lasts. */
 const keyOf = ({ id, host, subject }: Finding): string => [id, host, subject].join(' ');
 
 /** Notes a problem, both as current and for the record. Only its first report is logged. */
@@ -183,11 +199,12 @@ export function changed(state: RoundState): void {
   state.bell.ring();
 }
 
+/** True if the VM stays down until an admin asks for a new try. */
 export const isHeldBack = ({ phase, heldBack }: RoundVm): boolean => phase === 'down' && heldBack === true;
 
 /**
- * True if the VM should run and does not. At home, this includes a VM whose definition cannot be used, since
- * no other host will start it.
+ * True if the VM should run and does not. If the round starts this host's own VMs, that includes a VM whose
+ * definition cannot be used, since no other host will start the VM.
  */
 export const isDown = ({ atHome }: Pick<RoundState, 'atHome'>, vm: RoundVm): boolean =>
   isWaiting(vm) || isHeldBack(vm) || (atHome && vm.phase === 'refused');

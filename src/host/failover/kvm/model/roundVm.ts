@@ -1,6 +1,15 @@
 import type { HostDeath, StartAttempt, Why } from '../../../../contract/cluster/failover.ts';
 import type { WantedVm } from '../../../../contract/host-api/survey.ts';
 
+/*
+ * This file describes a VM as a round knows it, and has the small questions that the round asks about a VM.
+ *
+ * - A *home* is a host whose quorum disk has the VM. An interrupted handover leaves a VM with several.
+ * - A *start* is one request to one host. A *try* is one pass through planning and starting, and may have
+ *   starts on several hosts. A VM that a try leaves down usually gets another try later.
+ * - A *crash* ends the VM while its host stays up. A *death* is the loss of a host that was starting the VM.
+ */
+
 /**
  * How far a VM of a failover has got. A round can end only when all its VMs are in a settled phase. The table
  * `next` in phase.ts lists the phases that may follow each phase.
@@ -48,7 +57,7 @@ export interface DiskLock {
   next: number;
 }
 
-/** The names of one or more hosts. */
+/** The names of one or more hosts. The type guarantees a first host. */
 export type Homes = [string, ...string[]];
 
 /** Returns the hosts of both lists, each once, in the order in which they first appear. */
@@ -62,7 +71,7 @@ export interface RoundVm {
   name: string;
   /** The hosts whose quorum disks have the VM. Its definition is taken from the disk of the first host. */
   homes: Homes;
-  /** The host that the VM belongs to, if that was noted. See `homeOf`. */
+  /** The host that the VM belongs to, if a list of guests or a handover has said so. Use `homeOf`. */
   belongsTo?: string;
   /**
    * What the VM needs, such as memory and processors. The figures come from the run record, or from the
@@ -96,7 +105,7 @@ export interface RoundVm {
   lock?: DiskLock;
   /** When the VM was first known to run, in Unix milliseconds. */
   runningAt?: number;
-  /** When we found that the VM runs, in monotonic time. */
+  /** Since when the VM is known to run, in monotonic time. The wait of the next tier counts from then. */
   upSince?: number;
   /** The homes whose quorum disks no longer have anything of the VM, because it was handed over. */
   handed: Set<string>;
@@ -125,7 +134,7 @@ export interface RoundVm {
    * monotonic.
    */
   check?: { since: number; patientMs: number; next?: number };
-  /** True if the VM stays down because the plan had no host for it. */
+  /** True if the last plan had no host for the VM. The field is deleted when a plan finds a host. */
   noHost?: boolean;
   /** The host on which a start of the VM may still succeed. The VM stays down because of that. */
   mayComeUpOn?: string;
@@ -152,7 +161,13 @@ export interface RoundVm {
 }
 
 const settledPhases: readonly Phase[] = [
-  ...(['running', 'elsewhere', 'shut-down', 'down', 'refused', 'not-wanted', 'handed'] as const),
+  'running',
+  'elsewhere',
+  'shut-down',
+  'down',
+  'refused',
+  'not-wanted',
+  'handed',
 ];
 
 export const isSettled = ({ phase }: RoundVm): boolean => settledPhases.includes(phase);
@@ -168,6 +183,7 @@ export const isToStart = ({ phase }: RoundVm): boolean => phase === 'planned' ||
 export const hasHung = ({ attempts, phase }: RoundVm): boolean =>
   attempts.some(({ outcome }) => outcome === 'hung' || (outcome === 'unknown' && phase === 'to-check'));
 
+/** True if the VM has a host, but cannot start until the storage releases a lock on its disk. */
 export const waitsForLock = ({ phase, lock }: RoundVm): boolean =>
   phase === 'planned' && lock?.isHeld === true;
 
@@ -180,22 +196,23 @@ export const runsSomewhere = ({ phase }: RoundVm): boolean => phase === 'running
 const isOnHost = (vm: RoundVm): boolean => runsSomewhere(vm) || vm.phase === 'shut-down';
 
 /** Returns the homes whose quorum disks still have the VM, apart from the host that has the VM now. */
-const homesWithIt = ({ homes, host, handed }: RoundVm): string[] =>
+const formerHomes = ({ homes, host, handed }: RoundVm): string[] =>
   homes.filter((home) => home !== host && !handed.has(home));
 
 /**
- * Returns the host that the VM belongs to. If nobody noted that, it is the host with the oldest definition:
- * the other hosts got their definitions when the VM was started there.
+ * Returns the host that the VM belongs to. If no disk says so, it is the last of `homes`, which has the
+ * oldest definition: the other hosts got their definitions when the VM was started there.
  */
 export const homeOf = ({ belongsTo, homes }: Pick<RoundVm, 'belongsTo' | 'homes'>): string =>
   belongsTo ?? homes.at(-1) ?? homes[0];
 
 /**
- * Returns the homes from whose quorum disks the VM must still be handed over: their disks are mounted here,
- * and still have the VM, which belongs on the disk of the host that runs it.
+ * Returns the homes from whose quorum disks this round must still hand the VM over to the host that has the
+ * VM now. A released VM has none, because its disk is no longer mounted here.
  */
 export const homesToHandOver = (vm: RoundVm): string[] =>
-  isOnHost(vm) && vm.released !== true ? homesWithIt(vm) : [];
+  isOnHost(vm) && vm.released !== true ? formerHomes(vm) : [];
 
+/** True if the VM is on no quorum disk of the round but that of the host that has the VM now. */
 export const isHandedOver = (vm: RoundVm): boolean =>
-  vm.phase === 'handed' || (isOnHost(vm) && homesWithIt(vm).length === 0);
+  vm.phase === 'handed' || (isOnHost(vm) && formerHomes(vm).length === 0);

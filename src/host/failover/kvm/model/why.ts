@@ -4,19 +4,24 @@ import { listed } from '../../../../contract/listed.ts';
 import { notAcceptedWords } from '../../../../contract/vm/replicas.ts';
 import type { DiskLock, RoundVm } from './roundVm.ts';
 
-/** This file words the one cause, and the remedy, for each way in which a VM stays down. */
+/*
+ * This file has the texts that tell an admin why a VM of a round stays down: one cause, and a remedy where
+ * there is one. They end up in `why` of the VM's record.
+ */
 
+/** Explains a VM that is not started because it may be running on `host`. */
 export const mayRunOn = (host: string, cause: string): Why => ({
   cause,
   remedy: `Bring ${host} back. Or fence it, or switch it off and confirm that: the VM then starts elsewhere.`,
 });
 
+/** Explains a VM in the phase `refused`. Its last reason says what is wrong with its definition. */
 export const notTrusted = ({ reasons }: RoundVm): Why => ({
   cause: reasons.at(-1) ?? 'There is no definition of it that can be trusted.',
   remedy: 'Start its own host, which has the definition, or restore the VM from a backup.',
 });
 
-/** The remedy for a VM whose replica on `host` starts only on an admin's word. */
+/** The remedy for a VM whose replica on `host` starts only if an admin accepts the loss of data. */
 export const acceptLossOn = (host: string): string =>
   `Bring its own host back. Or start it from its replica ("vmcl replica start" on ${host}), which shows what that loses.`;
 
@@ -28,16 +33,18 @@ export function startsFailed({
   attempts,
   excluded,
 }: Pick<RoundVm, 'attempts' | 'excluded'>): Why | undefined {
-  const last = attempts.findLast(({ outcome }) => outcome === 'failed' || outcome === 'hung');
-  // `attempts` also has the starts of earlier tries, but `excluded` has only the hosts that failed in this
-  // try.
-  if (last === undefined || !excluded.some(({ host }) => host === last.host)) return undefined;
+  const lastFailed = attempts.findLast(({ outcome }) => outcome === 'failed' || outcome === 'hung');
+  if (lastFailed === undefined) return undefined;
+  // `attempts` also has the starts of earlier tries. `excluded` has only the hosts that failed in this try.
+  const isFromThisTry = excluded.some(({ host }) => host === lastFailed.host);
+  if (!isFromThisTry) return undefined;
+  const { host, reason } = lastFailed;
   // These words show that the host refused to start a replica that would lose too much.
-  if (last.reason?.includes(notAcceptedWords) === true)
-    return { cause: last.reason, remedy: acceptLossOn(last.host) };
-  const hostsWithSameReason = attempts.filter(({ reason }) => reason === last.reason).map(({ host }) => host);
+  if (reason?.includes(notAcceptedWords) === true) return { cause: reason, remedy: acceptLossOn(host) };
+  const hostsWithSameReason = new Set(attempts.filter((one) => one.reason === reason).map((one) => one.host));
+  const reasonText = (reason ?? 'no reason was given').replace(/\.$/, '');
   return {
-    cause: `Its start failed on ${listed([...new Set(hostsWithSameReason)])}: ${(last.reason ?? 'no reason was given').replace(/\.$/, '')}.`,
+    cause: `Its start failed on ${listed([...hostsWithSameReason])}: ${reasonText}.`,
     remedy: hasLostDisk(attempts)
       ? 'Bring its disk back, or restore the VM from a backup.'
       : 'Remove that cause. The start is then tried again by itself.',
@@ -48,12 +55,13 @@ export function startsFailed({
 const lockText = (lock: DiskLock): string =>
   lock.of === undefined ? 'a lock on its disk' : `${lock.of}'s lock`;
 
-/** `until` is when the lock should end, in Unix milliseconds. */
+/** Explains a VM that waits for a lock on its disk, which should end at `until`, in Unix milliseconds. */
 export const lockAwaited = (lock: DiskLock, until: number): Why => ({
   cause: `Waiting for the storage to release ${lockText(lock)}.`,
   until: Math.floor(until),
 });
 
+/** Explains a VM that has waited in vain for a lock on its disk. */
 export const lockStays = (lock: DiskLock): Why => ({
   cause: `The storage has not released ${lock.of === undefined ? 'a lock' : lockText(lock)} on ${lock.path ?? 'its disk'}.`,
   remedy:
