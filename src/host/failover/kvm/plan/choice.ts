@@ -1,11 +1,18 @@
+import type { Refusal } from '../../../../contract/cluster/plan.ts';
 import { refusalText } from '../../../../contract/cluster/planText.ts';
 import { placedByHand } from '../../../../planner/byHand.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 import { type Placed, type PlaceView, placeByPlan } from './placeByPlan.ts';
 
+/*
+ * An admin can choose the host on which a VM starts. The choice overrules the policy's thresholds and rules,
+ * but the host must still be able to run the VM. This file checks and places such choices, and changes no VM.
+ */
+
 /**
- * Returns why the VM cannot start on this host even if an admin chooses it, worded to follow the host's name
- * and a colon. Undefined if it can start there. Pure.
+ * Returns why the VM cannot start on this host even if an admin chooses the host, or undefined if it can
+ * start there. The text is worded to follow the host's name and a colon. `inRound` has the VMs of the round,
+ * since those that already have a host take up room.
  */
 export function obstacleOn(
   vm: RoundVm,
@@ -13,14 +20,14 @@ export function obstacleOn(
   inRound: readonly RoundVm[],
   { surveyed, policy, failed }: PlaceView,
 ): string | undefined {
-  const surveyOfHost = failed.includes(host) ? undefined : surveyed.surveys.find((one) => one.host === host);
-  if (surveyOfHost === undefined)
-    return (
-      surveyed.silent.find((one) => one.host === host)?.unavailable ?? 'it is not a member of the cluster'
-    );
+  const isAvailable = !failed.includes(host) && surveyed.surveys.some((one) => one.host === host);
+  if (!isAvailable) {
+    const whySilent = surveyed.silent.find((one) => one.host === host)?.unavailable;
+    return whySilent ?? 'it is not a member of the cluster';
+  }
   const others = inRound.filter(({ uuid, phase }) => uuid !== vm.uuid && phase !== 'to-plan');
-  // A failed trial must not overrule an admin. `placeByPlan` ignores trials if `retry` is set, whatever its
-  // times.
+  // A failed trial must not overrule an admin. `placeByPlan` ignores failed trials for a VM that is being
+  // retried, so the candidate gets a `retry`. Its times do not matter.
   const candidate: RoundVm = { ...vm, phase: 'to-plan', retry: vm.retry ?? { since: 0, at: 0 } };
   // `placedByHand` allows only this host, and lifts the thresholds and rules.
   const { placed, plan } = placeByPlan(
@@ -30,16 +37,20 @@ export function obstacleOn(
     failed,
   );
   if (placed.some((one) => one.uuid === vm.uuid && one.outcome === 'start')) return undefined;
-  const made = plan?.vms.find(({ uuid }) => uuid === vm.uuid);
-  const refused = made?.refused.find((one) => one.host === host);
-  // The text begins with the host's name, a colon and a space, which are cut off.
-  if (refused !== undefined) return refusalText(refused).slice(host.length + 2);
-  return made?.outcome === 'stays-down' && made.detail !== undefined ? made.detail : 'it cannot take the VM';
+  const decision = plan?.vms.find(({ uuid }) => uuid === vm.uuid);
+  const refusal = decision?.refused.find((one) => one.host === host);
+  if (refusal !== undefined) return refusalWithoutHost(refusal);
+  const detail = decision?.outcome === 'stays-down' ? decision.detail : undefined;
+  return detail ?? 'it cannot take the VM';
 }
 
+/** Says why the planner refused a host, without the host's name with which `refusalText` begins. */
+export const refusalWithoutHost = (refusal: Refusal): string =>
+  refusalText(refusal).slice(`${refusal.host}: `.length);
+
 /**
- * Places VMs on the hosts that admins chose for them. If the chosen host cannot take a VM, the VM is left for
- * the planner, and `reasons` says why, by the VM's UUID. Pure.
+ * Places VMs on the hosts that admins chose for them. If the chosen host cannot take a VM, the VM is not in
+ * `placed`, and `reasons` says why, by the VM's UUID.
  */
 export function placeChosen(
   vms: readonly RoundVm[],

@@ -4,12 +4,15 @@ import type { RoundState } from '../model/roundState.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 import { sparePlannedThatRun } from './apply.ts';
 import { throughEngine } from './askSilent.ts';
-import { surveyBooted } from './planning.ts';
+import { noteSurvey, surveyBooted } from './planning.ts';
 
-/**
- * A VM may start only if the last survey is at most this old. An older survey may lack a VM that an admin has
- * started manually since.
+/*
+ * A planned VM may wait long for its start, e.g. behind earlier tiers. Meanwhile an admin may start it by
+ * hand. So the round starts VMs only while its last survey `isFresh`, and calls `refresh` to renew the survey
+ * without making a new plan.
  */
+
+/** A VM may start only if the last survey is at most this old. */
 const freshMs = 10_000;
 /** How long a host that answered before and is silent now holds back starts. */
 const silentMs = 60_000;
@@ -25,32 +28,32 @@ export const isAgeing = ({ surveyed, world }: RoundState): boolean =>
   surveyed !== undefined && world.clock.elapsed() - surveyed.at > freshMs / 2;
 
 /**
- * Asks all hosts again before planned VMs start. A planned VM that is found running is left alone. If a host
- * that answered the last survey is silent now, the survey is not renewed for up to `silentMs`.
+ * Asks all hosts again before the planned VMs in `due` start. A planned VM that is found running is left
+ * alone. If a host that answered the last survey is silent now, that host may be running one of the VMs. The
+ * survey is then not renewed until the host answers, or the last survey is `silentMs` old.
  */
 export async function refresh(state: RoundState, due: readonly RoundVm[]): Promise<void> {
-  const { world, surveyed: before } = state;
+  const { world, surveyed: previous } = state;
   // `back` has the failed hosts that are members again.
-  const asked = [...state.members, ...state.back];
-  const ask = throughEngine(state, due);
-  const [answered, booted] = await Promise.all([
-    survey(world.peers, world.clock, asked, {
-      // No silent host gets a second call. It is asked through the engine instead, unless that has failed
-      // before.
-      hurried: new Set(asked),
-      otherwise: (hosts) => ask(hosts.filter((host) => !state.mute.has(host))),
+  const hosts = [...state.members, ...state.back];
+  const askThroughEngine = throughEngine(state, due);
+  const [ofMembers, ofBooted] = await Promise.all([
+    survey(world.peers, world.clock, hosts, {
+      // No silent host gets a second call. It is asked through the engine instead, unless it is `mute`, which
+      // means that it did not answer that way before.
+      hurried: new Set(hosts),
+      otherwise: (silent) => askThroughEngine(silent.filter((host) => !state.mute.has(host))),
     }),
     surveyBooted(state),
   ]);
-  const surveyed = { ...answered, surveys: [...answered.surveys, ...answered.indirect, ...booted] };
   const now = world.clock.elapsed();
-  const newlySilent = surveyed.silent.filter(({ host }) => before?.hosts.has(host) === true);
-  if (newlySilent.length > 0 && now - (before?.at ?? 0) < silentMs) {
+  const hasHostFallenSilent = ofMembers.silent.some(({ host }) => previous?.hosts.has(host) === true);
+  if (hasHostFallenSilent && now - (previous?.at ?? 0) < silentMs) {
     await pause(world.clock, againMs);
     return;
   }
-  // `ahead` says how far each host's clock is ahead of ours.
-  state.ahead = new Map([...state.ahead, ...surveyed.ahead]);
-  state.surveyed = { at: answered.at, hosts: new Set(answered.surveys.map(({ host }) => host)) };
-  await sparePlannedThatRun(state, surveyed);
+  noteSurvey(state, ofMembers);
+  // `indirect` has the answers that came through the engine.
+  const surveys = [...ofMembers.surveys, ...ofMembers.indirect, ...ofBooted];
+  await sparePlannedThatRun(state, { ...ofMembers, surveys });
 }

@@ -6,7 +6,7 @@ import { announce } from './announce.ts';
 
 /**
  * If a quorum disk has moved to another host, that host continues its failover. So this round forgets the
- * disk, and drops those of its VMs that it has not started.
+ * disk, and gives up the VMs that are on none of its other disks. The round calls this at each poll.
  */
 export async function dropGoneDisks(state: RoundState): Promise<void> {
   await forgetGoneDisks(state);
@@ -28,15 +28,17 @@ export async function releaseVmsWithoutDisk(state: RoundState): Promise<void> {
   for (const vm of vms) {
     // A VM that is starting is not released yet: the record must still show how its start ends.
     if (vm.released === true || vm.phase === 'starting') continue;
-    const [first, ...others] = vm.homes.filter((home) => notes.disks.has(home));
-    // A VM that is also on a remaining disk stays in the round.
-    if (first !== undefined) vm.homes = [first, ...others];
-    else {
+    const [firstHome, ...otherHomes] = vm.homes.filter((home) => notes.disks.has(home));
+    if (firstHome === undefined) {
       release(state, vm);
       isAnyReleased = true;
+    } else {
+      // The VM is on a disk that is still here, so it stays in the round.
+      vm.homes = [firstHome, ...otherHomes];
     }
   }
-  // The host that has the disk now does not start a VM for as long as we announce it.
+  // The host that has the disk now does not start a VM while this round announces that VM as about to start.
+  // A new announcement leaves the released VMs out.
   if (isAnyReleased) await announce(state);
 }
 
@@ -50,6 +52,7 @@ function release(state: RoundState, vm: RoundVm): void {
   delete vm.retry;
   delete vm.heldBack;
   delete vm.mayComeUpOn;
+  // A VM that already runs, or is otherwise dealt with, keeps its phase for the record.
   if (isSettled(vm)) return;
   setPhase(state.world.log, vm, 'down', `the quorum disk of ${vm.homes[0]} moved to another host`);
   vm.why = { cause: `The quorum disk of ${vm.homes[0]} was moved to another host, which continues.` };

@@ -3,6 +3,12 @@ import type { RoundVm } from '../model/roundVm.ts';
 import { placeChosen } from './choice.ts';
 import { type Placed, type Placement, type PlaceView, placeByPlan } from './placeByPlan.ts';
 
+/*
+ * This file decides on which host each VM of a round starts. `place` tries three ways in turn: the host that
+ * an admin chose, the VM's own home if that is up, and the planner. Each step passes on copies of the VMs in
+ * which the VMs that it has placed are `planned`, so that they take up room in the next step.
+ */
+
 /**
  * How long a VM whose home is up is tried only there. Whatever keeps VMs from starting right after a boot
  * most likely affects all hosts, so leaving home earlier would scatter the VMs for nothing.
@@ -16,9 +22,8 @@ const homeFirstMs = 5 * 60_000;
 export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): boolean {
   // `retry` is set once a try has left the VM down, and `retry.since` is when that first happened.
   if (phase !== 'to-plan' || retry === undefined) return false;
-  return (
-    now - retry.since >= homeFirstMs || attempts.some(({ reason }) => reason?.startsWith(outdatedDefinition))
-  );
+  const hasOutdatedDefinition = attempts.some(({ reason }) => reason?.startsWith(outdatedDefinition));
+  return now - retry.since >= homeFirstMs || hasOutdatedDefinition;
 }
 
 /**
@@ -27,51 +32,58 @@ export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): 
  * about other hosts do not apply. The planner places all others.
  */
 export function place(vms: readonly RoundVm[], view: PlaceView): Placement {
-  const { placed: chosen, reasons } = placeChosen(vms, view);
-  const hosts = new Map(chosen.flatMap((one) => (one.outcome === 'start' ? [[one.uuid, one.host]] : [])));
-  // The VMs with a chosen host count as planned there, so that they take up room.
-  const inRound = vms.map((vm): RoundVm => {
-    const host = hosts.get(vm.uuid);
-    return host === undefined ? vm : { ...vm, phase: 'planned', host };
+  const { placed: chosen, reasons: whyNotChosenHost } = placeChosen(vms, view);
+  const atHome = placeAtHome(withPlacements(vms, chosen), view);
+  const planned = placeRemaining(withPlacements(vms, [...chosen, ...atHome]), view);
+  const others = [...atHome, ...planned.placed].map((placed) => {
+    const reason = whyNotChosenHost.get(placed.uuid);
+    return reason === undefined ? placed : { ...placed, reasons: [reason, ...placed.reasons] };
   });
-  const { placed, ...rest } = placeOthers(inRound, view);
-  const explained = placed.map((one) => {
-    const reason = reasons.get(one.uuid);
-    return reason === undefined ? one : { ...one, reasons: [reason, ...one.reasons] };
-  });
-  return { ...rest, placed: [...chosen, ...explained] };
+  return { ...planned, placed: [...chosen, ...others] };
 }
 
-/** Places the VMs without an admin's choice: on their home if it is up, and otherwise by the planner. */
-function placeOthers(vms: readonly RoundVm[], { surveyed, policy, failed, up, now }: PlaceView): Placement {
-  const atHome = new Map<string, Placed>();
-  const inRound = vms.map((vm, index): RoundVm => {
+/** Returns the VMs as they would be after these placements. The VMs themselves are not changed. */
+function withPlacements(vms: readonly RoundVm[], placements: readonly Placed[]): RoundVm[] {
+  const byUuid = new Map(placements.map((placed) => [placed.uuid, placed]));
+  return vms.map((vm): RoundVm => {
+    const placed = byUuid.get(vm.uuid);
+    if (placed === undefined) return vm;
+    return placed.outcome === 'start'
+      ? { ...vm, phase: 'planned', host: placed.host }
+      : { ...vm, phase: 'down' };
+  });
+}
+
+/**
+ * Places each VM whose home is up on that home. If its start has failed there in this try, the VM stays down
+ * until it `mayLeaveHome`. From then on it is left out of the result, so that the planner places it.
+ */
+function placeAtHome(vms: readonly RoundVm[], { up, now }: PlaceView): Placed[] {
+  const placed: Placed[] = [];
+  for (const [index, vm] of vms.entries()) {
     const home = vm.homes.find((host) => up.includes(host));
-    if (vm.phase !== 'to-plan' || home === undefined) return vm;
+    if (vm.phase !== 'to-plan' || home === undefined) continue;
     const { uuid } = vm;
     const failedThere = vm.excluded.find(({ host }) => host === home);
     if (failedThere === undefined) {
       const reasons = [`It ran on ${home} before.`];
-      atHome.set(uuid, { uuid, outcome: 'start', host: home, position: index + 1, reasons });
-      return { ...vm, phase: 'planned', host: home };
+      placed.push({ uuid, outcome: 'start', host: home, position: index + 1, reasons });
+    } else if (!mayLeaveHome(vm, now)) {
+      placed.push({ uuid, outcome: 'down', reasons: [`${home}: ${failedThere.reason}`] });
     }
-    if (mayLeaveHome(vm, now)) return vm;
-    atHome.set(uuid, { uuid, outcome: 'down', reasons: [`${home}: ${failedThere.reason}`] });
-    return { ...vm, phase: 'down' };
-  });
-  if (inRound.every(({ phase }) => phase !== 'to-plan')) return { placed: [...atHome.values()] };
-  const { placed, plan: made } = placeByPlan(inRound, surveyed, policy, failed);
+  }
+  return placed;
+}
+
+/** Has the planner place the VMs that still need a host, if there are any. */
+function placeRemaining(vms: readonly RoundVm[], { surveyed, policy, failed, up }: PlaceView): Placement {
+  if (vms.every(({ phase }) => phase !== 'to-plan')) return { placed: [] };
+  const { placed, plan } = placeByPlan(vms, surveyed, policy, failed);
   const withHomeUp = new Set(
     vms.filter(({ homes }) => homes.some((home) => up.includes(home))).map(({ uuid }) => uuid),
   );
-  return {
-    placed: [
-      ...atHome.values(),
-      // A VM whose home is up is tried there again, even if all other hosts are ruled out for good.
-      ...placed.map((one) =>
-        one.outcome === 'down' && withHomeUp.has(one.uuid) ? { ...one, final: false } : one,
-      ),
-    ],
-    plan: made,
-  };
+  // A VM whose home is up is tried there again, even if all other hosts are ruled out for good.
+  const keepRetrying = (one: Placed): Placed =>
+    one.outcome === 'down' && withHomeUp.has(one.uuid) ? { ...one, final: false } : one;
+  return { placed: placed.map(keepRetrying), plan };
 }

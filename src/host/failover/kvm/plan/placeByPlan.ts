@@ -15,11 +15,29 @@ import type { Surveyed } from '../../../cluster/survey/survey.ts';
 import { type RoundVm, runsSomewhere } from '../model/roundVm.ts';
 import { acceptLossOn } from '../model/why.ts';
 
+/*
+ * This file connects a round to the planner in src/planner. `placeByPlan` describes the hosts and the VMs as
+ * the planner needs them, and turns the plan into one `Placed` per VM, with texts for the admin. It changes
+ * no VM, so it also serves to ask what would happen, as for a fire drill or an admin's choice of a host.
+ */
+
 /**
  * A survey takes less time than this. So a VM that was up this long before a survey ended must show in it,
  * unless it has stopped.
  */
 const surveyMs = 30_000;
+
+/** Everything that decides where VMs are placed, apart from the VMs themselves. */
+export interface PlaceView {
+  surveyed: Surveyed;
+  policy: Policy;
+  /** Hosts whose VMs are being placed, and that are down. */
+  failed: readonly string[];
+  /** Hosts whose VMs are being placed, and that are up. */
+  up: readonly string[];
+  /** Monotonic time. */
+  now: number;
+}
 
 /** Where one VM starts, or why it stays down. `position` is its place in the sequence of starts. */
 export type Placed =
@@ -46,64 +64,70 @@ export function placeByPlan(
   // Silent hosts are passed on too. The planner cannot use them, and its refusals say so.
   const { hosts, vms: running } = fromSurveys(surveyed.surveys, surveyed.silent);
   const inRound = new Map(vms.map((vm) => [vm.uuid, vm]));
-  const alive = new Set(hosts.map(({ name }) => name));
-  const others = running.filter(({ uuid }) => !inRound.has(uuid));
-  const seen = new Map(running.map((vm) => [vm.uuid, vm]));
+  const plannerHosts = new Set(hosts.map(({ name }) => name));
+  const runningByUuid = new Map(running.map((vm) => [vm.uuid, vm]));
   const trialsOfVm = trialsOf(surveyed.surveys);
-  const roundVms = vms.flatMap((vm): PlanVm[] => {
+
+  /** Describes a VM of the round to the planner. Returns undefined if the VM needs no room on any host. */
+  function planVmOf(vm: RoundVm): PlanVm | undefined {
     if (vm.phase === 'to-plan') {
       const planVm = candidate(vm, failed, trialsOfVm(vm.uuid, vm.figures.replicated));
-      return [vm.figures.replicated === true ? tiedToReplica(planVm, surveyed.surveys) : planVm];
+      return isReplicated(vm) ? tiedToReplica(planVm, surveyed.surveys) : planVm;
     }
-    const there = seen.get(vm.uuid);
-    if (there !== undefined) return [there];
-    if (vm.host === undefined || !alive.has(vm.host)) return [];
-    // The VM ran before the hosts were asked, and no longer does. So it was shut down, and needs no room.
-    if (runsSomewhere(vm) && surveyed.at - (vm.upSince ?? 0) > surveyMs) return [];
-    // The survey does not show the VM, but it may be about to run on its host, so its room there is taken.
-    const takesRoom = ['planned', 'starting', 'running', 'elsewhere', 'to-check'].includes(vm.phase);
+    const shown = runningByUuid.get(vm.uuid);
+    if (shown !== undefined) return shown;
+    if (vm.host === undefined || !plannerHosts.has(vm.host) || !mayRunUnseen(vm, surveyed)) return undefined;
     const { devices } = trialsOfVm(vm.uuid);
-    const taken = devices === undefined ? {} : { devices };
-    return takesRoom ? [{ ...candidate(vm, failed), ...taken, host: vm.host, starting: true }] : [];
-  });
-  const made = plan({ hosts, vms: [...others, ...roundVms], policy, failed });
-  return {
-    placed: made.vms
-      .map(placedOf)
-      .map((one) => (inRound.get(one.uuid)?.figures.replicated === true ? withReplica(one, surveyed) : one)),
-    plan: made,
-  };
+    const planVm = { ...candidate(vm, failed), host: vm.host, starting: true };
+    return devices === undefined ? planVm : { ...planVm, devices };
+  }
+
+  const otherVms = running.filter(({ uuid }) => !inRound.has(uuid));
+  const roundVms = vms.map(planVmOf).filter((vm) => vm !== undefined);
+  const newPlan = plan({ hosts, vms: [...otherVms, ...roundVms], policy, failed });
+  const placed = newPlan.vms
+    .map(placedOf)
+    .map((one) => (isReplicated(inRound.get(one.uuid)) ? withReplicaRemedy(one, surveyed) : one));
+  return { placed, plan: newPlan };
 }
 
-/** Describes a VM of the round as the planner needs it. */
+const isReplicated = (vm: RoundVm | undefined): boolean => vm?.figures.replicated === true;
+
+/** True if a VM that the survey does not show may be about to run on its host, and so takes room there. */
+function mayRunUnseen(vm: RoundVm, surveyed: Surveyed): boolean {
+  // A VM that ran before the hosts were asked, and that no host shows, was shut down.
+  const hasStopped = runsSomewhere(vm) && surveyed.at - (vm.upSince ?? 0) > surveyMs;
+  return !hasStopped && ['planned', 'starting', 'running', 'elsewhere', 'to-check'].includes(vm.phase);
+}
+
+/** Describes a VM of the round as one that needs a host. `trials` has the results of its trials. */
 function candidate(vm: RoundVm, failed: readonly string[], trials?: TrialsOfVm): PlanVm {
   const [home] = vm.homes;
   const { memory, vcpus, cpuPercent, unprotected, unfit } = vm.figures;
-  return {
+  // Failed trials and the VM's devices limit only the first try, because a host may have been fixed or a
+  // device may have become free since. So a VM that they kept down gets a real start at its next try.
+  const isFirstTry = vm.retry === undefined;
+  const limits = isFirstTry ? trials : undefined;
+  const planVm: PlanVm = {
     uuid: vm.uuid,
     name: vm.name,
-    // The planner places the VMs of failed hosts, and those whose host is null.
+    // The planner places the VMs of failed hosts, and the VMs whose host is null.
     host: failed.includes(home) ? home : null,
     memory,
     vcpus,
     cpuPercent,
     unprotected,
-    excludedHosts: [
-      ...vm.excluded,
-      // These hosts lack something that the VM needs.
-      ...(unfit ?? []),
-      // A failed trial excludes a host only until the VM is tried again, because the host may have been fixed
-      // since the trial. So a VM that stays down because of a failed trial gets a real start at the next try.
-      ...(vm.retry === undefined ? (trials?.excludedHosts ?? []) : []),
-    ],
-    ...(trials === undefined || trials.provedHosts.length === 0 ? {} : { provedHosts: trials.provedHosts }),
-    // The next try ignores the VM's devices too, because a device may have become free since.
-    ...(trials?.devices === undefined || vm.retry !== undefined ? {} : { devices: trials.devices }),
+    // The `unfit` hosts lack something that the VM needs.
+    excludedHosts: [...vm.excluded, ...(unfit ?? []), ...(limits?.excludedHosts ?? [])],
   };
+  if (trials !== undefined && trials.provedHosts.length > 0) planVm.provedHosts = trials.provedHosts;
+  if (limits?.devices !== undefined) planVm.devices = limits.devices;
+  return planVm;
 }
 
 const makeRoom =
   'Make room or add a host, and it starts by itself. Or choose a host for it with “Start on…”.';
+/** What the admin can do, by the planner's cause for leaving a VM down. */
 const remedies: Record<PlannedStaysDown['cause'], string> = {
   rule: 'If it should run all the same, choose a host for it with “Start on…”.',
   unprotected: 'Start its own host again, or restore the VM from a backup.',
@@ -111,6 +135,7 @@ const remedies: Record<PlannedStaysDown['cause'], string> = {
   undecided: makeRoom,
 };
 
+/** Puts the planner's decision about one VM into words. A refusal says why one host did not get the VM. */
 function placedOf(vm: Plan['vms'][number]): Placed {
   const refusals = vm.refused.map(refusalText);
   if (vm.outcome === 'stays-down') {
@@ -119,8 +144,9 @@ function placedOf(vm: Plan['vms'][number]): Placed {
     const cause = [staysDownText(vm), ...refusals.map((text) => `${text.replace(/\.$/, '')}.`)].join(' ');
     return { uuid: vm.uuid, outcome: 'down', reasons, why: { cause, remedy: remedies[vm.cause] }, final };
   }
-  const over = overCpuText(vm);
-  const reasons = [...(over === null ? [] : [`It starts ${over}.`]), ...yieldedTexts(vm), ...refusals];
+  const overCpu = overCpuText(vm);
+  const cpuWarnings = overCpu === null ? [] : [`It starts ${overCpu}.`];
+  const reasons = [...cpuWarnings, ...yieldedTexts(vm), ...refusals];
   return { uuid: vm.uuid, outcome: 'start', host: vm.host, position: vm.position, reasons };
 }
 
@@ -128,26 +154,14 @@ function placedOf(vm: Plan['vms'][number]): Placed {
  * Replaces the remedy of a replicated VM that stays down because it has no replica, or because its best
  * replica has an obstacle.
  */
-function withReplica(placed: Placed, { surveys }: Surveyed): Placed {
+function withReplicaRemedy(placed: Placed, { surveys }: Surveyed): Placed {
   const best = bestReplica(placed.uuid, surveys);
+  if (placed.outcome === 'start' || placed.why === undefined) return placed;
   const hasUsableReplica = best !== undefined && best.obstacle === undefined;
-  if (placed.outcome === 'start' || placed.why === undefined || placed.final === true || hasUsableReplica)
-    return placed;
+  if (placed.final === true || hasUsableReplica) return placed;
   const remedy =
     best === undefined
       ? 'Bring its own host or its replica back. Or start it from old disks or a backup: "vmcl replica states" lists them.'
       : acceptLossOn(best.host);
   return { ...placed, why: { ...placed.why, remedy } };
-}
-
-/** Everything that decides where VMs are placed, apart from the VMs themselves. */
-export interface PlaceView {
-  surveyed: Surveyed;
-  policy: Policy;
-  /** Hosts whose VMs are being placed, and that are down. */
-  failed: readonly string[];
-  /** Hosts whose VMs are being placed, and that are up. */
-  up: readonly string[];
-  /** Monotonic time. */
-  now: number;
 }

@@ -1,4 +1,5 @@
 import type { HostSurvey } from '../../../../contract/host-api/survey.ts';
+import type { JournalEvent } from '../../../cluster/quorum-disk/journalEvents.ts';
 import { runsNothing } from '../../../cluster/survey/fates.ts';
 import { excludingRejoining, type Surveyed, survey } from '../../../cluster/survey/survey.ts';
 import type { Log } from '../../../host.ts';
@@ -19,7 +20,8 @@ import { reportSilentHosts } from './silentHosts.ts';
 
 /*
  * This file makes one plan of a round: it asks the hosts what they run, and finds a host for each VM that
- * runs nowhere.
+ * runs nowhere. The round calls `planNow` whenever `isPlanningDue`. The functions below `planNow` are its
+ * steps, in their order. The round also uses some of these steps between two plans.
  */
 
 /** A fenced host needs at least this long to boot, so `surveyBooted` does not ask it earlier. */
@@ -33,23 +35,81 @@ const rejoinPatienceMs = 120_000;
 const isDue = ({ phase, check }: RoundVm, now: number): boolean =>
   phase === 'to-plan' || (phase === 'to-check' && (check?.next ?? 0) <= now);
 
-/** True if a VM must be checked or planned now. */
+/** True if any VM of the round must be checked or planned now. */
 export const isPlanningDue = ({ vms, world }: RoundState): boolean =>
   vms.some((vm) => isDue(vm, world.clock.elapsed()));
 
-/**
- * True if the host failed and its quorum disk is still here. A host that is up but cannot get its disk counts
- * as a normal member.
- */
-const isAway = ({ losses, notes, atHome }: RoundState, host: string): boolean => {
-  const loss = losses.get(host);
-  return !atHome && loss !== undefined && loss.state !== 'member' && notes.disks.has(host);
-};
+/** True if the VM is down because an earlier start may still succeed. Every survey looks for such a VM. */
+const mayStillComeUp = ({ phase, mayComeUpOn }: RoundVm): boolean =>
+  phase === 'down' && mayComeUpOn !== undefined;
 
 /**
- * Reads the members and the heartbeats again, and sorts the hosts. The failed hosts whose VMs this round
- * handles are `back` if they are online again, and otherwise in no list. All other hosts are `members` if
- * they are online, and otherwise `absent`. In a rejoin, this host is one of the `members`.
+ * Asks all members what they run. Then each VM that is due and runs nowhere gets a host, or the reason why it
+ * has none. The VMs are announced before the hosts are asked: other owners then see that this round is about
+ * to start them, so that two owners cannot both find a VM free and start it.
+ *
+ * `silentBefore` has the hosts that did not answer an earlier survey, and is updated here. `addArrivedHomes`
+ * adds the homes whose quorum disks were mounted here meanwhile to the round. Returns `again` if planning
+ * must be repeated, and `later` if members are still starting their own VMs.
+ */
+export async function planNow(
+  state: RoundState,
+  silentBefore: Set<string>,
+  addArrivedHomes: () => Promise<void>,
+): Promise<'done' | 'again' | 'later'> {
+  await refreshMembers(state);
+  const vmCountBefore = state.vms.length;
+  const examined = state.vms.filter((vm) => isDue(vm, state.world.clock.elapsed()) || mayStillComeUp(vm));
+  const announced = await announce(state);
+  const answers = await askAllHosts(state, examined, silentBefore);
+  const surveyed = answers.members;
+  noteSilence(state, surveyed, silentBefore);
+  noteSurvey(state, surveyed);
+
+  if (waitsForRejoin(state, surveyed)) {
+    // While the round yields, `announce` withdraws its VMs, since the rejoining members may have to start
+    // some of them.
+    state.yields = true;
+    await announce(state);
+    return 'later';
+  }
+  delete state.yields;
+
+  if (isFirstPlanAhead(state)) {
+    // Hosts that fail together are planned together. Otherwise low-priority VMs of one host would take the
+    // room that more important VMs of another host need.
+    await addArrivedHomes();
+    // The round's periodic poll may also have added VMs while the hosts were being asked.
+    if (state.vms.length > vmCountBefore) return 'again';
+    const silent = surveyed.silent.map(({ host }) => host);
+    await state.notes.write([...state.losses.keys()], { what: 'surveyed', silent });
+  }
+
+  const ofAllHosts = mergeAnswers(state, answers);
+  await sparePlannedThatRun(state, ofAllHosts);
+  for (const vm of examined) await apply(state, vm, ofAllHosts, answers.absent.empty);
+  // The survey may have freed a VM that this round had not announced. Another owner may have asked the hosts
+  // earlier, and not know that this round wants the VM too. The next plan announces the VM and asks again.
+  if (examined.some(({ uuid, phase }) => phase === 'to-plan' && !announced.has(uuid))) return 'again';
+
+  await holdBack(state, examined);
+  await placeAll(state, examined, surveyed);
+  reportSilentHosts(state, surveyed);
+  await announce(state);
+  changed(state);
+  return 'done';
+}
+
+/** True until this owner has made its first plan. */
+const isFirstPlanAhead = ({ plannedAt }: RoundState): boolean => plannedAt === undefined;
+
+/**
+ * Reads the members and the heartbeats again, and sorts the hosts into the lists of `state`:
+ *
+ * | | online | offline |
+ * |---|---|---|
+ * | failed hosts whose VMs this round handles | `back` | in no list |
+ * | all other hosts, and in a rejoin this host | `members` | `absent` |
  */
 export async function refreshMembers(state: RoundState): Promise<void> {
   const [{ members }, heard] = await Promise.all([
@@ -59,126 +119,49 @@ export async function refreshMembers(state: RoundState): Promise<void> {
   state.heard = heard;
   const online = members.filter((member) => member.online).map(({ name }) => name);
   const offline = members.filter((member) => !member.online).map(({ name }) => name);
-  state.members = online.filter((name) => !isAway(state, name));
-  state.back = online.filter((name) => isAway(state, name));
-  state.absent = offline.filter((name) => !isAway(state, name));
+  state.members = online.filter((name) => !isFailedHome(state, name));
+  state.back = online.filter((name) => isFailedHome(state, name));
+  state.absent = offline.filter((name) => !isFailedHome(state, name));
 }
 
 /**
- * Asks all members what they run. Then each VM that is due and runs nowhere gets a host, or the reason why it
- * has none. The VMs are announced before the hosts are asked, so that two owners cannot both find a VM free
- * and start it (see `announce`).
- *
- * `silentBefore` has the hosts that did not answer an earlier survey, and is updated here. `addArrivedHomes`
- * adds the homes that have arrived meanwhile to the round. Returns `again` if planning must be repeated, and
- * `later` if members are still starting their own VMs.
+ * True if the host failed and its quorum disk is still here. A host that is up but cannot get its disk counts
+ * as a normal member. A rejoin (`atHome`) has no failed homes.
  */
-export async function planNow(
+function isFailedHome({ losses, notes, atHome }: RoundState, host: string): boolean {
+  const loss = losses.get(host);
+  return !atHome && loss !== undefined && loss.state !== 'member' && notes.disks.has(host);
+}
+
+/** Returns the failed homes that have not become members again. */
+const offlineHomes = (state: RoundState): string[] =>
+  [...state.losses.keys()].filter((home) => isFailedHome(state, home) && !state.back.includes(home));
+
+/** The answers of all hosts. Only `members` get VMs, but a VM may be running on any host. */
+interface Answers {
+  members: Surveyed;
+  /** Failed homes that are members again. */
+  back: Surveyed;
+  /** Failed homes that answer, but are not members. */
+  booted: HostSurvey[];
+  absent: Absent;
+}
+
+async function askAllHosts(
   state: RoundState,
-  silentBefore: Set<string>,
-  addArrivedHomes: () => Promise<void>,
-): Promise<'done' | 'again' | 'later'> {
-  const { world, notes } = state;
-  await refreshMembers(state);
-  const vmCountBefore = state.vms.length;
-  // A VM that is down because a start may still succeed on some host is looked for in every survey.
-  const examined = state.vms.filter(
-    (vm) => isDue(vm, world.clock.elapsed()) || (vm.phase === 'down' && vm.mayComeUpOn !== undefined),
-  );
-  const announced = await announce(state);
+  examined: readonly RoundVm[],
+  silentBefore: ReadonlySet<string>,
+): Promise<Answers> {
+  const { peers, clock } = state.world;
+  // Silent hosts are also asked through the engine (`otherwise`). The `hurried` hosts get no second call.
   const otherwise = throughEngine(state, examined);
-  // Silent hosts are also asked through the engine (`otherwise`). The `hurried` ones get no second call.
-  const [surveyed, back, booted, absent] = await Promise.all([
-    survey(world.peers, world.clock, state.members, { hurried: silentBefore, otherwise }),
-    survey(world.peers, world.clock, state.back, { hurried: new Set(state.back), otherwise }),
+  const [members, back, booted, absent] = await Promise.all([
+    survey(peers, clock, state.members, { hurried: silentBefore, otherwise }),
+    survey(peers, clock, state.back, { hurried: new Set(state.back), otherwise }),
     surveyBooted(state),
     lookForAbsent(state, examined),
   ]);
-  noteSilence(state, surveyed, silentBefore);
-  // `ahead` says how far each host's clock is ahead of ours.
-  state.ahead = new Map([...state.ahead, ...surveyed.ahead]);
-  state.surveyed = { at: surveyed.at, hosts: new Set(surveyed.surveys.map(({ host }) => host)) };
-  if (waitsForRejoin(state, surveyed)) {
-    // While the round yields, `announce` withdraws its VMs, since those members may have to start some of
-    // them.
-    state.yields = true;
-    await announce(state);
-    return 'later';
-  }
-  delete state.yields;
-  // Hosts that fail together are planned together. Otherwise low-priority VMs of one would take the room that
-  // more important VMs of another need.
-  if (state.plannedAt === undefined) {
-    await addArrivedHomes();
-    // The round's periodic poll may also have added VMs while the hosts were being asked.
-    if (state.vms.length > vmCountBefore) return 'again';
-  }
-  // Only the survey for the first plan is journaled.
-  if (state.plannedAt === undefined) {
-    const silent = surveyed.silent.map(({ host }) => host);
-    await notes.write([...state.losses.keys()], { what: 'surveyed', silent });
-  }
-  // Hosts that get no VMs still report which VMs run there. `indirect` has the answers through the engine.
-  const seen = {
-    ...surveyed,
-    surveys: [
-      ...withoutOwnRejoin(state, surveyed),
-      ...surveyed.indirect,
-      ...back.surveys,
-      ...back.indirect,
-      ...booted,
-      ...absent.surveys,
-    ],
-  };
-  await sparePlannedThatRun(state, seen);
-  for (const vm of examined) await apply(state, vm, seen, absent.empty);
-  // This survey may have freed a VM that we had not announced. Another owner may have asked the hosts before
-  // us, and not know that we want that VM too. So we announce it, and ask again.
-  if (examined.some(({ uuid, phase }) => phase === 'to-plan' && !announced.has(uuid))) return 'again';
-  await holdBack(state, examined);
-  await placeAll(state, examined, surveyed);
-  reportSilentHosts(state, surveyed);
-  await announce(state);
-  changed(state);
-  return 'done';
-}
-
-/**
- * Returns the surveys, with this host not marked as `rejoining` if this round is its rejoin. This very round
- * starts the host's own VMs, so it must not wait for the host to finish that.
- */
-const withoutOwnRejoin = ({ atHome, world }: RoundState, { surveys }: Surveyed): HostSurvey[] =>
-  surveys.map((one) => (atHome && one.host === world.self ? { ...one, rejoining: false } : one));
-
-/**
- * True while the first plan of a failover must wait for members that are still starting their own VMs, as
- * when a whole site powers on. If the VMs of a host that stayed down were planned earlier, they would get
- * memory that only looks free.
- */
-function waitsForRejoin(state: RoundState, { surveys }: Surveyed): boolean {
-  const { clock } = state.world;
-  const rejoining = surveys.filter((one) => one.rejoining === true).map(({ host }) => host);
-  const wait =
-    !state.atHome &&
-    state.plannedAt === undefined &&
-    rejoining.length > 0 &&
-    clock.elapsed() - state.joinedAt < rejoinPatienceMs;
-  for (const host of state.members) {
-    if (wait && rejoining.includes(host)) report(state, waitingForRejoin(host));
-    else clear(state, waitingForRejoin(host));
-  }
-  return wait;
-}
-
-/** Reports the silent hosts and adds them to `hurried`. Undoes both for hosts that answer again. */
-function noteSilence(state: RoundState, { surveys, silent }: Surveyed, hurried: Set<string>): void {
-  for (const { host, unavailable } of silent) {
-    hurried.add(host);
-    report(state, peerSilent(host, unavailable));
-  }
-  for (const { host } of surveys) {
-    if (hurried.delete(host)) clear(state, peerSilent(host, ''));
-  }
+  return { members, back, booted, absent };
 }
 
 /**
@@ -186,9 +169,9 @@ function noteSilence(state: RoundState, { surveys, silent }: Surveyed, hurried: 
  * cluster engine, and an admin may have started its VMs there, which no member would know.
  */
 export async function surveyBooted(state: RoundState): Promise<HostSurvey[]> {
-  const { world, losses, back, joinedAt } = state;
+  const { world, joinedAt } = state;
   if (world.clock.elapsed() - joinedAt < bootMs) return [];
-  const homes = [...losses.keys()].filter((home) => isAway(state, home) && !back.includes(home));
+  const homes = offlineHomes(state);
   return (await survey(world.peers, world.clock, homes, { hurried: new Set(homes) })).surveys;
 }
 
@@ -202,15 +185,15 @@ interface Absent {
 
 /**
  * Finds out which hosts outside the cluster are confirmed to run nothing, and collects the answers of those
- * that still respond. A fencing that is in doubt is accepted only for hosts on which none of `vms` runs, may
- * start or is planned.
+ * that still respond. A doubtful fencing is trusted only if none of `vms` runs, may start or is planned on
+ * the fenced host.
  */
 export async function lookForAbsent(state: RoundState, vms: readonly RoundVm[]): Promise<Absent> {
-  const { losses, members, back, absent, world } = state;
+  const { members, absent, world } = state;
   const inDoubt = hostsInDoubt(vms, new Set(members));
   const hosts = new Set([...absent, ...inDoubt]);
   // The failed homes are already confirmed to run nothing; otherwise their VMs would not be in the round.
-  const homes = [...losses.keys()].filter((home) => isAway(state, home) && !back.includes(home));
+  const homes = offlineHomes(state);
   for (const home of homes) hosts.delete(home);
   const fates = await Promise.all(
     [...hosts].map(async (host) => ({
@@ -224,7 +207,100 @@ export async function lookForAbsent(state: RoundState, vms: readonly RoundVm[]):
   };
 }
 
-/** Everything that decides where VMs are placed. */
+/** Reports the silent hosts and adds them to `silentBefore`. Undoes both for hosts that answer again. */
+function noteSilence(state: RoundState, { surveys, silent }: Surveyed, silentBefore: Set<string>): void {
+  for (const { host, unavailable } of silent) {
+    silentBefore.add(host);
+    report(state, peerSilent(host, unavailable));
+  }
+  for (const { host } of surveys) {
+    // The host alone identifies the problem, so the reason is left empty.
+    if (silentBefore.delete(host)) clear(state, peerSilent(host, ''));
+  }
+}
+
+/** Remembers when the hosts were asked, which of them answered, and how far their clocks are ahead. */
+export function noteSurvey(state: RoundState, { at, surveys, ahead }: Surveyed): void {
+  state.ahead = new Map([...state.ahead, ...ahead]);
+  state.surveyed = { at, hosts: new Set(surveys.map(({ host }) => host)) };
+}
+
+/**
+ * True while the first plan of a failover must wait for members that are still starting their own VMs, as
+ * when a whole site powers on. If the VMs of a host that stayed down were planned earlier, they would get
+ * memory that only looks free. Also reports which members the plan waits for.
+ */
+function waitsForRejoin(state: RoundState, { surveys }: Surveyed): boolean {
+  const { clock } = state.world;
+  const rejoining = surveys.filter((one) => one.rejoining === true).map(({ host }) => host);
+  const isFirstPlanOfFailover = !state.atHome && isFirstPlanAhead(state);
+  const mustWait =
+    isFirstPlanOfFailover && rejoining.length > 0 && clock.elapsed() - state.joinedAt < rejoinPatienceMs;
+  for (const host of state.members) {
+    if (mustWait && rejoining.includes(host)) report(state, waitingForRejoin(host));
+    else clear(state, waitingForRejoin(host));
+  }
+  return mustWait;
+}
+
+/** Returns one survey with every answer, including those that came through the engine (`indirect`). */
+const mergeAnswers = (state: RoundState, { members, back, booted, absent }: Answers): Surveyed => ({
+  ...members,
+  surveys: [
+    ...withoutOwnRejoin(state, members),
+    ...members.indirect,
+    ...back.surveys,
+    ...back.indirect,
+    ...booted,
+    ...absent.surveys,
+  ],
+});
+
+/**
+ * Returns the surveys, with this host not marked as `rejoining` if this round is its rejoin. Otherwise the
+ * round would wait for itself.
+ */
+const withoutOwnRejoin = ({ atHome, world }: RoundState, { surveys }: Surveyed): HostSurvey[] =>
+  surveys.map((one) => (atHome && one.host === world.self ? { ...one, rejoining: false } : one));
+
+/** A VM, and where the plan puts it. */
+interface Decision {
+  vm: RoundVm;
+  placed: Placed;
+}
+
+/** Places those VMs of `examined` that need a host, and writes the plan to the journal of each home. */
+async function placeAll(state: RoundState, examined: readonly RoundVm[], surveyed: Surveyed): Promise<void> {
+  const { world, notes } = state;
+  const due = examined.filter(({ phase }) => phase === 'to-plan');
+  // A VM that came to need a host after the hosts were asked waits for the next survey.
+  const considered = state.vms.filter((vm) => vm.phase !== 'to-plan' || due.includes(vm));
+  const isFirstPlan = isFirstPlanAhead(state);
+  // The first plan has already waited for hosts that are starting their own VMs. Later plans avoid these
+  // hosts.
+  const placement = place(
+    considered,
+    placeView(state, isFirstPlan ? surveyed : excludingRejoining(surveyed)),
+  );
+  state.plannedAt ??= Math.floor(world.clock.now());
+  if (isFirstPlan && placement.plan !== undefined) state.plan = placement.plan;
+
+  const dueByUuid = new Map(due.map((vm) => [vm.uuid, vm]));
+  const decisions = placement.placed.flatMap((placed): Decision[] => {
+    const vm = dueByUuid.get(placed.uuid);
+    return vm === undefined ? [] : [{ vm, placed }];
+  });
+  for (const { vm, placed } of decisions) applyPlacement(world.log, vm, placed, world.clock.elapsed());
+
+  await Promise.all(
+    [...state.losses.keys()].map(async (home) => {
+      const ofHome = decisions.filter(({ vm }) => vm.homes.includes(home));
+      if (ofHome.length > 0 || isFirstPlan) await notes.write([home], plannedEvent(ofHome));
+    }),
+  );
+}
+
+/** Returns everything that decides where VMs are placed, apart from the VMs themselves. */
 export function placeView({ losses, members, policy, world }: RoundState, surveyed: Surveyed): PlaceView {
   const homes = [...losses.keys()];
   return {
@@ -234,43 +310,6 @@ export function placeView({ losses, members, policy, world }: RoundState, survey
     up: homes.filter((home) => members.includes(home)),
     now: world.clock.elapsed(),
   };
-}
-
-/** Places those VMs of `examined` that need a host, and writes the plan to the journal of each home. */
-async function placeAll(state: RoundState, examined: readonly RoundVm[], surveyed: Surveyed): Promise<void> {
-  const { world, notes } = state;
-  const due = examined.filter(({ phase }) => phase === 'to-plan');
-  // VMs added to the round after the hosts were asked are not placed by those answers.
-  const known = state.vms.filter((vm) => vm.phase !== 'to-plan' || due.includes(vm));
-  const isFirstPlan = state.plannedAt === undefined;
-  // The first plan has already waited for hosts that are starting their own VMs. Later plans avoid these
-  // hosts.
-  const { placed, plan } = place(
-    known,
-    placeView(state, isFirstPlan ? surveyed : excludingRejoining(surveyed)),
-  );
-  state.plannedAt ??= Math.floor(world.clock.now());
-  if (isFirstPlan && plan !== undefined) state.plan = plan;
-  const byUuid = new Map(due.map((vm) => [vm.uuid, vm]));
-  const changes = placed.flatMap((one) => {
-    const vm = byUuid.get(one.uuid);
-    return vm === undefined ? [] : [{ vm, one }];
-  });
-  for (const { vm, one } of changes) applyPlacement(world.log, vm, one, world.clock.elapsed());
-  await Promise.all([...state.losses.keys()].map((home) => journalPlanOf(home)));
-
-  async function journalPlanOf(home: string): Promise<void> {
-    const ofHome = changes.filter(({ vm }) => vm.homes.includes(home));
-    if (ofHome.length === 0 && !isFirstPlan) return;
-    await notes.write([home], {
-      what: 'planned',
-      vms: ofHome.map(({ vm, one }) =>
-        one.outcome === 'start'
-          ? { uuid: vm.uuid, name: vm.name, host: one.host, position: one.position }
-          : { uuid: vm.uuid, name: vm.name, host: null },
-      ),
-    });
-  }
 }
 
 /** Applies a placement to the VM: it becomes `planned` on its host, or `down` with the reasons. */
@@ -293,3 +332,13 @@ function applyPlacement(log: Log, vm: RoundVm, placed: Placed, now: number): voi
   vm.planned ??= { host, position };
   explain(vm, ...placed.reasons);
 }
+
+/** Returns the journal's entry for these decisions. A VM that stays down has the host null. */
+const plannedEvent = (decisions: readonly Decision[]): JournalEvent => ({
+  what: 'planned',
+  vms: decisions.map(({ vm: { uuid, name }, placed }) =>
+    placed.outcome === 'start'
+      ? { uuid, name, host: placed.host, position: placed.position }
+      : { uuid, name, host: null },
+  ),
+});

@@ -8,16 +8,18 @@ import { clear, type RoundState, report } from '../model/roundState.ts';
  * each survey.
  */
 export function reportSilentHosts(state: RoundState, { surveys }: Pick<Surveyed, 'surveys'>): void {
-  // `back` has the failed hosts that are members again, and `absent` the other hosts that are not members.
-  // `mute` has the members that answered neither a call nor a question through the engine.
   const { members, back, absent, mute, vms } = state;
+  // `mute` has the members that answered neither a call nor a question through the engine.
   for (const { host } of surveys) mute.delete(host);
+  // `back` has the failed hosts that are members again. The `absent` hosts are not members: they are visited
+  // only to clear a problem that was reported while they were.
   for (const host of [...members, ...back, ...absent]) {
-    const names = vms
+    const blockedVms = vms
       .filter(({ phase, mayComeUpOn }) => phase === 'down' && mayComeUpOn === host)
       .map(({ name }) => name);
-    const finding = silentHostMayRunVms(host, names);
-    if (names.length > 0 && mute.has(host) && !absent.includes(host)) report(state, finding);
+    const isMuteMember = mute.has(host) && !absent.includes(host);
+    const finding = silentHostMayRunVms(host, blockedVms);
+    if (isMuteMember && blockedVms.length > 0) report(state, finding);
     else clear(state, finding);
   }
 }
