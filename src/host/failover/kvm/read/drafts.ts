@@ -1,5 +1,11 @@
 import { excludedBy, mergeAttempts } from '../model/attempts.ts';
+import { definedFields } from '../model/definedFields.ts';
 import { type Phase, type RoundVm, unionOf } from '../model/roundVm.ts';
+
+/*
+ * A VM is on two quorum disks if a host died while the VM was being handed over to it. If both disks are in
+ * one round, wanted.ts makes a draft of the VM from each disk, and this file merges the drafts.
+ */
 
 /** A VM as the quorum disks describe it, before the policy gives it a tier. */
 export type Draft = Omit<RoundVm, 'tier'>;
@@ -11,49 +17,51 @@ export interface DatedDraft {
 }
 
 /**
- * Ranks the phases by how much they say about a VM. If a VM is on several disks, the phase with the highest
- * weight wins. `to-check` ranks highest, so a VM that may be running is looked for first.
+ * Ranks the phases. If the drafts of a VM have different phases, the phase with the higher rank wins.
+ * `to-check` ranks highest, so a VM that may be running is looked for first.
  */
-const weight: Record<Phase, number> = {
+const rank: Record<Phase, number> = {
   'to-check': 6,
-  refused: 3,
   'to-plan': 5,
-  handed: 2,
-  'not-wanted': 1,
   planned: 5,
   starting: 5,
   running: 5,
   elsewhere: 5,
   'shut-down': 5,
   down: 4,
+  refused: 3,
+  handed: 2,
+  'not-wanted': 1,
 };
 
 /**
- * Merges what two disks say about one VM. The phase comes from the disk with the greater `weight`; the
- * definition and the figures come from the disk with the newer definition.
+ * Merges what two disks say about one VM. The phase comes from the draft that ranks higher. The definition
+ * and the VM's needs (`figures`) come from the draft with the newer definition. The starts and the deaths of
+ * hosts come from both.
  */
 export function merge(one: DatedDraft, other: DatedDraft): DatedDraft {
-  const isOtherHeavier = weight[other.vm.phase] > weight[one.vm.phase];
+  const isOtherHigher = rank[other.vm.phase] > rank[one.vm.phase];
+  const higher = isOtherHigher ? other.vm : one.vm;
+  const lower = isOtherHigher ? one.vm : other.vm;
   const isOtherNewer = other.savedAt > one.savedAt && other.vm.definition !== undefined;
-  const [lead, rest] = isOtherHeavier ? [other, one] : [one, other];
-  const source = isOtherNewer || one.vm.definition === undefined ? other : one;
-  const { definition } = source.vm;
-  const homes = unionOf(source.vm.homes, [...one.vm.homes, ...other.vm.homes]);
-  const deaths = [...(lead.vm.deaths ?? []), ...(rest.vm.deaths ?? [])];
-  const belongsTo = lead.vm.belongsTo ?? rest.vm.belongsTo;
-  const attempts = mergeAttempts(lead.vm.attempts, rest.vm.attempts);
+  const newer = isOtherNewer || one.vm.definition === undefined ? other : one;
+  const deaths = [...(higher.deaths ?? []), ...(lower.deaths ?? [])];
+  const attempts = mergeAttempts(higher.attempts, lower.attempts);
   return {
-    savedAt: source.savedAt,
+    savedAt: newer.savedAt,
     vm: {
-      ...lead.vm,
-      homes,
-      figures: source.vm.figures,
+      ...higher,
+      // The first of the homes must be the one whose definition is used.
+      homes: unionOf(newer.vm.homes, [...one.vm.homes, ...other.vm.homes]),
+      figures: newer.vm.figures,
       attempts,
       excluded: excludedBy(attempts),
-      handed: new Set([...lead.vm.handed, ...rest.vm.handed]),
-      ...(deaths.length === 0 ? {} : { deaths }),
-      ...(belongsTo === undefined ? {} : { belongsTo }),
-      ...(definition === undefined ? {} : { definition }),
+      handed: new Set([...higher.handed, ...lower.handed]),
+      ...definedFields({
+        deaths: deaths.length === 0 ? undefined : deaths,
+        belongsTo: higher.belongsTo ?? lower.belongsTo,
+        definition: newer.vm.definition,
+      }),
     },
   };
 }

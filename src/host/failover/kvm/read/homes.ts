@@ -1,15 +1,25 @@
 import { stoppedAfterMs } from '../../../../contract/cluster/heartbeats.ts';
+import type { Policy } from '../../../../contract/cluster/policy.ts';
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { Finding } from '../../../../contract/finding.ts';
 import type { HostLoss } from '../../../../contract/host-api/survey.ts';
 import { firstOf } from '../../../../util/words.ts';
 import type { HomeDisk } from '../../../cluster/quorum-disk/homeDisk.ts';
 import { awayOnly } from '../../../cluster/quorum-disk/movedVms.ts';
-import type { RunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
+import type { FoundRecord, RunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
 import { type Fate, runsNothing } from '../../../cluster/survey/fates.ts';
 import { heartbeatVerdictOf, heartbeatVerdictText } from '../../../cluster/survey/heartbeatVerdict.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import * as problems from '../model/problems.ts';
+
+/*
+ * This file decides when a failover may begin. Pacemaker mounts the quorum disk of a lost host here, but the
+ * disk alone does not prove that the VMs of that host, its *home*, have stopped. So the owner's loop polls a
+ * `HomeWatch`, which returns the homes whose VMs may start, and says what all other homes wait for.
+ *
+ * Normally a home is ready once it is confirmed to run nothing. A home that is up, but cannot get its disk,
+ * is ready if it reports that some of its VMs do not run.
+ */
 
 /** A home whose quorum disk is mounted here, and whose VMs may be restarted now. */
 export interface ReadyHome {
@@ -17,84 +27,45 @@ export interface ReadyHome {
   loss: HostLoss;
   /** When its disk was first seen mounted here, in Unix milliseconds. */
   mountedAt: number;
-  /** Set if the home is up: the uuids of the VMs that run there, or that someone shut down there. */
+  /** The uuids of the VMs that run on the home, or that someone shut down there. Set only if it is up. */
   settled?: ReadonlySet<string> | undefined;
 }
 
-/** What `HomeWatch` remembers about a home between two polls. */
+/** What `HomeWatch` remembers about a home for as long as the home's disk is mounted here. */
 interface Watched {
   /** When the home's disk was first seen mounted here, in Unix milliseconds. */
-  since: number;
+  mountedAt: number;
   /** The same moment in monotonic time. */
   seenAt: number;
-  /** True once the home's failover has begun. */
-  done: boolean;
-  /** If the home is up, these are the uuids of its VMs that should run and do not, as of the last poll. */
-  lacking: readonly string[];
-  /** The VMs of `lacking` that a failover already handles. */
-  begun: readonly string[];
+  /** True once a failover has taken on a home that is down. Polls skip the home from then on. */
+  isDone: boolean;
+  /** The uuids of the VMs that should run on a home that is up, and did not at the last poll. */
+  missingVms: readonly string[];
+  /** The VMs of `missingVms` that a failover already handles. */
+  handledVms: readonly string[];
   /** A sentence for the record, set once the home was found to be cut off, but alive. */
   wasAlive?: string;
 }
 
 /**
- * Decides whether the VMs of a home host may start here, or what they wait for. `fate` is what the hosts know
- * about the home, and `stored` is its run record. `leavesDown` is true if the policy leaves the VMs of a host
- * down after its clean shutdown.
+ * The result of checking one home. If `loss` is set, the home's VMs may start. Otherwise `finding` says what
+ * they wait for, unless it is too early to report anything.
  */
-function judgeHome(
-  home: string,
-  fate: Fate,
-  stored: RunRecord | undefined,
-  leavesDown: boolean,
-): { ready: true } | { ready: false; finding: Finding } {
-  const { record } = fate;
-  const wait = (finding: Finding) => ({ ready: false as const, finding });
-  if (!runsNothing(fate)) return wait(namingVms(whyNotConfirmed(home, fate), stored));
-  return record?.shutdown !== undefined && leavesDown ? wait(problems.leftByPolicy(home)) : { ready: true };
-}
-
-/**
- * Adds the names of the home's VMs to a finding. Nobody sees when these VMs stop, so the problem names them
- * for as long as it lasts.
- */
-function namingVms(finding: Finding, record: RunRecord | undefined): Finding {
-  const names = record?.vms.map(({ name }) => name) ?? [];
-  return names.length === 0
-    ? finding
-    : { ...finding, cause: `${finding.cause} This affects ${firstOf(names, 10)}.` };
-}
-
-/**
- * Says why the home is not confirmed to run nothing. `answer` is the home's own survey, if it still answers.
- */
-function whyNotConfirmed(home: string, { loss, answer, heard = [] }: Fate): Finding {
-  if (loss.state === 'unfenced') return problems.waitingForFencing(home);
-  const heartbeat = heartbeatVerdictOf(heard);
-  if (answer === undefined && heartbeat.kind === 'runs-vms')
-    return problems.cutOffButAlive(home, heartbeat.by);
-  if (answer === undefined && heartbeat.kind !== 'none' && loss.state === 'fenced')
-    return problems.fencingUnproved(home, heartbeat.by);
-  return problems.waitingForConfirmation(home, answer?.running.length);
-}
-
-/** A host that shuts down stays a member for some seconds. Report it only after this time. */
-const leavingMs = 30_000;
-
-/**
- * The result of checking one home. If `loss` is set, the home's VMs may start. If neither `loss` nor
- * `finding` is set, there is nothing to report yet.
- */
-interface Judged {
+interface Judgement {
   loss?: HostLoss;
   settled?: ReadonlySet<string>;
   finding?: Finding;
 }
 
+/** A host that shuts down stays a member for some seconds, so a member is judged only after this time. */
+const leavingMs = 30_000;
+/** A problem names at most this many of the home's VMs. */
+const maxNamedVms = 10;
+
 /** Watches the homes whose quorum disks are mounted here, and finds out whose VMs may be restarted. */
 export class HomeWatch {
   readonly #world: FailoverWorld;
-  readonly #known = new Map<HomeDisk, Watched>();
+  readonly #watched = new Map<HomeDisk, Watched>();
   #problems: Finding[] = [];
   #waiting = 0;
 
@@ -113,128 +84,180 @@ export class HomeWatch {
   }
 
   /**
-   * Call this once the failover of a home has begun. The home becomes ready again only after `again`, or if
-   * it was up and then fails or lacks other VMs.
+   * Call this once a failover has taken on a home, so that polls stop returning the home. A home that is up
+   * is returned again if it fails, or if more of its VMs go down.
    */
   done({ disk, loss }: ReadyHome): void {
-    const known = this.#known.get(disk);
-    if (known === undefined) return;
-    // A home that is up stays watched, because more of its VMs may go down.
-    if (loss.state === 'member') known.begun = known.lacking;
-    else known.done = true;
+    const watched = this.#watched.get(disk);
+    if (watched === undefined) return;
+    if (loss.state === 'member') watched.handledVms = watched.missingVms;
+    else watched.isDone = true;
   }
 
   /** Undoes `done`, so that the next poll checks the home again. */
   again({ disk }: ReadyHome): void {
-    const known = this.#known.get(disk);
-    if (known !== undefined) Object.assign(known, { done: false, begun: [] });
+    const watched = this.#watched.get(disk);
+    if (watched === undefined) return;
+    watched.isDone = false;
+    watched.handledVms = [];
   }
 
   /**
-   * Returns the homes whose VMs may start now. A home that cannot be checked does not make this reject: it is
-   * reported as a problem, and checked again at the next poll.
+   * Returns the homes whose VMs may start now. A home that cannot be checked does not make the poll reject:
+   * the home is reported as a problem, and checked again at the next poll.
    */
   async poll(): Promise<ReadyHome[]> {
-    const { clock } = this.#world;
     const disks = await this.#world.awayDisks();
-    for (const disk of this.#known.keys()) if (!disks.includes(disk)) this.#known.delete(disk);
-    const ready: ReadyHome[] = [];
-    const found: Finding[] = [];
-    let waiting = 0;
-    const judged = await Promise.all(
+    for (const disk of this.#watched.keys()) if (!disks.includes(disk)) this.#watched.delete(disk);
+    const results = await Promise.all(
       disks.map(async (disk) => {
-        const known = this.#known.get(disk) ?? {
-          since: clock.now(),
-          seenAt: clock.elapsed(),
-          done: false,
-          lacking: [],
-          begun: [],
-        };
-        this.#known.set(disk, known);
-        return known.done ? [] : [{ disk, known, ...(await this.#judge(disk, known)) }];
+        const watched = this.#watch(disk);
+        if (watched.isDone) return undefined;
+        return { disk, mountedAt: watched.mountedAt, ...(await this.#judge(disk, watched)) };
       }),
     );
-    for (const { disk, known, loss, settled, finding } of judged.flat()) {
-      if (finding !== undefined) found.push(finding);
-      if (loss === undefined) waiting++;
-      else ready.push({ disk, loss, mountedAt: known.since, settled });
+    const judged = results.filter((result) => result !== undefined);
+    const ready: ReadyHome[] = [];
+    for (const { disk, mountedAt, loss, settled } of judged) {
+      if (loss !== undefined) ready.push({ disk, loss, mountedAt, settled });
     }
-    this.#problems = found;
-    this.#waiting = waiting;
+    this.#problems = judged.map(({ finding }) => finding).filter((finding) => finding !== undefined);
+    this.#waiting = judged.length - ready.length;
     return ready;
   }
 
-  /**
-   * Checks a home that is up, but does not get its quorum disk. Such a home does not start its VMs, because
-   * it needs the disk to know them. If the home reports that a VM does not run there, and no one shut the VM
-   * down, it is started like a VM of a host that is off: on the home or elsewhere.
-   */
-  async #judgeLiving(
-    disk: HomeDisk,
-    known: Watched,
-    { record, answer }: { record: RunRecord | undefined; answer: Fate['answer'] },
-  ): Promise<Judged> {
-    // There is no `defined` if the home or its libvirt does not answer.
-    if (answer?.defined === undefined) return { finding: problems.homeIsSilent(disk.home) };
-    // The home may be about to get its disk.
-    if (answer.rejoining === true) return { finding: problems.waitingForRejoin(disk.home) };
-    const settled = new Set([...answer.running.map(({ uuid }) => uuid), ...(answer.shutDown ?? [])]);
-    // If the list cannot be read, too many VMs count as lacking. That starts none of them: `readHome` reads
-    // the list again before any start, and rejects if it cannot.
-    const moved = new Set(awayOnly(await disk.moved().catch(() => [])).map(({ uuid }) => uuid));
-    known.lacking = (record?.vms ?? [])
-      .map(({ uuid }) => uuid)
-      .filter((uuid) => !settled.has(uuid) && !moved.has(uuid));
-    known.begun = known.begun.filter((uuid) => known.lacking.includes(uuid));
-    // `begun` is a part of `lacking`, so equal lengths mean that no further VM needs a start.
-    if (known.lacking.length === known.begun.length) return { finding: problems.homeIsAlive(disk.home) };
-    return { loss: { state: 'member', how: 'it is up, but does not get its quorum disk' }, settled };
+  /** Returns what is remembered about the home of this disk, and begins to watch the home if it is new. */
+  #watch(disk: HomeDisk): Watched {
+    const { clock } = this.#world;
+    const watched = this.#watched.get(disk) ?? {
+      mountedAt: clock.now(),
+      seenAt: clock.elapsed(),
+      isDone: false,
+      missingVms: [],
+      handledVms: [],
+    };
+    this.#watched.set(disk, watched);
+    return watched;
   }
 
   /**
-   * Checks one home by its run record and its fate. An old run record, of which the cluster knows a newer
-   * one, starts nothing.
+   * Checks one home by its run record and by its fate, which is all that the hosts know about the home. A run
+   * record is `old` if the cluster knows of a newer one. No VM is started from an old record.
    */
-  async #judge(disk: HomeDisk, known: Watched): Promise<Judged> {
-    const { clock } = this.#world;
-    let record: RunRecord | undefined;
-    let isOld = false;
+  async #judge(disk: HomeDisk, watched: Watched): Promise<Judgement> {
+    const { home } = disk;
+    let found: FoundRecord;
     try {
-      const found = await disk.runRecord();
-      isOld = found.state === 'old';
-      record = found.state === 'good' ? found.value : undefined;
+      found = await disk.runRecord();
     } catch (error) {
-      return { finding: problems.diskUnreadable(disk.home, toErrorInfo(error).message) };
+      return { finding: problems.diskUnreadable(home, toErrorInfo(error).message) };
     }
+    const isOld = found.state === 'old';
+    const record = found.state === 'good' ? found.value : undefined;
+
+    const mayBeLeaving = this.#msSinceMount(watched) < leavingMs;
     let fate: Fate;
-    const mayBeLeaving = clock.elapsed() - known.seenAt < leavingMs;
     try {
-      // `members` has the home asked what it runs even if it is still a member.
-      fate = await this.#world.fates.of(disk.home, { record, members: !mayBeLeaving });
+      // With `members`, the home is asked what it runs even if it is still a member.
+      fate = await this.#world.fates.of(home, { record, members: !mayBeLeaving });
     } catch (error) {
-      const { message } = toErrorInfo(error);
-      return { finding: { ...problems.waitingForFencing(disk.home), cause: message } };
+      return { finding: { ...problems.waitingForFencing(home), cause: toErrorInfo(error).message } };
     }
+
     if (fate.loss.state === 'member') {
       if (mayBeLeaving) return {};
-      return isOld
-        ? { finding: problems.waitingForDisk(disk.home) }
-        : await this.#judgeLiving(disk, known, { record, answer: fate.answer });
+      if (isOld) return { finding: problems.waitingForDisk(home) };
+      return await judgeLivingHome(disk, watched, record, fate.answer);
     }
-    const leavesDown = (await this.#world.policy()).policy.failover.hostShutdown === 'leave';
-    const verdict = judgeHome(disk.home, fate, record, leavesDown);
-    if (!verdict.ready) {
-      // For some seconds, the heartbeat of a host that has just died looks like that of a living host.
-      const isSure = clock.elapsed() - known.seenAt > 2 * stoppedAfterMs;
-      if (isSure && verdict.finding.id === 'failover-host-alive')
-        known.wasAlive = `${disk.home} was cut off from the network, but alive.`;
-      return { finding: verdict.finding };
+
+    const { policy } = await this.#world.policy();
+    const obstacle = obstacleToFailover(home, fate, record, policy);
+    if (obstacle !== undefined) {
+      this.#noteIfAlive(home, watched, obstacle);
+      return { finding: obstacle };
     }
-    if (isOld) return { finding: problems.waitingForDisk(disk.home) };
-    // These sentences tell the admin, in the record, what the home's heartbeats showed.
-    const seen = [known.wasAlive, heartbeatVerdictText(heartbeatVerdictOf(fate.heard ?? []))]
-      .filter(Boolean)
-      .join(' ');
-    return { loss: { ...fate.loss, seen } };
+    if (isOld) return { finding: problems.waitingForDisk(home) };
+    return { loss: { ...fate.loss, seen: heartbeatSentences(watched, fate) } };
+  }
+
+  /** Remembers for the record that the home was cut off but alive, if the obstacle says so. */
+  #noteIfAlive(home: string, watched: Watched, obstacle: Finding): void {
+    // For some seconds, the heartbeat of a host that has just died looks like that of a living host.
+    const isSure = this.#msSinceMount(watched) > 2 * stoppedAfterMs;
+    if (isSure && obstacle.id === 'failover-host-alive')
+      watched.wasAlive = `${home} was cut off from the network, but alive.`;
+  }
+
+  #msSinceMount({ seenAt }: Watched): number {
+    return this.#world.clock.elapsed() - seenAt;
   }
 }
+
+/**
+ * Checks a home that is up, but does not get its quorum disk. Such a home does not start its VMs, because it
+ * needs the disk to know them. If the home's `answer` shows that a VM does not run there, and no one shut the
+ * VM down, the VM is started like that of a host that is off: on the home or elsewhere.
+ */
+async function judgeLivingHome(
+  disk: HomeDisk,
+  watched: Watched,
+  record: RunRecord | undefined,
+  answer: Fate['answer'],
+): Promise<Judgement> {
+  // The list of defined VMs is missing if the home or its libvirt does not answer.
+  if (answer?.defined === undefined) return { finding: problems.homeIsSilent(disk.home) };
+  // A home that is rejoining may be about to get its disk.
+  if (answer.rejoining === true) return { finding: problems.waitingForRejoin(disk.home) };
+  const settled = new Set([...answer.running.map(({ uuid }) => uuid), ...(answer.shutDown ?? [])]);
+  // If the list of moved VMs cannot be read, too many VMs count as missing. That starts none of them:
+  // `readHome` reads the list again before any start, and rejects if it cannot.
+  const moved = new Set(awayOnly(await disk.moved().catch(() => [])).map(({ uuid }) => uuid));
+  const wanted = record?.vms.map(({ uuid }) => uuid) ?? [];
+  watched.missingVms = wanted.filter((uuid) => !settled.has(uuid) && !moved.has(uuid));
+  watched.handledVms = watched.handledVms.filter((uuid) => watched.missingVms.includes(uuid));
+  const areAllHandled = watched.missingVms.length === watched.handledVms.length;
+  if (areAllHandled) return { finding: problems.homeIsAlive(disk.home) };
+  return { loss: { state: 'member', how: 'it is up, but does not get its quorum disk' }, settled };
+}
+
+/**
+ * Returns what keeps the VMs of a home that is not a member from starting, or undefined if nothing does.
+ * `record` is the run record on the home's disk, if that is usable.
+ */
+function obstacleToFailover(
+  home: string,
+  fate: Fate,
+  record: RunRecord | undefined,
+  policy: Policy,
+): Finding | undefined {
+  if (!runsNothing(fate)) return withVmNames(whyNotConfirmed(home, fate), record);
+  const wasShutDown = fate.record?.shutdown !== undefined;
+  return wasShutDown && policy.failover.hostShutdown === 'leave' ? problems.leftByPolicy(home) : undefined;
+}
+
+/**
+ * Says why the home is not confirmed to run nothing. `answer` is the home's own survey, if it still answers.
+ */
+function whyNotConfirmed(home: string, { loss, answer, heard = [] }: Fate): Finding {
+  if (loss.state === 'unfenced') return problems.waitingForFencing(home);
+  const heartbeat = heartbeatVerdictOf(heard);
+  if (answer !== undefined) return problems.waitingForConfirmation(home, answer.running.length);
+  if (heartbeat.kind === 'runs-vms') return problems.cutOffButAlive(home, heartbeat.by);
+  if (heartbeat.kind !== 'none' && loss.state === 'fenced')
+    return problems.fencingUnproved(home, heartbeat.by);
+  return problems.waitingForConfirmation(home);
+}
+
+/**
+ * Adds the names of the home's VMs to a finding. Nobody sees when these VMs stop, so the problem names them
+ * for as long as it lasts.
+ */
+function withVmNames(finding: Finding, record: RunRecord | undefined): Finding {
+  const names = record?.vms.map(({ name }) => name) ?? [];
+  if (names.length === 0) return finding;
+  return { ...finding, cause: `${finding.cause} This affects ${firstOf(names, maxNamedVms)}.` };
+}
+
+/** Returns the sentences that tell the admin, in the record, what the home's heartbeats showed. */
+const heartbeatSentences = ({ wasAlive }: Watched, fate: Fate): string =>
+  [wasAlive, heartbeatVerdictText(heartbeatVerdictOf(fate.heard ?? []))].filter(Boolean).join(' ');

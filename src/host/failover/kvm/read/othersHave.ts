@@ -5,7 +5,15 @@ import { survey } from '../../../cluster/survey/survey.ts';
 import type { FailoverWorld } from '../model/deps.ts';
 import { waitingForOthers } from '../model/problems.ts';
 
+/*
+ * A quorum disk that holds an old state does not show which VMs other hosts have taken since. So a host that
+ * rejoins with such a disk first asks all other hosts which VMs they have. A member that does not answer
+ * calls is *silent*, and is also asked through the cluster engine.
+ */
+
+/** The pause before the hosts are asked again. */
 const retryMs = 2000;
+/** How long to wait for answers through the engine. */
 const answerMs = 10_000;
 /**
  * The pauses between questions through the cluster engine. Each pause is twice as long as the last, because
@@ -14,9 +22,10 @@ const answerMs = 10_000;
 const pauseMs = { first: 15_000, longest: 5 * 60_000 };
 
 /**
- * Returns the uuids of the VMs that other hosts report to have. A rejoin needs them if its quorum disk holds
- * an old state, which does not show which of `ours` other hosts have taken since. Waits until each host has
- * answered or is fenced, since a VM must not start twice. Returns undefined if `signal` is aborted first.
+ * Returns the uuids of the VMs that other hosts have. Waits until each host has answered or is fenced, since
+ * a VM must not start twice. `ours` are the VMs about which silent members are asked through the engine.
+ * `onWait` is called with what the rejoin waits for, and with undefined when the wait is over. Returns
+ * undefined if `signal` is aborted first.
  */
 export async function vmsOfOthers(
   world: FailoverWorld,
@@ -24,70 +33,96 @@ export async function vmsOfOthers(
   { signal, onWait }: { signal: AbortSignal; onWait: (finding: Finding | undefined) => Promise<void> },
 ): Promise<ReadonlySet<string> | undefined> {
   const vms = ours.map(({ uuid }) => uuid);
-  const otherwise = (hosts: readonly string[]): Promise<HostSurvey[]> =>
+  const askThroughEngine = (hosts: readonly string[]): Promise<HostSurvey[]> =>
     world.surveyThroughEngine(hosts, { vms, timeoutMs: answerMs });
-  const questions = new Questions();
-  /** The silent members whose VMs the last question through the engine did not show either. */
-  let unclear: readonly string[] = [];
+  const schedule = new EngineSchedule();
+  /** The members whose VMs the last question through the engine did not reveal. */
+  let unclearThroughEngine: readonly string[] = [];
   while (!signal.aborted) {
-    const { members } = await world.engine.state();
-    const others = members.filter(({ name }) => name !== world.self);
-    const online = others.filter((one) => one.online).map(({ name }) => name);
-    const asksEngine = questions.areDue(online, world.clock.elapsed());
-    const options = asksEngine ? { otherwise } : {};
+    const { online, offline } = await otherHosts(world);
+    const asksEngine = schedule.isDue(online, world.clock.elapsed());
+    const options = asksEngine ? { otherwise: askThroughEngine } : {};
     // `indirect` has the answers that silent members gave through the engine.
     const { surveys, silent, indirect } = await survey(world.peers, world.clock, online, options);
     const answers = [...surveys, ...indirect];
     const unanswered = silent
       .map(({ host }) => host)
       .filter((name) => !indirect.some(({ host }) => host === name));
-    // An answer has no `defined` if libvirt hangs on that host.
-    const hanging = indirect.filter(({ defined }) => defined === undefined).map(({ host }) => host);
-    if (asksEngine) unclear = [...unanswered, ...hanging];
-    if (asksEngine && silent.length > 0) questions.asked(world.clock.elapsed());
-    // The rejoin waits for these hosts, because it does not know which VMs they have.
-    const awaited = unanswered.filter((name) => unclear.includes(name));
-    for (const { host, defined } of answers) if (defined === undefined) awaited.push(host);
-    for (const { name } of others.filter((one) => !one.online)) {
-      const { state } = await world.engine.lossOf(name);
-      if (state !== 'fenced') awaited.push(name);
+    if (asksEngine) {
+      unclearThroughEngine = [...unanswered, ...hostsWithHungLibvirt(indirect)];
+      if (silent.length > 0) schedule.noteAsked(world.clock.elapsed());
     }
-    if (awaited.length === 0 && unanswered.length > 0) {
+
+    // The rejoin waits for these hosts, because it does not know which VMs they have.
+    const awaited = [
+      ...unanswered.filter((name) => unclearThroughEngine.includes(name)),
+      ...hostsWithHungLibvirt(answers),
+      ...(await unfencedHosts(world, offline)),
+    ];
+    if (awaited.length > 0) {
+      await onWait(waitingForOthers(world.self, awaited));
+      await pause(world.clock, retryMs, { signal });
+    } else if (unanswered.length > 0) {
       // Every silent member answered the last question through the engine. But those answers may be minutes
       // old, so the members are asked again now.
-      questions.askNow();
-      continue;
+      schedule.askNow();
+    } else {
+      await onWait(undefined);
+      return new Set(answers.flatMap(vmsOnHost));
     }
-    await onWait(awaited.length === 0 ? undefined : waitingForOthers(world.self, awaited));
-    if (awaited.length === 0)
-      return new Set(
-        answers.flatMap(({ running, defined }) => [...running.map(({ uuid }) => uuid), ...(defined ?? [])]),
-      );
-    await pause(world.clock, retryMs, { signal });
   }
   return undefined;
 }
 
+async function otherHosts({ engine, self }: FailoverWorld): Promise<{ online: string[]; offline: string[] }> {
+  const { members } = await engine.state();
+  const others = members.filter(({ name }) => name !== self);
+  return {
+    online: others.filter(({ online }) => online).map(({ name }) => name),
+    offline: others.filter(({ online }) => !online).map(({ name }) => name),
+  };
+}
+
+/** An answer lacks the list of defined VMs if libvirt hangs on its host. */
+const hostsWithHungLibvirt = (answers: readonly HostSurvey[]): string[] =>
+  answers.filter(({ defined }) => defined === undefined).map(({ host }) => host);
+
+async function unfencedHosts({ engine }: FailoverWorld, offline: readonly string[]): Promise<string[]> {
+  const unfenced: string[] = [];
+  for (const name of offline) {
+    const { state } = await engine.lossOf(name);
+    if (state !== 'fenced') unfenced.push(name);
+  }
+  return unfenced;
+}
+
+const vmsOnHost = ({ running, defined = [] }: HostSurvey): string[] => [
+  ...running.map(({ uuid }) => uuid),
+  ...defined,
+];
+
 /** Decides when to ask silent members through the cluster engine. Times are monotonic. */
-class Questions {
+class EngineSchedule {
+  /** The names of the members at the last call of `isDue`, joined for comparison. */
   #members = '';
   #nextAt = 0;
   #pauseMs = pauseMs.first;
 
   /**
-   * True if it is time to ask. If a member has joined or left, the pauses start over with a question at once.
+   * True if it is time to ask. If a member has joined or left, that is at once, and the pauses start over.
    */
-  areDue(members: readonly string[], now: number): boolean {
-    const all = members.join(' ');
-    if (all !== this.#members) {
-      this.#members = all;
+  isDue(members: readonly string[], now: number): boolean {
+    const names = members.join(' ');
+    if (names !== this.#members) {
+      this.#members = names;
       this.#pauseMs = pauseMs.first;
       this.askNow();
     }
     return now >= this.#nextAt;
   }
 
-  asked(now: number): void {
+  /** Begins the pause after a question, and makes the next pause longer. */
+  noteAsked(now: number): void {
     this.#nextAt = now + this.#pauseMs;
     this.#pauseMs = Math.min(2 * this.#pauseMs, pauseMs.longest);
   }

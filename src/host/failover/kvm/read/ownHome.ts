@@ -2,6 +2,7 @@ import type { Finding } from '../../../../contract/finding.ts';
 import { encodeDefinition } from '../../../cluster/quorum-disk/format.ts';
 import { goodDefinition } from '../../../cluster/quorum-disk/goodDefinition.ts';
 import type { GoodDefinition, HomeDisk } from '../../../cluster/quorum-disk/homeDisk.ts';
+import type { FoundRecord } from '../../../cluster/quorum-disk/runRecord.ts';
 import { rememberedAutostart } from '../../../copies/rememberedAutostart.ts';
 import type { Host } from '../../../host.ts';
 import { ownDefinition } from '../../../protection/sync/ownDefinition.ts';
@@ -14,7 +15,13 @@ import { missedOwnStarts } from './missedOwnStarts.ts';
 import { vmsOfOthers } from './othersHave.ts';
 import type { ReadOptions } from './readHome.ts';
 
-interface OwnHome {
+/*
+ * A rejoin reads this host's own quorum disk with `readHome`, as a failover reads the disk of a failed host.
+ * But a host knows more about its own VMs than the disk does. This file collects that knowledge as
+ * `ReadOptions`.
+ */
+
+interface RejoinContext {
   /** True if this host has already rejoined since it booted. */
   back: boolean;
   signal: AbortSignal;
@@ -34,50 +41,73 @@ export async function ownReadOptions(
   host: Host,
   world: FailoverWorld,
   disk: HomeDisk,
-  { back: hasRejoined, signal, onWait }: OwnHome,
+  { back: hasRejoined, signal, onWait }: RejoinContext,
 ): Promise<ReadOptions | undefined> {
-  const found = await disk.runRecord();
-  const elsewhere =
-    found.state === 'old'
-      ? await vmsOfOthers(world, [...found.value.vms, ...(await host.hypervisor.vms())], { signal, onWait })
-      : new Set<string>();
-  if (elsewhere === undefined) return undefined;
-  const common = {
+  const runRecord = await disk.runRecord();
+  let elsewhere: ReadonlySet<string> | undefined = new Set();
+  if (runRecord.state === 'old') {
+    const ownVms = [...runRecord.value.vms, ...(await host.hypervisor.vms())];
+    elsewhere = await vmsOfOthers(world, ownVms, { signal, onWait });
+    if (elsewhere === undefined) return undefined;
+  }
+  const selection = hasRejoined
+    ? await selectDownVms(host, world, disk)
+    : await selectVmsAfterBoot(host, world, runRecord, elsewhere);
+  return {
     elsewhere,
     // If the run record is unusable, a rejoin starts only the VMs of `alsoWanted`.
-    withoutRecord: 'none' as const,
-    ownDefinition: (uuid: string) => definitionHere(host, uuid),
+    withoutRecord: 'none',
+    ownDefinition: (uuid) => definitionHere(host, uuid),
+    ...selection,
   };
-  if (hasRejoined) {
-    const down = new Set((await downButWanted(host)).map(({ uuid }) => uuid));
-    const record = await disk.runRecord();
-    const wanted = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
-    const crashed = (await host.hypervisor.vms()).filter(({ off }) => off === 'crashed');
-    return {
-      ...common,
-      // The settled VMs need nothing, and are left out of the round.
-      settled: new Set(wanted.filter((uuid) => !down.has(uuid))),
-      crashed: new Map(crashed.map(({ uuid }) => [uuid, world.clock.now()])),
-    };
-  }
-  const missed = await missedOwnStarts(host, found);
+}
+
+/** Limits the round to the VMs that should run and are down, and notes which VMs have crashed. */
+async function selectDownVms(
+  host: Host,
+  world: FailoverWorld,
+  disk: HomeDisk,
+): Promise<Pick<ReadOptions, 'settled' | 'crashed'>> {
+  const down = new Set((await downButWanted(host)).map(({ uuid }) => uuid));
+  const record = await disk.runRecord();
+  const wanted = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
+  const crashed = (await host.hypervisor.vms()).filter(({ off }) => off === 'crashed');
+  return {
+    // The settled VMs need nothing, and are left out of the round.
+    settled: new Set(wanted.filter((uuid) => !down.has(uuid))),
+    crashed: new Map(crashed.map(({ uuid }) => [uuid, world.clock.now()])),
+  };
+}
+
+/**
+ * Adds the VMs that start with the host, and the VMs whose starts the run record has missed. VMs that other
+ * hosts have (`elsewhere`) are not added.
+ */
+async function selectVmsAfterBoot(
+  host: Host,
+  world: FailoverWorld,
+  runRecord: FoundRecord,
+  elsewhere: ReadonlySet<string>,
+): Promise<Pick<ReadOptions, 'alsoWanted' | 'findings'>> {
+  const missed = await missedOwnStarts(host, runRecord);
   const notElsewhere = (uuids: string[]): Set<string> =>
     new Set(uuids.filter((uuid) => !elsewhere.has(uuid)));
   try {
-    return { ...common, alsoWanted: notElsewhere([...(await rememberedAutostart(host)).keys(), ...missed]) };
+    const autostart = await rememberedAutostart(host);
+    return { alsoWanted: notElsewhere([...autostart.keys(), ...missed]) };
   } catch (error) {
     // The VMs that ran before the boot must start even if the autostart settings cannot be read.
     host.log.error({ error }, 'cannot read which VMs start with this host');
     const about = { id: 'autostart-unreadable', severity: 'error', host: world.self } as const;
-    return { ...common, alsoWanted: notElsewhere(missed), findings: [findingOf(error, about)] };
+    return { alsoWanted: notElsewhere(missed), findings: [findingOf(error, about)] };
   }
 }
 
 /**
  * Returns the hypervisor's definition of a VM, to replace one that is damaged or missing on the quorum disk.
- * This host can use its own definitions, and does not need the saved ones. The sync that repairs the disk may
- * come too late: what ran before a boot is started only once, so a VM without a definition would stay down
- * for good.
+ * The rejoin cannot wait for the sync to repair the disk: what ran before a boot is started only once, so a
+ * VM without a definition would stay down for good. Returns undefined if the hypervisor has no persistent
+ * definition of the VM, or only that of an outdated copy.
  */
 async function definitionHere(host: Host, uuid: string): Promise<GoodDefinition | undefined> {
   const [config, vms] = await Promise.all([host.config(), host.hypervisor.vms()]);

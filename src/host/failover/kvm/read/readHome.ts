@@ -4,12 +4,19 @@ import { awayOnly } from '../../../cluster/quorum-disk/movedVms.ts';
 import { type JournalState, replay } from '../../../cluster/quorum-disk/replay.ts';
 import type { FoundRecord, RunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
 import { diskWasOld } from '../../../protection/sync/findings.ts';
+import { definedFields } from '../model/definedFields.ts';
 import { journalRejected } from '../model/problems.ts';
 import type { HomeView } from './wanted.ts';
 
+/*
+ * This file reads the files of one quorum disk at the beginning of a failover or rejoin. The *home* is the
+ * host that the disk belongs to. wanted.ts then turns the resulting `HomeView` into the VMs of the round. A
+ * VM is *wanted* if it should run.
+ */
+
 export interface HomeContents {
   view: HomeView;
-  /** The journal of the last failover, whether that failover has ended or not. */
+  /** The journal of the last failover, even if that failover has ended. Undefined if the disk has none. */
   journal: JournalState | undefined;
   findings: Finding[];
   /** When all definitions were last saved, in Unix milliseconds. Null if never. */
@@ -23,20 +30,24 @@ export interface ReadOptions {
   withoutRecord: HomeView['withoutRecord'];
   /** By uuid, the host on which a VM ran without having been handed over to it. */
   lastKnown?: ReadonlyMap<string, string>;
-  /** Set if the home is up: its VMs that need nothing, because they run there or someone shut them down. */
+  /**
+   * The VMs to leave out, because they run on the home or someone shut them down there. Set only if the home
+   * is up.
+   */
   settled?: ReadonlySet<string> | undefined;
   /**
-   * Set only in a rejoin: by uuid, when we noticed that a VM had stopped by itself since this host came back.
+   * The VMs that have crashed since this host came back, each with the time at which that was noticed. Set
+   * only in a rejoin.
    */
   crashed?: ReadonlyMap<string, number>;
   /**
-   * Set only in a rejoin: the VMs that other hosts have. If the disk holds an old state, all other VMs in its
-   * run record are wanted.
+   * The VMs that other hosts have. If the disk holds an old state, all other VMs in its run record are
+   * wanted. Set only in a rejoin.
    */
   elsewhere?: ReadonlySet<string>;
   /**
-   * Set only in a rejoin. Returns the hypervisor's own definition of a VM whose definition on the disk is
-   * damaged or missing.
+   * Returns the hypervisor's own definition of a VM whose definition on the disk is damaged or missing. Set
+   * only in a rejoin.
    */
   ownDefinition?: (uuid: string) => Promise<GoodDefinition | undefined>;
   /** Findings about what could not be read while these options were put together. */
@@ -48,29 +59,22 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
   // `rejected` has the lines of the journal that are not trusted.
   const { lines, rejected } = await disk.journal();
   const journal = replay(lines);
-  const [stored, storedRecord, moved, guests, lastSync] = await Promise.all([
+  const [storedDefinitions, storedRecord, moved, guests, lastSync] = await Promise.all([
     disk.definitions(),
     disk.runRecord(),
     disk.moved(),
-    // This list only says which hosts the VMs belong to. No VM must stay down because it cannot be read.
-    // Without the list, each VM starts all the same, and counts as belonging to the host of this disk.
+    // The list of guests only says which hosts the VMs belong to. If the list cannot be read, each VM starts
+    // all the same, and counts as belonging to the home of this disk.
     disk.guests().catch(() => new Map<string, string>()),
     disk.lastSync(),
   ]);
-  const { elsewhere } = options;
-  // A record is `old` if the cluster knows of a newer one. A rejoin uses it without the VMs of other hosts.
-  const found =
-    storedRecord.state === 'old' && elsewhere !== undefined
-      ? without(storedRecord.value, elsewhere)
-      : storedRecord;
-  const record =
-    found.state === 'good' && options.settled !== undefined ? without(found.value, options.settled) : found;
-  const ran = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
-  const away = new Set(awayOnly(moved).map(({ uuid }) => uuid));
-  const wanted = [...ran, ...(options.alsoWanted ?? [])].filter((uuid) => !away.has(uuid));
-  const definitions = (await completed(stored, wanted, options.ownDefinition)).filter(
-    ({ uuid }) => options.settled?.has(uuid) !== true,
-  );
+  const record = usableRecord(storedRecord, options);
+  const inRecord = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
+  const movedAway = new Set(awayOnly(moved).map(({ uuid }) => uuid));
+  const wanted = [...inRecord, ...(options.alsoWanted ?? [])].filter((uuid) => !movedAway.has(uuid));
+  const allDefinitions = await withOwnDefinitions(storedDefinitions, wanted, options.ownDefinition);
+  const definitions = allDefinitions.filter(({ uuid }) => options.settled?.has(uuid) !== true);
+  const { withoutRecord, lastKnown, crashed, alsoWanted } = options;
   return {
     journal,
     lastSync,
@@ -80,11 +84,10 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
       record,
       moved,
       guests,
+      // A round continues only a failover that has not ended.
       journal: journal?.ended === false ? journal : undefined,
-      withoutRecord: options.withoutRecord,
-      ...(options.lastKnown === undefined ? {} : { lastKnown: options.lastKnown }),
-      ...(options.crashed === undefined ? {} : { crashed: options.crashed }),
-      ...(options.alsoWanted === undefined ? {} : { alsoWanted: options.alsoWanted }),
+      withoutRecord,
+      ...definedFields({ lastKnown, crashed, alsoWanted }),
     },
     findings: [
       ...(options.findings ?? []),
@@ -94,6 +97,14 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
   };
 }
 
+/** Returns the run record without the VMs that this round must leave alone. */
+function usableRecord(stored: FoundRecord, { elsewhere, settled }: ReadOptions): FoundRecord {
+  // A record is `old` if the cluster knows of a newer one. A rejoin uses it without the VMs of other hosts.
+  const record =
+    stored.state === 'old' && elsewhere !== undefined ? without(stored.value, elsewhere) : stored;
+  return record.state === 'good' && settled !== undefined ? without(record.value, settled) : record;
+}
+
 /** Returns the run record without these VMs. The result counts as good, even if the record was old. */
 const without = (record: RunRecord, uuids: ReadonlySet<string>): FoundRecord => ({
   state: 'good',
@@ -101,7 +112,7 @@ const without = (record: RunRecord, uuids: ReadonlySet<string>): FoundRecord => 
 });
 
 /** Returns the stored definitions, completed by `ownDefinition` for each wanted VM that has no good one. */
-async function completed(
+async function withOwnDefinitions(
   stored: readonly HomeDefinition[],
   wanted: readonly string[],
   ownDefinition: ReadOptions['ownDefinition'],

@@ -14,29 +14,32 @@ interface World extends Pick<FailoverWorld, 'clock' | 'engine' | 'log' | 'missin
   notify(message: Message, named: readonly NamedVm[]): void;
 }
 
-/** One problem that VMs wait for. Times are monotonic. */
+/** One problem that VMs wait for. It is forgotten as soon as the problem ends. Times are monotonic. */
 interface Wait {
+  /** When the wait began. */
   since: number;
   /** The UUIDs of the VMs that notifications of this problem have named. Undefined before the first one. */
   named?: Set<string>;
-  /** Since when a VM has been missing that no notification has named. */
-  newsSince?: number | undefined;
+  /** Since when a VM that is not in `named` has been missing. Undefined while there is no such VM. */
+  unnamedSince?: number | undefined;
 }
 
 /**
  * Notifies the admins of what VMs wait for: once for each reason, and again if that reason keeps further VMs
- * down.
+ * down. A failover, a rejoin or the agent calls `reconcile` in its loop, with the problems that it has then.
  */
 export class WaitNotifier {
   readonly #world: World;
   readonly #patienceMs: number;
-  readonly #known = new Map<string, Wait>();
+  readonly #waits = new Map<string, Wait>();
   readonly #isOneWait: boolean;
 
   /**
-   * `longerMs` is added to the time after which a problem is reported. With `isOneWait`, a problem that
-   * follows another without a break counts as having begun with the earlier problem, unless the earlier
-   * problem was already reported.
+   * `longerMs` is added to the time after which a problem is reported.
+   *
+   * One problem often turns into another while the VMs stay down. With `isOneWait`, the new problem takes
+   * over the waiting time of a problem that was not reported yet, so that the change does not delay the
+   * notification.
    */
   constructor(world: World, longerMs = 0, { isOneWait = false } = {}) {
     this.#world = world;
@@ -50,44 +53,52 @@ export class WaitNotifier {
    */
   async reconcile(problems: readonly Finding[]): Promise<void> {
     const now = this.#world.clock.elapsed();
-    const waiting = problems.filter(({ severity }) => severity === 'error');
-    const keys = new Set(waiting.map(keyOf));
-    const unreportedSince = [...this.#known.values()].flatMap(({ since, named }) =>
-      named === undefined ? since : [],
-    );
-    const since = this.#isOneWait ? Math.min(now, ...unreportedSince) : now;
-    for (const key of this.#known.keys()) if (!keys.has(key)) this.#known.delete(key);
-    for (const finding of waiting) {
-      const wait = this.#known.get(keyOf(finding)) ?? { since };
-      this.#known.set(keyOf(finding), wait);
-      if (now - wait.since >= this.#patienceMs) await this.#notify(finding, wait, now);
+    const errors = problems.filter(({ severity }) => severity === 'error');
+    const newWaitsSince = this.#isOneWait ? this.#oldestUnreportedSince(now) : now;
+    const keys = new Set(errors.map(keyOf));
+    for (const key of this.#waits.keys()) if (!keys.has(key)) this.#waits.delete(key);
+    for (const finding of errors) {
+      const wait = this.#waits.get(keyOf(finding)) ?? { since: newWaitsSince };
+      this.#waits.set(keyOf(finding), wait);
+      if (now - wait.since >= this.#patienceMs) await this.#notifyIfNews(finding, wait, now);
     }
   }
 
-  async #notify({ id, title, cause, remedy, host }: Finding, wait: Wait, now: number): Promise<void> {
-    // Without its engine, this host cannot tell whether any other host looks after VMs, so it names the
-    // missing VMs of all hosts.
-    const isOfAll = host === undefined || id === 'engine-not-running';
-    const vms = (await this.#world.missingVms()).filter((vm) => isOfAll || vm.host === host);
+  /** Returns when the oldest wait without a notification began, or `now` if there is no such wait. */
+  #oldestUnreportedSince(now: number): number {
+    const unreported = [...this.#waits.values()].filter(({ named }) => named === undefined);
+    return Math.min(now, ...unreported.map(({ since }) => since));
+  }
+
+  async #notifyIfNews({ id, title, cause, remedy, host }: Finding, wait: Wait, now: number): Promise<void> {
+    // If its engine does not run, this host cannot tell whether any other host looks after VMs. So it names
+    // the missing VMs of all hosts.
+    const affectsAllHosts = host === undefined || id === 'engine-not-running';
+    const vms = (await this.#world.missingVms()).filter((vm) => affectsAllHosts || vm.host === host);
     const missing = vms.map(({ uuid }) => uuid);
-    const { named } = wait;
-    // If the admins know of this problem already, they are notified again only once a VM that no notification
-    // has named has been missing for `#patienceMs`.
-    if (named !== undefined) {
-      for (const uuid of named) if (!missing.includes(uuid)) named.delete(uuid);
-      wait.newsSince = missing.length > named.size ? (wait.newsSince ?? now) : undefined;
-      if (now - (wait.newsSince ?? now) < this.#patienceMs) return;
-    }
+    if (!this.#hasNews(wait, missing, now)) return;
     wait.named = new Set(missing);
-    wait.newsSince = undefined;
+    wait.unnamedSince = undefined;
     this.#world.notify(withMissingVms(waitsMessage(title, cause, remedy), vms), vms);
+    if (host === undefined) return;
     // The alarm notes in the cluster that these VMs were reported, so that their return is reported too.
-    if (host !== undefined)
-      void raiseAlarm(
-        this.#world,
-        host,
-        vms.filter((vm) => vm.host === host),
-      );
+    const vmsOfHost = vms.filter((vm) => vm.host === host);
+    void raiseAlarm(this.#world, host, vmsOfHost);
+  }
+
+  /**
+   * Updates `wait` with the VMs that are missing now. True if the admins have not been notified of the
+   * problem yet, or if a VM that no notification has named has been missing for `#patienceMs`.
+   */
+  #hasNews(wait: Wait, missing: readonly string[], now: number): boolean {
+    const { named } = wait;
+    if (named === undefined) return true;
+    // A VM that has come back is named again if it goes missing once more.
+    for (const uuid of named) if (!missing.includes(uuid)) named.delete(uuid);
+    const isUnnamedMissing = missing.length > named.size;
+    wait.unnamedSince = isUnnamedMissing ? (wait.unnamedSince ?? now) : undefined;
+    const unnamedMs = now - (wait.unnamedSince ?? now);
+    return unnamedMs >= this.#patienceMs;
   }
 }
 

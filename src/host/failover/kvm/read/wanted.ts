@@ -7,15 +7,25 @@ import { awayOnly, type MovedVm } from '../../../cluster/quorum-disk/movedVms.ts
 import type { JournaledVm, JournalState } from '../../../cluster/quorum-disk/replay.ts';
 import type { FoundRecord } from '../../../cluster/quorum-disk/runRecord.ts';
 import { excludedBy } from '../model/attempts.ts';
+import { definedFields } from '../model/definedFields.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 import { type DatedDraft, type Draft, merge } from './drafts.ts';
 import { firstPhase } from './firstPhase.ts';
 
+/*
+ * This file turns what `readHome` has read from quorum disks into the VMs of a round. It reads nothing
+ * itself. For each disk, `wantedIn` finds the VMs that should run, and `draftOf` describes each VM as that
+ * disk knows it. `readHomes` merges the drafts of all disks, and gives each VM its tier.
+ */
+
 /** The contents of a quorum disk, and what else decides which of its VMs are wanted. */
 export interface HomeView {
+  /** The host that the disk belongs to. */
   home: string;
   definitions: readonly HomeDefinition[];
+  /** The run record, which says which VMs should run. */
   record: FoundRecord;
+  /** The VMs that have moved to other hosts, or were about to. */
   moved: readonly MovedVm[];
   /** Home hosts of VMs that do not belong to `home`, by uuid. */
   guests: ReadonlyMap<string, string>;
@@ -59,8 +69,8 @@ export function readHomes(views: readonly HomeView[], policy: Policy): ReadHomes
   const findings = views.flatMap(findingsOf);
   const byUuid = new Map<string, DatedDraft>();
   for (const draft of views.flatMap(draftsOf)) {
-    const known = byUuid.get(draft.vm.uuid);
-    byUuid.set(draft.vm.uuid, known === undefined ? draft : merge(known, draft));
+    const ofOtherDisk = byUuid.get(draft.vm.uuid);
+    byUuid.set(draft.vm.uuid, ofOtherDisk === undefined ? draft : merge(ofOtherDisk, draft));
   }
   const drafts = [...byUuid.values()].map(({ vm }) => vm);
   const vms = restartOrder(policy, drafts).map(({ vm, tier }) => ({ ...vm, tier }));
@@ -102,22 +112,24 @@ function draftsOf(view: HomeView): DatedDraft[] {
 /** Returns the VM as it enters the round, or undefined if it is not part of this failover. */
 function draftOf(view: HomeView, entries: Entries): DatedDraft | undefined {
   const { uuid, definition, figures, journaled, leavingTo } = entries;
-  if (definition === undefined && figures === undefined && hasOnlyDeaths(journaled)) return undefined;
+  const isWanted = figures !== undefined;
+  const hasLeftDisk = definition === undefined && !isWanted && hasOnlyDeaths(journaled);
+  if (hasLeftDisk) return undefined;
   const judged = firstPhase({
     home: view.home,
-    isWanted: figures !== undefined,
-    isLeftOff: figures === undefined && isLeftOff(view, journaled),
+    isWanted,
+    isLeftOff: !isWanted && isLeftOff(view, journaled),
     definition,
     journaled,
     leavingTo,
     lastKnown: view.lastKnown?.get(uuid),
   });
   if (judged === undefined) return undefined;
-  const { reason, ...standing } = judged;
+  const { reason, ...phaseAndHost } = judged;
   const vm: Draft = {
     ...identityOf(view, entries),
     ...historyOf(view, entries),
-    ...standing,
+    ...phaseAndHost,
     reasons: reason === undefined ? [] : [reason],
   };
   return {
@@ -132,36 +144,35 @@ function identityOf(
   { uuid, definition, figures, journaled }: Entries,
 ): Pick<Draft, 'uuid' | 'name' | 'homes' | 'figures' | 'belongsTo' | 'definition'> {
   const good = definition?.state === 'good' ? definition : undefined;
-  // Not every event of a journal has the name.
-  const name = (figures ?? good ?? view.moved.find((vm) => vm.uuid === uuid) ?? journaled)?.name ?? uuid;
-  const belongsTo = view.guests.get(uuid);
+  const move = view.moved.find((vm) => vm.uuid === uuid);
+  // The name comes from the first source that has the VM. A journal may have the VM without its name.
+  const name = (figures ?? good ?? move ?? journaled)?.name ?? uuid;
   return {
     uuid,
     name,
     homes: [view.home],
     // A VM that is neither wanted nor has a good definition gets placeholder figures.
     figures: figures ?? { uuid, name, memory: good?.memory ?? 0, vcpus: good?.vcpus ?? 1 },
-    ...(belongsTo === undefined ? {} : { belongsTo }),
-    ...(good === undefined ? {} : { definition: good.file }),
+    ...definedFields({ belongsTo: view.guests.get(uuid), definition: good?.file }),
   };
 }
 
-/** Returns what has happened to the VM so far: its first plan, its starts, and its crash. */
+/** Returns what has happened to the VM so far: its first plan, its starts, hosts' deaths, and its crash. */
 function historyOf(
   view: HomeView,
   { uuid, journaled }: Entries,
 ): Pick<Draft, 'attempts' | 'excluded' | 'handed' | 'planned' | 'deaths' | 'crashedAt'> {
   const attempts = journaled?.attempts ?? [];
   const deaths = journaled?.deaths ?? [];
-  const planned = view.journal?.planned.get(uuid);
-  const crashedAt = view.crashed?.get(uuid);
   return {
     attempts: attempts.map((attempt) => ({ ...attempt })),
     excluded: excludedBy(attempts),
     handed: new Set(),
-    ...(planned === undefined ? {} : { planned }),
-    ...(deaths.length === 0 ? {} : { deaths: [...deaths] }),
-    ...(crashedAt === undefined ? {} : { crashedAt }),
+    ...definedFields({
+      planned: view.journal?.planned.get(uuid),
+      deaths: deaths.length === 0 ? undefined : [...deaths],
+      crashedAt: view.crashed?.get(uuid),
+    }),
   };
 }
 
@@ -175,18 +186,21 @@ const handedOver = (vm: Draft, home: string, journaled: JournaledVm | undefined)
   ...(journaled?.handedAt === undefined ? {} : { runningAt: runningAtOf(journaled) ?? journaled.handedAt }),
 });
 
+const runningAtOf = ({ attempts }: JournaledVm): number | undefined =>
+  attempts.findLast(({ outcome }) => outcome === 'running')?.endedAt;
+
 /**
- * True if the journal has nothing about the VM but the deaths of hosts. Its state `free` means that the VM
- * runs nowhere. A journal that was begun again keeps no more than that about a VM that has left the disk. The
- * failover's record has the rest.
+ * True if the journal has at most one thing about the VM: the hosts that died while starting it. That is all
+ * that remains of a VM that has left the disk, once the journal is begun again for a new try. The journal's
+ * state `free` means that the VM runs nowhere.
  */
 const hasOnlyDeaths = (vm: JournaledVm | undefined): boolean =>
   vm?.state === 'free' && vm.handedTo === undefined && vm.attempts.length === 0;
 
 /**
- * True if a VM that is not wanted now had stayed down in this failover: an admin has taken it out of the run
- * record since the failover began. The journal of a rejoin proves no such thing, since it also has VMs that
- * start with their host, which the run record need not have.
+ * Call this for a VM that is not wanted. True if the VM had stayed down in this failover, which means that an
+ * admin has taken it out of the run record since. The journal of a rejoin proves no such thing, since it also
+ * has the VMs that start with their host, which the run record need not have.
  */
 const isLeftOff = ({ record, journal }: HomeView, journaled: JournaledVm | undefined): boolean =>
   record.state === 'good' &&
@@ -199,55 +213,56 @@ function wantedIn(view: HomeView): Map<string, WantedVm> {
   const { record, moved, definitions } = view;
   const wanted = new Map<string, WantedVm>();
   const defined = new Set(definitions.map(({ uuid }) => uuid));
-  const figuresOf = (uuid: string): WantedVm | undefined => {
-    const definition = definitions.find((each) => each.uuid === uuid);
-    if (definition === undefined) return undefined;
-    // Such a VM is refused later, so these figures are only placeholders.
-    if (definition.state !== 'good') return { uuid, name: uuid, memory: 0, vcpus: 1 };
-    const { name, memory, vcpus } = definition;
-    return { uuid, name, memory, vcpus };
-  };
-  const movedAway = new Map(awayOnly(moved).map((entry) => [entry.uuid, entry]));
-  // A VM that is listed as moved counts as away, unless its definition is here and the move was before
-  // `since`.
-  const isAway = (uuid: string, since: number): boolean => {
-    const entry = movedAway.get(uuid);
-    return entry !== undefined && (!defined.has(uuid) || entry.at >= since);
-  };
+  const movedAway = new Map(awayOnly(moved).map((move) => [move.uuid, move]));
+
   if (record.state === 'good') {
-    for (const vm of record.value.vms) if (!isAway(vm.uuid, record.value.at)) wanted.set(vm.uuid, vm);
+    for (const vm of record.value.vms) {
+      const move = movedAway.get(vm.uuid);
+      // A VM has come back if its definition is here, and the run record was written after its move.
+      const isHere = move === undefined || (defined.has(vm.uuid) && move.at < record.value.at);
+      if (isHere) wanted.set(vm.uuid, vm);
+    }
   }
-  const also = new Set(view.alsoWanted);
-  if (record.state !== 'good' && view.withoutRecord === 'all') for (const uuid of defined) also.add(uuid);
-  for (const uuid of also) {
-    const figures = wanted.has(uuid) || movedAway.has(uuid) ? undefined : figuresOf(uuid);
-    if (figures !== undefined) wanted.set(uuid, figures);
+
+  const besidesRecord = new Set(view.alsoWanted);
+  const wantsAllDefined = record.state !== 'good' && view.withoutRecord === 'all';
+  if (wantsAllDefined) for (const uuid of defined) besidesRecord.add(uuid);
+  for (const uuid of besidesRecord) {
+    if (wanted.has(uuid) || movedAway.has(uuid)) continue;
+    const definition = definitions.find((each) => each.uuid === uuid);
+    if (definition !== undefined) wanted.set(uuid, figuresOf(definition));
   }
   return wanted;
 }
 
-const runningAtOf = ({ attempts }: JournaledVm): number | undefined =>
-  attempts.findLast(({ outcome }) => outcome === 'running')?.endedAt;
+/** Returns what a VM needs according to its definition. */
+function figuresOf(definition: HomeDefinition): WantedVm {
+  const { uuid } = definition;
+  // A VM without a good definition is refused later, so its figures are only placeholders.
+  if (definition.state !== 'good') return { uuid, name: uuid, memory: 0, vcpus: 1 };
+  const { name, memory, vcpus } = definition;
+  return { uuid, name, memory, vcpus };
+}
 
+/** Returns the problems of one disk: definitions that are not trusted, and a run record that is unusable. */
 function findingsOf({ home, record, definitions, withoutRecord }: HomeView): Finding[] {
-  const findings: Finding[] = definitions.flatMap((each) =>
-    each.state === 'good'
-      ? []
-      : [
-          {
-            id: `definition-${each.state}`,
-            severity: 'error' as const,
-            host: home,
-            subject: each.uuid,
-            title: `The definition of ${each.uuid} on the quorum disk of ${home} is not trusted.`,
-            cause: each.cause,
-            remedy:
-              'Find out who can write to the shared storage; define the VM manually on the host where it should run.',
-          },
-        ],
-  );
+  const findings = definitions
+    .filter((definition) => definition.state !== 'good')
+    .map(
+      ({ state, uuid, cause }): Finding => ({
+        id: `definition-${state}`,
+        severity: 'error',
+        host: home,
+        subject: uuid,
+        title: `The definition of ${uuid} on the quorum disk of ${home} is not trusted.`,
+        cause,
+        remedy:
+          'Find out who can write to the shared storage; define the VM manually on the host where it should run.',
+      }),
+    );
+  if (record.state === 'good') return findings;
   // A rejoin, which passes `none`, does not report a run record that is merely missing.
-  if (record.state === 'good' || (record.state === 'missing' && withoutRecord === 'none')) return findings;
+  if (record.state === 'missing' && withoutRecord === 'none') return findings;
   findings.push({
     id: 'run-record-unusable',
     severity: 'error',
