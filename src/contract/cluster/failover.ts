@@ -4,14 +4,20 @@ import { drillSchema } from './drill.ts';
 import { hasLostDisk } from './lostDisk.ts';
 import { planSchema } from './plan.ts';
 
-/**
- * The record of a failover, which its owner writes to every host. Times are Unix milliseconds by the clock of
- * the host that recorded them. Records are saved during the failover: `times.ended` is absent until it has
- * ended.
+/*
+ * This file describes a failover for admins, in three sizes:
+ *
+ * - The *record* has everything. The owner of the failover writes it to every host after each change, so
+ *   `times.ended` is absent until the failover has ended.
+ * - The *summary* is one entry in the list of failovers. `summaryOf` makes it from the record.
+ * - The *details* have the result for each VM, for lists of VMs. `detailsOf` makes them from the record.
+ *
+ * Times are Unix milliseconds by the clock of the host that recorded them.
  */
 
 const time = z.number().int().nonnegative();
 
+/** One start of a VM on one host. */
 export const startAttemptSchema = z.object({
   host: z.string(),
   startedAt: time,
@@ -47,12 +53,13 @@ const whySchema = z.object({
 export type Why = z.infer<typeof whySchema>;
 
 /**
- * Returns the cause and the remedy as one text. Without `why`, as in records of older versions, it returns
- * the reasons.
+ * Returns the cause and the remedy as one text. If the VM has no `why`, as in records of older versions,
+ * the text consists of its reasons.
  */
 export const causeText = ({ why, reasons }: { why?: Why | undefined; reasons: readonly string[] }): string =>
   why === undefined ? reasons.join(' ') : `${why.cause} ${why.remedy ?? ''}`.trim();
 
+/** What a failover did with one VM. */
 export const failoverVmSchema = z.object({
   /** UUID of the VM. */
   uuid: z.string(),
@@ -63,7 +70,10 @@ export const failoverVmSchema = z.object({
   /** The index of the VM's tier in the policy. `tierName` is the name that the tier had at the time. */
   tier: z.number().int().nonnegative(),
   tierName: z.string(),
-  /** Where the first plan put this VM. Absent if that plan left the VM down. */
+  /**
+   * The host that the first plan gave the VM, and the VM's place in the sequence of starts. Absent if that
+   * plan left the VM down.
+   */
   planned: z.object({ host: z.string(), position: z.number().int().positive() }).optional(),
   attempts: z.array(startAttemptSchema),
   /**
@@ -85,8 +95,8 @@ export const failoverVmSchema = z.object({
   /** When an admin last asked to try the VM again. Earlier deaths and stops no longer count. */
   forgivenAt: time.optional(),
   /**
-   * While it stays down: time of the next attempt, unless a change triggers one earlier. Absent if none is
-   * planned.
+   * When a VM that stays down is tried again, unless a change in the cluster causes an earlier try. Absent if
+   * no try is planned.
    */
   nextTry: time.optional(),
   /**
@@ -96,7 +106,7 @@ export const failoverVmSchema = z.object({
   trying: z.literal(true).optional(),
   /** Why the VM stays down or was refused, or why it runs where it does, in words for the admin. */
   reasons: z.array(z.string()),
-  /** Set while it stays down, or waits for the storage. */
+  /** The main cause and its remedy. Set while the VM stays down, is refused, or waits for the storage. */
   why: whySchema.optional(),
   /**
    * True once the VM's definition is on the quorum disk of its new host, and no longer on the disk of the
@@ -131,7 +141,10 @@ export const failoverRecordSchema = z.object({
   owners: z.array(z.object({ host: z.string(), from: time })).min(1),
   /** When each step was reached. Absent if not reached or not known. */
   times: z.object({
-    /** The last sign of life: an answer to the keeper, or for a Linux host, as Corosync's timeouts imply. */
+    /**
+     * The lost host gave its last sign of life. An ESXi host last answered the keeper then. For a Linux host,
+     * the time is calculated from Corosync's timeouts.
+     */
     lastSeen: time.optional(),
     /** The other hosts noticed the loss. */
     detected: time.optional(),
@@ -146,7 +159,7 @@ export const failoverRecordSchema = z.object({
     /** Nothing more could be started. */
     ended: time.optional(),
   }),
-  /** By host, how it was fenced: "fence-sbd at 03:12:08", "confirmed by hand", "shut down cleanly". */
+  /** How each failed host was fenced, by host: "fence-sbd at 03:12:08", "shut down cleanly". */
   fencing: z.record(z.string(), z.string()),
   /** What the heartbeats of each failed host on storage and cables showed, by host. */
   seen: z.record(z.string(), z.string()).optional(),
@@ -215,7 +228,7 @@ const failedOverVmSchema = failoverVmSchema
     startingOn: z.string().optional(),
     /** Set if a rule of the policy leaves it down, so that it is not reported as missing. */
     byRule: z.literal(true).optional(),
-    /** If it runs from a replica or a restore point: the seconds of writes that are lost at most. */
+    /** Set if it runs from a replica or a restore point. It has lost at most this many seconds of writes. */
     lostS: z.number().optional(),
     /** Set if it cannot start because its disk or its definition is gone. */
     isLost: z.literal(true).optional(),
@@ -252,30 +265,29 @@ export const downSince = ({
 export const durationOf = (summary: FailoverSummary): number | null =>
   summary.ended === undefined ? null : (summary.lateStart ?? summary.ended) - downSince(summary);
 
-/** The stamp of the version that follows `before`. */
+/** Returns the stamp for the next version of a record. `before` is the stamp of its last version, if any. */
 export const nextStamp = (now: number, before: number | undefined): number =>
   Math.max(Math.floor(now), (before ?? 0) + 1);
 
 /** Returns the entry of a record for the list of failovers. */
 export function summaryOf(record: FailoverRecord): FailoverSummary {
+  const { times } = record;
   const count = (...outcomes: FailoverVm['outcome'][]): number =>
     record.vms.filter(({ outcome }) => outcomes.includes(outcome)).length;
-  const lateStart = Math.max(
-    0,
-    ...record.vms.map(({ outcome, runningAt = 0 }) => (outcome === 'running' ? runningAt : 0)),
-  );
+  const lateStart = lateStartOf(record);
+  // Optional fields are left out if they have no value.
   return {
     id: record.id,
     kind: record.kind,
     failed: record.failed,
     owner: record.owners.at(-1)?.host ?? '',
-    ...(record.times.lastSeen === undefined ? {} : { lastSeen: record.times.lastSeen }),
-    ...(record.times.detected === undefined ? {} : { detected: record.times.detected }),
-    begun: record.times.begun,
-    ...(record.drill === undefined ? {} : { drill: true }),
-    ...(record.ofVmware === undefined ? {} : { ofVmware: true }),
-    ...(record.times.ended === undefined ? {} : { ended: record.times.ended }),
-    ...(lateStart > (record.times.ended ?? lateStart) && { lateStart }),
+    ...(times.lastSeen !== undefined && { lastSeen: times.lastSeen }),
+    ...(times.detected !== undefined && { detected: times.detected }),
+    begun: times.begun,
+    ...(record.drill !== undefined && { drill: true }),
+    ...(record.ofVmware !== undefined && { ofVmware: true }),
+    ...(times.ended !== undefined && { ended: times.ended }),
+    ...(lateStart !== undefined && { lateStart }),
     counts: {
       total: record.vms.filter(({ outcome }) => outcome !== 'not-wanted').length,
       running: count('running', 'running-elsewhere'),
@@ -285,36 +297,44 @@ export function summaryOf(record: FailoverRecord): FailoverSummary {
   };
 }
 
+/** Returns when the failover started its last VM, if that was after the failover had ended. */
+function lateStartOf({ vms, times }: FailoverRecord): number | undefined {
+  const started = vms.filter(({ outcome }) => outcome === 'running');
+  const lastStart = Math.max(0, ...started.map(({ runningAt = 0 }) => runningAt));
+  return times.ended !== undefined && lastStart > times.ended ? lastStart : undefined;
+}
+
 /** The details have at most this many reasons for a VM. Any further reasons are only in the record. */
 const maxReasons = 6;
 
 /** Reduces a record to the details that hosts push to the consoles. */
 export function detailsOf({ times, fencing, vms, plan }: FailoverRecord): FailoverDetails {
-  const ruled = new Set(
-    plan?.vms.flatMap((vm) => (vm.outcome === 'stays-down' && vm.cause === 'rule' ? [vm.uuid] : [])),
+  const leftDownByRule = new Set(
+    plan?.vms.filter((vm) => vm.outcome === 'stays-down' && vm.cause === 'rule').map(({ uuid }) => uuid),
   );
-  return {
-    times,
-    fencing,
-    vms: vms
-      .filter(({ outcome }) => outcome !== 'not-wanted')
-      .map(({ uuid, name, home, outcome, host, runningAt, nextTry, attempts, reasons, why }) => {
-        const runs = outcome === 'running' || outcome === 'running-elsewhere';
-        const last = attempts.at(-1);
-        const startingOn = runs || last?.outcome !== undefined ? undefined : last?.host;
-        return {
-          ...{ uuid, name, home, outcome, reasons: runs ? [] : reasons.slice(0, maxReasons) },
-          ...(host === undefined ? {} : { host }),
-          ...(runningAt === undefined ? {} : { runningAt }),
-          ...(nextTry === undefined ? {} : { nextTry }),
-          ...(why === undefined ? {} : { why }),
-          ...(last?.lostS === undefined ? {} : { lostS: last.lostS }),
-          ...(startingOn === undefined ? {} : { startingOn }),
-          ...(outcome === 'stays-down' && ruled.has(uuid) ? { byRule: true as const } : {}),
-          ...(outcome === 'refused' || (outcome === 'stays-down' && hasLostDisk(attempts))
-            ? { isLost: true as const }
-            : {}),
-        };
-      }),
-  };
+  const wanted = vms.filter(({ outcome }) => outcome !== 'not-wanted');
+  return { times, fencing, vms: wanted.map((vm) => failedOverVmOf(vm, leftDownByRule)) };
+}
+
+/**
+ * `leftDownByRule` has the uuids of the VMs that the first plan left down because of a rule of the policy.
+ */
+function failedOverVmOf(vm: FailoverVm, leftDownByRule: ReadonlySet<string>): FailedOverVm {
+  const { uuid, name, home, outcome, attempts } = vm;
+  const runs = outcome === 'running' || outcome === 'running-elsewhere';
+  const lastStart = attempts.at(-1);
+  const isStarting = !runs && lastStart !== undefined && lastStart.outcome === undefined;
+  const isDownByRule = outcome === 'stays-down' && leftDownByRule.has(uuid);
+  const isLost = outcome === 'refused' || (outcome === 'stays-down' && hasLostDisk(attempts));
+  const reasons = runs ? [] : vm.reasons.slice(0, maxReasons);
+  const result: FailedOverVm = { uuid, name, home, outcome, reasons };
+  if (vm.host !== undefined) result.host = vm.host;
+  if (vm.runningAt !== undefined) result.runningAt = vm.runningAt;
+  if (vm.nextTry !== undefined) result.nextTry = vm.nextTry;
+  if (vm.why !== undefined) result.why = vm.why;
+  if (lastStart?.lostS !== undefined) result.lostS = lastStart.lostS;
+  if (isStarting) result.startingOn = lastStart.host;
+  if (isDownByRule) result.byRule = true;
+  if (isLost) result.isLost = true;
+  return result;
 }
