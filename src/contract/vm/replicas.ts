@@ -34,7 +34,7 @@ export const replicaWishSchema = z.object({
     .int()
     .min(1)
     .max(30 * dayS, 'The loss limit is at most 30 days.'),
-  /** The host that is to keep the replica, unless the VM runs there. Absent: Minime chooses. */
+  /** The host that is to keep the replica, unless the VM runs there. If absent, Minime chooses. */
   peer: host.optional(),
 });
 export type ReplicaWish = z.infer<typeof replicaWishSchema>;
@@ -67,9 +67,9 @@ export const mostClones = 50;
 
 /** A clone on ESXi keeps the UUID of its original. An origin says which of those VMs is replicated. */
 export const replicaOriginSchema = z.object({
-  /** Path of its `.vmx`. */
+  /** Path of the `.vmx` of the VM that is replicated. */
   vmx: z.string(),
-  /** Those of the VMs that were registered beside it, or while its datastore was lost. */
+  /** Paths of its clones: other VMs with this UUID, seen beside it or while its datastore was lost. */
   clones: z.array(z.string()).max(mostClones),
 });
 export type ReplicaOrigin = z.infer<typeof replicaOriginSchema>;
@@ -78,9 +78,9 @@ export type ReplicaOrigin = z.infer<typeof replicaOriginSchema>;
 export const replicaSettingsSchema = z.object({
   /** The replicated VMs, by UUID. */
   vms: z.record(vmUuidSchema, replicaWishSchema),
-  /** The same for VMs on ESXi. An entry rests while its VM is on KVM. */
+  /** The replicated VMs on ESXi, by UUID. An entry has no effect while its VM is on KVM. */
   vmware: z.record(vmUuidSchema, vmwareWishSchema).optional(),
-  /** By UUID, as the keeper has found them. */
+  /** Which VM on ESXi is the original among those with one UUID, as the keeper has found. By UUID. */
   origins: z.record(vmUuidSchema, replicaOriginSchema).optional(),
   /** MiB per second that each host may send. 0 means no limit. */
   limit: z.number().int().min(0).max(100_000),
@@ -141,13 +141,13 @@ export const sentReplicaSchema = namedVm.extend({
   error: errorInfoSchema.optional(),
   /** Set while the VM's own disks are missing, take no writes, or are older than its replica. */
   diskFault: errorInfoSchema.optional(),
-  /** Set if that was only the pass to a new host: the replica on `peer` is renewed. */
+  /** Set if `error` concerns only the copying to a new host, while the replica on `peer` is kept up to date. */
   isRenewed: z.literal(true).optional(),
-  /** Set while it is off and its host cannot tell whether it has failed over: seconds since its disks there were written. */
+  /** Seconds since the VM last wrote here. Set while it is off, and may have failed over to another host. */
   uncheckedS: z.number().optional(),
-  /** What its last pass could not do as usual, in sentences. */
+  /** What the last pass could not do as usual, in sentences. */
   warnings: z.array(z.string()).optional(),
-  /** Bytes that were sent for it since the sender started. */
+  /** Bytes that were sent for this VM since the sender started. */
   sent: z.number(),
 });
 export type SentReplica = z.infer<typeof sentReplicaSchema>;
@@ -156,17 +156,17 @@ export type SentReplica = z.infer<typeof sentReplicaSchema>;
 export const heldReplicaSchema = namedVm.extend({
   /** The host that has the VM. */
   from: host,
-  /** Set if that is an ESXi host. */
+  /** Set if `from` is an ESXi host. */
   ofVmware: z.literal(true).optional(),
-  /** Path of the `.vmx` there. */
+  /** Path of the VM's `.vmx` on that ESXi host. */
   vmx: z.string().optional(),
   /** Seconds of writes that a start from it would lose, at most. Absent if it cannot start. */
   lossS: z.number().optional(),
-  /** The same for a whole replica of an earlier generation, which only an admin can start. */
+  /** The loss in seconds for a whole replica of an earlier generation, which only an admin can start. */
   earlierLossS: z.number().optional(),
   /** When the VM had this state, in Unix milliseconds. */
   at: z.number().optional(),
-  /** Why no failover starts it, to follow a colon. */
+  /** Why no failover would start this replica. The text is a clause that follows a colon. */
   obstacle: z.string().optional(),
 });
 export type HeldReplica = z.infer<typeof heldReplicaSchema>;
@@ -175,9 +175,9 @@ export type HeldReplica = z.infer<typeof heldReplicaSchema>;
 export const vmwareReplicaSchema = z.object({
   /** A failover that would lose more seconds waits for an admin. */
   mostLossS: z.number(),
-  /** The host that keeps it. Absent while none could start. */
+  /** The host that keeps the replica. Absent while no replica could start. */
   host: host.optional(),
-  /** Set if that is a Linux host. */
+  /** Set if `host` is a Linux host. */
   onKvm: z.literal(true).optional(),
   /** Seconds of writes that a start from it would lose, at most. */
   lossS: z.number().optional(),
@@ -196,13 +196,13 @@ export const isWithinLimit = (
 
 /** One set of disks that a VM had on this host before a failover. */
 export const oldDisksSchema = namedVm.extend({
-  /** Their files. */
+  /** Paths of the disk files. */
   files: z.array(z.string()),
   /** When they are deleted, in Unix milliseconds. */
   until: z.number(),
-  /** Why they are kept beyond that time, to follow "because". */
+  /** Why the files are kept beyond that time. The text is a clause that follows "because". */
   keptBecause: z.string().optional(),
-  /** Names them in an order to start them. Absent if their definition was not kept. */
+  /** The ID by which an admin starts the VM from these disks. Absent if their definition was not kept. */
   id: z.string().optional(),
   /** When they were last written, in Unix milliseconds. */
   at: z.number().optional(),
@@ -212,15 +212,15 @@ export const oldDisksSchema = namedVm.extend({
 export const replicasSectionSchema = z.object({
   /** Name of this host in the cluster. */
   host,
-  /** Those of the cluster. */
+  /** The replica settings of the whole cluster. */
   settings: replicaSettingsSchema,
   /** The replicated VMs of this host. */
   sent: z.array(sentReplicaSchema),
-  /** The replicas that it keeps for other hosts. */
+  /** The replicas that this host keeps for other hosts. */
   held: z.array(heldReplicaSchema),
-  /** Disks from before a failover, with the writes that it has lost. */
+  /** Disks from before a failover. They still have the writes that the failover has lost. */
   old: z.array(oldDisksSchema),
-  /** By UUID, on the host that looks after VMware: the replicas of the VMs on ESXi. */
+  /** The replicas of the VMs on ESXi, by UUID. Only the host that looks after VMware reports them. */
   onEsxi: z.record(z.string(), vmwareReplicaSchema).optional(),
 });
 export type ReplicasSection = z.infer<typeof replicasSectionSchema>;
@@ -286,7 +286,7 @@ export const replicaLossSchema = z.object({ lossS: z.number(), warning: z.string
 export const replicaPermitSchema = z.object({
   /** When its host was confirmed to be off, in Unix milliseconds. */
   fencedAt: z.number(),
-  /** The seconds that it may lose. */
+  /** The seconds of writes that the start may lose. */
   allowedS: z.number(),
 });
 export type ReplicaPermit = z.infer<typeof replicaPermitSchema>;
