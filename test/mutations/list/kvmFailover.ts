@@ -99,7 +99,7 @@ export const kvmFailover: Mutation[] = [
     name: 'start-in-doubt',
     promise: "A failover waits for another owner's start that has no result.",
     file: 'src/host/failover/kvm/plan/check.ts',
-    from: "doubt !== undefined && vm.phase !== 'to-check'",
+    from: 'doubt !== undefined',
     to: 'false',
     caughtBy: {
       file: 'src/host/failover/kvm/plan/check.test.ts',

@@ -35,6 +35,23 @@ describe('a VM that another owner asked a silent host to start', () => {
     expect(seenBy(self, asker)).toMatchObject({ kind: 'uncertain', host: 'n3' });
   });
 
+  it.each([
+    ['is confirmed to run nothing', [], ['n4']],
+    ['answers without it', [answerOf('n4', {})], []],
+  ])('is not free although the host of its own earlier start %s', (_, answers, emptyHosts) => {
+    const searched: RoundVm = { ...web, phase: 'to-check', host: 'n4', check: { since: 0, patientMs: 0 } };
+    const verdictWith = (...surveys: HostSurvey[]) =>
+      check(
+        searched,
+        { at: 0, surveys, silent: [], indirect: [], ahead: new Map() },
+        new Set(emptyHosts),
+        0,
+        self,
+      );
+    expect(verdictWith(...answers)).toMatchObject({ kind: 'free' });
+    expect(verdictWith(asker, ...answers)).toMatchObject({ kind: 'uncertain', host: 'n3' });
+  });
+
   it('is free once that host answers, also if it still does not answer the other owner', () => {
     expect(seenBy(self, asker, answerOf('n3', {}))).toMatchObject({ kind: 'free' });
   });

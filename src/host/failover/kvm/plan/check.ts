@@ -56,8 +56,9 @@ export interface Owner {
  *
  * 1. Does a host show the VM?
  * 2. Has another owner announced the VM?
- * 3. Has another owner asked a host to start the VM, and is that host silent?
- * 4. Can the host on which the VM may run be ruled out? Only a VM in the phase `to-check` has such a host.
+ * 3. May the VM still run on the host where this round has last had it? Only a VM in the phase `to-check` has
+ *    such a host.
+ * 4. Has another owner asked a host to start the VM, and is that host silent?
  *
  * `emptyHosts` are confirmed to run nothing, `now` is monotonic time, and `self` is the owner that asks.
  */
@@ -78,16 +79,28 @@ export function check(
     return { kind: 'announced', host: other.host, reason: `${other.host} is about to start it.`, next };
   }
 
+  const onLastHost = judgeLastHost(vm, surveyed, emptyHosts, now);
+  if (onLastHost.kind !== 'free') return onLastHost;
+
   const doubt = startInDoubt(vm.uuid, surveys, emptyHosts);
-  if (doubt !== undefined && vm.phase !== 'to-check') {
+  if (doubt !== undefined) {
     const reason = `Another failover asked ${doubt.host} to start it, and ${doubt.host} does not answer.`;
     return { kind: 'uncertain', host: doubt.host, reason };
   }
+  return onLastHost;
+}
 
+/** Judges a VM that no host shows, by what is known of the host on which this round looks for it. */
+function judgeLastHost(
+  vm: RoundVm,
+  surveyed: Surveyed,
+  emptyHosts: ReadonlySet<string>,
+  now: number,
+): Verdict {
   const { host } = vm;
   if (vm.phase !== 'to-check' || host === undefined) return { kind: 'free', reason: 'It runs nowhere.' };
   if (emptyHosts.has(host)) return { kind: 'free', reason: `${host} is down.` };
-  const answer = surveys.find((one) => one.host === host);
+  const answer = surveyed.surveys.find((one) => one.host === host);
   return answer === undefined ? judgeSilentHost(host, surveyed) : judgeAnswerWithoutVm(vm, answer, now);
 }
 
