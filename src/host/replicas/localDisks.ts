@@ -14,6 +14,9 @@ export interface LocalDisks {
   obstacle?: ErrorInfo | undefined;
 }
 
+/** Use this as `isShared` to get all disk files of a VM that is known to have only local ones. */
+export const nothingIsShared = (): boolean => false;
+
 /**
  * Finds the disks of a VM that are files on this host's own storage. Any other disk is an obstacle.
  * `isShared` says whether a path is on shared storage. Pure.

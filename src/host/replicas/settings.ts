@@ -88,8 +88,8 @@ export async function getsPasses(host: Host, uuid: string): Promise<boolean> {
 
 /**
  * True if the replication of the VM has been ended. Callers ask before they delete anything, so the answer
- * comes from the cluster's document instead of this host's file, and is false in any doubt. `ofVmware` says
- * that the replica is of a VM on ESXi.
+ * comes from the cluster's document instead of this host's file, and is false without quorum or without that
+ * document. `ofVmware` says that the replica is of a VM on ESXi.
  */
 export async function isGivenUp(host: Host, uuid: string, ofVmware = false): Promise<boolean> {
   const { quorate, alone } = await host.engine.state();

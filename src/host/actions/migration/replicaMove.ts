@@ -13,7 +13,7 @@ import { type MigrationOptions, type VmRecord } from '../../ports/hypervisor.ts'
 import { wantHere } from '../../protection/sync/run-record/wantHere.ts';
 import { sync } from '../../protection/sync/sync.ts';
 import { openDefinition, signedDefinition } from '../../replicas/definition.ts';
-import { localDisksOf, overlayOf } from '../../replicas/localDisks.ts';
+import { localDisksOf, nothingIsShared, overlayOf } from '../../replicas/localDisks.ts';
 import { disksInUse, disksLock, goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { replicasRunPath } from '../../replicas/loss.ts';
 import { type Held, heldReplicas, type LocalDiskFile, replicaSources } from '../../replicas/records.ts';
@@ -61,7 +61,7 @@ async function mustHaveNoSnapshots(host: Host, uuid: string): Promise<void> {
 async function mustHaveDisks(host: Host, uuid: string, overlaid: readonly LocalDiskFile[]): Promise<void> {
   const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
   if (vm === undefined) return;
-  const { disks, obstacle } = localDisksOf(vm.spec, () => false);
+  const { disks, obstacle } = localDisksOf(vm.spec, nothingIsShared);
   if (obstacle !== undefined) throw new MinimeError(obstacle);
   const isOverlaid = ({ target, path }: LocalDiskFile): boolean =>
     overlaid.some((disk) => disk.target === target && [disk.path, overlayOf(disk.path)].includes(path));
@@ -166,7 +166,9 @@ export async function noteMigrated(
   if ((await heldReplicas.read(host, uuid))?.from === from) await writeUntilReboot(endPath(host, uuid), pass);
 }
 
-/** The new host's part. The VM arrives paused, and writes only once it is recorded that this copy is the VM. */
+/**
+ * The new host's part. The VM arrives paused, and writes only once it is recorded that this copy is the VM.
+ */
 export function receiveWithReplica(
   host: Host,
   from: string,

@@ -21,7 +21,7 @@ import { utcTime } from '../../copies/words.ts';
 import { dropDefinition } from '../../failover/stale-definitions/dropDefinition.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { sync } from '../../protection/sync/sync.ts';
-import { localDisksOf } from '../../replicas/localDisks.ts';
+import { localDisksOf, nothingIsShared } from '../../replicas/localDisks.ts';
 import { replicaSources } from '../../replicas/records.ts';
 import { headsOf, kvmCopyId, outdatedSince, standingOf, vmxOfCopy } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
@@ -207,7 +207,7 @@ async function replicatedFromSameDisks(host: Host, { id, uuid }: NamedCopy): Pro
   const source = vmxOfCopy(id) === undefined ? await replicaSources.read(host, uuid) : undefined;
   if (source === undefined) return undefined;
   const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
-  return vm !== undefined && isSameJson(localDisksOf(vm.spec, () => false).disks, source.disks)
+  return vm !== undefined && isSameJson(localDisksOf(vm.spec, nothingIsShared).disks, source.disks)
     ? source.copyId
     : undefined;
 }

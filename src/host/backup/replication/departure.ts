@@ -6,7 +6,7 @@ import { isOff } from '../../../contract/vm/vm.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { mustBeTheVm } from '../../copies/gate.ts';
 import { nodeNameOf } from '../../host.ts';
-import { localDisksOf } from '../../replicas/localDisks.ts';
+import { localDisksOf, nothingIsShared } from '../../replicas/localDisks.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
 import { type Held, heldReplicas, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
@@ -47,7 +47,7 @@ export async function sendUnderOverlays(
     vm === undefined ||
     source === undefined ||
     source.move !== undefined ||
-    !isSameJson(localDisksOf(vm.spec, () => false).disks, source.disks)
+    !isSameJson(localDisksOf(vm.spec, nothingIsShared).disks, source.disks)
   )
     throw replicaInUse();
   const { disks } = source;

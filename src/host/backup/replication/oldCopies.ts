@@ -9,7 +9,7 @@ import { saveDefinition } from '../../copies/saveDefinition.ts';
 import { nodeNameOf } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { signedDefinition } from '../../replicas/definition.ts';
-import { localDisksOf } from '../../replicas/localDisks.ts';
+import { localDisksOf, nothingIsShared } from '../../replicas/localDisks.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
 import { mountPointsOf, mustBeMounted } from '../../replicas/mountPoints.ts';
@@ -103,7 +103,7 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
 /** Returns the paths of the disks of these VMs, and of the base images below the disks. */
 const filesOf = (vms: readonly VmRecord[]): string[] =>
   vms.flatMap(({ spec }) => [
-    ...localDisksOf(spec, () => false).disks.map(({ path }) => path),
+    ...localDisksOf(spec, nothingIsShared).disks.map(({ path }) => path),
     ...spec.disks.flatMap(({ below = [] }) => below),
   ]);
 
@@ -129,7 +129,7 @@ export async function setOwnDisksAside(platform: Replicating, uuid: string): Pro
   const { host } = platform;
   const vm = (await host.hypervisor.vms(uuid)).find((each) => each.uuid === uuid);
   if (vm === undefined) return;
-  const { disks } = localDisksOf(vm.spec, () => false);
+  const { disks } = localDisksOf(vm.spec, nothingIsShared);
   await saveDefinition(host, vm);
   const state = await stateOf(platform, vm, disks);
   await setAside(platform, { ...vm, disks }, { state, outdatedAt: host.clock.now(), isSeed: false });

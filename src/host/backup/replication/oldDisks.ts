@@ -74,7 +74,7 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
 
 /**
  * Makes a seed from old disks. They are copied if they must stay, and moved otherwise. A failure is only
- * logged, because passes can also fill an empty replica.
+ * logged, because passes can also fill an empty replica. Rejects if `signal` is aborted.
  */
 async function seedReplica(
   platform: Replicating,

@@ -5,7 +5,7 @@ import { withTimeout } from '../../../util/time.ts';
 import { utcTime } from '../../copies/words.ts';
 import { nodeNameOf } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
-import { localDisksOf } from '../../replicas/localDisks.ts';
+import { localDisksOf, nothingIsShared } from '../../replicas/localDisks.ts';
 import { type LocalDiskFile, replicaSources } from '../../replicas/records.ts';
 import { kvmCopyId } from '../../store/register/entry.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
@@ -146,7 +146,7 @@ export async function olderDisk(
   // sent.
   const source = isOff(state) ? await replicaSources.read(host, uuid) : undefined;
   if (source?.copyId !== kvmCopyId(spec.copyMark)) return undefined;
-  for (const { path } of localDisksOf(spec, () => false).disks) {
+  for (const { path } of localDisksOf(spec, nothingIsShared).disks) {
     const recorded = source.writtenAt?.[path] ?? 0;
     // A disk that is missing or broken has its own error.
     const found = await replication.writtenAt(path).catch(() => recorded);

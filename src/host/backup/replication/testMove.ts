@@ -17,6 +17,7 @@ export async function placeTestDisk(
   const { path } = movedDiskOfTest(testVmOf(from));
   await mkdir(dirname(path), { recursive: true, mode: 0o711 });
   await images.create(imageAt(images, path), testDiskBytes);
+  // This gives the file the owner and mode that QEMU needs. An empty definition selects the default user.
   await images.forVms?.handOver('<domain/>', path);
   await replication.addImageOverlay(path);
 }

@@ -4,7 +4,7 @@ import { isOff } from '../../../contract/vm/vm.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
-import { localDisksOf } from '../../replicas/localDisks.ts';
+import { localDisksOf, nothingIsShared } from '../../replicas/localDisks.ts';
 import { replicaSources } from '../../replicas/records.ts';
 import { earlierReplicaIsKept } from '../../replicas/status.ts';
 import { kvmCopyId } from '../../store/register/entry.ts';
@@ -70,7 +70,7 @@ export class UnstartedStates {
   async #isAsRestored({ spec }: VmRecord, entry: CopyEntry | undefined): Promise<boolean> {
     if (entry?.current?.cause !== 'restore') return false;
     const { replication } = this.#platform;
-    const { disks } = localDisksOf(spec, () => false);
+    const { disks } = localDisksOf(spec, nothingIsShared);
     // A disk whose time cannot be read counts as unwritten, which errs toward keeping the replica.
     const times = await Promise.all(disks.map(({ path }) => replication.writtenAt(path).catch(() => 0)));
     return Math.max(0, ...times) <= entry.current.at;

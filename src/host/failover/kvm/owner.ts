@@ -29,18 +29,18 @@ export async function ownFailovers(
   signal: AbortSignal,
   waitingSince?: number,
 ): Promise<void> {
-  const begunAt = world.clock.now();
-  const waitBegunAt = waitingSince ?? begunAt;
-  // True if another process of this host ended the journal's failover while we waited for its lock.
-  // A journal that has not ended gets the time 0, which is before any wait.
-  const wasHandledHere = ({ owners, endedAt = 0 }: JournalState): boolean =>
-    owners.at(-1)?.host === world.self && endedAt >= waitBegunAt && endedAt < begunAt;
+  const lockedAt = world.clock.now();
+  const askedAt = waitingSince ?? lockedAt;
+  // Another process of this host may have ended a failover while we waited for its lock. The VMs that it has
+  // just left down are not tried again at once, which would repeat its messages to the admins.
+  const wasHandledHere = ({ owners, endedAt }: JournalState): boolean =>
+    owners.at(-1)?.host === world.self && endedAt !== undefined && endedAt >= askedAt && endedAt < lockedAt;
   const owner = new Owner(world, signal, wasHandledHere);
   await owner.run();
   // If this failover is being stopped, the caller is waiting for it, and the next owner notifies the admins.
   if (signal.aborted) return;
   // The work that is left continues from the journals, as it would in another process of this host.
-  if (owner.mustBeginAnew) return await ownFailovers(world, signal, waitBegunAt);
+  if (owner.mustBeginAnew) return await ownFailovers(world, signal, askedAt);
   await pause(world.clock, notifyMs, { signal, woken: world.notified() });
 }
 
@@ -56,7 +56,7 @@ class Owner {
   readonly #waitNotifier: WaitNotifier;
   /** The states of all rounds so far, oldest first. */
   readonly #states: RoundState[] = [];
-  /** Rounds that have ended, but still retry VMs, or have not handed all VMs over to their new hosts. */
+  /** Rounds that have run, and still have VMs to retry, or to hand over to their new hosts. */
   readonly #open = new Set<Round>();
   /** Rounds that have ended, and have nothing left to do unless an admin wants one of their VMs to run. */
   readonly #closed = new Set<Round>();
@@ -64,7 +64,7 @@ class Owner {
   readonly #diskNoteUpdates: Promise<void>[] = [];
   /** Findings about the disks that `#beginRound` could not read. Each pass of `run` clears them. */
   #unreadable: Finding[] = [];
-  /** True once a round has work left here, but another host continues its record. `run` then returns. */
+  /** True once a round was cut short with work left here, which a new owner must take up. */
   mustBeginAnew = false;
 
   constructor(world: FailoverWorld, signal: AbortSignal, wasHandledHere: (journal: JournalState) => boolean) {
@@ -161,6 +161,7 @@ class Owner {
     if (hasEnded && round.running !== runningBefore)
       for (const disk of round.disks) this.#diskNoteUpdates.push(this.#world.noteDisk(disk));
     this.#fileAsOpenOrClosed(round);
+    // A run is cut short if it is stopped, or if another host has taken over the round's record.
     this.mustBeginAnew = !hasEnded && round.isOpen;
     await this.#show();
   }

@@ -9,8 +9,8 @@ import type { NamedVm } from '../../store/register/entry.ts';
 
 /*
  * This file starts a VM that is already defined here, and watches the start until its outcome is known.
- * `startVm` and the admin's start from a replica use it. A start that fails or hangs ends with the VM powered
- * off, so that another host can try.
+ * `startVm` and the admin's start from a replica use it. After a start that fails or hangs, it tries to power
+ * the VM off. Another host may try only if the outcome confirms that the VM is off.
  */
 
 const pollMs = 1000;

@@ -79,7 +79,7 @@ export async function giveBackAutostart(host: Host): Promise<{ given: string[]; 
  * Rejects with `conflict` if the VM may be on another host now.
  *
  * A host that has rejoined and can read its quorum disk knows which of its VMs have moved or failed over. So
- * it ignores stopped copies on other hosts, and Linux hosts that do not answer. A host without that knowledge
+ * it ignores other Linux hosts that have a stopped copy, or that do not answer. A host without that knowledge
  * must assume in both cases that the VM has left.
  */
 async function mustNotHaveLeft(host: Host, { uuid, name, spec }: VmRecord): Promise<void> {

@@ -28,7 +28,8 @@ export async function collectEvents(host: Host): Promise<void> {
     // The journal is the file of the history. `lookedUntil` is the time up to which events were collected.
     await changeJournal(host, async ({ events, lookedUntil }) => {
       const now = host.clock.now();
-      // The most recent events are left to the next call, because what follows an event may still explain it.
+      // `digest` leaves the events of the last `settleMs` to the next call, because what follows an event may
+      // still explain it. `until` is that same limit.
       const until = Math.floor(now - settleMs);
       // `lookedUntil` is undefined at the first call. Events from before this host joined are not noted.
       if (lookedUntil === undefined) return { events, lookedUntil: until };
@@ -36,6 +37,7 @@ export async function collectEvents(host: Host): Promise<void> {
       const since = wasSetBack ? now - sinceSetBackMs : Math.max(lookedUntil, now - oldestMs);
       // `digest` turns what the engine has seen into events. What came before `since` serves only as context.
       const happenings = await host.engine.happened(since - contextMs);
+      // If nothing has happened, the history stays as it is. The next call then covers this time again.
       if (happenings.length === 0) return { events, lookedUntil };
       const updated = digest(events, happenings, since, { self, now, newId: newEventId });
       const oldIds = new Set(events.map(({ id }) => id));

@@ -60,8 +60,8 @@ export function decideSync(view: SyncView): SyncDecision {
     return saved?.state === 'good' && saved.hash === hash;
   };
 
-  // A VM is `missing` if it has a valid definition on the disk, and the hypervisor does not list it. It is
-  // `gone` if this host has no hidden definition of it either.
+  // A VM is `missing` if it has a valid definition on the disk, and the hypervisor has no persistent one. It
+  // is `gone` if this host has no hidden definition of it either.
   const defined = new Set(persistent.map(({ uuid }) => uuid));
   const missing = view.stored
     .filter(({ uuid, state }) => state === 'good' && !defined.has(uuid))

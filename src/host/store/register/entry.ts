@@ -94,14 +94,19 @@ export const headsOf = ({ current, rivals }: CopyEntry): Generation[] =>
  * Merges the entries that two hosts have for a VM. If majorities wrote both, the entry with the higher ballot
  * knows all that the other does. That may not hold if a host continued alone. Then the generation that
  * descends from the other one counts, and if neither does, they are rivals.
+ *
+ * Example: both hosts had generation A. Apart from each other, one has made B from it, and the other C. A
+ * merge of B with A gives B, since B lists A as an ancestor. A merge of B with C gives B and C as rivals.
  */
 export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined): CopyEntry | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   const later = isHigher(other.ballot, one.ballot) ? other : one;
   const earlier = later === one ? other : one;
+  // The missed heads are generations of the earlier entry that the later entry has never heard of.
   const known = new Set([...later.ancestors, ...headsOf(later).map(({ id }) => id), later.order?.next?.id]);
   const missedHeads = headsOf(earlier).filter(({ id }) => !known.has(id));
   if (missedHeads.length === 0) return later;
+  // A head of the later entry survives unless the earlier entry has superseded it.
   const survivingHeads = headsOf(later).filter(({ id }) => !earlier.ancestors.includes(id));
   // Sorting by ID makes every host pick the same rival as `current`.
   const [current, ...rivals] = [...survivingHeads, ...missedHeads].sort((a, b) => (a.id < b.id ? -1 : 1));
@@ -110,6 +115,7 @@ export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined)
     current,
     rivals: rivals.slice(0, keptFormerCopies),
     ancestors: [...new Set([...later.ancestors, ...earlier.ancestors])].slice(0, keptAncestors),
+    // The former copies are the history of one line of generations, so two lists are not mixed.
     former: survivingHeads.length === 0 ? earlier.former : later.former,
   };
 }
@@ -127,21 +133,23 @@ export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
   if (!adopt) return { ...entry, order, ancestors };
   // `startsNext` asks that the new copy runs on the order's host. It now becomes the order's wish to start.
   if (startsNext === true) order.startWishedAt = next.at;
-  // Before the first generation, the record names no copy. An item without an ID stands for whatever was
-  // there.
-  const ids = superseded.length === 0 ? [undefined] : superseded.map(({ copy }) => copy.id);
-  // A copy whose definition the switch has overwritten is listed once, as `overwritten`. The others are
-  // marked as `replicated` if the new copy was a replica, which `lostS` shows.
-  const former = [
-    ...(next.overwrote === undefined
-      ? []
-      : [{ id: next.overwrote, until: next.at, overwritten: true as const }]),
-    ...ids
-      .filter((id) => id === undefined || id !== next.overwrote)
-      .map((id) => ({ id, until: next.at, ...(next.lostS !== undefined && { replicated: true as const }) })),
-    ...entry.former,
-  ];
-  return { ...entry, order, ancestors, current: next, rivals: [], former: former.slice(0, keptFormerCopies) };
+  const former = [...copiesReplacedBy(next, superseded), ...entry.former].slice(0, keptFormerCopies);
+  return { ...entry, order, ancestors, current: next, rivals: [], former };
+}
+
+/** Lists the copies that stop being the VM when the generation `next` supersedes these generations. */
+function copiesReplacedBy(next: Generation, superseded: readonly Generation[]): CopyEntry['former'] {
+  const replaced: CopyEntry['former'] = [];
+  const until = next.at;
+  // A roll-back writes its definition over that of another copy, which is then gone.
+  if (next.overwrote !== undefined) replaced.push({ id: next.overwrote, until, overwritten: true });
+  // Only a generation that was made from a replica has `lostS`.
+  const mark = next.lostS === undefined ? {} : { replicated: true as const };
+  // Before the first generation, the record names no copy. An item without an ID stands for what was there.
+  if (superseded.length === 0) replaced.push({ id: undefined, until, ...mark });
+  for (const { copy } of superseded)
+    if (copy.id !== next.overwrote) replaced.push({ id: copy.id, until, ...mark });
+  return replaced;
 }
 
 /**

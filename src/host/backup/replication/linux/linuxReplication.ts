@@ -7,7 +7,7 @@ import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import { forDiskData, type OpenTransport, routesToPeer, sshToPeer } from '../../../adapters/linux/ssh/ssh.ts';
 import { type Host } from '../../../host.ts';
 import { type Runner } from '../../../ports/runner.ts';
-import { localDisksOf } from '../../../replicas/localDisks.ts';
+import { localDisksOf, nothingIsShared } from '../../../replicas/localDisks.ts';
 import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
 import { connectWithin } from '../../targets/remote/openWithin.ts';
 import { type ReplicaPeer, replicaCalls } from '../../targets/replica/replicaCalls.ts';
@@ -39,7 +39,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
       // The checkpoint is a bitmap in each image. While the VM runs, only its QEMU can remove the bitmap.
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);
-      for (const { path } of localDisksOf(spec, () => false).disks)
+      for (const { path } of localDisksOf(spec, nothingIsShared).disks)
         await runner.must(['qemu-img', 'bitmap', '--remove', '-f', 'qcow2', path, checkpoint]);
     },
     addOverlays: (uuid, disks, trackingId) => addOverlays(tools, uuid, disks, trackingId),

@@ -4,7 +4,7 @@ import { minuteMs } from '../../../../util/units.ts';
 import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import { type Host } from '../../../host.ts';
 import { type VmRecord } from '../../../ports/hypervisor.ts';
-import { localDisksOf } from '../../../replicas/localDisks.ts';
+import { localDisksOf, nothingIsShared } from '../../../replicas/localDisks.ts';
 import { type Replication, type WriteMark } from '../ports.ts';
 
 /*
@@ -29,7 +29,7 @@ export function writeMarksOf({ clock, machine }: Host, virsh: Virsh): Replicatio
   const validityOf = async ({ name, spec, state, definitionHash }: VmRecord): Promise<string | undefined> => {
     const now = clock.now();
     const times = await Promise.all(
-      localDisksOf(spec, () => false).disks.map(({ path }) =>
+      localDisksOf(spec, nothingIsShared).disks.map(({ path }) =>
         stat(path).then(
           ({ mtimeMs }) => mtimeMs,
           // A disk whose time cannot be read counts as just written, so libvirt is asked.

@@ -43,6 +43,16 @@ const roomCheckEveryBytes = 128 * MiB;
  * An image that belongs to the state that can start is called guarded. Jobs for a guarded image wait in the
  * log until the commit, so that a pass that is cut off leaves that state intact. Jobs for any other image are
  * written to the image at once.
+ *
+ * The record's field `log` says what a crash would leave. Whatever the log's file has beyond `log.bytes` is
+ * uncommitted, and is dropped.
+ *
+ * | `log.bytes` | `log.mustApply` | meaning | what follows |
+ * |---|---|---|---|
+ * | 0 | false | The images are the last state. | A commit with jobs in the log. |
+ * | more | false | A comparison has collected these jobs, and needs further passes. The images are untouched. | A later commit, which adds its jobs. |
+ * | more | true | The log ends in a state of the VM. The images may have a part of it. | The log is applied, again after a crash, and emptied. |
+ * | 0 | true | Minime is changing the images directly, as `fitReplica` does. | The images get new stamps. |
  */
 export class OpenReplica {
   /** The replica's record. It is replaced as opening, committing and giving up store a new one. */
@@ -66,8 +76,8 @@ export class OpenReplica {
   }
 
   /**
-   * Opens the images and the log. If a committed log was not fully applied, this finishes applying it. The
-   * images are then closed again, so the returned replica takes no jobs.
+   * Opens the images and the log for a pass. If a committed log waits to be applied, this applies it instead,
+   * and the returned replica takes no jobs. Only `withLogApplied` uses that; every pass calls it first.
    */
   static async open(store: ReplicaStore, held: Held): Promise<OpenReplica> {
     const replica = new OpenReplica(store, held, await ReplicaLog.open(store.logOf(held), held.log.bytes));
@@ -138,7 +148,8 @@ export class OpenReplica {
       return { hashes: Buffer.alloc(blocks.length * hashBytes, impossibleHashByte) };
     return await threads.withBuffer(lengthOf(blocks, image.size), async (data) => {
       await readBlocks(image, blocks, data);
-      // The fingerprints of a block's pieces let the sender send only the pieces that differ.
+      // With `withPrints`, the scan also fills `entries` with a fingerprint of each piece of each block, so
+      // that the sender can send only the pieces that differ. Backups keep these fingerprints, hence `cache`.
       const cache = withPrints ? { seed, entries: Buffer.alloc(blocks.length * entryBytes) } : undefined;
       const { hashes, entries } = await threads.scan(data, {
         hashes: Buffer.alloc(blocks.length * hashBytes),
@@ -182,12 +193,12 @@ export class OpenReplica {
     await allSucceed([this.#log.flush(), ...unguarded.map(({ image }) => image.flush())]);
     await this.#mustBeAsOpened();
     const mustApply = isWhole && bytes > 0;
-    const record = { ...next, log: { bytes, mustApply } };
-    // If the log is applied next, `#applyLog` closes and stamps the images.
-    const toWrite = mustApply ? record : await this.#closeAndStamp(record);
+    let record = { ...next, log: { bytes, mustApply } };
+    // The record needs the images' new stamps. If the log is applied next, `#applyLog` adds them afterwards.
+    if (!mustApply) record = await this.#closeAndStamp(record);
     // A write of the record that fails may still have taken effect, so the log must be kept from here on.
     this.#committedLogBytes = bytes;
-    this.held = await this.#store.write(toWrite);
+    this.held = await this.#store.write(record);
     if (mustApply) await this.#applyLog();
   }
 

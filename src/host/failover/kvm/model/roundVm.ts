@@ -71,7 +71,7 @@ export interface RoundVm {
   name: string;
   /** The hosts whose quorum disks have the VM. Its definition is taken from the disk of the first host. */
   homes: Homes;
-  /** The host that the VM belongs to, if a list of guests or a handover has said so. Use `homeOf`. */
+  /** The host that the VM belongs to, where that may differ from the first of `homes`. Use `homeOf`. */
   belongsTo?: string;
   /**
    * What the VM needs, such as memory and processors. The figures come from the run record, or from the
@@ -177,8 +177,8 @@ export const isToStart = ({ phase }: RoundVm): boolean => phase === 'planned' ||
 
 /**
  * True if a start of the VM timed out, or if its host no longer reports how the start ended. Later tiers do
- * not wait for such a VM. They wait again once the VM is known to run nowhere, for example because its host
- * died.
+ * not wait for such a VM. In the second case they wait again once the VM is known to run nowhere, for example
+ * because its host died.
  */
 export const hasHung = ({ attempts, phase }: RoundVm): boolean =>
   attempts.some(({ outcome }) => outcome === 'hung' || (outcome === 'unknown' && phase === 'to-check'));

@@ -200,8 +200,8 @@ function merge(
 
 /** Updates `old`, a VM of the round, with what a disk that has just arrived says about the same VM. */
 function mergeVm(log: Log, old: RoundVm, arrived: RoundVm, homesUp: readonly string[]): void {
-  // Unless the new disk names another home, the VM keeps its home: the host whose disk arrives later got the
-  // VM from there.
+  // If neither disk says where the VM belongs, it keeps its present home: the host whose disk arrives later
+  // got the VM from there.
   old.belongsTo ??= arrived.belongsTo ?? homeOf(old);
   for (const home of arrived.homes) if (!old.homes.includes(home)) old.homes.push(home);
   for (const home of arrived.handed) old.handed.add(home);

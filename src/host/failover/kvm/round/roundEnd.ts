@@ -31,8 +31,8 @@ interface RoundEndOptions extends Pick<RoundOptions, 'onSettled'> {
 
 /**
  * Ends a round. The round calls `endIfDone` in each pass. The round is first settled, which means that
- * nothing is left to start, and ends once its VMs are handed over too. A round that retries VMs ends again
- * after each retry.
+ * nothing is left to start, and ends once its VMs are handed over too, or the handover has had its time. A
+ * round that retries VMs ends again after each retry.
  */
 export class RoundEnd {
   readonly #options: RoundEndOptions;

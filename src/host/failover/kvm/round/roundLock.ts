@@ -14,7 +14,9 @@ interface RoundLockOptions {
   signal: AbortSignal;
   /** Called when the owner that we wait for may have changed. */
   show: () => Promise<void>;
-  /** Called with each error of a try to take the lock, and with the first error of a release. */
+  /**
+   * Called with the first error of a release, and with each error of a try to take the lock, except `busy`.
+   */
   onTrouble: (error: unknown) => void;
 }
 

@@ -50,8 +50,39 @@ interface Prospects {
  * The result is also true if the last VMs that were down are no longer wanted, so that the round can end.
  */
 export async function tryAgain(state: RoundState): Promise<boolean> {
+  const { now, hasClusterChanged, isPollDue } = await findChanges(state);
+  const isDue = (vm: RoundVm): boolean => isWaiting(vm) && (hasClusterChanged || (vm.retry?.at ?? 0) <= now);
+  // A VM that is no longer wanted must not be tried, so those are given up before the due VMs are chosen.
+  let hasGivenUpAll = false;
+  if (isPollDue || state.vms.some(isDue)) hasGivenUpAll = await dropUnwanted(state);
+  const stopped = await stoppedBeforeHandover(state, { askMembers: isPollDue });
+  const retryable = await keepRetryable(state, state.vms.filter(isDue), now);
+  if (retryable.length === 0 && stopped.length === 0) return hasGivenUpAll;
+
+  await reopenJournals(state);
+  for (const vm of stopped) {
+    setPhase(state.world.log, vm, 'to-check', `it no longer runs on ${vm.host}`);
+    vm.hasRun = true;
+    vm.check = checkAtOnce(now);
+  }
+  for (const vm of retryable) resetForNextTry(state, vm, now);
+  return true;
+}
+
+interface Changes {
+  /** The monotonic time of this look. */
+  now: number;
+  /** True if a host has joined, or the policy has changed. All VMs that wait are then due at once. */
+  hasClusterChanged: boolean;
+  /**
+   * True about once a minute, and after an admin's request. The checks that ask other hosts run only then.
+   */
+  isPollDue: boolean;
+}
+
+/** Brings the round's members, policy and admins' requests up to date, and says what has changed. */
+async function findChanges(state: RoundState): Promise<Changes> {
   const { world, atHome } = state;
-  // First, find out what has changed since the last call.
   const membersBefore = new Set(state.members);
   await dropGoneDisks(state);
   await refreshMembers(state);
@@ -67,37 +98,19 @@ export async function tryAgain(state: RoundState): Promise<boolean> {
     state.lookedAt = now;
     await askSilentHosts(state, now);
   }
-
-  // Then choose the VMs to try.
-  const isDue = (vm: RoundVm): boolean => isWaiting(vm) && (hasClusterChanged || (vm.retry?.at ?? 0) <= now);
-  const mustCheckWanted = isPollDue || state.vms.some(isDue);
-  const isNoneLeftDown = mustCheckWanted && (await dropUnwanted(state));
-  const stopped = await stoppedBeforeHandover(state, { askMembers: isPollDue });
-  const due = state.vms.filter(isDue);
-  // A rejoin needs no test, since its VMs are tried on this host first.
-  const needsTest = !atHome && due.length > 0;
-  const prospects = needsTest ? await placeAsTest(state, due) : untested(due);
-  const { retryable } = prospects;
-  for (const vm of due) if (!retryable.includes(vm)) postpone(vm, prospects, now);
-  if (retryable.length < due.length) changed(state);
-  if (retryable.length === 0 && stopped.length === 0) return isNoneLeftDown;
-
-  // Last, prepare the journals and these VMs for the next run of the round.
-  await reopenJournals(state);
-  for (const vm of stopped) {
-    setPhase(world.log, vm, 'to-check', `it no longer runs on ${vm.host}`);
-    vm.hasRun = true;
-    vm.check = checkAtOnce(now);
-  }
-  for (const vm of retryable) resetForNextTry(state, vm, now);
-  return true;
+  return { now, hasClusterChanged, isPollDue };
 }
 
-const untested = (due: RoundVm[]): Prospects => ({
-  retryable: due,
-  isAnyHostRejoining: false,
-  placements: new Map(),
-});
+/** Returns those of the `due` VMs that can be tried now, and postpones the others. */
+async function keepRetryable(state: RoundState, due: RoundVm[], now: number): Promise<RoundVm[]> {
+  // A rejoin (`atHome`) needs no test, since its VMs are tried on this host first.
+  if (state.atHome || due.length === 0) return due;
+  const prospects = await placeAsTest(state, due);
+  const postponed = due.filter((vm) => !prospects.retryable.includes(vm));
+  for (const vm of postponed) postpone(vm, prospects, now);
+  if (postponed.length > 0) changed(state);
+  return prospects.retryable;
+}
 
 /**
  * Returns a search for a VM that does not wait. No start is on its way, so the first survey without the VM
@@ -120,7 +133,8 @@ function postpone(vm: RoundVm, { isAnyHostRejoining, placements }: Prospects, no
   // An admin has chosen a host for the VM. The choice is dropped, and the admin sees why it could not be met.
   delete vm.chosen;
   vm.reasons = placed?.reasons ?? vm.reasons;
-  if (placements.has(vm.uuid)) delete vm.why;
+  // `why` sums up the earlier reasons, and would contradict the new ones.
+  if (placed !== undefined) delete vm.why;
 }
 
 /** Clears what the last try has left on a VM that is down, so that the round plans the VM again. */
@@ -251,7 +265,16 @@ async function placeAsTest(state: RoundState, due: readonly RoundVm[]): Promise<
   };
 }
 
-/** True if no earlier start of the VM is in doubt: the VM has come up, or it no longer can. */
+/**
+ * True if no earlier start of the VM is in doubt: the VM has come up, or it no longer can.
+ *
+ * | the host on which the VM may come up | beyond doubt if |
+ * |---|---|
+ * | does not answer | that host is confirmed to run nothing |
+ * | was receiving the VM's migration, and its libvirt is silent | it has no process, which might be only the receiver |
+ * | was asked to start the VM, and its libvirt is silent | the VM runs there; otherwise libvirt may still start it |
+ * | answers in full | it is starting neither this VM nor its own ones |
+ */
 async function isBeyondDoubt(
   { world, members }: RoundState,
   { uuid, migratingTo, mayComeUpOn: host }: RoundVm,
@@ -262,9 +285,7 @@ async function isBeyondDoubt(
   if (answer === undefined) return !members.includes(host) && runsNothing(await world.fates.of(host));
   const vmThere = answer.running.find((vm) => vm.uuid === uuid);
   const isLibvirtSilent = answer.defined === undefined;
-  // A process on the target of a migration may be only its receiving half, and only libvirt could tell.
   if (isLibvirtSilent && migratingTo === host) return vmThere === undefined;
-  // A libvirt that does not answer may still carry out the start.
   if (isLibvirtSilent && vmThere === undefined) return false;
   const mayYetComeUp = answer.rejoining === true || vmThere?.starting === true || vmThere?.paused === true;
   return !mayYetComeUp;

@@ -32,8 +32,7 @@ export function openTiers(
     (vm): TierMember => ({
       tier: vm.tier,
       holdsBack: holdsBack(vm),
-      // A VM that a previous owner started has no `upSince`. It counts as up since long ago, because it was
-      // ready then, or has been waited for long enough.
+      // A running VM without `upSince` counts as up since long ago, so that it delays no tier.
       up: runsSomewhere(vm)
         ? { since: vm.upSince ?? 0, hasAnswered: readiness.answered.has(vm.uuid) }
         : undefined,

@@ -61,9 +61,10 @@ async function leaveOffAt(
   if (disk === undefined || wanted?.record === undefined) return false;
   const stillWanted = wanted.vms.filter(({ uuid }) => !uuids.includes(uuid));
   if (stillWanted.length === wanted.vms.length) return false;
-  // Other hosts have the old list, which could bring a VM back. But a list adds only starts that are later
-  // than the record. So the record gets the time of the last missed start, and has the other missed VMs
-  // itself.
+  // Other hosts still have the old list, from which a failover would add these VMs again. A list adds only
+  // starts that are later than the record, so the record is dated to the last missed start. Example: the
+  // record is of 10:00, and the list adds A (10:05) and B (10:07). To leave A off, the new record has B,
+  // which `wanted.vms` includes already, and the time 10:07.
   const at = Math.max(wanted.record.at, ...wanted.missed.map((start) => start.at));
   await writeRunRecord(disk, { ...wanted.record, at, vms: stillWanted });
   return true;
