@@ -200,7 +200,7 @@ class Rejoin {
    */
   #findReadOptions(hasRejoined: boolean): Promise<ReadOptions | undefined> {
     return ownReadOptions(this.#host, this.#world, this.#disk, {
-      back: hasRejoined,
+      hasRejoined,
       signal: this.#signal,
       onWait: (finding) => {
         this.#waiting = finding === undefined ? [] : [finding];
@@ -353,6 +353,7 @@ class Rejoin {
         nextCheckAt = world.clock.elapsed() + checkEveryMs;
       }
       await this.#show();
+      // `#startOwn` may have replaced the round, so `#round` is read again.
       const isRoundOpen = this.#round?.isOpen === true;
       const isAllCleared = !this.#handover.clearing && this.#staleDefinitions.length === 0 && areStraysGone;
       if (!isRoundOpen && isAllCleared) return;

@@ -11,13 +11,17 @@ import type { StartAttempt } from '../../../../contract/cluster/failover.ts';
  */
 export function mergeAttempts(one: readonly StartAttempt[], other: readonly StartAttempt[]): StartAttempt[] {
   const merged = [...one];
-  // Each attempt of `one` matches at most once. A match replaces it with a new object, which `one` lacks.
-  const isUnmatched = (attempt: StartAttempt): boolean => one.includes(attempt);
+  // The indexes in `one` of the starts that are merged already. A start is merged at most once.
+  const matched = new Set<number>();
   for (const attempt of other) {
-    const index = merged.findIndex((candidate) => isUnmatched(candidate) && isSame(candidate, attempt));
-    const match = merged[index];
-    if (match === undefined) merged.push(attempt);
-    else merged[index] = mergeVersions(match, attempt);
+    const index = one.findIndex((candidate, at) => !matched.has(at) && isSame(candidate, attempt));
+    const match = one[index];
+    if (match === undefined) {
+      merged.push(attempt);
+    } else {
+      merged[index] = mergeVersions(match, attempt);
+      matched.add(index);
+    }
   }
   return merged.sort((a, b) => a.startedAt - b.startedAt);
 }

@@ -43,8 +43,7 @@ export function merge(one: DatedDraft, other: DatedDraft): DatedDraft {
   const isOtherHigher = rank[other.vm.phase] > rank[one.vm.phase];
   const higher = isOtherHigher ? other.vm : one.vm;
   const lower = isOtherHigher ? one.vm : other.vm;
-  const isOtherNewer = other.savedAt > one.savedAt && other.vm.definition !== undefined;
-  const newer = isOtherNewer || one.vm.definition === undefined ? other : one;
+  const newer = withNewerDefinition(one, other);
   const deaths = [...(higher.deaths ?? []), ...(lower.deaths ?? [])];
   const attempts = mergeAttempts(higher.attempts, lower.attempts);
   return {
@@ -64,4 +63,11 @@ export function merge(one: DatedDraft, other: DatedDraft): DatedDraft {
       }),
     },
   };
+}
+
+/** Returns the draft whose definition is used. A draft with a definition wins over a draft without one. */
+function withNewerDefinition(one: DatedDraft, other: DatedDraft): DatedDraft {
+  if (one.vm.definition === undefined) return other;
+  if (other.vm.definition === undefined) return one;
+  return other.savedAt > one.savedAt ? other : one;
 }

@@ -47,15 +47,16 @@ interface Watched {
   wasAlive?: string;
 }
 
-/**
- * The result of checking one home. If `loss` is set, the home's VMs may start. Otherwise `finding` says what
- * they wait for, unless it is too early to report anything.
- */
-interface Judgement {
-  loss?: HostLoss;
-  settled?: ReadonlySet<string>;
-  finding?: Finding;
-}
+/** The result of checking one home. */
+type Judgement =
+  /** The home's VMs may start. */
+  | { kind: 'ready'; loss: HostLoss; settled?: ReadonlySet<string> }
+  /** No VM may start, and `finding` says why. */
+  | { kind: 'waiting'; finding: Finding }
+  /** The home is still a member, and may be about to leave. No VM may start, and nothing is reported yet. */
+  | { kind: 'too-early' };
+
+const waitWith = (finding: Finding): Judgement => ({ kind: 'waiting', finding });
 
 /** A host that shuts down stays a member for some seconds, so a member is judged only after this time. */
 const leavingMs = 30_000;
@@ -113,15 +114,18 @@ export class HomeWatch {
       disks.map(async (disk) => {
         const watched = this.#watch(disk);
         if (watched.isDone) return undefined;
-        return { disk, mountedAt: watched.mountedAt, ...(await this.#judge(disk, watched)) };
+        return { disk, mountedAt: watched.mountedAt, judgement: await this.#judge(disk, watched) };
       }),
     );
     const judged = results.filter((result) => result !== undefined);
     const ready: ReadyHome[] = [];
-    for (const { disk, mountedAt, loss, settled } of judged) {
-      if (loss !== undefined) ready.push({ disk, loss, mountedAt, settled });
+    const findings: Finding[] = [];
+    for (const { disk, mountedAt, judgement } of judged) {
+      if (judgement.kind === 'ready')
+        ready.push({ disk, loss: judgement.loss, mountedAt, settled: judgement.settled });
+      else if (judgement.kind === 'waiting') findings.push(judgement.finding);
     }
-    this.#problems = judged.map(({ finding }) => finding).filter((finding) => finding !== undefined);
+    this.#problems = findings;
     this.#waiting = judged.length - ready.length;
     return ready;
   }
@@ -150,7 +154,7 @@ export class HomeWatch {
     try {
       found = await disk.runRecord();
     } catch (error) {
-      return { finding: problems.diskUnreadable(home, toErrorInfo(error).message) };
+      return waitWith(problems.diskUnreadable(home, toErrorInfo(error).message));
     }
     const isOld = found.state === 'old';
     const record = found.state === 'good' ? found.value : undefined;
@@ -161,12 +165,12 @@ export class HomeWatch {
       // With `members`, the home is asked what it runs even if it is still a member.
       fate = await this.#world.fates.of(home, { record, members: !mayBeLeaving });
     } catch (error) {
-      return { finding: { ...problems.waitingForFencing(home), cause: toErrorInfo(error).message } };
+      return waitWith({ ...problems.waitingForFencing(home), cause: toErrorInfo(error).message });
     }
 
     if (fate.loss.state === 'member') {
-      if (mayBeLeaving) return {};
-      if (isOld) return { finding: problems.waitingForDisk(home) };
+      if (mayBeLeaving) return { kind: 'too-early' };
+      if (isOld) return waitWith(problems.waitingForDisk(home));
       return await judgeLivingHome(disk, watched, record, fate.answer);
     }
 
@@ -174,10 +178,10 @@ export class HomeWatch {
     const obstacle = obstacleToFailover(home, fate, record, policy);
     if (obstacle !== undefined) {
       this.#noteIfAlive(home, watched, obstacle);
-      return { finding: obstacle };
+      return waitWith(obstacle);
     }
-    if (isOld) return { finding: problems.waitingForDisk(home) };
-    return { loss: { ...fate.loss, seen: heartbeatSentences(watched, fate) } };
+    if (isOld) return waitWith(problems.waitingForDisk(home));
+    return { kind: 'ready', loss: { ...fate.loss, seen: heartbeatSentences(watched, fate) } };
   }
 
   /** Remembers for the record that the home was cut off but alive, if the obstacle says so. */
@@ -205,9 +209,9 @@ async function judgeLivingHome(
   answer: Fate['answer'],
 ): Promise<Judgement> {
   // The list of defined VMs is missing if the home or its libvirt does not answer.
-  if (answer?.defined === undefined) return { finding: problems.homeIsSilent(disk.home) };
+  if (answer?.defined === undefined) return waitWith(problems.homeIsSilent(disk.home));
   // A home that is rejoining may be about to get its disk.
-  if (answer.rejoining === true) return { finding: problems.waitingForRejoin(disk.home) };
+  if (answer.rejoining === true) return waitWith(problems.waitingForRejoin(disk.home));
   const settled = new Set([...answer.running.map(({ uuid }) => uuid), ...(answer.shutDown ?? [])]);
   // If the list of moved VMs cannot be read, too many VMs count as missing. That starts none of them:
   // `readHome` reads the list again before any start, and rejects if it cannot.
@@ -216,8 +220,12 @@ async function judgeLivingHome(
   watched.missingVms = wanted.filter((uuid) => !settled.has(uuid) && !moved.has(uuid));
   watched.handledVms = watched.handledVms.filter((uuid) => watched.missingVms.includes(uuid));
   const areAllHandled = watched.missingVms.length === watched.handledVms.length;
-  if (areAllHandled) return { finding: problems.homeIsAlive(disk.home) };
-  return { loss: { state: 'member', how: 'it is up, but does not get its quorum disk' }, settled };
+  if (areAllHandled) return waitWith(problems.homeIsAlive(disk.home));
+  return {
+    kind: 'ready',
+    loss: { state: 'member', how: 'it is up, but does not get its quorum disk' },
+    settled,
+  };
 }
 
 /**

@@ -40,11 +40,13 @@ export async function vmsOfOthers(
   let unclearThroughEngine: readonly string[] = [];
   while (!signal.aborted) {
     const { online, offline } = await otherHosts(world);
-    const asksEngine = schedule.isDue(online, world.clock.elapsed());
+    schedule.noteMembers(online);
+    const asksEngine = schedule.isDue(world.clock.elapsed());
     const options = asksEngine ? { otherwise: askThroughEngine } : {};
     // `indirect` has the answers that silent members gave through the engine.
     const { surveys, silent, indirect } = await survey(world.peers, world.clock, online, options);
     const answers = [...surveys, ...indirect];
+    // In a pass that does not ask through the engine, all silent members count as unanswered.
     const unanswered = silent
       .map(({ host }) => host)
       .filter((name) => !indirect.some(({ host }) => host === name));
@@ -63,8 +65,8 @@ export async function vmsOfOthers(
       await onWait(waitingForOthers(world.self, awaited));
       await pause(world.clock, retryMs, { signal });
     } else if (unanswered.length > 0) {
-      // Every silent member answered the last question through the engine. But those answers may be minutes
-      // old, so the members are asked again now.
+      // These members fell silent after the last question through the engine, or they answered it. Such an
+      // answer may be minutes old, so the next pass asks through the engine without a pause.
       schedule.askNow();
     } else {
       await onWait(undefined);
@@ -103,21 +105,21 @@ const vmsOnHost = ({ running, defined = [] }: HostSurvey): string[] => [
 
 /** Decides when to ask silent members through the cluster engine. Times are monotonic. */
 class EngineSchedule {
-  /** The names of the members at the last call of `isDue`, joined for comparison. */
+  /** The names of the members at the last call of `noteMembers`, joined for comparison. */
   #members = '';
   #nextAt = 0;
   #pauseMs = pauseMs.first;
 
-  /**
-   * True if it is time to ask. If a member has joined or left, that is at once, and the pauses start over.
-   */
-  isDue(members: readonly string[], now: number): boolean {
+  /** If a member has joined or left, the next question is due at once, and the pauses start over. */
+  noteMembers(members: readonly string[]): void {
     const names = members.join(' ');
-    if (names !== this.#members) {
-      this.#members = names;
-      this.#pauseMs = pauseMs.first;
-      this.askNow();
-    }
+    if (names === this.#members) return;
+    this.#members = names;
+    this.#pauseMs = pauseMs.first;
+    this.askNow();
+  }
+
+  isDue(now: number): boolean {
     return now >= this.#nextAt;
   }
 

@@ -12,7 +12,7 @@ it('starts the VMs of a host that booted even if its list of VMs with autostart 
   await writeAtomically(`${host.paths.state}/autostart.json`, '{"format":2}');
   const disk = rig.disk('n1');
   const options = await ownReadOptions(host, await rig.world('n1'), disk, {
-    back: false,
+    hasRejoined: false,
     signal: new AbortController().signal,
     onWait: () => Promise.resolve(),
   });
@@ -29,7 +29,7 @@ it('also starts a VM that its run record has missed if that list is damaged', as
   const since = host.clock.now() + 1;
   await saveOwnVmList(host, [{ ...web, copyId: 'kvm:', wanted: true, since, autostart: false, unsaved }]);
   const reading = ownReadOptions(host, await rig.world('n1'), rig.disk('n1'), {
-    back: false,
+    hasRejoined: false,
     signal: new AbortController().signal,
     onWait: () => Promise.resolve(),
   });

@@ -23,7 +23,7 @@ import type { ReadOptions } from './readHome.ts';
 
 interface RejoinContext {
   /** True if this host has already rejoined since it booted. */
-  back: boolean;
+  hasRejoined: boolean;
   signal: AbortSignal;
   /** Called with what the VMs wait for, and with undefined when the wait is over. */
   onWait: (finding: Finding | undefined) => Promise<void>;
@@ -41,14 +41,16 @@ export async function ownReadOptions(
   host: Host,
   world: FailoverWorld,
   disk: HomeDisk,
-  { back: hasRejoined, signal, onWait }: RejoinContext,
+  { hasRejoined, signal, onWait }: RejoinContext,
 ): Promise<ReadOptions | undefined> {
   const runRecord = await disk.runRecord();
-  let elsewhere: ReadonlySet<string> | undefined = new Set();
+  let elsewhere: ReadonlySet<string> = new Set();
   if (runRecord.state === 'old') {
     const ownVms = [...runRecord.value.vms, ...(await host.hypervisor.vms())];
-    elsewhere = await vmsOfOthers(world, ownVms, { signal, onWait });
-    if (elsewhere === undefined) return undefined;
+    const ofOthers = await vmsOfOthers(world, ownVms, { signal, onWait });
+    const wasAborted = ofOthers === undefined;
+    if (wasAborted) return undefined;
+    elsewhere = ofOthers;
   }
   const selection = hasRejoined
     ? await selectDownVms(host, world, disk)

@@ -76,7 +76,10 @@ export class WaitNotifier {
     const affectsAllHosts = host === undefined || id === 'engine-not-running';
     const vms = (await this.#world.missingVms()).filter((vm) => affectsAllHosts || vm.host === host);
     const missing = vms.map(({ uuid }) => uuid);
-    if (!this.#hasNews(wait, missing, now)) return;
+    trackUnnamedVms(wait, missing, now);
+    const isFirstNotification = wait.named === undefined;
+    const areFurtherVmsDown = wait.unnamedSince !== undefined && now - wait.unnamedSince >= this.#patienceMs;
+    if (!isFirstNotification && !areFurtherVmsDown) return;
     wait.named = new Set(missing);
     wait.unnamedSince = undefined;
     this.#world.notify(withMissingVms(waitsMessage(title, cause, remedy), vms), vms);
@@ -85,21 +88,17 @@ export class WaitNotifier {
     const vmsOfHost = vms.filter((vm) => vm.host === host);
     void raiseAlarm(this.#world, host, vmsOfHost);
   }
+}
 
-  /**
-   * Updates `wait` with the VMs that are missing now. True if the admins have not been notified of the
-   * problem yet, or if a VM that no notification has named has been missing for `#patienceMs`.
-   */
-  #hasNews(wait: Wait, missing: readonly string[], now: number): boolean {
-    const { named } = wait;
-    if (named === undefined) return true;
-    // A VM that has come back is named again if it goes missing once more.
-    for (const uuid of named) if (!missing.includes(uuid)) named.delete(uuid);
-    const isUnnamedMissing = missing.length > named.size;
-    wait.unnamedSince = isUnnamedMissing ? (wait.unnamedSince ?? now) : undefined;
-    const unnamedMs = now - (wait.unnamedSince ?? now);
-    return unnamedMs >= this.#patienceMs;
-  }
+/** Updates `named` and `unnamedSince` of a wait that was notified. `missing` has the VMs missing now. */
+function trackUnnamedVms(wait: Wait, missing: readonly string[], now: number): void {
+  const { named } = wait;
+  if (named === undefined) return;
+  // A VM that has come back is named again if it goes missing once more.
+  for (const uuid of named) if (!missing.includes(uuid)) named.delete(uuid);
+  const isUnnamedMissing = missing.length > named.size;
+  if (isUnnamedMissing) wait.unnamedSince ??= now;
+  else wait.unnamedSince = undefined;
 }
 
 const keyOf = ({ id, host }: Finding): string => `${id} ${host}`;

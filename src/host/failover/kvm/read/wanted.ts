@@ -118,7 +118,7 @@ function draftOf(view: HomeView, entries: Entries): DatedDraft | undefined {
   const judged = firstPhase({
     home: view.home,
     isWanted,
-    isLeftOff: !isWanted && isLeftOff(view, journaled),
+    isLeftOff: !isWanted && hadStayedDown(view, journaled),
     definition,
     journaled,
     leavingTo,
@@ -198,11 +198,11 @@ const hasOnlyDeaths = (vm: JournaledVm | undefined): boolean =>
   vm?.state === 'free' && vm.handedTo === undefined && vm.attempts.length === 0;
 
 /**
- * Call this for a VM that is not wanted. True if the VM had stayed down in this failover, which means that an
- * admin has taken it out of the run record since. The journal of a rejoin proves no such thing, since it also
- * has the VMs that start with their host, which the run record need not have.
+ * True if the VM had stayed down in this failover. If such a VM is not wanted now, an admin has taken it out
+ * of the run record since. The journal of a rejoin proves no such thing, since it also has the VMs that start
+ * with their host, which the run record need not have.
  */
-const isLeftOff = ({ record, journal }: HomeView, journaled: JournaledVm | undefined): boolean =>
+const hadStayedDown = ({ record, journal }: HomeView, journaled: JournaledVm | undefined): boolean =>
   record.state === 'good' &&
   journal?.kind === 'failover' &&
   journaled?.state === 'free' &&
