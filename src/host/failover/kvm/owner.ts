@@ -64,7 +64,7 @@ class Owner {
   readonly #diskNoteUpdates: Promise<void>[] = [];
   /** Findings about the disks that `#beginRound` could not read. Each pass of `run` clears them. */
   #unreadable: Finding[] = [];
-  /** True once a round was cut short with work left here, which a new owner must take up. */
+  /** True once a round was broken off with work left here, which a new owner must take up. */
   mustBeginAnew = false;
 
   constructor(world: FailoverWorld, signal: AbortSignal, wasHandledHere: (journal: JournalState) => boolean) {
@@ -155,14 +155,14 @@ class Owner {
   async #runRound(round: Round): Promise<void> {
     // The count is undefined at the first run of a round, so that run always counts as a change.
     const runningBefore = this.#open.has(round) ? round.running : undefined;
-    const hasEnded = await round.run();
+    const isBrokenOff = (await round.run()) === 'broken-off';
     // The cluster keeps a note of what each quorum disk holds, to detect an old state. A retry that got no
     // further VM running has changed no disk, and needs no new note.
-    if (hasEnded && round.running !== runningBefore)
+    if (!isBrokenOff && round.running !== runningBefore)
       for (const disk of round.disks) this.#diskNoteUpdates.push(this.#world.noteDisk(disk));
     this.#fileAsOpenOrClosed(round);
-    // A run is cut short if it is stopped, or if another host has taken over the round's record.
-    this.mustBeginAnew = !hasEnded && round.isOpen;
+    // A run is broken off if it is stopped, or if another host has taken over the round's record.
+    this.mustBeginAnew = isBrokenOff && round.isOpen;
     await this.#show();
   }
 

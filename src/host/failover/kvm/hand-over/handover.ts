@@ -103,12 +103,13 @@ export class Handover {
    * or an earlier one, may still have it defined, and must be asked to forget it.
    */
   #offerAtHome(state: RoundState, vm: RoundVm): void {
-    const { host, homes, attempts, definedOn = [], lostFrom = host } = vm;
+    const { host, homes, attempts, definedOn = [], lostFrom } = vm;
     const runsAtHome = host !== undefined && homes.includes(host) && runsSomewhere(vm);
     if (!runsAtHome || this.#queuedAtHome.has(vm)) return;
     // These hosts may have the VM defined. `lostFrom` is where it ran or was going to run before.
-    const others = [lostFrom, ...definedOn, ...attempts.map((attempt) => attempt.host)];
-    if (others.every((other) => other === host)) return;
+    const mayHaveDefined = [lostFrom, ...definedOn, ...attempts.map((attempt) => attempt.host)];
+    const mayHaveStray = mayHaveDefined.some((other) => other !== undefined && other !== host);
+    if (!mayHaveStray) return;
     this.#queuedAtHome.add(vm);
     this.#toClear.push({ state, vm });
     if (this.#pending.size === 0) this.#clearStrays();
@@ -138,18 +139,19 @@ export class Handover {
       this.#pending.delete(item);
       return;
     }
-    const done = await this.#handOver(item, vm.host);
+    const isDone = await this.#handOver(item, vm.host);
     item.tries++;
     const wasCancelled = !this.#pending.has(item);
-    if (done || wasCancelled) {
-      this.#pending.delete(item);
+    const needsRetry = !isDone && !wasCancelled;
+    if (needsRetry) {
       changed(state);
-      if (done) this.#toClear.push({ state, vm });
-      if (this.#pending.size === 0) this.#clearStrays();
+      void this.#retryLater(item);
       return;
     }
+    this.#pending.delete(item);
     changed(state);
-    void this.#retryLater(item);
+    if (isDone) this.#toClear.push({ state, vm });
+    if (this.#pending.size === 0) this.#clearStrays();
   }
 
   async #retryLater(item: PendingHandover): Promise<void> {

@@ -16,7 +16,7 @@ export const isWaiting = ({ phase, retry }: RoundVm): boolean => phase === 'down
  * Schedules the next try of a VM that is down. `now` is monotonic time. Pass `soon` if the obstacle is about
  * to go away, as when hosts with room are still starting their own VMs.
  */
-export function tryLater(vm: RoundVm, now: number, soon = false): void {
+export function tryLater(vm: RoundVm, now: number, { soon = false } = {}): void {
   const since = vm.retry?.since ?? now;
   if (soon) {
     vm.retry = { since, at: now + soonMs };

@@ -99,6 +99,9 @@ async function judgeOutdatedCopies(
   { surveys }: Surveyed,
 ): Promise<Verdict | undefined> {
   const whereItRuns = surveys.filter((survey) => survey.running.some((vm) => vm.uuid === uuid));
+  const host = whereItRuns[0]?.host;
+  if (host === undefined) return undefined;
+  // If any of the running copies may be the VM, this function gives no verdict.
   for (const { copyMarks, defined, running: vms } of whereItRuns) {
     // A start or a move that is under way may be about to replace the definition there.
     const runsSteadily = vms.some((vm) => vm.uuid === uuid && !vm.starting && vm.paused !== true);
@@ -107,8 +110,6 @@ async function judgeOutdatedCopies(
     if (!runsSteadily || !isCopyKnown) return undefined;
     if (!(await world.isOutdated(uuid, copyMarks[uuid]))) return undefined;
   }
-  const host = whereItRuns[0]?.host;
-  if (host === undefined) return undefined;
   // With `patientMs` 0, the VM is left down at once, without further checks.
   return { kind: 'uncertain', host, reason: `An outdated copy of it runs on ${host}.`, patientMs: 0 };
 }
@@ -123,7 +124,7 @@ function markRunning(
 ): void {
   const runsSince = ours ? confirmStart(vm, host, now) : now;
   if (!ours) explainLeftAlone(vm, host, surveyed);
-  closeOpen(vm, now, host);
+  closeOpenStarts(vm, now, { exceptOn: host });
   setPhase(log, vm, ours ? 'running' : 'elsewhere', `found running on ${host}`);
   vm.host = host;
   vm.runningAt ??= now;
@@ -182,7 +183,7 @@ async function endSearch(
 ): Promise<void> {
   const { uuid, host } = vm;
   const hadOpenStart = hasOpenStart(vm);
-  closeOpen(vm, now, undefined, reason);
+  closeOpenStarts(vm, now, { reason });
   if (host !== undefined) await notes.write(homes, { what: 'lost', uuid, host, reason });
   free(world.log, vm, reason);
   if (hadOpenStart) explain(vm, `${reason} It is planned again.`);
@@ -273,9 +274,13 @@ async function checkAgainOrGiveUp(
 
 /**
  * Gives the outcome `unknown` to the starts of the VM that have no outcome yet, because their results will
- * never be known. Starts on `exceptOn` stay open; pass undefined to close the starts on all hosts.
+ * never be known. Starts on the host `exceptOn` stay open.
  */
-export function closeOpen(vm: RoundVm, now: number, exceptOn: string | undefined, reason?: string): void {
+export function closeOpenStarts(
+  vm: RoundVm,
+  now: number,
+  { exceptOn, reason }: { exceptOn?: string; reason?: string },
+): void {
   for (const attempt of vm.attempts) {
     if (attempt.outcome !== undefined || attempt.host === exceptOn) continue;
     Object.assign(attempt, {

@@ -76,9 +76,12 @@ export function placeByPlan(
     }
     const shown = runningByUuid.get(vm.uuid);
     if (shown !== undefined) return shown;
-    if (vm.host === undefined || !plannerHosts.has(vm.host) || !mayRunUnseen(vm, surveyed)) return undefined;
+    // No survey shows the VM. It takes room all the same if it may be about to run on one of the hosts.
+    const { host } = vm;
+    const takesRoom = host !== undefined && plannerHosts.has(host) && mayRunUnseen(vm, surveyed);
+    if (!takesRoom) return undefined;
     const { devices } = trialsOfVm(vm.uuid);
-    const planVm = { ...candidate(vm, failed), host: vm.host, starting: true };
+    const planVm = { ...candidate(vm, failed), host, starting: true };
     return devices === undefined ? planVm : { ...planVm, devices };
   }
 

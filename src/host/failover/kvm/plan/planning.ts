@@ -66,7 +66,9 @@ export async function planNow(
   noteSilence(state, surveyed, silentBefore);
   noteSurvey(state, surveyed);
 
-  if (waitsForRejoin(state, surveyed)) {
+  const awaited = rejoinsToAwait(state, surveyed);
+  reportAwaitedRejoins(state, awaited);
+  if (awaited.length > 0) {
     // While the round yields, `announce` withdraws its VMs, since the rejoining members may have to start
     // some of them.
     state.yields = true;
@@ -226,21 +228,22 @@ export function noteSurvey(state: RoundState, { at, surveys, ahead }: Surveyed):
 }
 
 /**
- * True while the first plan of a failover must wait for members that are still starting their own VMs, as
- * when a whole site powers on. If the VMs of a host that stayed down were planned earlier, they would get
- * memory that only looks free. Also reports which members the plan waits for.
+ * Returns the members for which the first plan of a failover must wait, because they are still starting their
+ * own VMs, as when a whole site powers on. If the VMs of a host that stayed down were planned earlier, they
+ * would get memory that only looks free.
  */
-function waitsForRejoin(state: RoundState, { surveys }: Surveyed): boolean {
-  const { clock } = state.world;
-  const rejoining = surveys.filter((one) => one.rejoining === true).map(({ host }) => host);
+function rejoinsToAwait(state: RoundState, { surveys }: Surveyed): string[] {
   const isFirstPlanOfFailover = !state.atHome && isFirstPlanAhead(state);
-  const mustWait =
-    isFirstPlanOfFailover && rejoining.length > 0 && clock.elapsed() - state.joinedAt < rejoinPatienceMs;
+  const mayWait = isFirstPlanOfFailover && state.world.clock.elapsed() - state.joinedAt < rejoinPatienceMs;
+  return mayWait ? surveys.filter((one) => one.rejoining === true).map(({ host }) => host) : [];
+}
+
+/** Reports the members that the plan waits for, and clears that problem for the other members. */
+function reportAwaitedRejoins(state: RoundState, awaited: readonly string[]): void {
   for (const host of state.members) {
-    if (mustWait && rejoining.includes(host)) report(state, waitingForRejoin(host));
+    if (awaited.includes(host)) report(state, waitingForRejoin(host));
     else clear(state, waitingForRejoin(host));
   }
-  return mustWait;
 }
 
 /** Returns one survey with every answer, including those that came through the engine (`indirect`). */

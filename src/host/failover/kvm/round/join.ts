@@ -95,7 +95,8 @@ export async function join(state: RoundState, read: readonly HomeWithContents[])
       continue;
     }
     await notes.begin(disk.home, [begun, ...carriedOver(journal)]);
-    if (journal?.ended === false && isContinuedHere(journal, homes)) await closeRecord(state, journal);
+    if (journal?.ended === false && isContinuedHere(journal, homes))
+      await closeReplacedFailover(state, journal);
   }
   addVms(state, read, policy);
   await finishHandovers(state, read);
@@ -156,7 +157,7 @@ const isContinuedHere = ({ homes: [first] }: JournalState, homes: readonly strin
   first !== undefined && homes.includes(first);
 
 /** Closes the record of the failover in `journal`, whose VMs continue under the id of this round. */
-async function closeRecord(state: RoundState, journal: JournalState): Promise<void> {
+async function closeReplacedFailover(state: RoundState, journal: JournalState): Promise<void> {
   const { world, notes } = state;
   const finding: Finding = {
     id: 'failover-continued',
@@ -205,11 +206,11 @@ function mergeVm(log: Log, old: RoundVm, arrived: RoundVm, homesUp: readonly str
   old.belongsTo ??= arrived.belongsTo ?? homeOf(old);
   for (const home of arrived.homes) if (!old.homes.includes(home)) old.homes.push(home);
   for (const home of arrived.handed) old.handed.add(home);
-  const hasRun = runsSomewhere(old) || old.phase === 'handed';
+  const ranOn = runsSomewhere(old) || old.phase === 'handed' ? old.host : undefined;
   // If the new disk belongs to the host on which the VM ran, the VM has stopped there.
-  if (hasRun && old.host !== undefined && arrived.homes.includes(old.host)) {
-    setPhase(log, old, arrived.phase, `it no longer runs on ${old.host}`);
-    resetStopped(old, arrived, { isHostUp: homesUp.includes(old.host) });
+  if (ranOn !== undefined && arrived.homes.includes(ranOn)) {
+    setPhase(log, old, arrived.phase, `it no longer runs on ${ranOn}`);
+    resetStopped(old, arrived, { isHostUp: homesUp.includes(ranOn) });
     return;
   }
   const wasLeftOff = old.phase === 'down' || old.phase === 'refused' || old.phase === 'not-wanted';
@@ -300,10 +301,13 @@ interface IdleContext {
 }
 
 /**
- * True if this home needs no round. Its last failover must have ended, and no admin may be asking for one of
- * its VMs. Then the home is idle if it has no wanted VM left; a VM that a rule leaves down does not count.
- * If another process of this host has just handled the failure, the home is also idle if none of its wanted
- * VMs could start on another host.
+ * True if this home needs no round. Its last failover must have ended, and no admin may be asking for a VM
+ * that is ready to be planned. Then the wanted VMs decide, apart from those that a rule leaves down:
+ *
+ * | who ended the failover | the home is idle if |
+ * |---|---|
+ * | another process of this host, just now | no wanted VM could start on another host |
+ * | any other owner, or this host earlier | no wanted VM is left |
  */
 export function isIdle(
   { contents }: HomeWithContents,

@@ -36,12 +36,15 @@ export async function replanLost(state: RoundState, handover: Handover): Promise
   for (const vm of vms) {
     const { host, phase } = vm;
     if (host === undefined || !nonMembers.includes(host)) continue;
-    // A VM that was planned for a host which has left is checked against the next survey, and planned anew.
-    // No start was sent to that host, so the check need not wait for a start to show (`patientMs` is 0).
-    if (phase === 'planned') unplan(world.log, vm, { since: world.clock.elapsed(), patientMs: 0 });
+    if (phase === 'planned') {
+      // The VM is planned anew. If it has an open start on that host, it is first looked for there.
+      unplan(world.log, vm, { since: world.clock.elapsed(), patientMs: 0 });
+      continue;
+    }
     // A VM that ran there starts anew only once its host is confirmed to run nothing. If the VM was
     // handed over already, the failover of that host starts it.
-    if (!confirmedEmpty.has(host) || homesToHandOver(vm).length === 0) continue;
+    const isLostBeforeHandover = confirmedEmpty.has(host) && homesToHandOver(vm).length > 0;
+    if (!isLostBeforeHandover) continue;
     hasLostRunningVm = true;
     handover.forget(vm);
     explain(vm, `${host} died before it was handed over to it.`);

@@ -15,7 +15,7 @@ import { mayLeaveHome } from '../plan/place.ts';
 import { isPlanningDue, planNow, refreshMembers } from '../plan/planning.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import { Agents } from '../start/agents.ts';
-import { withoutHeard } from '../start/heardElsewhere.ts';
+import { leaveDownIfHeard } from '../start/heardElsewhere.ts';
 import { launch } from '../start/launch.ts';
 import { LockWatch } from '../start/locks.ts';
 import { nextStarts, openTiers } from '../start/schedule.ts';
@@ -35,6 +35,15 @@ const tickMs = 1000;
 const pollEveryMs = 2000;
 /** How long a round goes without the cluster lock while members start their own VMs. */
 const restMs = 2000;
+
+/** Why `Round.run` has returned. */
+type RunResult =
+  /** The round has ended, at least for now. */
+  | 'ended'
+  /** Another host failed while VMs were being retried. The round is due again, after the new failure. */
+  | 'gave-way'
+  /** The round was stopped, or another host continues its record. Work that is left needs a new round. */
+  | 'broken-off';
 
 /**
  * One failover or rejoin, from its beginning until it ends or is stopped. `run` repeats one pass: it looks
@@ -62,14 +71,14 @@ export class Round {
   /** When `#poll` last did its checks, in monotonic time. */
   #polledAt = Number.NEGATIVE_INFINITY;
   /** True if another host failed while VMs were being retried. `run` then returns: the new VMs come first. */
-  #yieldsToNewFailure = false;
+  #mustGiveWay = false;
   /**
    * The quorum disks for which this round has given way to a new failure. It does so only once per disk: if a
    * disk cannot be read, the round must not give way to it for ever.
    */
   readonly #gaveWayTo = new Set<HomeDisk>();
   /** True from the beginning of a `run` until a run reaches the round's end, so also after a run gave way. */
-  #cutShort = false;
+  #isUnfinished = false;
   /** True while the round waits, without the cluster lock, for members to start their own VMs. */
   #resting = false;
   /** Becomes true, for good, once this round may place VMs on the same hosts as other owners. */
@@ -133,12 +142,12 @@ export class Round {
   }
 
   /**
-   * True if the failover has ended, but some VMs are down and should run, or are not handed over yet to the
-   * hosts they run on. Call `run` again once `isDue` resolves with true.
+   * True if the round still has a disk, and work left: its last run did not reach the end, or some VMs are
+   * down and should run, or are not handed over yet. Call `run` again once `isDue` resolves with true.
    */
   get isOpen(): boolean {
     const { notes, vms } = this.#state;
-    return notes.disks.size > 0 && (this.#cutShort || vms.some((vm) => this.#hasWorkLeft(vm)));
+    return notes.disks.size > 0 && (this.#isUnfinished || vms.some((vm) => this.#hasWorkLeft(vm)));
   }
 
   /** True if an admin has a request for VMs that this round has given up. Never rejects. */
@@ -168,44 +177,40 @@ export class Round {
   /** True if the round should run again now. The VMs to retry are prepared for that run. Never rejects. */
   async isDue(): Promise<boolean> {
     try {
-      return this.#cutShort || (await tryAgain(this.#state));
+      return this.#isUnfinished || (await tryAgain(this.#state));
     } catch (error) {
       this.#tasks.failed(error);
       return false;
     }
   }
 
-  /**
-   * Works on the VMs until nothing more can be done now.
-   *
-   * Returns true if the round has ended, at least for now, or gives way to a new failure. Returns false if
-   * the round was stopped, or if another host continues its record. The caller must then begin a new round
-   * for the work that is left on this host.
-   */
-  async run(): Promise<boolean> {
+  /** Works on the VMs until nothing more can be done now. */
+  async run(): Promise<RunResult> {
     const { signal, world } = this.#options;
     this.#end.reopen();
     this.#withdrawOldPlans();
-    this.#yieldsToNewFailure = false;
-    this.#cutShort = true;
+    this.#mustGiveWay = false;
+    this.#isUnfinished = true;
     this.#state.runs = true;
     try {
       while (!signal.aborted) {
         await this.#poll();
-        if (this.#yieldsToNewFailure) return true;
+        if (this.#mustGiveWay) return 'gave-way';
         if (this.#isContinuedElsewhere()) break;
-        const mayContinue = this.#resting || (await this.#takeLockIfNeeded());
-        if (!mayContinue) break;
+        if (!this.#resting) {
+          const isReady = await this.#takeLockIfNeeded();
+          if (!isReady) break;
+        }
         this.#startTasks();
         await this.#options.show();
         if (await this.#end.endIfDone({ hasTasks: this.#tasks.size > 0 })) {
-          this.#cutShort = false;
-          return true;
+          this.#isUnfinished = false;
+          return 'ended';
         }
         await pause(world.clock, tickMs, { signal, woken: this.#state.bell.wait() });
       }
       await this.#tasks.finish();
-      return false;
+      return 'broken-off';
     } finally {
       // A round announces the VMs that it is about to start, and other owners leave those VMs alone. Once
       // `runs` is deleted, `announce` withdraws them.
@@ -281,7 +286,7 @@ export class Round {
     const arrived = await watch.poll();
     // A host that fails now does not join a failover that has ended, or that another host continues by now.
     if (this.#state.endedAt !== undefined) {
-      this.#yieldsToNewFailure ||= arrived.some(({ disk }) => !this.#gaveWayTo.has(disk));
+      this.#mustGiveWay ||= arrived.some(({ disk }) => !this.#gaveWayTo.has(disk));
       for (const { disk } of arrived) this.#gaveWayTo.add(disk);
       return;
     }
@@ -345,9 +350,9 @@ export class Round {
       this.#renewSurvey(due);
       return;
     }
-    // `withoutHeard` leaves down the VMs that another host may be running, going by its heartbeat.
-    for (const vm of withoutHeard(this.#state, due))
-      this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
+    // A VM stays down if the heartbeat of another host shows that it may be running there.
+    const { startable } = leaveDownIfHeard(this.#state, due);
+    for (const vm of startable) this.#tasks.add(launch(this.#state, vm, () => !signal.aborted));
     // The hosts are asked early, while the current starts are in progress, so that the next starts need not
     // wait for the answers.
     const stillPlanned = vms.filter(({ phase }) => phase === 'planned');

@@ -2,6 +2,7 @@ import type { FailoverRecord } from '../../../../contract/cluster/failover.ts';
 import { endDrill } from '../../../cluster/history/drillMark.ts';
 import { runAgainMessage } from '../../../cluster/notify/message.ts';
 import { survey } from '../../../cluster/survey/survey.ts';
+import type { NamedVm } from '../../../store/register/entry.ts';
 import { raiseAlarm } from '../../shared/alarm.ts';
 import { outcomeMessage } from '../../shared/report.ts';
 import { isWaiting } from '../model/again.ts';
@@ -42,7 +43,7 @@ export class RoundEnd {
    */
   #settledAt: number | undefined;
   #hasCalledOnSettled = false;
-  /** When `#waitsForSilentHosts` last had VMs planned again, in monotonic time. */
+  /** When `#planAgainIfDue` last had VMs planned again, in monotonic time. */
   #retriedAt = Number.NEGATIVE_INFINITY;
 
   constructor(options: RoundEndOptions) {
@@ -72,7 +73,11 @@ export class RoundEnd {
     }
     const now = world.clock.elapsed();
     const isFirstEnd = state.endedAt === undefined;
-    if (isFirstEnd && this.#waitsForSilentHosts(now)) return false;
+    const withoutHost = vms.filter(foundNoHost);
+    if (isFirstEnd && withoutHost.length > 0 && this.#maySilentHostsAnswer(now)) {
+      this.#planAgainIfDue(withoutHost, now);
+      return false;
+    }
     if (this.#settledAt === undefined) {
       // Nothing more will be planned, so other owners need not wait until everything is handed over.
       this.#settledAt = now;
@@ -97,26 +102,26 @@ export class RoundEnd {
     return true;
   }
 
-  /**
-   * True while silent hosts may still answer and have room. During that time, this method has the VMs
-   * without a host planned again every `retryMs`.
-   */
-  #waitsForSilentHosts(now: number): boolean {
+  /** True while the first end may wait for silent members, which may have room once they answer. */
+  #maySilentHostsAnswer(now: number): boolean {
     const { state, silent } = this.#options;
-    const waiting = state.vms.filter(
-      ({ phase, noHost, mayComeUpOn }) => phase === 'down' && noHost === true && mayComeUpOn === undefined,
-    );
-    if (waiting.length === 0 || silent.size === 0) return false;
-    if (now - state.joinedAt > silentMs) return false;
-    if (now - this.#retriedAt < retryMs) return true;
+    return silent.size > 0 && now - state.joinedAt <= silentMs;
+  }
+
+  /** Has these VMs planned again, unless the last call that did so was less than `retryMs` ago. */
+  #planAgainIfDue(vms: readonly RoundVm[], now: number): void {
+    if (now - this.#retriedAt < retryMs) return;
     this.#retriedAt = now;
-    for (const vm of waiting) {
-      setPhase(state.world.log, vm, 'to-plan', 'silent hosts may have room by now');
+    for (const vm of vms) {
+      setPhase(this.#options.state.world.log, vm, 'to-plan', 'silent hosts may have room by now');
       vm.reasons = [];
     }
-    return true;
   }
 }
+
+/** True if the VM is down because the last plan had no host for it, and no start of it is in doubt. */
+const foundNoHost = ({ phase, noHost, mayComeUpOn }: RoundVm): boolean =>
+  phase === 'down' && noHost === true && mayComeUpOn === undefined;
 
 /**
  * Returns the homes whose journals may end. A journal stays open while one of its VMs may still come up on
@@ -174,18 +179,29 @@ class EndNotifier {
     // none.
     const endedAlarms = await Promise.all(record.failed.map((home) => world.endAlarm(home)));
     const hadAlarm = endedAlarms.some((alarmVms) => alarmVms !== undefined);
-    if (!hadAlarm || message !== undefined) return;
-    // The VMs that this round has started are known to run. The other VMs of the alarms must be checked.
-    const started = new Set(vms.filter(({ phase }) => phase === 'running').map(({ uuid }) => uuid));
-    const toCheck = endedAlarms
-      .flatMap((alarmVms) => alarmVms ?? [])
-      .filter(({ uuid }) => !started.has(uuid));
-    // If another host has taken over a VM and does not run it, the alarm continues under that host's name.
-    const newHosts = await newHostsWithVmsDown(state, record);
-    for (const host of newHosts) await raiseAlarm(world, host, toCheck);
-    if (newHosts.length === 0)
-      await notifyEndOfAlarm(world, record.failed, toCheck, (running) => runAgainMessage(record, running));
+    // If a message has just been sent, the admins get no second one about the end of the alarms.
+    if (hadAlarm && message === undefined) {
+      const vmsOfAlarms = endedAlarms.flatMap((alarmVms) => alarmVms ?? []);
+      await followUpEndedAlarms(state, record, vmsOfAlarms);
+    }
   }
+}
+
+/** Notifies the admins that the alarms about `vmsOfAlarms` have ended, or passes them on to other hosts. */
+async function followUpEndedAlarms(
+  state: RoundState,
+  record: FailoverRecord,
+  vmsOfAlarms: readonly NamedVm[],
+): Promise<void> {
+  const { vms, world } = state;
+  // The VMs that this round has started are known to run. The other VMs of the alarms must be checked.
+  const started = new Set(vms.filter(({ phase }) => phase === 'running').map(({ uuid }) => uuid));
+  const toCheck = vmsOfAlarms.filter(({ uuid }) => !started.has(uuid));
+  // If another host has taken over a VM and does not run it, the alarm continues under that host's name.
+  const newHosts = await newHostsWithVmsDown(state, record);
+  for (const host of newHosts) await raiseAlarm(world, host, toCheck);
+  if (newHosts.length === 0)
+    await notifyEndOfAlarm(world, record.failed, toCheck, (running) => runAgainMessage(record, running));
 }
 
 /**

@@ -8,7 +8,7 @@ import { setPhase } from '../model/phase.ts';
 import { lossText } from '../model/recordOf.ts';
 import { changed, isDown, type RoundState } from '../model/roundState.ts';
 import { hasHost, homesToHandOver, type RoundVm, runsSomewhere } from '../model/roundVm.ts';
-import { closeOpen } from '../plan/apply.ts';
+import { closeOpenStarts } from '../plan/apply.ts';
 import { throughEngine } from '../plan/askSilent.ts';
 import { dropGoneDisks } from '../plan/goneDisks.ts';
 import { place } from '../plan/place.ts';
@@ -120,7 +120,7 @@ const checkAtOnce = (now: number): NonNullable<RoundVm['check']> => ({ since: no
 
 /** Schedules the next try of a VM that cannot be tried now, and updates the reasons that the admin sees. */
 function postpone(vm: RoundVm, { isAnyHostRejoining, placements }: Prospects, now: number): void {
-  tryLater(vm, now, isAnyHostRejoining);
+  tryLater(vm, now, { soon: isAnyHostRejoining });
   const placed = placements.get(vm.uuid);
   // The VM's first obstacle may be gone, and the admin must learn of the next one. But if a start has failed,
   // that failure stays the better reason.
@@ -165,7 +165,7 @@ async function freeFromDeadHosts({ world, vms, members }: RoundState, now: numbe
       const { mayComeUpOn, retry } = vm;
       if (mayComeUpOn !== host || retry === undefined || !isWaiting(vm)) continue;
       // The results of the VM's open starts will never be known.
-      closeOpen(vm, world.clock.now(), undefined, `${host} is down.`);
+      closeOpenStarts(vm, world.clock.now(), { reason: `${host} is down.` });
       delete vm.mayComeUpOn;
       delete vm.migratingTo;
       vm.retry = { ...retry, at: now };
@@ -265,16 +265,7 @@ async function placeAsTest(state: RoundState, due: readonly RoundVm[]): Promise<
   };
 }
 
-/**
- * True if no earlier start of the VM is in doubt: the VM has come up, or it no longer can.
- *
- * | the host on which the VM may come up | beyond doubt if |
- * |---|---|
- * | does not answer | that host is confirmed to run nothing |
- * | was receiving the VM's migration, and its libvirt is silent | it has no process, which might be only the receiver |
- * | was asked to start the VM, and its libvirt is silent | the VM runs there; otherwise libvirt may still start it |
- * | answers in full | it is starting neither this VM nor its own ones |
- */
+/** True if no earlier start or migration of the VM is in doubt: the VM has come up, or it no longer can. */
 async function isBeyondDoubt(
   { world, members }: RoundState,
   { uuid, migratingTo, mayComeUpOn: host }: RoundVm,
@@ -282,10 +273,13 @@ async function isBeyondDoubt(
 ): Promise<boolean> {
   if (host === undefined) return true;
   const answer = surveys.find((each) => each.host === host);
+  // A host that does not answer may run the VM, unless it is confirmed to run nothing.
   if (answer === undefined) return !members.includes(host) && runsNothing(await world.fates.of(host));
   const vmThere = answer.running.find((vm) => vm.uuid === uuid);
   const isLibvirtSilent = answer.defined === undefined;
+  // Without libvirt, a process on the target of a migration may be the VM, or only the receiving half.
   if (isLibvirtSilent && migratingTo === host) return vmThere === undefined;
+  // A libvirt that is silent may still carry out the start.
   if (isLibvirtSilent && vmThere === undefined) return false;
   const mayYetComeUp = answer.rejoining === true || vmThere?.starting === true || vmThere?.paused === true;
   return !mayYetComeUp;
@@ -321,5 +315,6 @@ function whereabouts(vm: RoundVm): JournalEvent[] {
   // disk.
   if (mayComeUpOn !== undefined && mayComeUpOn === vm.migratingTo) return died;
   if (mayComeUpOn !== undefined) return [...died, { what: 'starting', uuid, name, host: mayComeUpOn }];
-  return homesToHandOver(vm).length > 0 && host !== undefined ? [{ what: 'elsewhere', uuid, host }] : died;
+  const awaitsHandover = homesToHandOver(vm).length > 0 && host !== undefined;
+  return awaitsHandover ? [{ what: 'elsewhere', uuid, host }] : died;
 }

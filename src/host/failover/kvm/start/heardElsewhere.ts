@@ -11,7 +11,7 @@ import { mayRunOn } from '../model/why.ts';
  * returns the others. A host that did not answer the survey may still name the VM in its heartbeat, and the
  * heartbeat of a failed host may have come back since the failover began.
  */
-export function withoutHeard(state: RoundState, due: readonly RoundVm[]): RoundVm[] {
+export function leaveDownIfHeard(state: RoundState, due: readonly RoundVm[]): { startable: RoundVm[] } {
   const { heard, surveyed, members, back } = state;
   // If a host has answered the survey, its answer counts instead of its heartbeat.
   const heartbeats = heard.filter(
@@ -25,12 +25,13 @@ export function withoutHeard(state: RoundState, due: readonly RoundVm[]): RoundV
     // A home of the VM that is outside the cluster may also run it if its heartbeat counts any VM at all.
     return vm.homes.includes(host) && isOutsideCluster(host) && (lastBeat?.vms ?? 0) > 0;
   };
-  return due.filter((vm) => {
+  const startable: RoundVm[] = [];
+  for (const vm of due) {
     const by = heartbeats.find((beat) => beat.host !== vm.host && mayRun(vm, beat));
-    if (by === undefined) return true;
-    leaveDown(state, vm, by);
-    return false;
-  });
+    if (by === undefined) startable.push(vm);
+    else leaveDown(state, vm, by);
+  }
+  return { startable };
 }
 
 /** Leaves the VM down until its next try, because the host with this heartbeat may be running it. */

@@ -127,17 +127,28 @@ async function queryLocks(state: RoundState, due: readonly RoundVm[], signal: Ab
     const { lock } = vm;
     if (lock === undefined || !waitsForLock(vm)) continue;
     const answer = answers[representatives.findIndex((first) => isSameLockGroup(first, vm))];
-    const isLocked = answer?.locked === true;
-    const leaseS = answer?.leaseS;
-    const hasNewLease = leaseS !== undefined && leaseS !== lock.leaseS;
-    if (hasNewLease) lock.leaseS = leaseS;
-    if (isLocked) waitOrGiveUp(state, vm, lock);
-    else lock.isHeld = false;
-    const hasGivenUp = vm.phase === 'down';
-    isChanged ||= !isLocked || hasNewLease || hasGivenUp;
+    if (applyAnswer(state, vm, lock, answer ?? {}) === 'changed') isChanged = true;
   }
   if (isChanged) changed(state);
   else await pause(clock, pollEveryMs, { signal });
+}
+
+/** Updates the VM and its lock by a host's answer. The result is `same` if the VM just keeps waiting. */
+function applyAnswer(
+  state: RoundState,
+  vm: RoundVm,
+  lock: DiskLock,
+  { locked, leaseS }: LockAnswer,
+): 'changed' | 'same' {
+  const hasNewLease = leaseS !== undefined && leaseS !== lock.leaseS;
+  if (hasNewLease) lock.leaseS = leaseS;
+  if (locked !== true) {
+    lock.isHeld = false;
+    return 'changed';
+  }
+  waitOrGiveUp(state, vm, lock);
+  const hasGivenUp = vm.phase === 'down';
+  return hasNewLease || hasGivenUp ? 'changed' : 'same';
 }
 
 const folderOf = ({ lock }: RoundVm): string | undefined => lock?.path?.replace(/[^/]*$/, '');
