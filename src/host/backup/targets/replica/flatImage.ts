@@ -76,7 +76,7 @@ export class FlatImage implements Image {
   readonly allocation = async (offset: number): Promise<Extent[]> => [
     {
       length: zoneBytes - (offset % zoneBytes),
-      wanted: this.#map.now[Math.floor(offset / zoneBytes)] !== '0',
+      wanted: this.#map.now[Math.floor(offset / zoneBytes)] !== unusedZone,
     },
   ];
 

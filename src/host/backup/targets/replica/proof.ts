@@ -104,22 +104,28 @@ export async function provedForPass(
     if (fault.kind !== 'storage') throw error;
     return { held: await withDoubtRecorded(store, held), fault };
   }
-  const isChanged = differenceInState !== undefined || differenceInNext !== undefined;
-  if (!isChanged && held.stamps !== undefined && held.doubt === undefined) return { held };
-
-  const updated: Held = { ...held, doubt: undefined };
-  if (isChanged) {
+  if (differenceInState !== undefined || differenceInNext !== undefined) {
     // The replica stays ready if only its next state differs. Dropping the base has all blocks compared.
-    updated.isReady = held.isReady && differenceInState === undefined;
-    updated.base = undefined;
-    updated.log = emptyLog;
-  } else if (held.stamps === undefined && held.base !== undefined) {
-    // A record of release 0.4.1 has no stamps. Its replica stays in use while all blocks are compared once.
-    updated.base = { ...held.base, cursor: 0, comparedAt: 0 };
+    const isReady = held.isReady && differenceInState === undefined;
+    const written = await storeWithStamps(store, { ...held, isReady, base: undefined, log: emptyLog });
+    if (held.isReady && differenceInState !== undefined)
+      await reportDifference(store, held, differenceInState);
+    return { held: written };
   }
-  const written = await store.write(await stamped(store, { ...updated, stamps: held.stamps ?? {} }));
-  if (held.isReady && differenceInState !== undefined) await reportDifference(store, held, differenceInState);
-  return { held: written };
+  if (held.stamps === undefined) {
+    // A record of release 0.4.1 has no stamps. Its replica stays in use while all blocks are compared once:
+    // `cursor: 0` begins a comparison at the first block, and `comparedAt: 0` says that none was ever made.
+    const base = held.base === undefined ? undefined : { ...held.base, cursor: 0, comparedAt: 0 };
+    return { held: await storeWithStamps(store, { ...held, base }) };
+  }
+  // The images match. A doubt in the record, as from a disk that was missing, is out of date then.
+  return { held: held.doubt === undefined ? held : await storeWithStamps(store, held) };
+}
+
+/** Stores the record without a doubt, and with the stamps of the images as they are now. */
+async function storeWithStamps(store: ReplicaStore, held: Held): Promise<Held> {
+  // `stamped` skips a record without `stamps`, so a record of release 0.4.1 gets an empty table first.
+  return await store.write(await stamped(store, { ...held, doubt: undefined, stamps: held.stamps ?? {} }));
 }
 
 async function reportDifference(store: ReplicaStore, { name }: Held, difference: string): Promise<void> {
@@ -155,16 +161,33 @@ export async function stamped(
   const stamps: Record<string, ImageStamp> = {};
   const disks = [...held.disks, ...(held.next?.disks ?? [])];
   for (const file of new Set(disks.map((disk) => store.fileOf(held, disk)))) {
-    const recorded = held.stamps[file];
-    const found = await store.stampOf(file);
-    if (opened?.has(file) === false) {
-      // An image that the pass has not opened keeps its recorded stamp.
-      if (recorded !== undefined) stamps[file] = recorded;
-      continue;
-    }
-    const isSameFile = opened === undefined || opened.get(file)?.inode === found?.inode;
-    if (found !== undefined && isSameFile)
-      stamps[file] = isSameStamp(recorded, found) ? found : await store.stamp(file, found);
+    const stamp = await stampImage(store, file, held.stamps[file], opened);
+    if (stamp !== undefined) stamps[file] = stamp;
   }
+  // `isWritten` lets images be newer than their stamps. It is cleared, because the writing has ended.
   return { ...held, stamps, isWritten: undefined, mountPoints: await store.mountPointsOf?.(disks) };
+}
+
+/**
+ * Stamps one image if it was written, and returns the stamp to record. Undefined means that the record gets
+ * no stamp for this file, as when the image is gone or another file has taken its place.
+ */
+async function stampImage(
+  store: ReplicaStore,
+  file: string,
+  recorded: ImageStamp | undefined,
+  opened: ReadonlyMap<string, ImageStamp | undefined> | undefined,
+): Promise<ImageStamp | undefined> {
+  const found = await store.stampOf(file);
+  if (opened !== undefined) {
+    // The pass has not written to an image that it has not opened.
+    if (!opened.has(file)) return recorded;
+    const isSameFile = opened.get(file)?.inode === found?.inode;
+    if (!isSameFile) return undefined;
+  }
+  if (found === undefined) return undefined;
+  if (isSameStamp(recorded, found)) return found;
+  // On Linux, this sets the file's time of modification and syncs it, so that the stamp outlasts a power cut.
+  // On ESXi, it changes nothing and returns `found`.
+  return await store.stamp(file, found);
 }

@@ -27,6 +27,12 @@ import { type ReplicaParams, type ReplicaPeer, replicaCalls } from './replicaCal
 import { type ReplicaStorage } from './replicaFiles.ts';
 import { localStore, type ReplicaStore } from './store.ts';
 
+/** `held` is absent if the VM has no replica here yet. `fault` is set if the replica's storage fails. */
+interface ProvedReplica {
+  held?: Held;
+  fault?: ErrorInfo;
+}
+
 /**
  * Answers the calls of one sender, and stores its replicas. `from` is the name of the sender's host, which
  * its SSH key has proved. `serveReplicas` and `receiverHere`, at the end of this file, make a receiver.
@@ -147,29 +153,31 @@ export class ReplicaReceiver {
    * An error in closing the files of the pass comes too late to reject, and is dropped. That is safe, because
    * the next pass checks the stamps of the images, and cuts the log to its committed length.
    */
-  #startPassUnderLock(
-    uuid: string,
-    generation: string,
-    moment: Moment,
-  ): Promise<{ held?: Held; fault?: ErrorInfo }> {
+  #startPassUnderLock(uuid: string, generation: string, moment: Moment): Promise<ProvedReplica> {
     const pass = new IncomingPass(this.#store, { uuid, generation, moment, from: this.#from });
-    return new Promise((resolve, reject) => {
-      const ended = givingWay(
-        this.#store.host,
-        replicaLock(uuid),
-        { occupied: replicaInUse(), signal: this.#closed.signal },
-        async (signal) => {
-          await this.#mustBeSource(uuid, generation);
-          await this.#store.mustHaveNoOldCopy(uuid);
-          const found = await this.#store.read(uuid);
-          if (found?.taken !== undefined) throw replicaInUse();
-          const proved = found === undefined ? {} : await provedForPass(this.#store, found);
-          this.#passes.set(uuid, { pass, ended });
-          resolve(proved);
-          await pass.untilEnded(signal);
-        },
-      ).catch(reject);
+    const { host } = this.#store;
+    const lockOptions = { occupied: replicaInUse(), signal: this.#closed.signal };
+    // Two promises are needed. The returned one settles when the pass has begun or is refused. `ended`
+    // resolves once the lock is free again, which is what `#endPass` waits for.
+    return new Promise((reportBegun, reportRefused) => {
+      const holdLockForPass = async (signal: AbortSignal): Promise<void> => {
+        const proved = await this.#admitPass(uuid, generation);
+        this.#passes.set(uuid, { pass, ended });
+        reportBegun(proved);
+        await pass.untilEnded(signal);
+      };
+      const ended = givingWay(host, replicaLock(uuid), lockOptions, holdLockForPass).catch(reportRefused);
     });
+  }
+
+  /** Rejects unless the sender may make a pass now. Then checks the images, if the VM has a replica here. */
+  async #admitPass(uuid: string, generation: string): Promise<ProvedReplica> {
+    await this.#mustBeSource(uuid, generation);
+    await this.#store.mustHaveNoOldCopy(uuid);
+    const found = await this.#store.read(uuid);
+    if (found === undefined) return {};
+    if (found.taken !== undefined) throw replicaInUse();
+    return await provedForPass(this.#store, found);
   }
 
   /** Rejects unless the record of copies names this generation and the sender's copy, without a rival. */

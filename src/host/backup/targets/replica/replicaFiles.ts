@@ -87,6 +87,11 @@ export async function hasFileOnItsDisk({ host, images }: ReplicaStorage, path: s
   return false;
 }
 
+/** Rejects if the disk that should have this file fails or is not mounted. The file itself may be gone. */
+export async function mustReachDiskOf(storage: ReplicaStorage, path: string): Promise<void> {
+  await hasFileOnItsDisk(storage, path);
+}
+
 export const removeFile = (images: Images, path: string): Promise<void> =>
   rm(images.at(path), { force: true });
 
