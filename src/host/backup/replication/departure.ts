@@ -12,7 +12,7 @@ import { momentNow } from '../../replicas/loss.ts';
 import { type Held, heldReplicas, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
 import { standingOf } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
-import { hasFile, hasFileOnItsDisk, imagePathOf, moveFile } from '../targets/replica/replicaFiles.ts';
+import { hasFile, imagePathOf, moveFile, mustReachDiskOf } from '../targets/replica/replicaFiles.ts';
 import { kvmSource, replicaXml, trackingId } from './kvmSource.ts';
 import { adoptImages } from './oldCopies.ts';
 import { diskIsGone } from './ownDisks.ts';
@@ -113,9 +113,8 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
     generation !== undefined &&
     standingOf(entry, source.copyId) === 'outdated' &&
     entry?.former.find(({ id }) => id === source.copyId)?.overwritten === true;
-  // This call is made only because it rejects if a file's storage is not mounted. Such a file must not be
-  // mistaken for one that is gone.
-  for (const { path } of disks) await hasFileOnItsDisk(platform, path);
+  // A file on storage that is not mounted must not be mistaken for one that is gone.
+  for (const { path } of disks) await mustReachDiskOf(platform, path);
   await replication.commitOverlays(uuid, disks);
   // The disks stay the VM's own if it has not left, or if it is not off here.
   if (!hasLeft || (vm !== undefined && !isOff(vm.state))) {

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { isSameJson } from '../../../contract/stored/unknownFields.ts';
+import type { CopyEntry } from '../../../contract/vm/copies.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { dayMs } from '../../../util/units.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
@@ -73,13 +74,7 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
   // `retiring` is set if an earlier call has saved what these disks need to start, and was then interrupted.
   let state = source.retiring;
   if (vm !== undefined) {
-    const times = await Promise.all(source.disks.map(({ path }) => lastWriteTo(platform, path)));
-    const hasWrittenSinceFailover = Math.max(...times) > former.until + skewMs;
-    const isOrderUndecided = entry.order?.next !== undefined;
-    if (!isOff(vm.state) || isOrderUndecided || hasWrittenSinceFailover) return;
-    const { copies } = await locateCopies(host, uuid, { hurried: true });
-    const isNewCopyFound = copies.some(({ id }) => id === entry.current?.copy.id);
-    if (!isNewCopyFound) return;
+    if (!(await mayRetireNow(platform, vm, source.disks, entry, former))) return;
     state = await stateOf(platform, vm, source.disks);
     await replicaSources.write(host, { ...source, retiring: state });
     if (!(await removeOutdated(host, source, source.copyId))) return;
@@ -98,6 +93,23 @@ export async function retireCopy(platform: Replicating, uuid: string): Promise<v
       text: `The disks that ${source.name} had before its failover are kept for a week.`,
       details: [...files, ...bases.map((path) => `They build on ${path}, which stays until you delete it.`)],
     });
+}
+
+/** True if the outdated copy `vm` may lose its definition now. `former` is that copy's part of `entry`. */
+async function mayRetireNow(
+  platform: Replicating,
+  vm: VmRecord,
+  disks: readonly LocalDiskFile[],
+  entry: CopyEntry,
+  former: CopyEntry['former'][number],
+): Promise<boolean> {
+  const times = await Promise.all(disks.map(({ path }) => lastWriteTo(platform, path)));
+  const hasWrittenSinceFailover = Math.max(...times) > former.until + skewMs;
+  const isOrderUndecided = entry.order?.next !== undefined;
+  if (!isOff(vm.state) || isOrderUndecided || hasWrittenSinceFailover) return false;
+  const { copies } = await locateCopies(platform.host, vm.uuid, { hurried: true });
+  const isNewCopyFound = copies.some(({ id }) => id === entry.current?.copy.id);
+  return isNewCopyFound;
 }
 
 /** Returns the paths of the disks of these VMs, and of the base images below the disks. */

@@ -48,28 +48,69 @@ export async function tendOldDisks(platform: Replicating, uuid: string, signal: 
   // While this host still records the VM as one of its own, its disks may be only partly set aside.
   const isLeaving = (await replicaSources.read(host, uuid)) !== undefined;
   const hasReplica = (await heldReplicas.read(host, uuid))?.isReady === true;
-  const sets: OldSet[] = [];
+  const keptSets: OldSet[] = [];
   for (const set of old.sets) {
-    const hasExpired = host.clock.now() > set.until;
-    const keptBecause = hasExpired ? await whyKept(host, uuid, set) : undefined;
-    const mayBeDeleted = hasExpired && keptBecause === undefined;
-    // An admin may have deleted one of the files, to make room.
-    const areThere = await Promise.all(set.disks.map(({ file }) => hasFileOnItsDisk(platform, file)));
-    // A set without any file is dropped. Disks are recorded before they are renamed, and a failed disk may
-    // have been replaced in between.
-    if (!isLeaving && !areThere.includes(true)) continue;
-    // `isSeed` is true while a replica is yet to be made from this set.
-    if (set.isSeed && !hasReplica && (await isReplicated(host, uuid))) {
-      // The seed waits until all disks are set aside, and until there is room if they must be copied.
-      // Returning leaves the record as it is, so that the next call tries again.
-      if (isLeaving || !(mayBeDeleted || (await hasRoomForSeed(platform, set)))) return;
-      const disks = set.disks.filter((_, index) => areThere[index]);
-      await seedReplica(platform, old, disks, mayBeDeleted ? 'move' : 'copy', signal);
+    const verdict = await judgeSet(platform, uuid, set, { isLeaving, hasReplica });
+    switch (verdict.kind) {
+      case 'seed-must-wait':
+        // The record stays as it is, so that the next call tries again.
+        return;
+      case 'keep':
+        if (verdict.seedFrom !== undefined)
+          await seedReplica(platform, old, verdict.seedFrom, 'copy', signal);
+        keptSets.push({ ...set, isSeed: false, keptBecause: verdict.keptBecause });
+        break;
+      case 'delete':
+        if (verdict.seedFrom !== undefined)
+          await seedReplica(platform, old, verdict.seedFrom, 'move', signal);
+        for (const { file } of set.disks) await removeFile(images, file);
+        break;
+      case 'files-are-gone':
+        // Nothing is left to delete, and the set leaves the record.
+        break;
     }
-    if (!mayBeDeleted) sets.push({ ...set, isSeed: false, keptBecause });
-    else for (const { file } of set.disks) await removeFile(images, file);
   }
-  await writeSets(host, old, sets);
+  await writeSets(host, old, keptSets);
+}
+
+/**
+ * What becomes of one set. If `seedFrom` is set, those disks seed a replica first. `keptBecause` is set if
+ * the set stays although it has expired.
+ */
+type SetVerdict =
+  | { kind: 'files-are-gone' }
+  | { kind: 'seed-must-wait' }
+  | { kind: 'keep'; seedFrom: OldSet['disks'] | undefined; keptBecause: string | undefined }
+  | { kind: 'delete'; seedFrom: OldSet['disks'] | undefined };
+
+/** Decides what becomes of one set of old disks. The caller carries that out. */
+async function judgeSet(
+  platform: Replicating,
+  uuid: string,
+  set: OldSet,
+  { isLeaving, hasReplica }: { isLeaving: boolean; hasReplica: boolean },
+): Promise<SetVerdict> {
+  const { host } = platform;
+  const hasExpired = host.clock.now() > set.until;
+  const keptBecause = hasExpired ? await whyKept(host, uuid, set) : undefined;
+  const mayBeDeleted = hasExpired && keptBecause === undefined;
+
+  // A file may be missing: an admin may have deleted it to make room, or a failed disk was replaced after the
+  // set was recorded and before its files were renamed.
+  const areThere = await Promise.all(set.disks.map(({ file }) => hasFileOnItsDisk(platform, file)));
+  const presentDisks = set.disks.filter((_, index) => areThere[index]);
+  if (presentDisks.length === 0 && !isLeaving) return { kind: 'files-are-gone' };
+
+  // `isSeed` is true while a replica is yet to be made from this set.
+  const needsSeed = set.isSeed && !hasReplica && (await isReplicated(host, uuid));
+  if (needsSeed) {
+    if (isLeaving) return { kind: 'seed-must-wait' };
+    // Disks that must stay are copied into the seed, which takes room. Other disks are moved there.
+    const lacksRoom = !mayBeDeleted && !(await hasRoomForSeed(platform, set));
+    if (lacksRoom) return { kind: 'seed-must-wait' };
+  }
+  const seedFrom = needsSeed ? presentDisks : undefined;
+  return mayBeDeleted ? { kind: 'delete', seedFrom } : { kind: 'keep', seedFrom, keptBecause };
 }
 
 /**
@@ -174,7 +215,7 @@ export async function settleOldDisks(platform: Replicating, uuid: string): Promi
     (each) => each.uuid === uuid && each.spec.copyMark === set.takenAs,
   );
   if (await hasBecomeTheVm(host, old, set.takenAs, vm)) {
-    // The disks are the VM's own again, so this host replicates them, and their set leaves the record.
+    // The disks are the VM's own again, so this host replicates them.
     const { name, mountPoints } = old;
     const disks = set.disks.map(({ target, path }) => ({ target, path }));
     await replicaSources.write(host, {
@@ -185,12 +226,15 @@ export async function settleOldDisks(platform: Replicating, uuid: string): Promi
       disks,
       mountPoints,
     });
+    // A host accepts no passes for a VM of its own. So a replica that is not ready, such as a seed,
+    // cannot be completed while the VM is here. A replica that is ready is a state of the VM, and stays.
     const held = await heldReplicas.read(host, uuid);
     if (held?.isReady === false) await deleteReplica(platform, held);
+    // The taken set leaves the record. The other sets stay, but no replica here needs them as its seed.
     await writeSets(
       host,
       old,
-      old.sets.flatMap((each) => (each === set ? [] : { ...each, isSeed: false })),
+      old.sets.filter((each) => each !== set).map((each) => ({ ...each, isSeed: false })),
     );
     return;
   }

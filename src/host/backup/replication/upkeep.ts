@@ -6,7 +6,7 @@ import { explained } from '../../adapters/linux/libvirt/explained.ts';
 import type { StatusFile } from '../../cluster/run-files/statusFile.ts';
 import { nodeNameOf } from '../../host.ts';
 import { disksLock, givingWay, replicaInUse, replicaLock } from '../../replicas/locks.ts';
-import { type Held, heldReplicas, oldDisks, replicaSources } from '../../replicas/records.ts';
+import { type Held, heldReplicas, type OldSet, oldDisks, replicaSources } from '../../replicas/records.ts';
 import { isGivenUp, replicaSettings } from '../../replicas/settings.ts';
 import { type Untidy, untidyFile } from '../../replicas/status.ts';
 import { isReplaced, logTrouble, unusedMs } from '../../replicas/unneeded.ts';
@@ -14,7 +14,7 @@ import { standingOf } from '../../store/register/entry.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import { removeOldLogs } from '../targets/replica/datastoreStore.ts';
 import { doubtAbout, withDoubtRecorded } from '../targets/replica/proof.ts';
-import { deleteReplica, hasFileOnItsDisk, imagePathOf } from '../targets/replica/replicaFiles.ts';
+import { deleteReplica, imagePathOf, mustReachDiskOf } from '../targets/replica/replicaFiles.ts';
 import { localStore } from '../targets/replica/store.ts';
 import { settleDeparture } from './departure.ts';
 import { retireCopy } from './oldCopies.ts';
@@ -120,71 +120,95 @@ export class ReplicaUpkeep {
     }
   }
 
-  /**
-   * Returns a chore for each VM with old disks that are yet to seed a replica, were being made the VM, or
-   * have expired. Expired disks that were kept for a reason are checked again only now and then.
-   */
+  /** Returns a chore for each VM that has a set of old disks that is due. */
   async #oldDiskChores(): Promise<Chore[]> {
-    const { host } = this.#platform;
-    return (await oldDisks.all(host)).flatMap(({ uuid, name, sets }) => {
+    const chores: Chore[] = [];
+    for (const { uuid, name, sets } of await oldDisks.all(this.#platform.host)) {
       const key = `old disks ${uuid}`;
-      const isDue = sets.some(
-        ({ isSeed, until, takenAs, keptBecause }) =>
-          isSeed ||
-          takenAs !== undefined ||
-          (host.clock.now() > until && (keptBecause === undefined || this.#takeTurnToAsk(key))),
-      );
+      const reason = sets.map((set) => this.#whyDue(set, key)).find((each) => each !== undefined);
+      if (reason === undefined) continue;
+      if (reason === 'ask-again') this.#noteAsking(key);
       const work = (): Promise<void> =>
         this.#inTurn(() =>
           this.#underReplicaLock(uuid, (signal) => tendOldDisks(this.#platform, uuid, signal)),
         );
-      return isDue ? { key, name, work } : [];
-    });
+      chores.push({ key, name, work });
+    }
+    return chores;
+  }
+
+  /** Says why a set of old disks needs the chore with this key now, or returns undefined if it does not. */
+  #whyDue(set: OldSet, key: string): 'to-seed' | 'being-taken' | 'expired' | 'ask-again' | undefined {
+    if (set.isSeed) return 'to-seed';
+    if (set.takenAs !== undefined) return 'being-taken';
+    const hasExpired = this.#platform.host.clock.now() > set.until;
+    if (!hasExpired) return undefined;
+    if (set.keptBecause === undefined) return 'expired';
+    // An earlier chore has found a reason to keep the expired set. That reason is checked now and then.
+    return this.#mayAskAgain(key) ? 'ask-again' : undefined;
   }
 
   /**
    * Returns the chores for the replicas on this host: to settle one that was being taken, and to delete one
-   * that another has replaced or whose VM is no longer replicated.
+   * whose VM is no longer replicated or that another has replaced.
    */
   async #replicaChores(): Promise<Chore[]> {
     const platform = this.#platform;
     const { host } = platform;
     const settings = await replicaSettings(host);
-    return (await heldReplicas.all(host)).flatMap((held) => {
+    const chores: Chore[] = [];
+    for (const held of await heldReplicas.all(host)) {
       const { uuid, name, vmware } = held;
       const key = `replica ${uuid}`;
-      if (held.taken !== undefined)
-        return { key, name, work: () => this.#underReplicaLock(uuid, () => settleReplica(platform, uuid)) };
       const isReplicated = wishFor(settings, { uuid, from: vmware?.host }) !== undefined;
-      const work = async (): Promise<void> => {
-        const isUnneeded = await (isReplicated
-          ? isReplaced(host, held, await nodeNameOf(host))
-          : isGivenUp(host, uuid, vmware !== undefined));
-        if (!isUnneeded) return;
-        // `hasFileOnItsDisk` is called only because it rejects if an image's disk is not mounted. The record
-        // then stays, so that the image can be deleted later. If an admin has ended the replication, the
-        // record is deleted even so.
-        if (isReplicated)
-          for (const disk of held.disks) await hasFileOnItsDisk(platform, imagePathOf(held, disk));
-        // If the record has changed meanwhile, as after a pass, the decision no longer holds.
-        await this.#underReplicaLock(uuid, async () => {
-          if (isSameJson(held, await heldReplicas.read(host, uuid))) await deleteReplica(platform, held);
-        });
-      };
-      return !isReplicated || this.#takeTurnToAsk(key) ? { key, name, work } : [];
-    });
+      if (held.taken !== undefined) {
+        const work = (): Promise<void> => this.#underReplicaLock(uuid, () => settleReplica(platform, uuid));
+        chores.push({ key, name, work });
+      } else if (!isReplicated) {
+        chores.push({ key, name, work: () => this.#deleteIfGivenUp(held) });
+      } else if (this.#mayAskAgain(key)) {
+        this.#noteAsking(key);
+        chores.push({ key, name, work: () => this.#deleteIfReplaced(held) });
+      }
+    }
+    return chores;
   }
 
   /**
-   * Returns true, and notes the time, if this chore may ask the other hosts again. It may do so once in
-   * `unusedMs`, or at once after a failure.
+   * Deletes a replica if an admin has ended the replication. Its record is deleted even if the disk of an
+   * image is not mounted.
    */
-  #takeTurnToAsk(key: string): boolean {
+  async #deleteIfGivenUp(held: Held): Promise<void> {
+    const isOfVmware = held.vmware !== undefined;
+    if (await isGivenUp(this.#platform.host, held.uuid, isOfVmware)) await this.#deleteUnlessChanged(held);
+  }
+
+  /** Deletes a replica if another replica has replaced it. */
+  async #deleteIfReplaced(held: Held): Promise<void> {
+    const { host } = this.#platform;
+    if (!(await isReplaced(host, held, await nodeNameOf(host)))) return;
+    // While the disk of an image is not mounted, the record stays, so that the image can be deleted later.
+    for (const disk of held.disks) await mustReachDiskOf(this.#platform, imagePathOf(held, disk));
+    await this.#deleteUnlessChanged(held);
+  }
+
+  /** If the record has changed since it was judged, as after a pass, the decision to delete does not hold. */
+  #deleteUnlessChanged(judged: Held): Promise<void> {
+    return this.#underReplicaLock(judged.uuid, async () => {
+      const present = await heldReplicas.read(this.#platform.host, judged.uuid);
+      if (isSameJson(judged, present)) await deleteReplica(this.#platform, judged);
+    });
+  }
+
+  /** True if this chore may ask the other hosts again: once in `unusedMs`, or at once after a failure. */
+  #mayAskAgain(key: string): boolean {
     const now = this.#platform.host.clock.elapsed();
     const hasAskedRecently = now - (this.#askedAt.get(key) ?? Number.NEGATIVE_INFINITY) < unusedMs;
-    if (hasAskedRecently && !this.#failed.has(key)) return false;
-    this.#askedAt.set(key, now);
-    return true;
+    return !hasAskedRecently || this.#failed.has(key);
+  }
+
+  #noteAsking(key: string): void {
+    this.#askedAt.set(key, this.#platform.host.clock.elapsed());
   }
 
   /** Runs `work` under the lock of a VM's replica. Its signal is aborted when other work wants the lock. */
@@ -221,11 +245,16 @@ async function departureChores(platform: Replicating): Promise<Chore[]> {
   const [record, { vms }] = await Promise.all([knownCopies(host), replicaSettings(host)]);
   return (await replicaSources.all(host)).flatMap(({ uuid, name, copyId, move }) => {
     const isOutdated = standingOf(record.get(uuid), copyId) === 'outdated';
-    if (move === undefined && !isOutdated && uuid in vms) return [];
+    const isMoving = move !== undefined;
+    const isReplicated = uuid in vms;
+    const isDue = isMoving || isOutdated || !isReplicated;
+    if (!isDue) return [];
     const work = async (): Promise<void> => {
-      if (move !== undefined) await settleDeparture(platform, uuid);
-      else if (!isOutdated && (await isGivenUp(host, uuid))) await replicaSources.remove(host, uuid);
+      if (isMoving) await settleDeparture(platform, uuid);
       if (isOutdated) await retireCopy(platform, uuid);
+      // If the end of the replication is the sole reason for the chore, the VM keeps its disks, and this host
+      // drops its record of them.
+      if (!isMoving && !isOutdated && (await isGivenUp(host, uuid))) await replicaSources.remove(host, uuid);
     };
     return {
       key: `own disks ${uuid}`,
