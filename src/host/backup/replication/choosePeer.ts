@@ -78,10 +78,10 @@ export async function choosePeer(
       disks.map(({ path }) => path),
     ),
   ]);
-  const allowed = view.surveys.filter(
-    ({ host: name }) =>
-      ![view.self, except].includes(name) &&
-      view.policy.rules.vms[vm.uuid]?.allowedHosts?.includes(name) !== false,
+  const allowedHosts = view.policy.rules.vms[vm.uuid]?.allowedHosts;
+  const mayRunOn = (name: string): boolean => allowedHosts === undefined || allowedHosts.includes(name);
+  const candidates = view.surveys.filter(
+    ({ host: name }) => name !== view.self && name !== except && mayRunOn(name),
   );
   // This returns where a failover would start the VM if its replica were on `peer`; null means nowhere.
   const plannedWith = (peer?: string): string | null | undefined =>
@@ -90,7 +90,7 @@ export async function choosePeer(
   const ranked: { name: string; rank: number; memory: number }[] = [];
 
   const plannersChoice = plannedWith();
-  for (const { host: name, unavailable, trials, memoryFree } of allowed) {
+  for (const { host: name, unavailable, trials, memoryFree } of candidates) {
     try {
       const { free, has: hasData } = await links
         .to(name)

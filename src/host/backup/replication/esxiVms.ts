@@ -79,8 +79,11 @@ export class EsxiVms implements ReplicatedVms {
   ): Promise<ObservedVm[]> {
     const { host } = this.#platform;
     const keeper = Object.keys(wishes).length === 0 ? undefined : (await readVmwareStatus(host)).keeper;
-    this.#keeperSince = keeper && (this.#keeperSince ?? host.clock.elapsed());
-    if (this.#keeperSince === undefined) return [];
+    if (keeper === undefined) {
+      this.#keeperSince = undefined;
+      return [];
+    }
+    this.#keeperSince ??= host.clock.elapsed();
     const isNewKeeper = host.clock.elapsed() - this.#keeperSince < graceMs;
     const [esxiVms, settings, copies, cluster, { policy }] = await Promise.all([
       keptVms(host, origins),
@@ -95,14 +98,14 @@ export class EsxiVms implements ReplicatedVms {
     const placement = { esxiVms, senders, groups: policy.rules.groups };
     // A clone has the UUID of its original, and must not be replicated in its place. The origins tell the two
     // apart. They are updated here, because the agent may not have recorded a new clone yet.
-    const latestOrigins = originsIn({ vmware: wishes, origins }, keeper?.hosts ?? [], copies);
+    const latestOrigins = originsIn({ vmware: wishes, origins }, keeper.hosts, copies);
     return esxiVms.flatMap((vm): ObservedVm | [] => {
       const wish = wishes[vm.uuid];
       if (wish === undefined || isClone({ origins: latestOrigins }, vm)) return [];
       const allowedHosts = policy.rules.vms[vm.uuid]?.allowedHosts;
       const candidates = esxiHosts.filter(
         (peer) =>
-          allowedHosts?.includes(peer.name) !== false &&
+          (allowedHosts === undefined || allowedHosts.includes(peer.name)) &&
           peer.name !== vm.host &&
           whyNoPeer(vm, peer, esxiHosts) === undefined,
       );
@@ -219,6 +222,7 @@ async function chooseEsxi(
     try {
       const { free, has } = await links.to(peer.name).ask('room', { uuid: vm.uuid, paths: [vm.vmx] });
       if (free < 0 && !has) throw noRoomForReplica(peer.name);
+      // The first three criteria are the bits of the rank, so each one outweighs the later ones together.
       ranked.push({ ...peer, rank: 4 * Number(fits(peer)) + 2 * Number(has) + Number(free > vm.size) });
     } catch (error) {
       // A refusal matters only if no peer is left, and the last one is thrown then.

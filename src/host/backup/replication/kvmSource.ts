@@ -73,18 +73,13 @@ async function takeSnapshot(
 ): Promise<FrozenVm> {
   const { host, source } = platform;
   const { vm, disks } = prepared;
-  const hasOverlays = prepared.xmlBeforeOverlays !== undefined;
-  // Changes are tracked in an image for each disk. In a move, the tracking continues in the overlays.
-  const trackedImages = hasOverlays
-    ? new Map(disks.map(({ target, path }) => [target, overlayOf(path)]))
-    : new Map(Object.entries(base?.tracked ?? {}));
   const snapshot = await source.snapshot(
     { ...vm, copyId: kvmCopyId(vm.spec.copyMark), isBeingRestored: false },
     {
       // Backups track changes for each repository. A replica has no repository, and uses its own ID instead.
       repositoryId: trackingId(await nodeNameOf(host), peer),
       last: base?.checkpoint ?? null,
-      tracked: trackedImages,
+      tracked: trackedAtThisPass(prepared, base),
       // The guest's file systems are not frozen for a pass.
       freeze: false,
       excluded: [],
@@ -110,23 +105,47 @@ async function describeSnapshot(
   mustTrackAllDisks(prepared.disks, snapshot);
   const { disks, content, definition } = prepared;
   const isOff = prepared.run === undefined;
-  const hasOverlays = prepared.xmlBeforeOverlays !== undefined;
   const hasVmSnapshots = content.snapshots?.some(({ kind }) => kind === 'snapshot') === true;
-  // A VM that is off has no run, so a stamp of its files takes that place.
-  const run = prepared.run ?? (await offStamp(images, disks));
+  // The base has a single field, `run`, for the run of a VM that runs and for the stamp of a VM that is off.
+  const runOrStamp = prepared.run ?? (await offStamp(images, disks));
+  const isAsAtLastPass = base?.run === runOrStamp;
+  const wasOffAtLastPass = base !== undefined && isOffStamp(base.run);
 
-  // Tracking misses two kinds of change. The VM may have returned to one of its own snapshots, which gives it
-  // another run. Or a file was copied over an image while the VM was off, which gives it another stamp.
-  const hasRunChanged = base?.run !== run;
-  const isOffAtBothPasses = isOffStamp(run) && base !== undefined && isOffStamp(base.run);
-  const mayBeReverted = hasRunChanged && (hasVmSnapshots || isOffAtBothPasses);
+  // Tracking misses two kinds of change. A return to one of the VM's own snapshots shows as another run or
+  // stamp. A file that was copied over an image while the VM was off shows as another stamp.
+  const mayBeBackAtSnapshot = hasVmSnapshots && !isAsAtLastPass;
+  const mayBeOverwritten = isOff && wasOffAtLastPass && !isAsAtLastPass;
+  return {
+    definition,
+    run: runOrStamp,
+    tracked: trackedAtNextPass(prepared, snapshot),
+    // `isAll` says that the replica lacks nothing of the VM: neither later writes nor the VM's own snapshots.
+    isAll: isOff && !hasVmSnapshots,
+    mayBeReverted: mayBeBackAtSnapshot || mayBeOverwritten,
+  };
+}
 
-  // The overlays are merged after a move, so the next pass finds the plain disks again.
-  const tracked = hasOverlays
-    ? Object.fromEntries(disks.map(({ target, path }) => [target, path]))
-    : Object.fromEntries(snapshot.tracked);
-  // `isAll` says that the replica lacks nothing of the VM: neither later writes nor the VM's own snapshots.
-  return { definition, run, tracked, isAll: isOff && !hasVmSnapshots, mayBeReverted };
+/*
+ * The changes of each disk are tracked in one image, which a pass normally learns from the pass before it.
+ * A move changes that image twice, so the pass under its overlays states both images itself:
+ *
+ * | pass | expects the tracking in | tells the next pass to expect it in |
+ * |---|---|---|
+ * | without overlays | the images that the last pass has named | the images that the snapshot names |
+ * | with overlays | the overlays, which were added since | the plain disks, as the overlays will be merged |
+ */
+
+function trackedAtThisPass(
+  { disks, xmlBeforeOverlays }: KvmVm,
+  base: PassBase | undefined,
+): Map<string, string> {
+  if (xmlBeforeOverlays === undefined) return new Map(Object.entries(base?.tracked ?? {}));
+  return new Map(disks.map(({ target, path }) => [target, overlayOf(path)]));
+}
+
+function trackedAtNextPass({ disks, xmlBeforeOverlays }: KvmVm, snapshot: DiskSnapshot): PassBase['tracked'] {
+  if (xmlBeforeOverlays === undefined) return Object.fromEntries(snapshot.tracked);
+  return Object.fromEntries(disks.map(({ target, path }) => [target, path]));
 }
 
 /**
@@ -170,7 +189,8 @@ export async function offStamp(images: Images, disks: readonly LocalDiskFile[]):
   return stampPrefix + definitionDigest(files.map(({ size, mtimeMs }) => `${size} ${mtimeMs}`).join());
 }
 
-const isOffStamp = (run: string): boolean => run.startsWith(stampPrefix);
+/** True if the stored `run` of a base is a stamp from `offStamp`, so that the VM was off at that pass. */
+const isOffStamp = (storedRun: string): boolean => storedRun.startsWith(stampPrefix);
 
 /**
  * Returns the definition that a replica starts with, which has plain files as its disks. The guest gets a new

@@ -102,7 +102,7 @@ async function take(
     found?.isReady !== true ||
     found.vmware === undefined ||
     // If the caller names the `.vmx` of the original, the replica must have been made from that one.
-    found.vmware.vmx !== (vmx ?? found.vmware.vmx) ||
+    (vmx !== undefined && found.vmware.vmx !== vmx) ||
     found.generation !== generationIn(entry) ||
     hasRivals
   )
@@ -155,8 +155,8 @@ const prepareOnEsxi =
   async (held, { files }, mark) => {
     const { vmware } = reached;
     const folder = store.folderOf(held);
-    // `base` is the name of the VM's files, without their endings.
-    const base = fileStemOf(held.name);
+    // `stem` is the name of the VM's files, without their endings.
+    const stem = fileStemOf(held.name);
     const vmx = files.get(vmwareFiles.vmx) ?? Buffer.alloc(0);
     const nvram = files.get(vmwareFiles.nvram);
     const fileByTarget = new Map(
@@ -171,17 +171,17 @@ const prepareOnEsxi =
     // Each disk gets the identity of its original, so that the guest recognises it.
     for (const disk of held.disks)
       await writeIdentity(vmware, store.fileOf(held, disk), restoredIdentity(files, disk, false));
-    if (nvram !== undefined) await vmware.writeFile(`${folder}/${base}.nvram`, nvram);
+    if (nvram !== undefined) await vmware.writeFile(`${folder}/${stem}.nvram`, nvram);
     // The keys are removed so that ESXi gives the VM a new `genid`, which tells a domain controller that it
     // has lost writes.
-    const changed = editVmx(restoredVmx(vmx, { base, disks: fileBySlot, copy: undefined }), {
+    const changed = editVmx(restoredVmx(vmx, { base: stem, disks: fileBySlot, copy: undefined }), {
       'vm.genid': undefined,
       'vm.genidX': undefined,
     });
-    await vmware.writeFile(`${folder}/${base}.vmx`, Buffer.from(changed));
+    await vmware.writeFile(`${folder}/${stem}.vmx`, Buffer.from(changed));
     await store.write({ ...held, taken: { mark, isMove: false, isPlaced: false } });
-    const vmFolder = await freeFolder(reached, { path: posix.dirname(folder) }, base, []);
-    return { id: vmwareCopyId(`${vmFolder}/${base}.vmx`) };
+    const vmFolder = await freeFolder(reached, { path: posix.dirname(folder) }, stem, []);
+    return { id: vmwareCopyId(`${vmFolder}/${stem}.vmx`) };
   };
 
 /** Prepares a replica on this host: translates its `.vmx`, and patches its disks to boot on KVM. */

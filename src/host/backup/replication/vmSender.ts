@@ -110,6 +110,9 @@ interface LastPass extends PassResult {
   changeMark: string | undefined;
 }
 
+/** What a round does for a VM. A renewal tells the peer that the VM has not changed since its last pass. */
+type Due = { kind: 'nothing' | 'pass' } | { kind: 'renewal'; lastPassId: string };
+
 /**
  * Keeps the replica of one VM up to date. While another peer gets a new replica, the old replica still gets
  * passes too.
@@ -174,26 +177,36 @@ export class VmSender {
   beginPassIfDue(observed: ObservedVm): string | undefined {
     this.status.uncheckedS = observed.uncheckedS;
     if (this.working !== undefined) return undefined;
-    const { clock } = this.#parts.platform.host;
     const isSameRun = this.observed?.run === observed.run;
     this.#takeObservation(observed);
+    const due = this.#whatIsDue(observed, { isSameRun });
+    if (due.kind === 'pass')
+      this.working = this.#passToAllPeers(observed).finally(() => {
+        this.working = undefined;
+        this.#parts.onChange();
+      });
+    return due.kind === 'renewal' ? due.lastPassId : undefined;
+  }
+
+  /** Decides what this round does for the VM. `isSameRun` is false if `run` has just changed. */
+  #whatIsDue(observed: ObservedVm, { isSameRun }: { isSameRun: boolean }): Due {
+    const { clock } = this.#parts.platform.host;
     const isResting = isSameRun && clock.elapsed() < this.#restUntil;
-    if (isResting && observed.obstacle === undefined) return undefined;
+    // A rest does not hold up the report of an obstacle, which `#passToAllPeers` enters in `status`.
+    if (isResting && observed.obstacle === undefined) return { kind: 'nothing' };
 
     const last = this.#lastPassTo(this.status.peer);
-    if (last?.changeMark !== undefined && this.#isSteady(observed)) {
-      const isOff = observed.run === undefined;
-      const isUnchanged = last.changeMark === observed.changeMark;
-      if (isUnchanged && (isOff || clock.elapsed() - last.beganAt < passAtLeastMs)) return last.pass;
-      // The next pass waits for the VM's interval, less half a round, so that it begins in the nearest round.
-      const waitMs = (observed.wish.intervalS - shortestIntervalS / 2) * 1000;
-      if (isSameRun && clock.elapsed() - this.#renewedAt < waitMs) return undefined;
-    }
-    this.working = this.#passToAllPeers(observed).finally(() => {
-      this.working = undefined;
-      this.#parts.onChange();
-    });
-    return undefined;
+    if (last?.changeMark === undefined || !this.#isSteady(observed)) return { kind: 'pass' };
+
+    const isOff = observed.run === undefined;
+    const isUnchanged = last.changeMark === observed.changeMark;
+    const mayBeRenewed = isUnchanged && (isOff || clock.elapsed() - last.beganAt < passAtLeastMs);
+    if (mayBeRenewed) return { kind: 'renewal', lastPassId: last.pass };
+
+    // The next pass waits for the VM's interval, less half a round, so that it begins in the nearest round.
+    const waitMs = (observed.wish.intervalS - shortestIntervalS / 2) * 1000;
+    const isTooEarly = isSameRun && clock.elapsed() - this.#renewedAt < waitMs;
+    return { kind: isTooEarly ? 'nothing' : 'pass' };
   }
 
   /** Stores what a round has found, and drops from `status` what no longer holds. */
