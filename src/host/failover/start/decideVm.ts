@@ -46,18 +46,26 @@ async function retryVm(host: Host, uuid: string): Promise<boolean> {
 
 /** Records that the VM stays off. False if no quorum disk that is mounted here wanted the VM. */
 async function leaveVmOff(host: Host, uuid: string): Promise<boolean> {
-  // `leaveOff` rejects if too few hosts have stored the decision. This host has the decision all the same,
-  // and a failover here obeys it. So `wasWanted` stays true in that case, and `finally` does all its steps.
-  let wasWanted = true;
-  try {
-    wasWanted = await leaveOff(host, [uuid]);
-    return wasWanted;
-  } finally {
-    // `leaveOff` changes the lists of VMs only of hosts whose quorum disks are mounted here. The host that
-    // had the VM last may not be among them.
-    const last = (await lastSeenVms(host)).get(uuid);
-    if (last !== undefined) await listAsOff(host, last.host, uuid);
-    // `recheckOnly` starts no VM. It makes the process that tries to start the VM see the decision at once.
-    if (wasWanted) await requestRetry(host, recheckOnly);
-  }
+  const wasWanted = await leaveOff(host, [uuid]).catch(async (error: unknown) => {
+    // `leaveOff` rejects if too few hosts have stored the decision. This host has the decision all the same,
+    // and a failover here obeys it. So the remaining steps are done before the error is passed on.
+    await listAsOffAtLastHost(host, uuid);
+    await requestRecheck(host);
+    throw error;
+  });
+  await listAsOffAtLastHost(host, uuid);
+  if (wasWanted) await requestRecheck(host);
+  return wasWanted;
 }
+
+/**
+ * Marks the VM as off in the stored list of the host that had it last. `leaveOff` may have missed that list,
+ * because it changes the lists only of hosts whose quorum disks are mounted here.
+ */
+async function listAsOffAtLastHost(host: Host, uuid: string): Promise<void> {
+  const last = (await lastSeenVms(host)).get(uuid);
+  if (last !== undefined) await listAsOff(host, last.host, uuid);
+}
+
+/** Makes the process that tries to start the VM see the decision at once. The request starts no VM. */
+const requestRecheck = (host: Host): Promise<void> => requestRetry(host, recheckOnly);

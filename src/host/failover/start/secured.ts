@@ -34,7 +34,7 @@ interface SyncedState {
   disk: DiskKey | undefined;
   vms: readonly VmRecord[];
   /** UUIDs of the VMs that should run, according to the host's run record. */
-  wanted: ReadonlySet<string>;
+  inRecord: ReadonlySet<string>;
 }
 
 /** A failover asks about each of its VMs, but one sync covers them all, so calls share it. */
@@ -58,7 +58,7 @@ async function syncAndRead(host: Host): Promise<SyncedState | undefined> {
   const vms = await host.hypervisor.vms();
   // Only the run record itself secures a VM, so the starts that `wantedOn` adds from the list are left out.
   const record = disk && (await wantedOn(host, disk)).record;
-  return { self: config.nodeName, problems, disk, vms, wanted: new Set(record?.vms.map((vm) => vm.uuid)) };
+  return { self: config.nodeName, problems, disk, vms, inRecord: new Set(record?.vms.map((vm) => vm.uuid)) };
 }
 
 /**
@@ -81,7 +81,7 @@ export async function secured(
   try {
     const state = await sharedSyncAndRead(host);
     if (state === undefined) return no('This host belongs to no cluster.');
-    const { self, problems, disk, vms, wanted } = state;
+    const { self, problems, disk, vms, inRecord } = state;
     if (disk === undefined) return no(`The quorum disk of ${self} is not mounted there.`);
 
     const vm = vms.find((each) => each.uuid === uuid);
@@ -92,7 +92,7 @@ export async function secured(
     if (saved === undefined) return no(`The quorum disk of ${self} does not have this VM yet.`);
     if (saved.state !== 'good') return no(saved.cause);
 
-    if (!wanted.has(uuid)) {
+    if (!inRecord.has(uuid)) {
       const notYet = `The run record of ${self} does not have this VM yet.`;
       if (await hasFlag(host, 'shutting-down')) return no(`${self} is shutting down.`);
       if (!isOff(vm.state)) return no(notYet);
@@ -100,8 +100,8 @@ export async function secured(
       // A VM is off `by-will` if its owner or an admin has shut it down.
       const shouldRun = isWantedByCaller && vm.off !== 'by-will';
       if (shouldRun) {
-        const isRecorded = await addWanted(host, [{ uuid, name: vm.name, memory, vcpus }]);
-        if (!isRecorded) return no(notYet);
+        const wasAdded = await addWanted(host, [{ uuid, name: vm.name, memory, vcpus }]);
+        if (!wasAdded) return no(notYet);
       }
     }
 

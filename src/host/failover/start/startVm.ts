@@ -25,18 +25,18 @@ import { copyIdOf } from '../../store/register/entry.ts';
 import { dropDefinition } from '../stale-definitions/dropDefinition.ts';
 import { reasonToKeepArriving } from './arriving.ts';
 import { noteHomeEarly } from './noteHome.ts';
-import { comesUp, patiently, reasonOf, startDefined } from './superviseStart.ts';
+import { patiently, reasonOf, startDefined, superviseAbandonedStart } from './superviseStart.ts';
 import { needsReplica, takeReplica } from './takeReplica.ts';
 
 /*
  * This file answers the call `vm.start`, with which a failover, a rejoin or an admin has a VM started on this
  * host. `home` is the host from whose quorum disk the VM's saved definition comes.
  *
- * `startVm` verifies the request and takes the VM's lock. `startUnderLock` then runs the steps:
- * 1. `presenceHere` finds out whether the VM runs here already.
- * 2. `prepareStart` chooses the definition, checks it, and defines the VM if necessary.
- * 3. `startDefined`, in `superviseStart.ts`, starts the VM.
- * 4. `tidyUp` removes the definition again if the start has failed.
+ * `startVm` verifies the request and takes the VM's lock. `startUnderLock` then runs three steps:
+ * 1. `attemptStart` finds out whether the VM is here already (`presenceHere`). If the VM is off and the
+ *    request is not late, `prepareStart` chooses and checks a definition, and `startDefined` starts the VM.
+ * 2. `followUp` acts on the outcome. For example, it removes the definition after a failed start (`tidyUp`).
+ * 3. `noteEnd` records that the start has ended.
  *
  * The caller may start the VM on another host next, so an outcome must never claim wrongly that the VM is
  * off.
@@ -74,7 +74,7 @@ export async function startVm(
   // If another start of this VM has failed while we waited for the lock, its outcome is ours too.
   const start = async (): Promise<StartOutcome> =>
     (await gaveUpSince(host, definition.uuid, askedAt)) ??
-    (await startUnderLock(host, home, definition, { timeoutS, until, replicated }));
+    (await startUnderLock(host, { home, definition, timeoutS, until, replicated }));
   try {
     return await host.exclusively(`start-${definition.uuid}`, start, timeoutS);
   } catch (error) {
@@ -86,17 +86,19 @@ export async function startVm(
   }
 }
 
+/** The parameters of `vm.start`, with the definition verified. */
+interface StartRequest
+  extends Pick<DispatchCallParams<'vm.start'>, 'home' | 'timeoutS' | 'until' | 'replicated'> {
+  definition: Definition;
+}
+
 /**
  * Carries out a start. The caller holds the lock `start-UUID`. From beginning to end, a note in `/run` shows
  * in this host's surveys that the VM is starting here.
  */
-async function startUnderLock(
-  host: Host,
-  home: string,
-  definition: Definition,
-  { timeoutS, until, replicated }: Pick<DispatchCallParams<'vm.start'>, 'timeoutS' | 'until' | 'replicated'>,
-): Promise<StartOutcome> {
-  const { uuid, name } = definition;
+async function startUnderLock(host: Host, request: StartRequest): Promise<StartOutcome> {
+  const { definition, timeoutS, until } = request;
+  const { uuid } = definition;
   const note = startingNote(definition, host.clock.now(), timeoutS);
   // We hold the lock of this VM, so a start that has not ended was left behind by a program that died.
   const wasAbandoned = (await startingVms(host)).some((vm) => vm.uuid === uuid && vm.endedAt === undefined);
@@ -104,56 +106,97 @@ async function startUnderLock(
   // We look at the clock only after writing the note. So a host that surveys us after `until` either sees the
   // note, or can be sure that this request starts nothing.
   const isLate = host.clock.now() > until;
-  // `finally` records the outcome. It stays undefined if the request is late, or a step rejects before there
-  // is an outcome.
-  let outcome: StartOutcome | undefined;
+
+  const attempt = await attemptStart(host, request, { wasAbandoned, isLate }).catch(
+    async (error: unknown) => {
+      await noteEnd(host, note, undefined);
+      throw error;
+    },
+  );
   try {
-    const presence = await patiently(host, () => presenceHere(host, uuid));
-    if (presence.state === 'arriving') {
-      outcome = { outcome: 'hung', reason: presence.reason, stopped: false };
-      return outcome;
-    }
-    if (presence.state === 'active') {
-      // Nobody has seen an abandoned start succeed, so we supervise it to its end.
-      outcome = wasAbandoned ? await comesUp(host, uuid, timeoutS) : { outcome: 'running' };
-      if (outcome.outcome !== 'running' && !(await mayHaveOnlyDefinition(host, definition, replicated)))
-        await tidyUp(host, home, definition, outcome);
-      return outcome;
-    }
-    if (isLate) {
-      host.log.warn({ vm: name, until }, 'refused to start a VM: the request is too old');
-      return { outcome: 'late' };
-    }
-
-    let prepared: Prepared;
-    try {
-      prepared = await prepareStart(host, home, definition, replicated);
-    } catch (error) {
-      outcome = { outcome: 'failed', reason: reasonOf(error) };
-      return outcome;
-    }
-
-    outcome = await startDefined(host, definition, timeoutS);
-    if (outcome.outcome === 'running') {
-      if (prepared.lostS !== undefined) outcome = { ...outcome, lostS: prepared.lostS };
-      if (definition.autostart) await keepAutostart(host, definition);
-    } else if (prepared.source === 'replica') {
-      // The replica has become the VM, and is in this host's run record. So this host retries the start.
-      await askAgentToRetry(host, name);
-    } else if (prepared.source !== 'newer-snapshot') {
-      // A definition with a newer snapshot must stay, because no other host has it.
-      await tidyUp(host, home, definition, outcome);
-    }
-    return outcome;
+    await followUp(host, request, attempt);
   } finally {
-    await noteEnd(host, note, outcome);
+    await noteEnd(host, note, attempt.outcome);
   }
+  return attempt.outcome;
 }
 
 function startingNote(definition: Definition, since: number, timeoutS: number): StartingVm {
   const { uuid, name, vcpus } = definition;
   const memory = ordinaryMemory(definition);
   return { uuid, name, memory, vcpus, since, until: since + timeoutS * 1000 + graceMs };
+}
+
+/**
+ * The outcome of a request, and what was done for it:
+ * - `none`: the VM was neither started nor supervised.
+ * - `supervised`: an abandoned start had made the VM active, and was watched to its end.
+ * - `started`: the start was tried, with the definition from `source`.
+ */
+type Attempt =
+  | { action: 'none' | 'supervised'; outcome: StartOutcome }
+  | { action: 'started'; outcome: StartOutcome; source: Prepared['source'] };
+
+/** Starts the VM, unless it is arriving or active here already, or the request is late. */
+async function attemptStart(
+  host: Host,
+  request: StartRequest,
+  { wasAbandoned, isLate }: { wasAbandoned: boolean; isLate: boolean },
+): Promise<Attempt> {
+  const { definition, timeoutS, until } = request;
+  const { uuid, name } = definition;
+  const presence = await patiently(host, () => presenceHere(host, uuid));
+  if (presence.state === 'arriving')
+    return { action: 'none', outcome: { outcome: 'hung', reason: presence.reason, stopped: false } };
+  if (presence.state === 'active') {
+    if (!wasAbandoned) return { action: 'none', outcome: { outcome: 'running' } };
+    // Nobody has seen an abandoned start succeed, so we supervise it to its end.
+    return { action: 'supervised', outcome: await superviseAbandonedStart(host, uuid, timeoutS) };
+  }
+  if (isLate) {
+    host.log.warn({ vm: name, until }, 'refused to start a VM: the request is too old');
+    return { action: 'none', outcome: { outcome: 'late' } };
+  }
+  return await prepareAndStart(host, request);
+}
+
+async function prepareAndStart(
+  host: Host,
+  { home, definition, timeoutS, replicated }: StartRequest,
+): Promise<Attempt> {
+  let prepared: Prepared;
+  try {
+    prepared = await prepareStart(host, home, definition, replicated);
+  } catch (error) {
+    return { action: 'none', outcome: { outcome: 'failed', reason: reasonOf(error) } };
+  }
+  const { source, lostS } = prepared;
+  const outcome = await startDefined(host, definition, timeoutS);
+  const hasLoss = outcome.outcome === 'running' && lostS !== undefined;
+  return { action: 'started', source, outcome: hasLoss ? { ...outcome, lostS } : outcome };
+}
+
+/** Keeps the autostart of a VM that was started, or deals with the definition of a VM that does not run. */
+async function followUp(
+  host: Host,
+  { home, definition, replicated }: StartRequest,
+  attempt: Attempt,
+): Promise<void> {
+  const { outcome } = attempt;
+  if (outcome.outcome === 'running') {
+    if (attempt.action === 'started' && definition.autostart) await keepAutostart(host, definition);
+    return;
+  }
+  if (attempt.action === 'supervised') {
+    // We did not see which definition the abandoned start has used.
+    if (!(await mayBeIrreplaceable(host, definition, replicated)))
+      await tidyUp(host, home, definition, outcome);
+  } else if (attempt.action === 'started') {
+    // A replica has become the VM, and is in this host's run record. So this host retries the start.
+    if (attempt.source === 'replica') await askAgentToRetry(host, definition.name);
+    // A definition with a newer snapshot must stay, because no other host has it.
+    else if (attempt.source !== 'newer-snapshot') await tidyUp(host, home, definition, outcome);
+  }
 }
 
 /**
@@ -247,12 +290,13 @@ async function defineFromSaved(host: Host, definition: Definition): Promise<Prep
   await withTimeout(saveOutdatedHere(host, entry), prepareMs, { clock }).catch((error: unknown) =>
     log.error({ error, vm: name }, 'cannot save the definition of an outdated copy; the VM replaces it'),
   );
-  const current = await currentContent(host, uuid, content);
+  const current = await currentDefinition(host, uuid, content);
   // An earlier trial may have found that the path of a disk leads to another file on this host.
   await mustNotHaveOtherFile(host, uuid, current.xml);
-  if (current !== content) return { source: 'newer-snapshot' };
-  await patiently(host, () => withTimeout(host.hypervisor.define(uuid, content), prepareMs, { clock }));
-  return { source: 'saved' };
+  // A definition with a newer snapshot is this host's own, so the hypervisor has it already.
+  if (current.source === 'saved')
+    await patiently(host, () => withTimeout(host.hypervisor.define(uuid, content), prepareMs, { clock }));
+  return { source: current.source };
 }
 
 async function definedHere(host: Host, uuid: string): Promise<VmRecord | undefined> {
@@ -286,30 +330,39 @@ async function mustHaveDisks(host: Host, vm: VmRecord, { devices = [] }: VmConte
 /**
  * Rejects with `conflict` if a snapshot has outdated this host's own definition. That happens even to the
  * home host, if the VM got the snapshot on a host that died before the handover.
- *
- * libvirt may be able to start a VM whose definition we cannot read whole. We then check the `saved`
- * definition instead, from which that other host started the VM, but only the disks that the VM still has.
  */
 async function mustBeCurrent(host: Host, vm: VmRecord, saved: VmContent): Promise<void> {
-  const own = await contentHere(host, vm.uuid);
-  const layer =
-    own === undefined
-      ? (await layersAbove(host, saved)).find(({ disk }) => diskPathsOf(vm).has(disk))
-      : await layerAbove(host, own);
+  const layer = await layerAboveOwn(host, vm, saved);
   if (layer !== undefined) throw outdatedBy(layer);
 }
 
+/** Finds a layer on top of a disk of `vm`, which is defined on this host. */
+async function layerAboveOwn(host: Host, vm: VmRecord, saved: VmContent): Promise<DiskLayer | undefined> {
+  const ownContent = await contentHere(host, vm.uuid);
+  if (ownContent !== undefined) return await layerAbove(host, ownContent);
+  // We cannot read the whole definition, but libvirt may still be able to start it. So we check the `saved`
+  // definition instead, and ignore those of its disks that the VM no longer has.
+  const layers = await layersAbove(host, saved);
+  return layers.find(({ disk }) => diskPathsOf(vm).has(disk));
+}
+
 /**
- * Returns the definition to start from, which is `saved` unless a snapshot has outdated it. If the snapshot
- * was taken here, this host still has the right definition, which is returned instead. Otherwise rejects with
+ * Chooses the definition to start from, which is `saved` unless a snapshot has outdated it. If the snapshot
+ * was taken here, this host still has the right definition, which is chosen instead. Otherwise rejects with
  * `conflict`.
  */
-async function currentContent(host: Host, uuid: string, saved: VmContent): Promise<VmContent> {
+async function currentDefinition(
+  host: Host,
+  uuid: string,
+  saved: VmContent,
+): Promise<{ source: 'saved' | 'newer-snapshot'; xml: string }> {
   const layer = await layerAbove(host, saved);
-  if (layer === undefined) return saved;
-  const own = await contentHere(host, uuid);
+  if (layer === undefined) return { source: 'saved', xml: saved.xml };
+  const ownContent = await contentHere(host, uuid);
   // This host's definition is right if it uses the newer file, and no further layer lies on top.
-  if (own?.xml.includes(layer.above) === true && (await layerAbove(host, own)) === undefined) return own;
+  const usesLayer = ownContent?.xml.includes(layer.above) === true;
+  if (usesLayer && (await layerAbove(host, ownContent)) === undefined)
+    return { source: 'newer-snapshot', xml: ownContent.xml };
   throw outdatedBy(layer);
 }
 
@@ -357,7 +410,7 @@ async function askAgentToRetry(host: Host, vmName: string): Promise<void> {
  * True if an abandoned start may have used a definition that only this host has, which `tidyUp` must not
  * remove: the definition of a replica, or a definition with a newer snapshot. Also true if the check fails.
  */
-async function mayHaveOnlyDefinition(host: Host, saved: Definition, replicated = false): Promise<boolean> {
+async function mayBeIrreplaceable(host: Host, saved: Definition, replicated = false): Promise<boolean> {
   try {
     if (replicated || (await needsReplica(host, saved))) return true;
     return (await layerAbove(host, saved.content)) !== undefined;
@@ -395,13 +448,14 @@ async function tidyUp(
 }
 
 /**
- * Records the end of a start in its note, or removes the note if there is no outcome. Never rejects: the
- * caller would take that for a failed start, although the VM may run.
+ * Records the end of a start in its note. Removes the note instead if the request was late, or if the attempt
+ * rejected and so has no `outcome`. Never rejects: the caller would take that for a failed start, although
+ * the VM may run.
  */
 async function noteEnd(host: Host, note: StartingVm, outcome: StartOutcome | undefined): Promise<void> {
   const endedAt = host.clock.now();
   try {
-    if (outcome === undefined) await forgetStarting(host, note.uuid);
+    if (outcome === undefined || outcome.outcome === 'late') await forgetStarting(host, note.uuid);
     else if (outcome.outcome === 'running') await noteStarting(host, { ...note, endedAt });
     else await noteStarting(host, { ...note, endedAt, gaveUp: outcome });
   } catch (error) {

@@ -78,7 +78,7 @@ export async function patiently<T>(
 }
 
 /** Supervises a VM that has a process already: the program that started it has died. */
-export const comesUp = (host: Host, uuid: string, timeoutS: number): Promise<StartOutcome> =>
+export const superviseAbandonedStart = (host: Host, uuid: string, timeoutS: number): Promise<StartOutcome> =>
   supervised(host, uuid, timeoutS, (signal) => untilRunning(host, uuid, signal));
 
 async function untilRunning(host: Host, uuid: string, signal: AbortSignal): Promise<void> {

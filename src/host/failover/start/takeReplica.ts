@@ -15,9 +15,16 @@ import { mustBeLost, mustBeReleased, type Released } from './handOver.ts';
 import { notAccepted, switchToState } from './switchToState.ts';
 
 /*
- * This file turns a replica on this host into the VM, so that the VM can start here. A failover does that
- * when the VM's host is lost and the replica is recent enough. An admin can command it in more cases, after
- * `previewReplica` has shown how many seconds of writes would be lost.
+ * This file turns a replica on this host into the VM, so that the VM can start here. A failover or an admin
+ * calls `takeReplica`. The admin has seen the loss before, from `previewReplica`.
+ *
+ * Both functions call `assessReplica`, which has three results:
+ *
+ * | result | example | who may start the replica |
+ * |---|---|---|
+ * | no `obstacle` | the replica is recent enough | a failover or an admin |
+ * | an `obstacle` | it would lose more than the VM's limit | an admin who accepts the loss |
+ * | a rejection | it is incomplete, or the VM's host keeps the VM | not this caller |
  */
 
 /**
@@ -48,12 +55,13 @@ export function takeReplica(
     // Then there is nothing to take, unless an admin has chosen a replica that is still here.
     const isHereAlready = current?.copy.host === (await nodeNameOf(host));
     if (isHereAlready && !hasAdminChosenReplica) return current.lostS;
-    const { entry, held, lossS, obstacle } = await mustBeStartable(host, { uuid, name }, found, {
+    const { entry, held, lossS, obstacle } = await assessReplica(host, { uuid, name }, found, {
       isCommanded,
     });
-    // A replica with an obstacle starts only if an admin has accepted its loss. A failover accepts nothing:
-    // the -1 refuses even a loss of 0.
-    if (obstacle !== undefined && lossS > (acceptedS ?? -1)) throw notAccepted('Its replica', lossS, entry);
+    // An obstacle needs an admin's consent to the loss. A failover has no `acceptedS`, and the -1 then
+    // refuses even a loss of 0.
+    const lacksConsent = obstacle !== undefined && lossS > (acceptedS ?? -1);
+    if (lacksConsent) throw notAccepted('Its replica', lossS, entry);
     await switchToState(
       host,
       { ...entry, name },
@@ -61,6 +69,8 @@ export function takeReplica(
         cause: 'failover',
         definition: held.definition,
         lossS,
+        // `assessReplica` has only checked the VM's host. With `mark`, a host that is alive now really gives
+        // the VM up. A failover checks again that the host is lost.
         release: (mark) =>
           isCommanded ? mustBeReleased(host, entry, mark) : mustBeLost(host, held, held.from),
         place: (mark) => host.backupWork.do('place-replica', { vm: uuid, mark, isMove: false }),
@@ -84,20 +94,21 @@ interface StartableReplica {
 
 /** Says what an admin's request to start the replica would do, and rejects if it would be refused. */
 export const previewReplica = async (host: Host, vm: NamedVm): Promise<StartableReplica> =>
-  mustBeStartable(host, vm, await readEntry(host, vm), { isCommanded: true });
+  assessReplica(host, vm, await readEntry(host, vm), { isCommanded: true });
 
 /**
- * Rejects unless the replica could start. `isCommanded` is true for an admin's request: then the host of the
- * VM may be alive, and the replica may be of an earlier generation.
+ * Says what a start from the replica would lose, and whether it needs an admin's consent. Rejects if the
+ * start is impossible. `isCommanded` is true for an admin's request: then the host of the VM may be alive,
+ * and the replica may be of an earlier generation.
  */
-async function mustBeStartable(
+async function assessReplica(
   host: Host,
   vm: NamedVm,
   entry: CopyEntry | undefined,
   { isCommanded }: { isCommanded: boolean },
 ): Promise<StartableReplica> {
   const [held, old] = await Promise.all([heldReplicas.read(host, vm.uuid), oldDisks.read(host, vm.uuid)]);
-  // An obstacle speaks of "its replica there". This message is about this host, so "there" is dropped.
+  // `judgeReplica` speaks of "its replica there". This message is about this host, so "there" is dropped.
   const refused = (why: string): MinimeError =>
     new MinimeError({
       kind: 'conflict',
@@ -110,20 +121,23 @@ async function mustBeStartable(
   if (entry?.current === undefined) throw refused('the record of copies does not know it');
   if (entry.rivals.length > 0) throw refused('two of its copies claim to be the VM');
 
+  // Both calls only check. Without a mark, `mustBeReleased` does not make the host give the VM up.
   const checkHostOfVm = (): Promise<Released> =>
     isCommanded ? mustBeReleased(host, entry) : mustBeLost(host, held, held.from);
-  // The VM's host is checked only for a replica that is complete and trusted. Any other replica gets no
-  // `lossS` below, and is refused with its obstacle.
+  // The VM's host is checked only for a replica that is complete and trusted. Any other replica is refused
+  // below, whatever has become of that host.
   const released: Released = canStart(held) ? await checkHostOfVm() : {};
 
   const judged = await judgeReplica(host, held, released.fate);
-  const { earlierLossS, obstacle } = judged;
+  const { earlierLossS } = judged;
   // A replica of an earlier generation has `earlierLossS` instead of `lossS`, and only an admin may start it.
   const lossS = judged.lossS ?? (isCommanded ? earlierLossS : undefined);
-  if (lossS === undefined) throw refused(obstacle ?? 'its loss is not known');
+  // If there is no loss that could be accepted, consent does not help, and the start is impossible.
+  if (lossS === undefined) throw refused(judged.obstacle ?? 'its loss is not known');
   const warnings = [released.warning];
   if (earlierLossS !== undefined) warnings.push(`This undoes the last ${entry.current.cause} of ${vm.name}.`);
-  return { entry, held, lossS, obstacle, warning: warnings.filter(Boolean).join(' ') || undefined };
+  const warning = warnings.filter(Boolean).join(' ') || undefined;
+  return { entry, held, lossS, obstacle: judged.obstacle, warning };
 }
 
 /**
