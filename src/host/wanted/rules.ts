@@ -43,7 +43,10 @@ export interface HomeKnowledge {
    * two hosts list the VM, and it has run on both.
    */
   lastSeen: ReadonlyMap<string, { host: string; isListedTwice: boolean }>;
-  /** The UUIDs of the definitions on the home's quorum disk. Undefined if the home is this host. */
+  /**
+   * The UUIDs of the definitions on the home's quorum disk. Undefined if the home is this host, whose starts
+   * count without a saved definition.
+   */
   saved: readonly string[] | undefined;
 }
 
@@ -58,19 +61,26 @@ export interface HomeKnowledge {
  * | another host lists the VM too, and the home's disk has no definition | no: the other host's disk has the VM |
  * | none of these | yes |
  */
-export function missedStartsOf({ home, record, listed, lastSeen, saved }: HomeKnowledge): MissedStart[] {
-  const recorded = new Set(record?.vms.map(({ uuid }) => uuid));
+export function missedStartsOf(knowledge: HomeKnowledge): MissedStart[] {
   const missed: MissedStart[] = [];
-  for (const { uuid, since, unsaved } of listed) {
-    // `unsaved` is the entry that the home could not write to its run record. `since` is the time of the
-    // start.
-    if (unsaved === undefined) continue;
-    const isRecordRight = recorded.has(uuid) || since <= (record?.at ?? 0);
-    if (isRecordRight) continue;
-    const last = lastSeen.get(uuid);
-    if (last?.host !== home) continue;
-    const isOnOtherDisk = last.isListedTwice && saved?.includes(uuid) === false;
-    if (!isOnOtherDisk) missed.push({ vm: unsaved, at: since });
-  }
+  // `unsaved` is the entry that the home could not write to its run record. `since` is the time of the start.
+  for (const { uuid, since, unsaved } of knowledge.listed)
+    if (unsaved !== undefined && doesStartCount(uuid, since, knowledge))
+      missed.push({ vm: unsaved, at: since });
   return missed;
+}
+
+/** Applies the table above to one start, row by row. */
+function doesStartCount(
+  uuid: string,
+  since: number,
+  { home, record, lastSeen, saved }: HomeKnowledge,
+): boolean {
+  const isInRecord = (record?.vms ?? []).some((vm) => vm.uuid === uuid);
+  if (isInRecord || since <= (record?.at ?? 0)) return false;
+  const last = lastSeen.get(uuid);
+  if (last?.host !== home) return false;
+  // `saved` is undefined if the home is this host, and this row then does not apply.
+  const isOnOtherDisk = last.isListedTwice && saved?.includes(uuid) === false;
+  return !isOnOtherDisk;
 }

@@ -186,6 +186,8 @@ export async function missingVms(
     ...processes.map(vmMark),
     ...heard.flatMap(({ state, last }) => (state === 'beating' ? (last?.marks ?? []) : [])),
   ]);
+  // The lists may lack a VM that has just come to a host by an order, such as a restore. The record of copies
+  // has such a VM: `switchedToKvm` finds it while the order is open, and `unlistedVms` after the order's end.
   const wanted = [...seen.values()].filter((vm) => vm.wanted || mayHaveStarted(vm.host));
   const ordered = (await switchedToKvm(host)).filter(({ uuid }) => !wanted.some((vm) => vm.uuid === uuid));
   const expected = [...wanted, ...ordered, ...(await unlistedVms(host))];

@@ -48,6 +48,8 @@ async function missedStarts(
   // A listed VM has `unsaved` if its start could not be written to the run record. Nearly always, the record
   // has missed nothing, and no other file need be read.
   if (listed.every(({ unsaved }) => unsaved === undefined)) return [];
+  // If two hosts list a VM, its start counts only if the home's disk has a saved definition of it.
+  // `missedStartsOf` applies that rule only to other hosts, so our own definitions need not be read.
   const isOwn = home === (await nodeNameOf(host));
   const saved = isOwn ? undefined : (await new DefinitionStore(disk).list()).map(({ uuid }) => uuid);
   return missedStartsOf({ home, record, listed, lastSeen: await lastSeenVms(host), saved });

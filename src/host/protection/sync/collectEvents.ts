@@ -22,9 +22,8 @@ const sinceSetBackMs = 5 * 60_000;
 export async function collectEvents(host: Host): Promise<void> {
   try {
     const self = await nodeNameOf(host);
-    // The callback below sets these two. The admins are notified after the history is saved.
-    let failedFencings: ClusterEvent[] = [];
-    let mustNotify = false;
+    // The callback below sets this. The admins are notified after the history is saved.
+    let fencingsToReport: ClusterEvent[] = [];
     // The journal is the file of the history. `lookedUntil` is the time up to which events were collected.
     await changeJournal(host, async ({ events, lookedUntil }) => {
       const now = host.clock.now();
@@ -41,15 +40,15 @@ export async function collectEvents(host: Host): Promise<void> {
       if (happenings.length === 0) return { events, lookedUntil };
       const updated = digest(events, happenings, since, { self, now, newId: newEventId });
       const oldIds = new Set(events.map(({ id }) => id));
-      failedFencings = updated.filter(({ id, kind }) => kind === 'fencing-failed' && !oldIds.has(id));
+      const failedFencings = updated.filter(({ id, kind }) => kind === 'fencing-failed' && !oldIds.has(id));
       // `isFirstMember` may reject, so it is called before the events are saved. A saved event is no longer
       // new to the next call, which would therefore not make up for the notification.
-      mustNotify = failedFencings.length > 0 && (await isFirstMember(host, self));
+      const mustNotify = failedFencings.length > 0 && (await isFirstMember(host, self));
+      fencingsToReport = mustNotify ? failedFencings : [];
       return { events: updated, lookedUntil: wasSetBack ? until : Math.max(until, lookedUntil) };
     });
-    if (!mustNotify) return;
     // The `host` of such an event is the host that could not be fenced.
-    for (const { host: target } of failedFencings)
+    for (const { host: target } of fencingsToReport)
       if (target !== undefined)
         notifyInBackground(host, withMissingVms(fencingFailedMessage(target), await missingVms(host)));
   } catch (error) {

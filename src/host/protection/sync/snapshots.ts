@@ -17,25 +17,27 @@ const maxWaitMs = 24 * 3600_000;
  * rejects, because the sync that follows matters more. The next call tries again.
  */
 export async function restoreSnapshots(host: Host): Promise<void> {
-  const { hypervisor, clock, log } = host;
+  const { hypervisor, log } = host;
   try {
     const waiting = await hypervisor.snapshots.waiting();
     if (waiting.length === 0) return;
     const vms = new Map((await hypervisor.vms()).map((vm) => [vm.uuid, vm]));
     for (const { uuid, since } of waiting) {
       const vm = vms.get(uuid);
-      if (vm !== undefined) {
-        if (vm.state === 'running') await restoreSnapshotsOf(host, vm);
-        continue;
-      }
-      // The VM has never arrived, or has gone, unless the hypervisor only fails to list it.
-      const isAbandoned = clock.now() - since > maxWaitMs && !(await hypervisor.hasHiddenDefinition(uuid));
-      // An empty list replaces the waiting snapshots, and so drops them.
-      if (isAbandoned) await hypervisor.snapshots.keep(uuid, []);
+      if (vm === undefined) await dropIfAbandoned(host, uuid, since);
+      else if (vm.state === 'running') await restoreSnapshotsOf(host, vm);
     }
   } catch (error) {
     log.info({ error }, 'cannot restore snapshots yet');
   }
+}
+
+/** Drops the snapshots of a VM that the hypervisor does not list, if they have waited too long. */
+async function dropIfAbandoned({ hypervisor, clock }: Host, uuid: string, since: number): Promise<void> {
+  // The VM has never arrived, or has gone, unless the hypervisor only fails to list it.
+  const isAbandoned = clock.now() - since > maxWaitMs && !(await hypervisor.hasHiddenDefinition(uuid));
+  // An empty list replaces the waiting snapshots, and so drops them.
+  if (isAbandoned) await hypervisor.snapshots.keep(uuid, []);
 }
 
 async function restoreSnapshotsOf(host: Host, { uuid, name }: VmRecord): Promise<void> {

@@ -101,11 +101,10 @@ class SyncRun {
    * summary of the quorum disk that the CIB keeps, to reveal when old data was put back on the disk.
    */
   #stamp = 0;
-  /**
-   * What the sync has found so far, from which `run` updates this host's list of VMs at the end. Undefined
-   * means that the hypervisor was asked for its VMs and did not answer.
-   */
-  #seen: Synced | undefined = {};
+  /** What the sync has found so far, from which `run` updates this host's list of VMs at the end. */
+  #seen: Synced = {};
+  /** True if `#readVmsAndMoves` has asked the hypervisor for its VMs, and the last call got no answer. */
+  #isHypervisorSilent = false;
   /**
    * When each VM whose definition is still kept was first found missing, by UUID. The field starts with the
    * times of the last sync. `#carryOut` replaces them, and `sync` stores them for the next sync.
@@ -127,11 +126,11 @@ class SyncRun {
       this.#addProblem(findingOf(error, { id: 'sync-failed', severity: 'error', host: nodeName }));
       // Too few hosts have stored the changes, so the next holder of the disk may not find this run record.
       // The list of VMs must stand in for the record.
-      if (error instanceof UncountedError && this.#seen !== undefined) this.#seen.recorded = undefined;
+      if (error instanceof UncountedError) this.#seen.recorded = undefined;
     }
     // Autostart and the list of VMs are looked after even if the quorum disk has failed.
-    if (this.#seen === undefined) {
-      // The hypervisor does not answer, so only the processes of VMs show what runs.
+    if (this.#isHypervisorSilent) {
+      // Without the hypervisor, only the processes of VMs show what runs.
       await noteOwnProcesses(this.#host);
     } else {
       if (!this.#hasReachedAutostart) await this.#takeAutostartWithoutDisk();
@@ -208,9 +207,11 @@ class SyncRun {
     // The list of moved VMs must be read before the hypervisor's VMs. Otherwise a VM that leaves in between
     // would look as if it had come home.
     const listedAsMoved = await movedOrNone(disk);
-    // If `vms` rejects, `#seen` stays undefined, which tells `run` that the hypervisor did not answer.
-    this.#seen = undefined;
+    // The flag stays set if `vms` rejects.
+    this.#isHypervisorSilent = true;
     const all = await this.#host.hypervisor.vms();
+    this.#isHypervisorSilent = false;
+    // If this is the retry of a sync, what the first attempt has found is now out of date.
     this.#seen = {};
     const copies = await knownCopies(this.#host);
     const madeHere = madeHereSinceMove(copies, this.#config.nodeName, all, listedAsMoved);

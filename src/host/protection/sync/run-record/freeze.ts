@@ -43,7 +43,7 @@ export async function freezeRunRecord(host: Host): Promise<void> {
       async (error: unknown) => {
         // The record may not count, so this host's list of VMs must stand in for it.
         await noteOwnVms(host, { isLast: true });
-        await unlessUnmounted(host, error);
+        await rethrowUnlessUnmounted(host, error);
       },
     );
   });
@@ -53,7 +53,7 @@ export async function freezeRunRecord(host: Host): Promise<void> {
  * Throws `error` again unless the quorum disk is no longer mounted. A loss of quorum can take the disk away
  * at any moment, which is the same as if it had not been here.
  */
-async function unlessUnmounted(host: Host, error: unknown): Promise<void> {
+async function rethrowUnlessUnmounted(host: Host, error: unknown): Promise<void> {
   if ((await ownDisk(host)) !== undefined) throw error;
   host.log.warn({}, 'cannot record the shutdown: the quorum disk was unmounted meanwhile');
 }
@@ -85,7 +85,7 @@ export async function noteAllStopped(host: Host, replicas?: Record<string, strin
     await commitRecord(host, disk, {
       ...record,
       shutdown: { ...record.shutdown, stoppedAt: host.clock.now(), replicas },
-    }).catch((error: unknown) => unlessUnmounted(host, error));
+    }).catch((error: unknown) => rethrowUnlessUnmounted(host, error));
   });
 }
 

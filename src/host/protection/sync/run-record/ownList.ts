@@ -122,8 +122,6 @@ function entryOf(host: Host, vm: VmRecord, inputs: ListInputs): ListedVm {
   const old = inputs.before.get(uuid);
   const wasWanted = old?.wanted === true;
   const wanted = isWanted(vm, inputs);
-  // A VM that was wanted before keeps the `unsaved` entry that it had, if any.
-  const recordEntry = wasWanted ? old.unsaved : inputs.unwrittenEntries.find((each) => each.uuid === uuid);
   return {
     uuid,
     name,
@@ -133,10 +131,19 @@ function entryOf(host: Host, vm: VmRecord, inputs: ListInputs): ListedVm {
     since: wanted && !wasWanted ? host.clock.now() : (old?.since ?? 0),
     autostart: hasLibvirtAutostart || inputs.startedByMinime.has(uuid),
     startsByItself: (hasLibvirtAutostart && inputs.leftToLibvirt.includes(uuid)) || undefined,
-    unsaved: wanted && !inputs.inRecord.has(uuid) ? recordEntry : undefined,
+    unsaved: wanted ? unsavedOf(uuid, inputs) : undefined,
     // `noteOwnProcesses` makes `unsaved` from this size if the VM starts and libvirt then fails.
     needs: wanted ? undefined : { memory: memoryNeeded(ordinaryMemory(spec), undefined), vcpus: spec.vcpus },
   };
+}
+
+/** Returns what the run record lacks of a wanted VM, and the list holds in its place. */
+function unsavedOf(uuid: string, { before, inRecord, unwrittenEntries }: ListInputs): WantedVm | undefined {
+  if (inRecord.has(uuid)) return undefined;
+  const old = before.get(uuid);
+  // A VM that was wanted before keeps the `unsaved` entry that it had, if any.
+  if (old?.wanted === true) return old.unsaved;
+  return unwrittenEntries.find((each) => each.uuid === uuid);
 }
 
 /** True if the VM should run here. */
