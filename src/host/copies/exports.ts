@@ -77,7 +77,7 @@ export async function mustBeOnlyCopy(
 /** True if `other` defines the VM, or does not answer, or answers while its libvirt does not. */
 const mayHaveVm = ({ peers, log }: Host, other: string, uuid: string): Promise<boolean> =>
   peers.call(other, 'survey', {}, { timeoutMs: 10_000 }).then(
-    ({ defined }) => defined?.includes(uuid) !== false,
+    ({ defined }) => defined === undefined || defined.includes(uuid),
     (error: unknown) => {
       log.info({ error, other }, 'cannot ask the last host of a VM whether it still has it');
       return true;

@@ -71,6 +71,7 @@ async function judged(
   const { order } = entry;
   if (order?.next !== undefined && standingOf(entry, copy.id) !== 'outdated') {
     if (await isInProgress(host, entry.uuid, order)) throw hasOrder(entry.name, order);
+    // The switch was interrupted. It is completed if `copy` is its new copy, and dropped otherwise.
     const adopt = order.next.copy.id === copy.id;
     entry = await changeOrder(host, entry, order.id, (latest) => settled(latest, adopt));
     // Another order may have replaced the interrupted one, and be switching now.
@@ -143,7 +144,10 @@ async function copyDefinedHere(host: Host, uuid: string): Promise<Copy> {
   return { id: kvmCopyId(vm?.spec.copyMark), host: await nodeNameOf(host) };
 }
 
-/** Rejects unless the copy that is defined on this host may run now. */
+/**
+ * Rejects unless the copy that is defined on this host may run now. Resolves with the VM's entry as it was
+ * read before the checks, if it has one.
+ */
 export async function mustBeStartable(
   host: Host,
   vm: NamedVm,
@@ -152,8 +156,10 @@ export async function mustBeStartable(
   const entry = await readEntry(host, vm);
   // The caller has surveyed the Linux hosts. So for a VM without an entry, only VMware hosts are left to
   // check, and only a thorough start does that.
-  if (entry === undefined && !(thorough && (await readVmwareSettings(host)).hosts.length > 0))
-    return undefined;
+  if (entry === undefined) {
+    const searchesVmware = thorough && (await readVmwareSettings(host)).hosts.length > 0;
+    if (!searchesVmware) return undefined;
+  }
   const copy = await copyDefinedHere(host, vm.uuid);
   const { current } = (await judged(host, entry, copy, 'started')) ?? {};
   await mustRunNowhereElse(host, vm, copy);
@@ -259,13 +265,10 @@ export async function mustBeReceivable(host: Host, vm: NamedVm, from: string): P
   const { copyMarks } = await host.peers.call(from, 'survey', {}, surveying);
   // The mark in the definition on `from` tells which copy arrives, and `judged` rejects unless that is the
   // VM. A host that is not updated yet reports no marks.
-  if (copyMarks !== undefined)
-    await judged(
-      host,
-      entry,
-      { id: kvmCopyId(copyMarks[vm.uuid]), host: await nodeNameOf(host) },
-      'accepted',
-    );
+  if (copyMarks !== undefined) {
+    const arriving = { id: kvmCopyId(copyMarks[vm.uuid]), host: await nodeNameOf(host) };
+    await judged(host, entry, arriving, 'accepted');
+  }
   await saveOutdatedHere(host, entry);
 }
 
@@ -278,10 +281,10 @@ const surveying = { timeoutMs: 10_000 };
  */
 export async function isRedundantHere(host: Host, vm: NamedVm, holder: string): Promise<boolean> {
   const entry = await readEntry(host, vm);
-  const here = entry && (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid);
-  return (
-    here === undefined || isRedundant(entry, here, await host.peers.call(holder, 'survey', {}, surveying))
-  );
+  if (entry === undefined) return true;
+  const here = (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid);
+  if (here === undefined) return true;
+  return isRedundant(entry, here, await host.peers.call(holder, 'survey', {}, surveying));
 }
 
 /** A connection to the VMware host that is named `known.name`. `host` is this Linux host. */

@@ -22,7 +22,14 @@ import { generationText, hasOrder, orderLost, ranMeanwhile, switchInDoubt } from
  *    A generation has the ID of the order that made it.
  * 4. The order is removed.
  *
- * `orderSchema` in `contract/vm/copies.ts` has the table of these stages.
+ * An order may also record the wish that the VM runs on the order's host, so that an interruption does not
+ * leave the VM off. The wish is the order's field `startWishedAt`, and there are two ways to set it:
+ *
+ * - `wishStart` sets it at once, so it holds for the old copy too.
+ * - A switch with `toStart` stores the flag `startsNext` in step 2. Step 3 turns that flag into the wish if
+ *   the new copy becomes the VM, and drops the flag otherwise.
+ *
+ * `orderSchema` in `contract/vm/copies.ts` has the table of an order's stages.
  */
 
 export interface CopySwitch {
@@ -31,7 +38,7 @@ export interface CopySwitch {
   overwrites?: string | undefined;
   /** The restore point that the new copy descends from. */
   point?: string | undefined;
-  /** Set to record, together with the switch, that the new copy is to run on this host. */
+  /** Set to record the same wish as `wishStart` does, but only if the new copy becomes the VM. */
   toStart?: boolean;
   /** Set if the new copy was a replica: the seconds of writes that it lacks at most. See `Generation`. */
   lostS?: number;
@@ -174,7 +181,7 @@ class RecordedOrder implements HeldOrder {
   /** Removes the order from the record, unless its switch is undecided or it is left to the agent. */
   async end(): Promise<void> {
     await changeOrder(this.#host, this.#vm, this.#own.id, (entry, order) =>
-      order.next === undefined && !this.#isLeftToAgent ? { ...entry, order: undefined } : entry,
+      order.next !== undefined || this.#isLeftToAgent ? entry : { ...entry, order: undefined },
     ).catch((error: unknown) => this.#logUnrecordedEnd(error));
   }
 
@@ -224,14 +231,15 @@ class RecordedOrder implements HeldOrder {
  * The caller holds this host's lock `order-UUID`, so an earlier order of this host has ended.
  */
 async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
-  // This is the order that earlier work has left in the entry, if any.
+  // `left` is the leftover order in the entry, if any. We replace it unless it is still in progress.
   const left = (await readEntry(host, vm))?.order;
   if (left !== undefined && left.host !== own.host && (await isInProgress(host, vm.uuid, left)))
     throw hasOrder(vm.name, left);
-  // If that order was interrupted during its switch, the same write settles the switch.
-  const adopt = left?.next !== undefined && (await wasDefinedHere(host, vm.uuid, left.next));
+  // If the leftover order was interrupted during its switch, the write that enters our order settles that
+  // switch too.
+  const adoptsLeftoverCopy = left?.next !== undefined && (await wasDefinedHere(host, vm.uuid, left.next));
   const enter = (entry: CopyEntry): CopyEntry => {
-    // An order that is neither the one that was left nor ours has come in between.
+    // A third order may have been entered since the read above.
     if (entry.order !== undefined && ![left?.id, own.id].includes(entry.order.id))
       throw hasOrder(vm.name, entry.order);
     // `changeEntry` may call `enter` again with its own result, whose generation was compared already.
@@ -243,12 +251,15 @@ async function takeOver(host: Host, vm: SeenVm, own: CopyOrder): Promise<void> {
         cause: entry.current && generationText(entry.current),
         remedy: 'Nothing was changed. Look again.',
       });
-    return { ...settled(entry, adopt), name: vm.name, order: own };
+    return { ...settled(entry, adoptsLeftoverCopy), name: vm.name, order: own };
   };
   const entered = await changeEntry(host, vm, enter, { everywhere: true });
-  // The interrupted order is gone from the record now, so no agent would report it.
-  if (left !== undefined && left.interruptedAt === undefined)
-    announce(host, interruptedFinding(entered, { ...left, next: undefined }));
+  // The leftover order is gone from the record now, so we report it unless an agent has marked it already.
+  if (left !== undefined && left.interruptedAt === undefined) {
+    // Its switch is settled by now. With `next`, the finding would describe that switch as undecided.
+    const settledLeftover = { ...left, next: undefined };
+    announce(host, interruptedFinding(entered, settledLeftover));
+  }
 }
 
 /** Changes the entry of a VM while its order has this `id`. Otherwise the entry stays as it is. */

@@ -86,7 +86,8 @@ export async function mustBeReplaceable(
   const isHere = (copy: Sighting): boolean => copy.host === self && isOnKvm(copy);
   const found = await afterFailingStarts(host, async () => {
     const all = await locateCopies(host, vm.uuid, { everyVmwareHost: wasOnVmware && !isMove });
-    return { ...all, copies: all.copies.filter((copy) => !(mayRunHere && isHere(copy))) };
+    // With `mayRunHere`, the caller shuts the copy on this host down, so the checks below leave it out.
+    return mayRunHere ? { ...all, copies: all.copies.filter((copy) => !isHere(copy)) } : all;
   });
 
   // A restore to KVM replaces the copy on this host, so that copy is not one of the others.
@@ -94,7 +95,8 @@ export async function mustBeReplaceable(
   const currentOthers = others.filter(({ id }) => standingOf(entry, id) === 'current');
   // A restore to KVM simply makes the copy on another Linux host outdated. VMware knows nothing of outdated
   // copies, so where it is involved, an admin must first remove any current copy whose host answers.
-  const existing = currentOthers.find((copy) => copy.silent !== true && (to === 'vmware' || !isOnKvm(copy)));
+  const involvesVmware = (copy: Sighting): boolean => to === 'vmware' || !isOnKvm(copy);
+  const existing = currentOthers.find((copy) => copy.silent !== true && involvesVmware(copy));
   if (existing !== undefined && !isMove) throw stillExists(vm.name, existing, to);
   mustAllBeOff(vm, self, found, notReplaced, 'Shut it down first, or restore it as a new VM.');
   if (isMove) return { notes: [], copies: found.copies };
@@ -148,9 +150,12 @@ export async function leftWithHost(
   if (copy === undefined || !isOnKvm(copy)) return undefined;
   // The VM has not left if a member runs this copy. If no list of VMs names the VM, it is enough that a
   // member has the copy.
-  if (copies.some(({ id, power }) => id === copy.id && (power === 'on' || seen === undefined)))
-    return undefined;
-  return (await clusterHosts(host))?.hosts.includes(copy.host) === false ? copy.host : undefined;
+  const sightings = copies.filter(({ id }) => id === copy.id);
+  const isStillInCluster =
+    seen === undefined ? sightings.length > 0 : sightings.some(({ power }) => power === 'on');
+  if (isStillInCluster) return undefined;
+  const hasHostLeft = (await clusterHosts(host))?.hosts.includes(copy.host) === false;
+  return hasHostLeft ? copy.host : undefined;
 }
 
 /** Warns if the VM may still run on a host that has left the cluster. */
