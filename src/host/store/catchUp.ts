@@ -44,6 +44,8 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
   if (members.length === 0 && (await missesQuorumDisks(host))) await setFlag(host, 'copies-unchecked');
   const cause = await fetchMirrorsAndEndUnchecked(host, asked, isMember);
   if (cause !== undefined) onFailure?.(cause);
+
+  // The fetching is done. The rest decides whether this host is current now.
   if (await hasMissedPartner(host, asked)) return false;
   // A host without quorum is not current, unless it is the only one: the others may take it to be off, and
   // write without it.
@@ -55,7 +57,8 @@ export async function catchUp(host: Host, onFailure?: (cause: string) => void): 
   // This host needs the entries of a current host, or of all members. A majority is not enough: hosts that
   // were just added may form one, and know nothing.
   const hasHeardCurrentHost = [...answers.values()].some((isOtherCurrent) => isOtherCurrent);
-  if (!hasHeardCurrentHost && members.some((name) => silent.has(name))) return false;
+  const hasHeardAllMembers = members.every((name) => !silent.has(name));
+  if (!hasHeardCurrentHost && !hasHeardAllMembers) return false;
   if (!(await isCurrent(host))) await setFlag(host, 'copies-current');
   return true;
 }
@@ -73,11 +76,12 @@ async function fetchMirrorsAndEndUnchecked(
   const hasHeardOthers = answers.size > 1;
   if (!hasHeardOthers && silent.size > 0) return [...silent.values()].join(' ');
   try {
-    const needsMirrors = hasHeardOthers && (await mustFetchMirrors(host, isMember));
+    const needsMirrors = hasHeardOthers && (await isMirrorFetchDue(host, isMember));
     if (needsMirrors) await fetchMirrors(host);
-    // `goOnUnchecked` ends the state "unchecked". A host with mirrors must be a member for that: until it
-    // joins, its partner writes the quorum disks without it.
-    if (isMember || !needsMirrors) await goOnUnchecked(host);
+    // Until this host joins, its partner writes the quorum disks without it, so the mirrors that were just
+    // fetched may fall behind again.
+    const staysUnchecked = needsMirrors && !isMember;
+    if (!staysUnchecked) await goOnUnchecked(host);
     return undefined;
   } catch (error) {
     host.log.warn({ error }, 'cannot fetch the quorum disks that this host has missed');
@@ -91,7 +95,7 @@ async function fetchMirrorsAndEndUnchecked(
  * hosts, so a host does it only when it has just joined. The holders keep its mirrors up to date from then
  * on.
  */
-async function mustFetchMirrors(host: Host, isMember: boolean): Promise<boolean> {
+async function isMirrorFetchDue(host: Host, isMember: boolean): Promise<boolean> {
   if (!(await hasMirrors(host))) return false;
   if (await isOfTwo(host)) return true;
   return isMember && !(await isCurrent(host));
@@ -124,6 +128,7 @@ export async function catchUpBeforeRemoval(
 ): Promise<void> {
   const asked = await fetchEntries(host);
   for (const name of asked.silent.keys()) onSilent(name);
+  // A host that will be alone has nobody from whom it could fetch an entry that it loses at a boot.
   if (leaving === undefined) return await mustHaveSavedAll(host);
   // A host that is no member catches up when it joins.
   if (asked.members.length > 0 && !isMajority(asked))
@@ -134,10 +139,11 @@ export async function catchUpBeforeRemoval(
 /** Decides for an agent when its host has to catch up. */
 export class CatchUpWatch {
   readonly #host: Host;
+  /** When this host last caught up, by `clock.elapsed`. */
   #caughtUpAt = Number.NEGATIVE_INFINITY;
   /** The members at that time. */
   #members = '';
-  /** When this host was last without another member. Undefined before the first look. */
+  /** When this host was last without another member, or else first looked. Undefined before that look. */
   #aloneAt: number | undefined;
 
   constructor(host: Host) {

@@ -49,7 +49,7 @@ function sendPledge(
   });
 }
 
-/** Returns 1 if any VM runs or is being started on this host, and otherwise 0. */
+/** Returns a pledge's `vms`: 1 if any VM runs or is being started on this host, and otherwise 0. */
 const runningVms = async (host: Host): Promise<number> =>
   Number(
     (await startingVms(host)).some(({ endedAt }) => endedAt === undefined) ||
@@ -115,6 +115,7 @@ export class MembersWatch {
   async #pledge(members: readonly string[]): Promise<void> {
     let pledge = await this.#currentPledge();
     if (JSON.stringify([pledge, members]) === this.#storedByAll) return;
+    // The state may change while `sendPledge` waits for its lock, so the pledge is made again under the lock.
     const told = await sendPledge(this.#host, 'members', async () => {
       pledge = await this.#currentPledge();
       return pledge;

@@ -47,6 +47,7 @@ export async function poll<T>(
   const members =
     state?.quorate === true ? state.members.filter(({ online }) => online).map(({ name }) => name) : [];
   const absent = hosts.filter((name) => name !== self && !members.includes(name));
+  // A poll of the members does not find out which hosts are off, so its `off` is empty.
   const maybeLiving = whom === 'living' ? await mayRunVms(host, absent) : absent;
   const off = absent.filter((name) => !maybeLiving.includes(name));
   const hasQuorum = members.length > 0;

@@ -93,7 +93,8 @@ class CopiedDisks implements QuorumDisks {
         { format: 1, node: nodeName, mmpHostname: nodeName, mountedAt: host.clock.now() },
       );
       // Only a minority may have had this content, and nobody may act on what the next holder could miss. So
-      // a majority must store it before the disk is attached.
+      // a majority must store it before the disk is attached. The number 0 says that this mount has sent
+      // nothing yet.
       await this.#send(home, { ballot, number: 0, files, syncedAt, told: [] });
       await this.#mounts.attach(home, folder);
     });
@@ -188,14 +189,16 @@ class CopiedDisks implements QuorumDisks {
       byName: new Map([...byPath.values()].map(({ name, bytes }) => [name, bytes])),
       sentBefore: new Set(Object.values(last.files)),
     };
-    // The number is noted before sending, so that it is never used twice, even if this process ends now.
+    // The number is noted before sending, so that it is never used twice, even if this process ends now. No
+    // host has stored the content yet, so the list is empty.
     await noteSent([]);
     const asked = await poll(host, 'members', (other) => sendToMirror(host, other, parcel));
     if (isMajority(asked)) return await noteSent([...asked.answers.keys()]);
 
-    // This host goes on starting and stopping its VMs, so a failover must get its run record another way. A
-    // mount has changed nothing yet, and must not replace the run record that the last mount has left there.
+    // No majority has the content, but this host goes on starting and stopping its VMs. A failover needs its
+    // latest run record, so that record is kept in the CIB instead.
     const runRecord = byPath.get(runRecordFile)?.bytes.toString();
+    // A new mount has changed nothing yet, and must not replace what the last mount has kept in the CIB.
     const isMounting = last.number === 0;
     if (runRecord !== undefined && !isMounting && home === (await nodeNameOf(host)))
       await keepUnsentRecord(host, home, { ...content, signed: runRecord }, asked);

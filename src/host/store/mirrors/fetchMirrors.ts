@@ -101,7 +101,9 @@ function throwAsOne(errors: readonly ErrorInfo[]): void {
 }
 
 async function fetchMirror(host: Host, source: string, home: string): Promise<void> {
-  for (let tries = 1; !(await tryFetch(host, source, home)); tries++) {
+  for (let tries = 1; ; tries++) {
+    const isUpToDate = await tryFetch(host, source, home);
+    if (isUpToDate) return;
     if (tries === mostTries)
       throw new MinimeError({
         kind: 'busy',

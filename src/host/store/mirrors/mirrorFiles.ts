@@ -73,8 +73,8 @@ export const mirrorsFolder = async (host: Host): Promise<string> =>
 const folderOf = async (host: Host, home: string): Promise<string> => join(await mirrorsFolder(host), home);
 const listName = 'list.json';
 
-export const signMirrorList = async (host: Host, copy: MirrorList): Promise<string> =>
-  seal('disk-copy', copy, await host.clusterKey());
+export const signMirrorList = async (host: Host, list: MirrorList): Promise<string> =>
+  seal('disk-copy', list, await host.clusterKey());
 
 /**
  * Checks the signature of a mirror's list, and parses it. Undefined if the list is missing, damaged or that
@@ -154,12 +154,15 @@ const lastingErrors: ReadonlySet<unknown> = new Set(['ENOENT', 'EIO', 'EBADMSG',
 export async function storedDiskFile(host: Host, home: string, name: string): Promise<Buffer | undefined> {
   const path = join(await folderOf(host, home), name);
   const bytes = await readFile(path).catch((error: unknown) => {
-    // A mount replaces a file that no mirror has by an empty one. So a passing error, such as a lack of
-    // memory, must make the mount fail instead.
-    if (lastingErrors.has((error as NodeJS.ErrnoException).code)) return undefined;
+    const isLostForGood = lastingErrors.has((error as NodeJS.ErrnoException).code);
+    if (isLostForGood) return undefined;
+    // The file may be intact after any other error, such as a lack of memory. It must not count as lost:
+    // if no other mirror has the file, a mount of the quorum disk would go on with an empty file instead.
     throw error;
   });
-  if (bytes === undefined || nameOfContent(bytes) === name) return bytes;
+  if (bytes === undefined) return undefined;
+  const isIntact = nameOfContent(bytes) === name;
+  if (isIntact) return bytes;
   await rm(path, { force: true });
   return undefined;
 }

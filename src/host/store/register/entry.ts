@@ -97,6 +97,9 @@ export const headsOf = ({ current, rivals }: CopyEntry): Generation[] =>
  *
  * Example: both hosts had generation A. Apart from each other, one has made B from it, and the other C. A
  * merge of B with A gives B, since B lists A as an ancestor. A merge of B with C gives B and C as rivals.
+ *
+ * The order of the arguments matters only if the ballots are equal: `one` then counts as the later entry. If
+ * the earlier entry adds no generation, the result is the later entry itself, not a copy of it.
  */
 export function merged(one: CopyEntry | undefined, other: CopyEntry | undefined): CopyEntry | undefined {
   if (one === undefined || other === undefined) return one ?? other;

@@ -127,7 +127,8 @@ export const knownCopies = (host: Host): Promise<CopyRecord> =>
 
 /**
  * Changes this host's file for a VM. A damaged file counts as empty, and is replaced. If the change fails,
- * this host no longer trusts its own files: it clears `copies-current`, and rejects.
+ * this host no longer trusts its own files: it clears `copies-current`, and rejects. To write nothing,
+ * `change` returns the object that it was given.
  */
 async function changeFile(
   host: Host,
@@ -194,7 +195,10 @@ export async function mustHaveSavedAll(host: Host): Promise<void> {
 export async function learn(host: Host, theirs: CopyEntry): Promise<void> {
   // This read only saves a needless write. If it fails, `changeFile` reads the file again.
   const own = (await ownFile(host, theirs.uuid).catch(() => undefined))?.entry;
-  if (merged(own, theirs) === own) return;
+  // `merged` prefers its first argument if the ballots are equal, and returns that very object if the second
+  // adds nothing. So our own entry goes first.
+  const isNothingNew = merged(own, theirs) === own;
+  if (isNothingNew) return;
   await changeFile(host, theirs.uuid, (file) => ({
     ...file,
     promised: isHigher(theirs.ballot, file.promised) ? theirs.ballot : file.promised,
@@ -210,10 +214,12 @@ export async function answerWrite(host: Host, signed: string): Promise<DispatchC
   const sent = await verifyFile(host, signed);
   const { uuid, promised, entry } = sent;
   try {
-    const file = await changeFile(host, uuid, (own) =>
-      // `sent` is spread, so that fields which only a later release knows are stored too.
-      isHigher(own.promised, promised) ? own : { ...own, ...sent, entry: merged(entry, own.entry) },
-    );
+    const file = await changeFile(host, uuid, (own) => {
+      if (isHigher(own.promised, promised)) return own;
+      // `sent` is spread, so that fields which only a later release knows are stored too. Unlike in `learn`,
+      // the entry that was sent goes first, so it is preferred if the ballots are equal.
+      return { ...own, ...sent, entry: merged(entry, own.entry) };
+    });
     return {
       outcome: isHigher(file.promised, promised) ? 'outvoted' : 'stored',
       signed: await signFile(host, file),

@@ -70,8 +70,8 @@ export async function readEntry(host: Host, vm: NamedVm): Promise<CopyEntry | un
   // In a cluster of two, this host's quorum proves nothing until it has caught up with its partner, because
   // the partner may have written alone.
   const isUnchecked = await hasMissedPartner(host, asked);
-  // A current host needs no majority while the entry has no order. Each change of an entry begins with an
-  // order, and a current host would have stored that order.
+  // A host that has caught up needs no majority while the entry has no order. Each change of an entry begins
+  // with an order, and such a host would have stored that order.
   const isSettled = hasCaughtUp && asked.answers.has(self) && entry?.order === undefined;
   if ((isMajority(asked) && !isUnchecked) || isSettled) return entry;
   await mustBeConfirmedThroughEngine(host, vm, { self, asked, entry, isUnchecked });
@@ -127,7 +127,8 @@ async function mustBeConfirmedThroughEngine(
   const couldReadOwnFile = asked.answers.has(self);
   // If no host that answers has an entry, the VM is taken to have only one copy. That needs no majority.
   const hasNoKnownEntry = entry === undefined && couldReadOwnFile;
-  if (!isBehind && (hasNoKnownEntry || isMajority(asked, counted))) return;
+  const hasEnoughAnswers = hasNoKnownEntry || isMajority(asked, counted);
+  if (hasEnoughAnswers && !isBehind) return;
   if (!couldReadOwnFile)
     throw new MinimeError({
       kind: 'conflict',
@@ -195,10 +196,12 @@ export async function changeEntry(
   for (let tried = 0; tried < tries; tried++) {
     if (tried > 0) await backOff(host, tried);
     const ballot = { epoch: epoch + 1, writer: randomUUID() };
+    // The first round sends only the ballot, and the second one the changed entry.
     const files = await round(ballot);
     if (files === undefined) continue;
     const entry = { ...change(mergedEntryOf(files) ?? emptyEntry(vm)), ballot };
-    if ((await round(ballot, entry)) !== undefined) return entry;
+    const isStored = (await round(ballot, entry)) !== undefined;
+    if (isStored) return entry;
   }
   throw new MinimeError({
     kind: 'busy',
