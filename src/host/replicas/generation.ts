@@ -68,7 +68,8 @@ export async function generationToSend(host: Host, vm: VmRecord): Promise<string
 /**
  * Returns the ID of the current generation, or the nil UUID if there is none. A replicated VM on ESXi often
  * has none: it gets no entry in the record of copies just for its replica, because the entry would make the
- * VM outdated when its files are moved.
+ * VM outdated when its files are moved. Replicas are compared with this ID, whereas orders use
+ * `generationIdOf`, which is empty if there is no generation.
  */
 export const generationIn = (entry: CopyEntry | undefined): string =>
   entry?.current?.id ?? '00000000-0000-0000-0000-000000000000';

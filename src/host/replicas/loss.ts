@@ -51,10 +51,12 @@ const unknownMs = 365 * dayMs;
  * present one. Pure.
  */
 export function timeBetween(then: Moment, now: Moment, end = now.at): number {
-  // Setting the clock shifts the boot time by the same amount, which shows only within one boot.
+  // Setting the clock shifts the boot time by the same amount, which shows only within one boot. Example: if
+  // the clock was set an hour ahead after `then`, both `now.at` and `now.bootedAt` are an hour later.
   const clockShiftMs = then.bootId === now.bootId ? now.bootedAt - then.bootedAt : 0;
-  // If the clock was set, `end` may have been read before or after that. So the time counts until now.
-  if (Math.abs(clockShiftMs) > clockErrorMs) return now.at - then.at - clockShiftMs + clockErrorMs;
+  const wasClockSet = Math.abs(clockShiftMs) > clockErrorMs;
+  // `end` may have been read before or after the clock was set, so the time counts until now instead.
+  if (wasClockSet) return now.at - then.at - clockShiftMs + clockErrorMs;
   const isInFuture = then.at > now.at + clockErrorMs;
   return isInFuture ? unknownMs : Math.max(0, Math.min(end, now.at) - then.at);
 }
@@ -194,8 +196,10 @@ function judge(
   const stoppedAt = shutdown?.stoppedAt;
   if (stoppedAt !== undefined) {
     const receivers = shutdown?.replicas;
-    // The times differ if the record is of an earlier shutdown, or if a later heartbeat showed running VMs.
-    const hasStayedOff = lastWriteAt === Math.max(stoppedAt, at) + clockErrorMs;
+    // `lastPossibleWrite` returns this time unless the record is of an earlier shutdown, or a later heartbeat
+    // has shown running VMs.
+    const lastWriteIfStayedOff = Math.max(stoppedAt, at) + clockErrorMs;
+    const hasStayedOff = lastWriteAt === lastWriteIfStayedOff;
     if (receivers?.[uuid] === self && hasStayedOff) return { ...replica, at, lossS: 0 };
     // A host of release 0.4.1 records no receivers, so the replica's own record has to decide.
     const seemsComplete = receivers === undefined && looksLikeLastPass(held, lossS);

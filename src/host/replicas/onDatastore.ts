@@ -46,6 +46,7 @@ const recordSchema = heldSchema.extend({ keeper: z.string() });
 export async function readOnDatastore({ host, vmware }: Reached, folder: string): Promise<Held | undefined> {
   const bytes = await vmware.readFile(`${folder}/${recordName}`, mostRecordBytes).catch((error: unknown) => {
     const isMissingOrTooLarge = ['not-found', 'invalid-input'].includes(toErrorInfo(error).kind);
+    // An empty text has no valid signature, so it counts as no record below.
     if (isMissingOrTooLarge) return '';
     throw error;
   });
@@ -53,9 +54,10 @@ export async function readOnDatastore({ host, vmware }: Reached, folder: string)
   const record = opened.state === 'good' ? recordSchema.safeParse(opened.body).data : undefined;
   if (record === undefined || record.uuid !== uuidOfFolder(folder)) return undefined;
   const { keeper, ...held } = record;
-  if (held.log.bytes === 0 || keeper === (await nodeNameOf(host))) return held;
-  // The log lies on an earlier keeper, out of reach. So the log and the base are dropped, and the next pass
-  // compares all blocks. If that keeper was applying the log, the images may have only a part of it.
+  const isLogOutOfReach = held.log.bytes !== 0 && keeper !== (await nodeNameOf(host));
+  if (!isLogOutOfReach) return held;
+  // The log lies on an earlier keeper. So the log and the base are dropped, and the next pass compares all
+  // blocks. If that keeper was applying the log, the images may have only a part of it.
   return {
     ...held,
     isReady: held.isReady && !held.log.mustApply,

@@ -20,7 +20,7 @@ const weekMs = 7 * dayMs;
 /** True if this replica, which the host `holder` stores, is no longer needed because of a newer one. */
 export async function isReplaced(host: Host, held: Held, holder: string): Promise<boolean> {
   const ageMs = host.clock.now() - (await momentOf(host, held)).at;
-  // A seed is kept for a week, in case the VM comes home.
+  // A seed is a replica that no pass has reached yet. It is kept for a week, in case the VM comes home.
   const isSeed = held.generation === '';
   if (ageMs < (isSeed ? weekMs : unusedMs)) return false;
 
