@@ -90,18 +90,19 @@ async function selectVmsAfterBoot(
   world: FailoverWorld,
   runRecord: FoundRecord,
   elsewhere: ReadonlySet<string>,
-): Promise<Pick<ReadOptions, 'alsoWanted' | 'findings'>> {
+): Promise<Pick<ReadOptions, 'alsoWanted' | 'missedStarts' | 'findings'>> {
   const missed = await missedOwnStarts(host, runRecord);
   const notElsewhere = (uuids: string[]): Set<string> =>
     new Set(uuids.filter((uuid) => !elsewhere.has(uuid)));
+  const missedStarts = notElsewhere(missed);
   try {
     const autostart = await rememberedAutostart(host);
-    return { alsoWanted: notElsewhere([...autostart.keys(), ...missed]) };
+    return { alsoWanted: notElsewhere([...autostart.keys(), ...missed]), missedStarts };
   } catch (error) {
     // The VMs that ran before the boot must start even if the autostart settings cannot be read.
     host.log.error({ error }, 'cannot read which VMs start with this host');
     const about = { id: 'autostart-unreadable', severity: 'error', host: world.self } as const;
-    return { alsoWanted: notElsewhere(missed), findings: [findingOf(error, about)] };
+    return { alsoWanted: missedStarts, missedStarts, findings: [findingOf(error, about)] };
   }
 }
 

@@ -1,6 +1,6 @@
 import type { Finding } from '../../../../contract/finding.ts';
 import type { GoodDefinition, HomeDefinition, HomeDisk } from '../../../cluster/quorum-disk/homeDisk.ts';
-import { awayOnly } from '../../../cluster/quorum-disk/movedVms.ts';
+import { awayOnly, type MovedVm } from '../../../cluster/quorum-disk/movedVms.ts';
 import { type JournalState, replay } from '../../../cluster/quorum-disk/replay.ts';
 import type { FoundRecord, RunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
 import { diskWasOld } from '../../../protection/sync/findings.ts';
@@ -26,6 +26,8 @@ export interface HomeContents {
 export interface ReadOptions {
   /** VMs that are wanted even if the run record does not have them. */
   alsoWanted?: ReadonlySet<string>;
+  /** The VMs that this host has started while it could not write to its disk. Set only in a rejoin. */
+  missedStarts?: ReadonlySet<string>;
   /** Which VMs are wanted if the run record is unusable: `all` of them, or `none` except `alsoWanted`. */
   withoutRecord: HomeView['withoutRecord'];
   /** By uuid, the host on which a VM ran without having been handed over to it. */
@@ -59,7 +61,7 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
   // `rejected` has the lines of the journal that are not trusted.
   const { lines, rejected } = await disk.journal();
   const journal = replay(lines);
-  const [storedDefinitions, storedRecord, moved, guests, lastSync] = await Promise.all([
+  const [storedDefinitions, storedRecord, storedMoves, guests, lastSync] = await Promise.all([
     disk.definitions(),
     disk.runRecord(),
     disk.moved(),
@@ -69,6 +71,7 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
     disk.lastSync(),
   ]);
   const record = usableRecord(storedRecord, options);
+  const moved = storedMoves.filter((move) => !hasComeBackUnsaved(move, options));
   const inRecord = record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [];
   const movedAway = new Set(awayOnly(moved).map(({ uuid }) => uuid));
   const wanted = [...inRecord, ...(options.alsoWanted ?? [])].filter((uuid) => !movedAway.has(uuid));
@@ -96,6 +99,13 @@ export async function readHome(disk: HomeDisk, options: ReadOptions): Promise<Ho
     ],
   };
 }
+
+/**
+ * True if a VM that had moved away has run here again, and the disk has missed its return. Once a move is
+ * `cleared`, this host has no definition from before it, so the VM's present definition must have come back.
+ */
+const hasComeBackUnsaved = ({ uuid, state }: MovedVm, { missedStarts }: ReadOptions): boolean =>
+  state === 'cleared' && missedStarts?.has(uuid) === true;
 
 /** Returns the run record without the VMs that this round must leave alone. */
 function usableRecord(stored: FoundRecord, { elsewhere, settled }: ReadOptions): FoundRecord {
