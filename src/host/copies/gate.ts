@@ -34,8 +34,7 @@ import { chooseRemedy, hasOrder, notCurrent } from './words.ts';
  * The gate is the only code that starts, resumes or registers a VM, or gives it autostart; lint refuses these
  * calls elsewhere. Before each, it checks the copy's standing in the record of copies: `current` (it is the
  * VM), `pending` (an order is switching to it), `outdated`, or `disputed` (it has a rival). Only a current
- * copy starts or gets autostart. A pending copy may also be registered, and a paused copy resumes unless it
- * is known to be outdated.
+ * copy starts or gets autostart. A pending copy may also be registered, and `resumeOnKvm` has milder rules.
  *
  * An order has `next`, the new generation, only while it switches from one copy to another. Once the switch
  * is done, the `current` generation has the ID of that order.

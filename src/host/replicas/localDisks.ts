@@ -14,7 +14,7 @@ export interface LocalDisks {
   obstacle?: ErrorInfo | undefined;
 }
 
-/** Use this as `isShared` to get all disk files of a VM that is known to have only local ones. */
+/** Use this as `isShared` to get all disk files of a VM, wherever they lie. */
 export const nothingIsShared = (): boolean => false;
 
 /**

@@ -187,8 +187,8 @@ function judge(
     return { ...replica, at, earlierLossS: Math.ceil(timeBetween(moment, now) / 1000), obstacle };
   }
 
-  const lastWriteAt = fate && lastPossibleWrite(fate, at);
-  const lossS = Math.ceil(timeBetween(moment, now, lastWriteAt) / 1000);
+  const lastWrite = fate && lastPossibleWrite(fate, at);
+  const lossS = Math.ceil(timeBetween(moment, now, lastWrite?.at) / 1000);
 
   // A clean shutdown of the VM's host must lose nothing. So that host records when it had stopped all VMs,
   // and for each VM the receiver that has the last writes. A failover starts the replica only there.
@@ -196,10 +196,7 @@ function judge(
   const stoppedAt = shutdown?.stoppedAt;
   if (stoppedAt !== undefined) {
     const receivers = shutdown?.replicas;
-    // `lastPossibleWrite` returns this time unless the record is of an earlier shutdown, or a later heartbeat
-    // has shown running VMs.
-    const lastWriteIfStayedOff = Math.max(stoppedAt, at) + clockErrorMs;
-    const hasStayedOff = lastWriteAt === lastWriteIfStayedOff;
+    const hasStayedOff = lastWrite?.hasStayedOff === true;
     if (receivers?.[uuid] === self && hasStayedOff) return { ...replica, at, lossS: 0 };
     // A host of release 0.4.1 records no receivers, so the replica's own record has to decide.
     const seemsComplete = receivers === undefined && looksLikeLastPass(held, lossS);
@@ -230,9 +227,13 @@ const lastPassWithinMs = 2 * minuteMs;
 /**
  * Returns the latest time at which the VM's host can have written, or undefined if nothing proves that the
  * host has stopped. `replicaAt` is the time of the replica's state. The times in a fate are in whole seconds
- * and come from the clock of any member, so `clockErrorMs` is added.
+ * and come from the clock of any member, so `clockErrorMs` is added. `hasStayedOff` is true after a clean
+ * shutdown, unless a later heartbeat has shown running VMs.
  */
-function lastPossibleWrite({ loss, record, heard = [] }: HostFate, replicaAt: number): number | undefined {
+function lastPossibleWrite(
+  { loss: hostLoss, record, heard = [] }: HostFate,
+  replicaAt: number,
+): { at: number; hasStayedOff: boolean } | undefined {
   const lastBeats = heard.flatMap(({ last }) => last ?? []);
 
   // After a clean shutdown, the host has written until it stopped its VMs.
@@ -242,18 +243,21 @@ function lastPossibleWrite({ loss, record, heard = [] }: HostFate, replicaAt: nu
     const isEarlierShutdown = stoppedAt < replicaAt - lastPassWithinMs;
     if (isEarlierShutdown) return undefined;
     const beatsWithRunningVms = lastBeats.map(({ at, vms }) => (vms > 0 ? at : 0));
-    return Math.max(stoppedAt, replicaAt, ...beatsWithRunningVms) + clockErrorMs;
+    const offAt = Math.max(stoppedAt, replicaAt);
+    const lastActiveAt = Math.max(offAt, ...beatsWithRunningVms);
+    return { at: lastActiveAt + clockErrorMs, hasStayedOff: lastActiveAt === offAt };
   }
 
   // An isolated host writes until it is fenced, and longer if no SBD has reset it. So a fencing counts only
   // if an admin has confirmed it, or if neither the engine nor the heartbeats leave a doubt.
-  const { state, fencedAt = 0, how, doubtful } = loss;
+  const { state, fencedAt = 0, how, doubtful } = hostLoss;
   const isProved =
     how === confirmedByHand ||
     (doubtful !== true && ['stopped', 'none'].includes(heartbeatVerdictOf(heard).kind));
   const isFencedSinceReplica = state === 'fenced' && isProved && fencedAt >= replicaAt;
   if (!isFencedSinceReplica) return undefined;
-  return Math.max(fencedAt, record?.at ?? 0, ...lastBeats.map(({ at }) => at)) + clockErrorMs;
+  const lastSignAt = Math.max(fencedAt, record?.at ?? 0, ...lastBeats.map(({ at }) => at));
+  return { at: lastSignAt + clockErrorMs, hasStayedOff: false };
 }
 
 /**

@@ -29,6 +29,7 @@ function sendPledge(
   whom: 'members' | 'living',
   makePledge: () => Promise<Pledge>,
 ): Promise<string[]> {
+  // The lock has the form `mount-HOME`, with a name that no host can have.
   return host.exclusively('mount-.pledging', async () => {
     const self = await nodeNameOf(host);
     const pledge = {

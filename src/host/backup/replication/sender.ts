@@ -112,7 +112,9 @@ class PlatformSender {
     this.#parts = {
       ...shared,
       links: new PeerLinks(shared.platform.host.clock, (name) => replicatedVms.reach(name)),
+      // The lanes limit how many passes run at once, so that a whole copy does not delay the short passes.
       lanes: { short: pLimit(3), long: pLimit(1), choosing: pLimit(1) },
+      // The choice of a peer for a new replica counts what this sender has already given to each peer.
       assigned: () => assignedIn(this.#senders),
     };
   }
@@ -138,8 +140,10 @@ class PlatformSender {
     const peers = await this.#announceRound();
     for (const [sender, observed] of await this.#observe()) {
       const peer = sender.status.peer === undefined ? undefined : peers.get(sender.status.peer);
-      // If the peer has not answered, a real pass is due, which reports any error that lasts.
+      // No renewal can reach a peer that has not answered. That makes a real pass due, which reports any
+      // error that lasts.
       if (peer === undefined && sender.working === undefined) sender.renewalFailed();
+      // If the VM has not changed, no pass begins, and this is the ID of its last pass.
       const unchangedSincePass = sender.beginPassIfDue(observed);
       if (unchangedSincePass !== undefined)
         peer?.unchanged.push({ uuid: observed.vm.uuid, pass: unchangedSincePass });

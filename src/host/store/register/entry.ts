@@ -13,6 +13,9 @@ import type { VmContent, VmRecord } from '../../ports/hypervisor.ts';
  * What an entry in the record of copies means, and how it changes. All functions here are pure. An entry has
  * the `current` generation and its `rivals`, the IDs of superseded generations (`ancestors`), and the copies
  * that were the VM before (`former`). The last two are listed newest first.
+ *
+ * While work such as a restore is in progress, the entry also has an `order`. That has the new generation as
+ * `next` while the copies are switched, and `startWishedAt` if the VM is to be started afterwards.
  */
 
 export interface NamedVm {
@@ -144,14 +147,14 @@ export function settled(entry: CopyEntry, adopt: boolean): CopyEntry {
 function copiesReplacedBy(next: Generation, superseded: readonly Generation[]): CopyEntry['former'] {
   const replaced: CopyEntry['former'] = [];
   const until = next.at;
-  // A roll-back writes its definition over that of another copy, which is then gone.
+  // A restore on the VM's own host writes its definition over that of the old copy, which is then gone.
   if (next.overwrote !== undefined) replaced.push({ id: next.overwrote, until, overwritten: true });
-  // Only a generation that was made from a replica has `lostS`.
-  const mark = next.lostS === undefined ? {} : { replicated: true as const };
+  // A generation has `lostS` if it was made from a replica or from old disks.
+  const origin = next.lostS === undefined ? {} : { replicated: true as const };
   // Before the first generation, the record names no copy. An item without an ID stands for what was there.
-  if (superseded.length === 0) replaced.push({ id: undefined, until, ...mark });
+  if (superseded.length === 0) replaced.push({ id: undefined, until, ...origin });
   for (const { copy } of superseded)
-    if (copy.id !== next.overwrote) replaced.push({ id: copy.id, until, ...mark });
+    if (copy.id !== next.overwrote) replaced.push({ id: copy.id, until, ...origin });
   return replaced;
 }
 

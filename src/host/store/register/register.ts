@@ -100,7 +100,8 @@ interface DirectRead {
 /**
  * The last resort of a read that too few hosts have answered. A member that cannot be called can still report
  * the epoch of its entry through the engine, and then counts towards the majority. Rejects if such a member
- * has a newer entry than the one that was read, or if the hosts are still too few for a VM that has an entry.
+ * has a newer entry than the one that was read, or if the hosts are still too few. The one exception, a VM of
+ * which no host knows an entry, is explained below.
  */
 async function mustBeConfirmedThroughEngine(
   host: Host,

@@ -28,6 +28,10 @@ interface DiskPlan {
  * Gives a replica an image of the right size for each wanted disk. A replica that can start keeps that state,
  * with all its images, until a pass commits the next state. The replica keeps its `base` only if neither the
  * disks nor the generation have changed.
+ *
+ * Example: the disk of a ready replica has shrunk, and needs a new image. The record first lists that image
+ * under `leftovers`, so that a crash would have it deleted. The image is then created. At last the record
+ * lists it under `next`, and has no leftovers. All the while, `disks` names the old image, which can start.
  */
 export async function fitReplica(store: ReplicaStore, found: Held, wanted: Wanted): Promise<Held> {
   const before = await withLogApplied(store, found);
@@ -54,7 +58,10 @@ async function planDisk(store: ReplicaStore, held: Held, disk: HeldDisk): Promis
   const reused = images.find((image) => {
     // A size of 0 marks an image of a seed that is not complete. An image can grow, but it cannot shrink.
     const hasUsableSize = image.size > 0 && image.size <= disk.size;
-    return hasUsableSize && fileOf(image) === fileOf({ ...disk, id: image.id });
+    // The path of an image follows from its disk and its ID. So if this disk gives the same path with this
+    // ID, the image is one of this disk.
+    const isImageOfDisk = fileOf(image) === fileOf({ ...disk, id: image.id });
+    return hasUsableSize && isImageOfDisk;
   });
   // A file that is gone has no stamp.
   if (reused !== undefined && (await store.stampOf(fileOf(reused))) !== undefined)

@@ -49,7 +49,7 @@ const roomCheckEveryBytes = 128 * MiB;
  *
  * | `log.bytes` | `log.mustApply` | meaning | what follows |
  * |---|---|---|---|
- * | 0 | false | The images are the last state. | A commit with jobs in the log. |
+ * | 0 | false | The guarded images are the last state. | A commit with jobs in the log. |
  * | more | false | A comparison has collected these jobs, and needs further passes. The images are untouched. | A later commit, which adds its jobs. |
  * | more | true | The log ends in a state of the VM. The images may have a part of it. | The log is applied, again after a crash, and emptied. |
  * | 0 | true | Minime is changing the images directly, as `fitReplica` does. | The images get new stamps. |

@@ -44,8 +44,9 @@ async function firstDifference(
     if (found === undefined) return `${file} is gone.`;
     // A record of release 0.4.1 has no stamps, so it is enough that the image exists.
     if (held.stamps === undefined || isSameStamp(recorded, found)) continue;
-    // A later time is acceptable only if the record says that Minime itself was writing to this image,
-    // by applying the log (`mustApply`) or by bypassing it (`isWritten`).
+    // A later time is acceptable only if the record says that Minime itself was writing to this image, by
+    // applying the log (`mustApply`) or by bypassing it (`isWritten`). No pass bypasses the log for a guarded
+    // image, so `isWritten` excuses only the others.
     const wasBeingWritten = held.log.mustApply || (held.isWritten === true && !isGuarded(store, held, file));
     const isOwnWrite = wasBeingWritten && isContinued(recorded, found);
     if (!isOwnWrite) return `${file} was replaced, set back or written to since the last update.`;
@@ -105,7 +106,9 @@ export async function provedForPass(
     return { held: await withDoubtRecorded(store, held), fault };
   }
   if (differenceInState !== undefined || differenceInNext !== undefined) {
-    // The replica stays ready if only its next state differs. Dropping the base has all blocks compared.
+    // The images are accepted as they are, with new stamps, but their content counts as unknown: without a
+    // base, all blocks are compared, and until then the replica is not ready. It stays ready if only its next
+    // state differs.
     const isReady = held.isReady && differenceInState === undefined;
     const written = await storeWithStamps(store, { ...held, isReady, base: undefined, log: emptyLog });
     if (held.isReady && differenceInState !== undefined)

@@ -12,7 +12,9 @@ import { lastSeenVms } from '../../../wanted/vmLists.ts';
  * outdated copy to run.
  *
  * There is one exception. If the current copy was restored or chosen on the disk's own home, the disk has
- * missed that change. The VM is then still wanted, but its definition counts as unreadable.
+ * missed that change. The VM is then still wanted, but its definition counts as unreadable. Example: a VM is
+ * restored on A, A cannot save the new definition, and A dies. To hide the VM would leave it down in silence,
+ * and the old definition would start it from the old disks.
  */
 export function withoutOutdated(host: Host, disk: HomeDisk): HomeDisk {
   return {
@@ -56,8 +58,11 @@ async function vmsCurrentOn(host: Host, home: string, copies: CopyRecord): Promi
   if (copies.size === 0) return new Set();
   const lastSeen = await lastSeenVms(host);
   const isOnHome = ({ uuid, current }: CopyEntry): boolean => {
+    // The record names only the host on which the current copy was made. The VM may have moved since, so the
+    // lists of VMs are asked where it is.
     const ranThereLast = lastSeen.get(uuid)?.host === home;
-    // `overwrote` is set if a restore has replaced the old definition.
+    // The home may have died before it sent its list. But if the restore has overwritten a definition there,
+    // the home had the VM.
     const wasOverwrittenThere = current?.copy.host === home && current.overwrote !== undefined;
     return ranThereLast || wasOverwrittenThere;
   };

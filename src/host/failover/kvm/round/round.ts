@@ -51,8 +51,15 @@ type RunResult =
  * tasks that are due: planning, starts and handovers. After the end, the caller runs the round again whenever
  * `isDue` finds that a VM can be retried.
  *
- * The callers are `ownFailovers` and `rejoin`. The cluster lock lets only one owner plan at a time, so that
- * two owners do not allocate the same memory.
+ * | stage | shown by | what follows |
+ * |---|---|---|
+ * | starting VMs | `#end.isSettled` is false | settled |
+ * | settled: nothing is left to start, but VMs are still handed over | `#end.isSettled` | ended; or starting, if a VM is lost |
+ * | ended: the record has its end | `state.endedAt` | retrying, if the round `isOpen` |
+ * | retrying: a later `run` starts VMs again, in a record that has ended | `state.endedAt`, and `#end.isSettled` is false | settled, and ended again |
+ *
+ * The callers are `ownFailovers` and `rejoin`. A failover has a `watch`, which finds the homes that arrive.
+ * The cluster lock lets only one owner plan at a time, so that two owners do not allocate the same memory.
  */
 export class Round {
   readonly #options: RoundOptions;
@@ -223,7 +230,8 @@ export class Round {
   /** Drops the plans of the last run. They were not announced since, so other owners may have planned too. */
   #withdrawOldPlans(): void {
     const { world, vms } = this.#state;
-    // With `patientMs` 0, the first survey that does not show a VM proves that it has not started there.
+    // An earlier owner may have asked the planned host to start the VM, and `unplan` then has it looked for
+    // there. With `patientMs` 0, the first survey that does not show the VM proves that it has not started.
     const check = { since: world.clock.elapsed(), patientMs: 0 };
     for (const vm of vms) if (vm.phase === 'planned') unplan(world.log, vm, check);
   }

@@ -209,9 +209,11 @@ async function followUpEndedAlarms(
  * includes VMs that no failover waits for, such as VMs with a local disk.
  */
 async function raiseAlarms(state: RoundState, { failed }: FailoverRecord): Promise<void> {
-  const down = state.vms.filter((vm) => isDown(state, vm) || ['down', 'refused'].includes(vm.phase));
+  // `isDown` covers only the VMs that this round may yet start, so the two phases add those that it never
+  // will.
+  const allDown = state.vms.filter((vm) => isDown(state, vm) || ['down', 'refused'].includes(vm.phase));
   for (const home of failed) {
-    const vmsOfHome = down.filter(({ homes }) => homes.includes(home)).map(({ figures }) => figures);
+    const vmsOfHome = allDown.filter(({ homes }) => homes.includes(home)).map(({ figures }) => figures);
     await raiseAlarm(state.world, home, vmsOfHome);
   }
 }

@@ -75,7 +75,7 @@ interface Changes {
   /** True if a host has joined, or the policy has changed. All VMs that wait are then due at once. */
   hasClusterChanged: boolean;
   /**
-   * True about once a minute, and after an admin's request. The checks that ask other hosts run only then.
+   * True about once a minute, and after an admin's request. The hosts are then asked even if no VM is due.
    */
   isPollDue: boolean;
 }
