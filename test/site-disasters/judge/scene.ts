@@ -239,8 +239,9 @@ export class Scene {
   }
 
   powerOn(host: string): void {
-    // ESXi tries its autostart only once, and that fails without the storage.
-    if (!this.has(`lose-storage ${host}`)) this.#switchedOnAt.set(host, this.now);
+    // ESXi, and libvirt on a single host, try their autostart only once, and that fails without the storage.
+    const isAloneWithoutDisk = this.members.length === 1 && this.lacksDataDisk(host);
+    if (!this.has(`lose-storage ${host}`) && !isAloneWithoutDisk) this.#switchedOnAt.set(host, this.now);
     this.disturb(host);
     this.declaredOff.delete(host);
     this.leftNoWord.delete(host);
