@@ -40,6 +40,8 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
     const isSingle = isAlone(await host.config());
     const awaitRejoin = before?.awaitRejoin ?? [];
     if (before?.bootId === bootId) {
+      if (isSingle && before.wasAlone === false)
+        await reportCrashedBeforeShrinking(host, self, before.running);
       if (!isSingle || awaitRejoin.length === 0) return before;
       // The cluster has shrunk to this host before its rejoin, so nothing starts these VMs any more.
       isWritten = false;
@@ -90,4 +92,22 @@ export function vmsLeftOffReport(host: Host, self: string, vmEvents: () => numbe
     await writeStored(path, lastRunningSchema, next);
     isWritten = true;
   };
+}
+
+/**
+ * The run record ends with its cluster, so a VM that had crashed and still waited for its restart stays off once its
+ * host continues alone. `wanted` has the UUIDs of the VMs that ran or had crashed in the cluster.
+ */
+async function reportCrashedBeforeShrinking(
+  host: Host,
+  self: string,
+  wanted: readonly string[],
+): Promise<void> {
+  const vms = await host.hypervisor.vms();
+  const crashed = vms.filter(({ uuid, off }) => off === 'crashed' && wanted.includes(uuid));
+  if (crashed.length === 0) return;
+  const title = `${namesOf(crashed)}: off after a crash from before ${self} became a single host.`;
+  const lines = ['Minime does not restart these VMs. Start each that should run.'];
+  notifyInBackground(host, { kind: 'vms-down', title, lines });
+  await noteEvent(host, { kind: 'vm-power', severity: 'warning', host: self, text: title });
 }
