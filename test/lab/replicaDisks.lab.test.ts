@@ -111,6 +111,27 @@ describe('replicas on two hosts whose data disks are trimmed, come late or die',
     await site.sh('n2', 'virsh destroy cut');
   });
 
+  test('neither does one that is cut short while its VM runs, and has grown again by the shutdown', async () => {
+    await addReplicated('live', { folder: '/live' });
+    await site.guestIo('n1', 'live', 'aio_write -q -P 7 16M 8M', 'flush');
+    await site.untilReplicated('n1', 'live');
+    await site.untilReplicated('n1', 'live');
+    await site.sh('n1', 'truncate -s 1M /live/live.qcow2');
+    const isReported = async () => (await site.sent('n1', 'live'))?.diskFault?.message.includes('cut short');
+    await until('n1 reports the cut', isReported);
+    await site.guestIo('n1', 'live', 'aio_write -q -P 8 40M 1M', 'flush');
+    await site.sh('n1', 'virsh destroy live; systemctl restart minime-agent');
+    // A new sender has had time for several passes, and knows of the cut only from the VM's record.
+    const restartedAt = Date.now();
+    await until(
+      'n1 still reports the cut',
+      async () => Date.now() - restartedAt > 30_000 && (await isReported()),
+    );
+    await site.sh('n2', 'vmcl replica start live --yes');
+    expect(await holds('n2', '/live/live.qcow2', '7 16M 8M')).toBe(true);
+    await site.sh('n2', 'virsh destroy live');
+  });
+
   test('a VM whose disk was deleted is not moved, and starts from its replica', async () => {
     await addReplicated('gone', { folder: '/gone' });
     await site.guestIo('n1', 'gone', 'aio_write -q -P 6 16M 1M', 'flush');

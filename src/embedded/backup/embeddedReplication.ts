@@ -47,6 +47,8 @@ export function embeddedReplication(
     },
     keepTimeOf: async () => undefined,
     mustTakeWrites: async (folder) => dataDisk?.mustAllow('change', cluster.at(folder, boot.host)),
+    // Embedded images are raw, and have no tables that could be damaged.
+    mustBeIntact: async () => undefined,
     endTracking: async ({ uuid }, checkpoint) => void guestOf(uuid)?.bitmaps?.delete(checkpoint),
     addOverlays: async (uuid, _disks, kept) => {
       const guest = guestOf(uuid);

@@ -171,6 +171,8 @@ const sourceSchema = commonFields.extend({
    * than this has been set back.
    */
   writtenAt: z.record(z.string(), z.number()).optional(),
+  /** The path of a disk that was cut short while this copy ran. No pass is made from the copy any more. */
+  cutShort: z.string().optional(),
   /** Set from just before an outdated copy is undefined until its disks are set aside. */
   retiring: oldStateSchema.optional(),
   /** Set during a move of the VM to its replica, from before the disks get overlays. */

@@ -23,6 +23,7 @@ import { kvmSource, offStamp } from './kvmSource.ts';
 import { diskIsGone, type OwnDisks, olderDisk } from './ownDisks.ts';
 import type { PassSource } from './pass.ts';
 import { type Replicating, type WriteMark } from './ports.ts';
+import { ShrinkingDisks } from './shrinkingDisks.ts';
 import { UnstartedStates } from './unstartedStates.ts';
 import { assignedIn, type ObservedVm, type ReplicatedVms, VmSender } from './vmSender.ts';
 
@@ -52,6 +53,7 @@ export class KvmVms implements ReplicatedVms {
   readonly #platform: Replicating;
   readonly #ownDisks: OwnDisks;
   readonly #unstarted: UnstartedStates;
+  readonly #shrinking: ShrinkingDisks;
   /**
    * The damage that a pass has found in an image, by the UUID of its VM. An entry holds until the files of
    * that VM are written again.
@@ -66,6 +68,7 @@ export class KvmVms implements ReplicatedVms {
     this.#ownDisks = ownDisks;
     this.#platform = platform;
     this.#unstarted = new UnstartedStates(platform);
+    this.#shrinking = new ShrinkingDisks(platform);
     this.#judgedAt = platform.host.clock.elapsed();
   }
 
@@ -125,10 +128,11 @@ export class KvmVms implements ReplicatedVms {
     const writes = writeMark?.writes ?? (await offStamp(images, disks).catch(() => undefined));
     const generation = copies.get(vm.uuid)?.current?.id;
     if (this.#damaged.get(vm.uuid)?.writes !== writes) this.#damaged.delete(vm.uuid);
+    const cutFault = await this.#shrinking.faultOf(vm, disks, run);
     const diskFault =
       writes === undefined
         ? await lostDisk(platform, disks, self)
-        : (this.#damaged.get(vm.uuid)?.fault ?? (await olderDisk(platform, vm)));
+        : (cutFault ?? this.#damaged.get(vm.uuid)?.fault ?? (await olderDisk(platform, vm)));
     // Failing storage stops the passes, because what it returns may be no state of the guest. A file that
     // `OwnDisks` finds deleted does not stop them, since it is still whole while QEMU has it open.
     const ownDisksFault = this.#ownDisks.faultOf(disks);
@@ -265,7 +269,8 @@ async function recordSource(
     if (writtenAt[path] !== recorded) await replication.keepTimeOf(path);
   }
   const copyId = kvmCopyId(spec.copyMark);
-  const updated: ReplicaSource = { format: 1, uuid, name, copyId, disks, peer, writtenAt };
+  const cutShort = before?.copyId === copyId ? before.cutShort : undefined;
+  const updated: ReplicaSource = { format: 1, uuid, name, copyId, disks, peer, writtenAt, cutShort };
   if (isSameJson({ ...before, mountPoints: undefined }, updated)) return;
   // The recorded files are deleted a week after a failover, so they must really be the VM's disks.
   if (!isSameJson(before?.disks, disks)) await replication.mustWriteTo(uuid, disks);

@@ -3,7 +3,7 @@ import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { isOff } from '../../../contract/vm/vm.ts';
 import { withTimeout } from '../../../util/time.ts';
 import { utcTime } from '../../copies/words.ts';
-import { nodeNameOf } from '../../host.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf, nothingIsShared } from '../../replicas/localDisks.ts';
 import { type LocalDiskFile, replicaSources } from '../../replicas/records.ts';
@@ -134,9 +134,25 @@ export const diskIsGone = (self: string, path: string): ErrorInfo => ({
   remedy: 'If that is lost, start the VM from its replica. If you no longer need the VM, undefine it.',
 });
 
+export const diskWasCut = async (host: Host, path: string): Promise<ErrorInfo> => ({
+  kind: 'storage',
+  host: await nodeNameOf(host),
+  message: `Its disk ${path} was cut short while the VM ran.`,
+  cause: 'The VM reads zeros in place of the data that is lost, so its replica is no longer updated.',
+  remedy:
+    'Start the VM from its replica. To go on with this disk instead, or with one that you have put in its place, remove the replica and add it again.',
+});
+
+/** Returns a fault if `ShrinkingDisks` has recorded that a disk of this copy was cut short. */
+export async function recordedCut(host: Host, { uuid, spec }: VmRecord): Promise<ErrorInfo | undefined> {
+  const source = await replicaSources.read(host, uuid);
+  if (source?.cutShort === undefined || source.copyId !== kvmCopyId(spec.copyMark)) return undefined;
+  return await diskWasCut(host, source.cutShort);
+}
+
 /**
  * Returns a fault if the VM is off, and one of its disks has returned in an older state than the last passes
- * saw. The next pass would overwrite a newer replica with that disk.
+ * saw, or was cut short. The next pass would overwrite a better replica with that disk.
  */
 export async function olderDisk(
   { host, replication }: Replicating,
@@ -146,6 +162,7 @@ export async function olderDisk(
   // sent.
   const source = isOff(state) ? await replicaSources.read(host, uuid) : undefined;
   if (source?.copyId !== kvmCopyId(spec.copyMark)) return undefined;
+  if (source.cutShort !== undefined) return await diskWasCut(host, source.cutShort);
   for (const { path } of localDisksOf(spec, nothingIsShared).disks) {
     const recorded = source.writtenAt?.[path] ?? 0;
     // A disk that is missing or broken has its own error.

@@ -44,6 +44,10 @@ export interface Replication {
    * storage that hangs, the call may never return.
    */
   mustTakeWrites(folder: string): Promise<void>;
+  /**
+   * Rejects with `DamagedImage` if the tables of this image are corrupt, or point beyond the end of its file.
+   */
+  mustBeIntact(path: string): Promise<void>;
   /** Removes the bitmap that tracks the VM's changes for a replica that is no longer needed. */
   endTracking(vm: VmRecord, checkpoint: string): Promise<void>;
   /**

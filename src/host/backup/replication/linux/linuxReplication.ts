@@ -9,6 +9,7 @@ import { type Host } from '../../../host.ts';
 import { type Runner } from '../../../ports/runner.ts';
 import { localDisksOf, nothingIsShared } from '../../../replicas/localDisks.ts';
 import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
+import { mustBeIntact } from '../../sources/libvirt/imageDamage.ts';
 import { connectWithin } from '../../targets/remote/openWithin.ts';
 import { type ReplicaPeer, replicaCalls } from '../../targets/replica/replicaCalls.ts';
 import { type Replication } from '../ports.ts';
@@ -36,6 +37,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     writtenAt: async (path) => (await stat(path)).mtimeMs,
     keepTimeOf,
     mustTakeWrites,
+    mustBeIntact: (path) => mustBeIntact(runner, path),
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
       // The checkpoint is a bitmap in each image. While the VM runs, only its QEMU can remove the bitmap.
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);

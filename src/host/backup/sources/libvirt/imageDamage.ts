@@ -23,8 +23,9 @@ const cutShort = '"qemu-img check" finds errors in it. It may have been cut shor
 const unchecked = '"qemu-img check" cannot complete on it.';
 
 /**
- * Rejects with `DamagedImage` if a qcow2 image is corrupt, or cannot be checked. No VM may write to that image. The check reads
- * all of its tables, so it belongs only before a pass that reads all data anyway.
+ * Rejects with `DamagedImage` if a qcow2 image is corrupt, or cannot be checked. The check reads all of its tables, and a
+ * VM that writes meanwhile can make it find errors. So it belongs only before a pass that reads all data of a VM that is
+ * off, or after the file has shrunk.
  */
 export async function mustBeIntact(runner: Runner, path: string): Promise<void> {
   const image = ['--force-share', '-f', 'qcow2', path];
