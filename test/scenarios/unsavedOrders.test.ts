@@ -62,12 +62,20 @@ test.each(['gone', 'read-only'] as const)('a shutdown that a %s quorum disk miss
   withWeb({}, async (site) => {
     setDiskFault(site.cluster, 'n3', fault);
     await site.wait(5);
-    await power(site, 'n3', 'shut-down');
+    const { results } = await power(site, 'n3', 'shut-down');
+    expect(results[0].unsaved.message).toBe('n3 has stopped web, but cannot save that it is to stay off.');
     await site.wait(30);
     const { events } = await site.outcome(
       site.host('n1').peers.call('n3', 'events.list', {}, { timeoutMs: 3000 }),
     );
     expect(events.map(({ text }) => text).join()).toContain('n3 cannot save that it has stopped web');
+  }),
+);
+
+test.each(['shut-down', 'start'] as const)('a %s that is saved has no such warning', (action) =>
+  withWeb({}, async (site) => {
+    if (action === 'start') await power(site, 'n3', 'shut-down');
+    expect((await power(site, 'n3', action)).results).toEqual([{ uuid }]);
   }),
 );
 

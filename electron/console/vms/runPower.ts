@@ -51,7 +51,8 @@ export async function runPower(
     const uuids = vms.filter((vm) => placeOf(vm) === placeOf(first)).map(({ uuid }) => uuid);
     try {
       const { results } = await order(first, uuids);
-      for (const { uuid, problem } of results)
+      // An action that a failover would undo is not shown as done.
+      for (const { uuid, unsaved, problem = unsaved } of results)
         steps.ended(uuid, problem === undefined ? undefined : { host: node, ...problem });
     } catch (error) {
       for (const uuid of uuids) steps.ended(uuid, toErrorInfo(error, { host: node }));

@@ -70,7 +70,12 @@ export function isDone(action: PowerAction, { state, pause }: PowerState): boole
 }
 
 /** The result of an action for one VM. `problem` is absent if it succeeded. */
-export const vmResultSchema = z.object({ uuid: z.string(), problem: errorInfoSchema.optional() });
+export const vmResultSchema = z.object({
+  uuid: z.string(),
+  problem: errorInfoSchema.optional(),
+  /** Set if the VM was started or stopped, but a failover would not know that. */
+  unsaved: errorInfoSchema.optional(),
+});
 export type VmResult = z.infer<typeof vmResultSchema>;
 
 /** Of an active VM: true if it would not hear a shutdown, or be gone after it. */

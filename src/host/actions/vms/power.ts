@@ -1,4 +1,4 @@
-import type { ErrorInfo } from '../../../contract/errors.ts';
+import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { isOff, isStuck, pauseRemedy, pauseText } from '../../../contract/vm/vm.ts';
 import { isDone, type PowerAction, type VmResult } from '../../../contract/vm/vmPower.ts';
@@ -57,14 +57,31 @@ export async function powerVms(
   }
   for (const [uuid, problem] of await carryOut(host, action, due, signal)) problems.set(uuid, problem);
   const done = due.filter(({ uuid }) => !problems.has(uuid));
-  if (action === 'start' && done.length > 0) await keepRunning(host, done);
-  if (action === 'shut-down' || action === 'force-off') await keepOff(host, done);
+  const unsaved = await saveResult(host, action, done);
   await noteAction(host, action, due, problems, by);
   return uuids.map((uuid) => {
     const problem = problems.get(uuid);
-    return problem === undefined ? { uuid } : { uuid, problem };
+    if (problem !== undefined) return { uuid, problem };
+    return unsaved !== undefined && done.some((vm) => vm.uuid === uuid) ? { uuid, unsaved } : { uuid };
   });
 }
+
+/** Records which of these VMs should run now. Resolves with a warning for the admin if that does not count. */
+async function saveResult(
+  host: Host,
+  action: PowerAction,
+  done: readonly VmRecord[],
+): Promise<ErrorInfo | undefined> {
+  if (done.length === 0) return undefined;
+  if (action === 'start') return await keepRunning(host, done);
+  return action === 'shut-down' || action === 'force-off' ? await keepOff(host, done) : undefined;
+}
+
+const namesOf = (vms: readonly VmRecord[]): string =>
+  firstOf(
+    vms.map(({ name }) => name),
+    100,
+  );
 
 async function carryOut(
   host: Host,
@@ -97,7 +114,7 @@ async function carryOut(
  * Records at once what runs here now. The next sync would do so too, but it waits while VMs are starting. If this host
  * died before, no other one would start the new VMs.
  */
-async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<void> {
+async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<ErrorInfo | undefined> {
   let isRecorded = false;
   try {
     await host.exclusively('sync', async () => {
@@ -121,17 +138,12 @@ async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<vo
   );
   const config = await configOf(host);
   const self = config.nodeName;
-  if (isRecorded || isAlone(config) || [...(sent?.keys() ?? [])].some((name) => name !== self)) return;
-  notifyInBackground(host, {
-    kind: 'vms-down',
-    title: `No other host knows that ${self} has started ${firstOf(
-      started.map(({ name }) => name),
-      100,
-    )}.`,
-    lines: [
-      `${self} reaches neither its quorum disk nor another member. If it fails or is fenced before it does, no failover restarts these VMs.`,
-    ],
-  });
+  const isListedElsewhere = [...(sent?.keys() ?? [])].some((name) => name !== self);
+  if (isRecorded || isAlone(config) || isListedElsewhere) return undefined;
+  const message = `No other host knows that ${self} has started ${namesOf(started)}.`;
+  const cause = `${self} reaches neither its quorum disk nor another member. If it fails or is fenced before it does, no failover restarts these VMs.`;
+  notifyInBackground(host, { kind: 'vms-down', title: message, lines: [cause] });
+  return { kind: 'storage', message, cause, remedy: `Check the storage and the network of ${self}.` };
 }
 
 /**
@@ -139,8 +151,8 @@ async function keepRunning(host: Host, started: readonly VmRecord[]): Promise<vo
  * before, another one would start them. Also, if the hypervisor had to kill the process of a VM, it reports a
  * crash, and a VM that crashed is started again.
  */
-async function keepOff(host: Host, vms: readonly VmRecord[]): Promise<void> {
-  if (vms.length === 0) return;
+async function keepOff(host: Host, vms: readonly VmRecord[]): Promise<ErrorInfo | undefined> {
+  let cause = 'Its quorum disk is not mounted.';
   try {
     try {
       await leaveOff(
@@ -150,19 +162,23 @@ async function keepOff(host: Host, vms: readonly VmRecord[]): Promise<void> {
     } finally {
       for (const vm of vms) await dropStartWish(host, vm);
     }
-    if ((await ownDisk(host)) !== undefined) return;
+    if ((await ownDisk(host)) !== undefined) return undefined;
   } catch (error) {
+    cause = toErrorInfo(error).message;
     host.log.warn({ error }, 'cannot record that VMs are to stay off; the next sync does');
   }
   const config = await host.config();
-  if (config === undefined || isAlone(config)) return;
+  if (config === undefined || isAlone(config)) return undefined;
   // The lists of VMs only ever add to a run record: an old one must not keep a VM down.
-  const names = firstOf(
-    vms.map(({ name }) => name),
-    100,
-  );
-  const text = `${config.nodeName} cannot save that it has stopped ${names}. Until its quorum disk works, a failover or boot would undo that.`;
-  await noteEvent(host, { kind: 'vm-power', severity: 'warning', text, host: config.nodeName });
+  const self = config.nodeName;
+  const text = `${self} cannot save that it has stopped ${namesOf(vms)}. Until its quorum disk works, a failover or boot would undo that.`;
+  await noteEvent(host, { kind: 'vm-power', severity: 'warning', text, host: self });
+  return {
+    kind: 'storage',
+    message: `${self} has stopped ${namesOf(vms)}, but cannot save that ${vms.length === 1 ? 'it is' : 'they are'} to stay off.`,
+    cause,
+    remedy: `Check the storage and the network of ${self}. Until they work, a failover or a boot may undo the stop.`,
+  };
 }
 
 /** Records in the cluster's history what an admin did to VMs, and what failed. */
