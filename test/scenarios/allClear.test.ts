@@ -26,6 +26,19 @@ const kindsOfEnds = (site: VmwareSite) =>
   site.events.flatMap(({ text }) => /^webhook .*: (vms-run-again|vms-left-off)$/.exec(text)?.[1] ?? []);
 const leftOff = '[embedded] Minime has no more VMs of n3 to restart. It does not see web running.';
 
+const wantedButDown = async (site: VmwareSite) =>
+  (await site.health()).vms.flatMap(({ name, isWanted, isRunning }) => (isWanted && !isRunning ? name : []));
+
+test('a VM that no failover can start is no longer wanted once it is left off', () =>
+  withWeb({ local: true }, async (site) => {
+    await kill(site, 'n3');
+    expect(await wantedButDown(site)).toEqual(['web']);
+    await site.order('n1', 'vm.decide', { uuids: [uuid], what: 'leave-off' });
+    await site.wait(15);
+    expect(await wantedButDown(site)).toEqual([]);
+    expect((await site.health()).problems.map(({ title }) => title).join()).not.toContain('is down');
+  }));
+
 describe('after web was reported as down', () => {
   const withWebDown = (work: (site: VmwareSite) => Promise<void>) =>
     withWeb({}, async (site) => {
@@ -108,6 +121,14 @@ describe('web is tied to its dead host, and db fails to start', () => {
       await letDbStart(site);
       expect(lastEnd(site).subject).toContain('are running again');
       expect(lastEnd(site).text).not.toContain('is down');
+    }));
+
+  test('web is no longer wanted once it is left off, even after further tries of db', () =>
+    withBothDown(async (site) => {
+      await site.order('n1', 'vm.decide', { uuids: [uuid], what: 'leave-off' });
+      await site.wait(90);
+      await letDbStart(site);
+      expect(await wantedButDown(site)).toEqual([]);
     }));
 
   test('only db is called down if web runs there, and db is left off', () =>

@@ -5,6 +5,7 @@ import type { Host } from '../../host.ts';
 import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
 import { lastSeenVms, listAsOff } from '../../wanted/vmLists.ts';
 import { wantedOn } from '../../wanted/wanted.ts';
+import { noteLeftOff } from './noteLeftOff.ts';
 
 /*
  * When a VM should run but is down, an admin can have it tried again, or leave it off. This file answers the
@@ -54,8 +55,10 @@ async function leaveVmOff(host: Host, uuid: string): Promise<boolean> {
     throw error;
   });
   await listAsOffAtLastHost(host, uuid);
-  if (wasWanted) await requestRecheck(host);
-  return wasWanted;
+  if (!wasWanted) return false;
+  await requestRecheck(host);
+  await noteLeftOff(host, uuid);
+  return true;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { HostSurvey } from '../../../../contract/host-api/survey.ts';
 import type { JournalEvent } from '../../../cluster/quorum-disk/journalEvents.ts';
 import { runsNothing } from '../../../cluster/survey/fates.ts';
 import { excludingRejoining, survey } from '../../../cluster/survey/survey.ts';
+import { noLongerWanted } from '../../start/noteLeftOff.ts';
 import { isWaiting, tryLater } from '../model/again.ts';
 import { diedOf } from '../model/deaths.ts';
 import { setPhase } from '../model/phase.ts';
@@ -226,14 +227,17 @@ async function dropUnwanted(state: RoundState): Promise<boolean> {
   const wanted = new Set(
     records.flatMap((record) => (record.state === 'good' ? record.value.vms.map(({ uuid }) => uuid) : [])),
   );
-  const unwanted = down.filter(({ uuid }) => !wanted.has(uuid));
+  // The VMs that the round no longer retries can be left off too, and its next record must not call them
+  // down.
+  const givenUp = state.vms.filter((vm) => ['down', 'refused'].includes(vm.phase) && !down.includes(vm));
+  const unwanted = [...down, ...givenUp].filter(({ uuid }) => !wanted.has(uuid));
   for (const vm of unwanted) {
     setPhase(state.world.log, vm, 'not-wanted', 'it is no longer in the run record');
-    vm.reasons = ['It was shut down, removed or taken over since.'];
+    vm.reasons = [noLongerWanted];
     delete vm.retry;
     changed(state);
   }
-  return unwanted.length === down.length;
+  return down.every((vm) => unwanted.includes(vm));
 }
 
 /** Asks the members again, and has the planner place the `due` VMs as a test. No VM is changed. */
