@@ -209,7 +209,7 @@ function judgePlacements({ quorumDisks }: EngineState): Finding[] {
         (mountedOn === null ? `Its resource is ${state}.` : `${home} is down, or could not mount it.`),
       remedy:
         mountedOn === null
-          ? 'Look at the failed operations of its resource.'
+          ? 'Look at the failed operations of its resource. A mount that has failed is tried again every two minutes.'
           : `It moves back automatically when ${home} is back in the cluster.`,
     }));
 }
