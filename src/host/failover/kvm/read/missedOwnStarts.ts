@@ -7,6 +7,7 @@ import { kvmCopyId, standingOf } from '../../../store/register/entry.ts';
 import { knownCopies } from '../../../store/register/entryFiles.ts';
 import { poll } from '../../../store/voters.ts';
 import { wantedOn } from '../../../wanted/wanted.ts';
+import { raiseAlarm } from '../../shared/alarm.ts';
 
 /*
  * A host that cannot write its quorum disk still starts VMs. Its run record then misses these starts, but its
@@ -42,6 +43,8 @@ export async function missedOwnStarts(host: Host, runRecord: FoundRecord): Promi
         'Their start was not saved on its quorum disk, and another host has them too. Start those that are off and should run.',
       ],
     });
+    // The rejoin gives no all-clear unless the VMs of the alarm are seen running.
+    await raiseAlarm(host, self, leftDown);
   }
   return uuids.filter((uuid) => !elsewhere.defined.has(uuid));
 }
