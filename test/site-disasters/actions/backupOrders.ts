@@ -87,7 +87,8 @@ async function replace(
   vm.consents.add(consent);
   const { now } = scene;
   const wasDown = vm.runsOn.length === 0;
-  const ranThere = vm.runsOn.some((each) => each === host);
+  // A VM that Go back is shutting down is off by the time of the switch, as if its admin had shut it down.
+  const ranThere = vm.runsOn.some((each) => each === host) && !judge.isCarryingOut('go-back');
   const isKnown = (): boolean =>
     consent.isUsed === true || admin.messageAbout(vm.name, now, /restore of|interrupted/i) !== undefined;
   try {

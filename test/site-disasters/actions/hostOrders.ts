@@ -54,6 +54,7 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
       vm.history.mayLackAutostart = true;
   try {
     await change();
+    scene.awaitsRepetition = false;
   } catch (error) {
     // One that was cut short is half done, and the console says to repeat it.
     const repeat = (): Promise<void> => {
@@ -62,7 +63,10 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
       for (const host of scene.members) scene.disturb(host);
       return changeMembers(judge, change);
     };
-    const end = (): void => admin.insist(repeat);
+    const end = (): void => {
+      scene.awaitsRepetition = true;
+      admin.insist(repeat);
+    };
     if (hasBegun(scene, now)) scene.troubles.set('deployment', { since: now, end });
     throw error;
   } finally {
@@ -71,6 +75,9 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
       scene.disturb(host);
       if (scene.members.length === 1 || !scene.belongs(host)) scene.acceptedAt.delete(`maintenance ${host}`);
       judge.guestsEnd(host, down);
+      // A host that leaves forgets which of its VMs are down, even if it is added again.
+      if (!scene.belongs(host))
+        for (const vm of down) if (vm.last.host === host) vm.history.ranOutside = true;
       if (!scene.members.includes(host) && scene.isOff(host)) scene.scrapped.add(host);
     }
   }

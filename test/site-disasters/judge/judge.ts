@@ -121,9 +121,14 @@ export class Judge {
 
   /** After these orders, the keeper gives an ESXi host its autostart back at its next look. */
   get isReturningAutostart(): boolean {
+    if (this.isCarryingOut('unprotect')) return true;
     return ['unprotect', 'switch', 'go-back', 'cancel'].some(
       (action) => this.scene.now - (this.#endedAt.get(action) ?? Number.NEGATIVE_INFINITY) < keeperLookMs,
     );
+  }
+
+  isCarryingOut(action: string): boolean {
+    return [...this.orders].some((order) => order.action === action);
   }
 
   async follow(order: Order, words: string, outcome: Promise<unknown>): Promise<void> {

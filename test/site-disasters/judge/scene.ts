@@ -22,6 +22,8 @@ export class Scene {
   readonly leftNoWord = new Set<string>();
   /** Hosts to whose data disk anything was done. */
   readonly troubledDataDisks = new Set<string>();
+  /** True while the admin tries to repeat a change of hosts that was cut off, and has not succeeded yet. */
+  awaitsRepetition = false;
   /** Hosts that the admin wrongly believes to be off, or to stay off. */
   readonly mistakenForOff = new Set<string>();
   /** When Minime accepted a maintenance or a planned stop that still lasts, by the name of that trouble. */

@@ -18,7 +18,8 @@ export function whyDown(scene: Scene, vm: VmWatch): Reason | undefined {
   if (vm.hasLeftBeforeItsStart) return 'unprotected';
   if (!scene.online.some((host) => scene.hasQuorum(host))) return 'no-quorum';
   if (scene.waitsForFencingAtStartup) return 'not-proved-off';
-  if (scene.has('deployment')) return 'half-deployed';
+  const cannotRepeatYet = scene.awaitsRepetition && scene.online.length < scene.members.length;
+  if (scene.has('deployment') || cannotRepeatYet) return 'half-deployed';
   return (isEsxi(vm.home) ? whyDownOnEsxi(scene, vm) : whyDownOnKvm(scene, vm)) ?? whyLeftToAdmin(scene, vm);
 }
 
