@@ -332,3 +332,14 @@ it.each([
     expect(await stored()).toEqual(expect.arrayContaining(files.map(store.nameOfContent)));
   }),
 );
+
+it.each(['force-off', 'shut-down'])('a %s that no majority has stored is not reported as done', (action) =>
+  withHosts({}, async (site) => {
+    refuseCopies(['n1', 'n2'], 'n3');
+    const { results } = await site.order('n3', 'vm.power', { uuids: [uuid], action, by: 'admin' });
+    expect(results[0].unsaved).toMatchObject({
+      message: 'n3 has stopped web, but cannot save that it is to stay off.',
+      cause: expect.stringContaining('majority'),
+    });
+  }),
+);

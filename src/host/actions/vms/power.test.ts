@@ -37,6 +37,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true }));
 
 it('does what is requested, and records who requested it', async () => {
+  await mkdir(join(folder, 'disk'));
   expect(await act('shut-down', web, mail)).toEqual([{ uuid: web }, { uuid: mail }]);
   fake.now += 1000;
   expect(await act('start', web)).toEqual([{ uuid: web }]);
@@ -55,6 +56,12 @@ it('records at once that a VM is to run, since this host may die before the next
   const disk = await ownDisk(fake.host);
   const record = disk && (await trustedRunRecord(disk));
   expect(record?.vms.map(({ name }) => name)).toEqual(['web']);
+});
+
+it('warns of a start that no failover would know of', async () => {
+  await act('shut-down', web);
+  const [{ problem, unsaved }] = await act('start', web);
+  expect([problem, unsaved.message]).toEqual([undefined, 'No other host knows that n1 has started web.']);
 });
 
 it('reports which guest ignores a request, and how to force it off, while the others shut down', async () => {
@@ -123,6 +130,7 @@ it('does not start a VM that runs on a member which answers only through the clu
 });
 
 it('does not start a VM that a silent member was asked to start', async () => {
+  await mkdir(join(folder, 'disk'));
   await act('shut-down', web, mail);
   fake.engine = {
     ...fake.engine,
@@ -140,6 +148,7 @@ it('does not start a VM that a silent member was asked to start', async () => {
 });
 
 it('starts a VM after some minutes if no failover takes over the doubt of an earlier one', async () => {
+  await mkdir(join(folder, 'disk'));
   await act('shut-down', web);
   fake.engine = {
     ...fake.engine,
