@@ -143,9 +143,12 @@ export class VmWatch {
     const { acceptedAt, site } = this.#scene;
     const hasRejoined =
       (site.cluster.hosts.get(host)?.boot?.engineSince ?? 0) > (acceptedAt.get(`maintenance ${host}`) ?? 0);
+    // A dead host may still have old disks with the same data, from which the VM cannot start instead.
     const isDueAtHome =
       (this.history.triedOn === host || this.#scene.enteredMaintenanceBeforeRejoin(host)) &&
-      this.goodCopies.every(({ definedOn }) => definedOn.every((each) => each === host));
+      this.goodCopies.every(({ definedOn }) =>
+        definedOn.every((each) => each === host || this.#scene.isOff(each)),
+      );
     if (
       host !== this.last.host &&
       !isDueAtHome &&

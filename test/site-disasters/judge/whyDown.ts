@@ -103,6 +103,11 @@ function whyDownOnEsxi(scene: Scene, vm: VmWatch): Reason | undefined {
     return isShared ? 'no-host' : 'disk-is-away';
   if (!vm.definedOn.filter(isEsxi).every((host) => scene.isProvedOff(host) || isWell(scene, host)))
     return 'not-proved-off';
+  // An earlier host that is off would start the VM at its boot, and no lock would stop it then.
+  const startsAtBoot = scene.site.esxi
+    .registrations(vm.name)
+    .some(({ host, autostart }) => autostart && host.name !== home && !scene.isUp(host.name));
+  if (startsAtBoot) return 'not-proved-off';
   const hosts = hasReplica ? vm.replicaHosts : scene.members;
   if (hosts.length === 0) return 'no-replica-within-limit';
   // A Linux host that has left without a word may have got the VM since.
