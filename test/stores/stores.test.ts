@@ -51,3 +51,8 @@ it('the stores keep every change that has counted', { timeout: 60_000 + 2000 * c
 it('a case of the stores runs the same way each time', async () => {
   expect((await play(seed, 0)).log).toEqual((await play(seed, 0)).log);
 });
+
+it('one of two hosts does not trust what it has fetched before it joined', async () => {
+  // In this case, the partner writes between that fetch and the join, and then fails.
+  expect((await play(664_141_217, 228)).wrong).toEqual([]);
+});

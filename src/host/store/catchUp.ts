@@ -78,9 +78,9 @@ async function fetchMirrorsAndEndUnchecked(
   try {
     const needsMirrors = hasHeardOthers && (await isMirrorFetchDue(host, isMember));
     if (needsMirrors) await fetchMirrors(host);
-    // Until this host joins, its partner writes the quorum disks without it, so the mirrors that were just
-    // fetched may fall behind again.
-    const staysUnchecked = needsMirrors && !isMember;
+    // Until this host joins, its partner writes entries and quorum disks without it, so what was just fetched
+    // may fall behind again.
+    const staysUnchecked = hasHeardOthers && !isMember;
     if (!staysUnchecked) await goOnUnchecked(host);
     return undefined;
   } catch (error) {
