@@ -113,7 +113,8 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
   try {
     const replicas = await heldReplicas.all(host);
     if (replicas.length === 0) return [];
-    // Only a Linux host has a fate. If the VM is on ESXi, `from` names the keeper and not the VM's host.
+    // The engine knows what became of Linux hosts only. If the VM is on ESXi, `from` names the keeper and
+    // not the VM's host.
     const isOnKvm = (held: Held): boolean => held.vmware === undefined;
     const sources = [...new Set(replicas.filter(isOnKvm).map(({ from }) => from))];
     const fates = await Promise.all(sources.map((source) => fateIfOffline(host, source)));

@@ -175,7 +175,7 @@ export const kvmFailover: Mutation[] = [
   {
     name: 'definition-before-snapshot',
     promise: 'A VM does not start from below its latest snapshot.',
-    file: 'src/host/failover/start/startVm.ts',
+    file: 'src/host/failover/start/snapshotLayers.ts',
     from: 'layer === undefined',
     to: 'true',
     caughtBy: {
@@ -186,7 +186,7 @@ export const kvmFailover: Mutation[] = [
   {
     name: 'own-definition-before-snapshot',
     promise: 'A VM does not start at home from below its latest snapshot.',
-    file: 'src/host/failover/start/startVm.ts',
+    file: 'src/host/failover/start/snapshotLayers.ts',
     from: 'layer !== undefined',
     to: 'false',
     caughtBy: {
@@ -197,7 +197,7 @@ export const kvmFailover: Mutation[] = [
   {
     name: 'unreadable-definition-before-snapshot',
     promise: 'A VM does not start from below its latest snapshot because its definition cannot be read.',
-    file: 'src/host/failover/start/startVm.ts',
+    file: 'src/host/failover/start/snapshotLayers.ts',
     from: 'diskPathsOf(vm).has(disk)',
     to: 'false',
     caughtBy: {
@@ -208,7 +208,7 @@ export const kvmFailover: Mutation[] = [
   {
     name: 'unmounted-storage',
     promise: 'A VM does not start from a file below the mount point of its storage.',
-    file: 'src/host/failover/start/startVm.ts',
+    file: 'src/host/failover/start/prepareStart.ts',
     from: 'mustHaveDisks(host, own, content)',
     to: 'undefined',
     caughtBy: {
@@ -219,7 +219,7 @@ export const kvmFailover: Mutation[] = [
   {
     name: 'other-file',
     promise: 'A VM does not start from another file with the path of its disk.',
-    file: 'src/host/failover/start/startVm.ts',
+    file: 'src/host/failover/start/prepareStart.ts',
     from: 'await mustNotHaveOtherFile(host, uuid, current.xml)',
     to: 'undefined',
     caughtBy: {

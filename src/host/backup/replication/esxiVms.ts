@@ -23,9 +23,10 @@ import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { noRoomForReplica } from '../targets/replica/replicaFiles.ts';
 import { localStore } from '../targets/replica/store.ts';
 import { esxiSource } from './esxiSource.ts';
+import { type ObservedVm } from './observedVm.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
-import { type ObservedVm, type ReplicatedVms, VmSender } from './vmSender.ts';
+import { type ReplicatedVms, VmSender } from './vmSender.ts';
 
 /** A new keeper waits this long before its first pass. The previous keeper has ended its passes by then. */
 const graceMs = 10_000;

@@ -20,12 +20,13 @@ import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { hasFile } from '../targets/replica/replicaFiles.ts';
 import { choosePeer, plannedHosts, viewOfPeers } from './choosePeer.ts';
 import { kvmSource, offStamp } from './kvmSource.ts';
+import { type ObservedVm } from './observedVm.ts';
 import { diskIsGone, type OwnDisks, olderDisk } from './ownDisks.ts';
 import type { PassSource } from './pass.ts';
 import { type Replicating, type WriteMark } from './ports.ts';
 import { ShrinkingDisks } from './shrinkingDisks.ts';
 import { UnstartedStates } from './unstartedStates.ts';
-import { assignedIn, type ObservedVm, type ReplicatedVms, VmSender } from './vmSender.ts';
+import { assignedIn, type ReplicatedVms, VmSender } from './vmSender.ts';
 
 /** How often the peers are judged while no VM gets another peer. */
 const judgePeersEveryMs = 10 * minuteMs;

@@ -10,12 +10,13 @@ import { Limiter } from '../run/limiter.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { EsxiVms } from './esxiVms.ts';
 import { KvmVms } from './kvmVms.ts';
+import { type ObservedVm } from './observedVm.ts';
 import { OwnDisks, type OwnVm } from './ownDisks.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { recordedPeer } from './placing.ts';
 import { type Replicating } from './ports.ts';
 import { ReplicaUpkeep } from './upkeep.ts';
-import { assignedIn, type ObservedVm, type ReplicatedVms, type SenderParts, VmSender } from './vmSender.ts';
+import { assignedIn, type ReplicatedVms, type SenderParts, VmSender } from './vmSender.ts';
 
 /*
  * The sender of a host, which runs in a worker of the agent. `replicate` repeats four things side by side:

@@ -24,7 +24,11 @@ import { mustNotHaveOtherFile } from '../../protection/portability/sameFile.ts';
 import { copyIdOf } from '../../store/register/entry.ts';
 import { dropDefinition } from '../stale-definitions/dropDefinition.ts';
 import { reasonToKeepArriving } from './arriving.ts';
+import { prepareMs } from './limits.ts';
 import { noteHomeEarly } from './noteHome.ts';
+import { type Prepared, prepareStart } from './prepareStart.ts';
+import { presenceHere } from './presence.ts';
+import { layerAbove } from './snapshotLayers.ts';
 import { patiently, reasonOf, startDefined, superviseAbandonedStart } from './superviseStart.ts';
 import { needsReplica, takeReplica } from './takeReplica.ts';
 
@@ -42,8 +46,6 @@ import { needsReplica, takeReplica } from './takeReplica.ts';
  * off.
  */
 
-/** The time limit for each step before the start itself. */
-const prepareMs = 30_000;
 /** The time that a start may take beyond its timeout: to check, to prepare and to stop the VM again. */
 const graceMs = 5 * prepareMs;
 /**
@@ -198,198 +200,6 @@ async function followUp(
     else if (attempt.source !== 'newer-snapshot') await tidyUp(host, home, definition, outcome);
   }
 }
-
-/**
- * Whether a VM is on this host before its start. `arriving` means that another host is migrating the VM here,
- * or may be, so the VM is not confirmed to be off.
- */
-type Presence = { state: 'active' | 'off' } | { state: 'arriving'; reason: string };
-
-/**
- * Finds out whether the VM is active here, according to the hypervisor or because it has a process. Rejects
- * if the hypervisor does not answer and there is no process.
- */
-async function presenceHere(host: Host, uuid: string): Promise<Presence> {
-  const { hypervisor, clock } = host;
-  const message = 'libvirt does not answer on this host.';
-  const listed = withTimeout(hypervisor.vms(), prepareMs, { clock, message });
-  // This only prevents an unhandled rejection while we look for the process. The error is handled below.
-  listed.catch(() => undefined);
-  const hasProcess = (await hypervisor.processes()).includes(uuid);
-  let vm: VmRecord | undefined;
-  try {
-    vm = (await listed).find((each) => each.uuid === uuid);
-  } catch (error) {
-    if (hasProcess) return { state: 'active' };
-    throw error;
-  }
-  if (vm?.incoming === true) return await settleIncoming(host, vm);
-  return hasProcess ? { state: 'active' } : presenceOf(vm);
-}
-
-const presenceOf = (vm: VmRecord | undefined): Presence => ({
-  state: vm !== undefined && isActive(vm.state) ? 'active' : 'off',
-});
-
-/**
- * Handles a VM that the hypervisor is receiving by live migration. If no host can be sending the VM, it is
- * destroyed, so that it can start afresh.
- */
-async function settleIncoming(host: Host, { uuid, name }: VmRecord): Promise<Presence> {
-  const reason = await reasonToKeepArriving(host, uuid);
-  if (reason !== undefined) return { state: 'arriving', reason };
-  // The VM may have arrived while the other hosts were asked.
-  const latest = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
-  if (latest?.incoming !== true) return presenceOf(latest);
-  host.log.warn({ vm: name }, 'dropping an incoming VM, so that it can start here');
-  await host.hypervisor.destroy(uuid);
-  return { state: 'off' };
-}
-
-/** What a VM is about to start from. */
-interface Prepared {
-  /**
-   * - `home`: this host's own definition, because this host is `home` and still has the VM.
-   * - `replica`: this host's replica, because the VM is replicated and has local disks.
-   * - `saved`: the saved definition from the request.
-   * - `newer-snapshot`: this host's own definition, because a snapshot taken here has outdated the saved one.
-   */
-  source: 'home' | 'replica' | 'saved' | 'newer-snapshot';
-  /** How many seconds of writes a start from a replica loses at most. */
-  lostS?: number | undefined;
-}
-
-/** Makes sure that the VM is defined here with the right definition. Rejects if the VM must not start. */
-async function prepareStart(
-  host: Host,
-  home: string,
-  definition: Definition,
-  replicated: true | undefined,
-): Promise<Prepared> {
-  const { uuid, content } = definition;
-  // The home host uses its own definition, with its own NVRAM and TPM state.
-  const isHome = (await host.config())?.nodeName === home;
-  const own = isHome ? await definedHere(host, uuid) : undefined;
-  if (own !== undefined) {
-    await Promise.all([mustHaveDisks(host, own, content), mustBeCurrent(host, own, content)]);
-    return { source: 'home' };
-  }
-  if (replicated === true || (await needsReplica(host, definition)))
-    return { source: 'replica', lostS: await takeReplica(host, definition) };
-  return await defineFromSaved(host, definition);
-}
-
-/** Defines the VM from its saved definition, unless this host has a definition with a newer snapshot. */
-async function defineFromSaved(host: Host, definition: Definition): Promise<Prepared> {
-  const { uuid, name, content } = definition;
-  const { clock, log } = host;
-  // A host has one definition per UUID. So we check before defining: the definition of an outdated copy must
-  // not replace that of the copy which is the VM.
-  const copy = { id: copyIdOf(content), host: await nodeNameOf(host) };
-  const entry = await mustBeTheVm(host, definition, copy, 'started');
-  await withTimeout(saveOutdatedHere(host, entry), prepareMs, { clock }).catch((error: unknown) =>
-    log.error({ error, vm: name }, 'cannot save the definition of an outdated copy; the VM replaces it'),
-  );
-  const current = await currentDefinition(host, uuid, content);
-  // An earlier trial may have found that the path of a disk leads to another file on this host.
-  await mustNotHaveOtherFile(host, uuid, current.xml);
-  // A definition with a newer snapshot is this host's own, so the hypervisor has it already.
-  if (current.source === 'saved')
-    await patiently(host, () => withTimeout(host.hypervisor.define(uuid, content), prepareMs, { clock }));
-  return { source: current.source };
-}
-
-async function definedHere(host: Host, uuid: string): Promise<VmRecord | undefined> {
-  const vms = await withTimeout(host.hypervisor.vms(), prepareMs, { clock: host.clock });
-  return vms.find((vm) => vm.uuid === uuid);
-}
-
-/**
- * Rejects with `conflict` if a disk of the VM is not the one that its saved definition has identified. After
- * a boot, shared storage may not be mounted, and an old file with the disk's path may lie below the mount
- * point.
- */
-async function mustHaveDisks(host: Host, vm: VmRecord, { devices = [] }: VmContent): Promise<void> {
-  // The disks may have been moved since the definition was saved.
-  const used = diskPathsOf(vm);
-  const disks = devices.filter((device) => isDisk(device) && used.has(device.at));
-  try {
-    await withTimeout(host.hypervisor.checkDisks(disks), prepareMs, { clock: host.clock });
-  } catch (error) {
-    if (!(error instanceof MinimeError) || error.kind !== 'conflict') throw error;
-    const wayOut = 'If its disks were replaced or moved on purpose, start it once from the console.';
-    throw new MinimeError({ ...error.info, cause: `${error.info.cause ?? ''} ${wayOut}`.trim() });
-  }
-}
-
-/*
- * An external snapshot puts a new file, a layer, on top of each disk, and the VM writes to the layer from
- * then on. A definition that still names the disk below is outdated: a start from it would lose those writes.
- */
-
-/**
- * Rejects with `conflict` if a snapshot has outdated this host's own definition. That happens even to the
- * home host, if the VM got the snapshot on a host that died before the handover.
- */
-async function mustBeCurrent(host: Host, vm: VmRecord, saved: VmContent): Promise<void> {
-  const layer = await layerAboveOwn(host, vm, saved);
-  if (layer !== undefined) throw outdatedBy(layer);
-}
-
-/** Finds a layer on top of a disk of `vm`, which is defined on this host. */
-async function layerAboveOwn(host: Host, vm: VmRecord, saved: VmContent): Promise<DiskLayer | undefined> {
-  const ownContent = await contentHere(host, vm.uuid);
-  if (ownContent !== undefined) return await layerAbove(host, ownContent);
-  // We cannot read the whole definition, but libvirt may still be able to start it. So we check the `saved`
-  // definition instead, and ignore those of its disks that the VM no longer has.
-  const layers = await layersAbove(host, saved);
-  return layers.find(({ disk }) => diskPathsOf(vm).has(disk));
-}
-
-/**
- * Chooses the definition to start from, which is `saved` unless a snapshot has outdated it. If the snapshot
- * was taken here, this host still has the right definition, which is chosen instead. Otherwise rejects with
- * `conflict`.
- */
-async function currentDefinition(
-  host: Host,
-  uuid: string,
-  saved: VmContent,
-): Promise<{ source: 'saved' | 'newer-snapshot'; xml: string }> {
-  const layer = await layerAbove(host, saved);
-  if (layer === undefined) return { source: 'saved', xml: saved.xml };
-  const ownContent = await contentHere(host, uuid);
-  // This host's definition is right if it uses the newer file, and no further layer lies on top.
-  const usesLayer = ownContent?.xml.includes(layer.above) === true;
-  if (usesLayer && (await layerAbove(host, ownContent)) === undefined)
-    return { source: 'newer-snapshot', xml: ownContent.xml };
-  throw outdatedBy(layer);
-}
-
-const outdatedBy = ({ disk, above }: DiskLayer): MinimeError =>
-  new MinimeError({
-    kind: 'conflict',
-    message: `${outdatedDefinition}: ${above} was begun on top of ${disk} since, by a snapshot.`,
-    cause: `Started from ${disk}, it would lose what it wrote since. Define it by hand with ${above}, and start it.`,
-  });
-
-/** Finds the layers that lie on top of the disks of this definition. */
-const layersAbove = ({ clock, hypervisor }: Host, content: VmContent): Promise<DiskLayer[]> =>
-  withTimeout(hypervisor.layersAbove(content), prepareMs, { clock });
-
-const layerAbove = async (host: Host, content: VmContent): Promise<DiskLayer | undefined> =>
-  (await layersAbove(host, content))[0];
-
-const diskPathsOf = ({ spec }: VmRecord): Set<string> =>
-  new Set(spec.disks.flatMap(({ source }) => (source !== undefined && 'path' in source ? source.path : [])));
-
-/** Undefined if this host has no definition of the VM, or cannot read all of it. */
-const contentHere = ({ clock, hypervisor, log }: Host, uuid: string): Promise<VmContent | undefined> =>
-  withTimeout(hypervisor.content(uuid), prepareMs, { clock }).catch((error: unknown) => {
-    if (toErrorInfo(error).kind !== 'not-found')
-      log.warn({ error, uuid }, 'cannot read the own definition of a VM');
-    return undefined;
-  });
 
 /** Keeps the autostart that the VM had at home: vmcl starts it when this host boots. */
 async function keepAutostart(host: Host, { uuid, name }: Definition): Promise<void> {

@@ -36,6 +36,7 @@ import { noteLateMoves } from './lateMoves.ts';
 import { goneGuests, madeHereSinceMove, splitMoved } from './moved.ts';
 import { noteGuests } from './noteGuests.ts';
 import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
+import { planSync } from './planSync.ts';
 import { noteDisk } from './run-record/noteDisk.ts';
 import { noteRunning } from './run-record/noteRunning.ts';
 import { noteOwnProcesses, noteOwnVms, type Synced } from './run-record/ownList.ts';
@@ -130,7 +131,7 @@ class SyncRun {
     }
     // Autostart and the list of VMs are looked after even if the quorum disk has failed.
     if (this.#isHypervisorSilent) {
-      // Without the hypervisor, only the processes of VMs show what runs.
+      // The hypervisor cannot say which VMs run, so the list is made from their processes.
       await noteOwnProcesses(this.#host);
     } else {
       if (!this.#hasReachedAutostart) await this.#takeAutostartWithoutDisk();
@@ -185,7 +186,8 @@ class SyncRun {
     const stored = allStored.filter(({ uuid }) => !stale.has(uuid));
     this.#hasReachedAutostart = true;
     if (!isAlone(this.#config)) await this.#takeAutostartOver(vms);
-    await this.#carryOut(store, await this.#decide(vms, stored), vms, stored);
+    const decision = await planSync(this.#host, vms, stored, this.missingSince);
+    await this.#carryOut(store, decision, vms, stored);
 
     // Tell the cluster, and record the time of a sync without errors.
     await this.#publishFacts();
@@ -270,29 +272,6 @@ class SyncRun {
     } catch (error) {
       this.#addProblem(autostartNotTakenOver(this.#config.nodeName, error));
     }
-  }
-
-  /** Collects what `decideSync` needs to know, and returns which definitions to write and to remove. */
-  async #decide(vms: readonly VmRecord[], stored: readonly Stored[]): Promise<SyncDecision> {
-    const listed = new Set(vms.map(({ uuid }) => uuid));
-    // A VM is hidden if libvirt does not list it although its definition is on this host.
-    const hidden = new Set<string>();
-    for (const { uuid } of stored) {
-      if (!listed.has(uuid) && (await this.#host.hypervisor.hasHiddenDefinition(uuid))) hidden.add(uuid);
-    }
-    const remembered = await rememberedAutostart(this.#host).catch(() => undefined);
-    const view: SyncView = {
-      ...comparableVersions(vms, stored, remembered),
-      hidden,
-      elsewhere: new Set<string>(),
-      missingSince: this.missingSince,
-      now: this.#host.clock.now(),
-    };
-    const decision = decideSync(view);
-    if (decision.keepMany.length === 0) return decision;
-    // Most VMs have disappeared at once. They may have moved away while the quorum disk was not mounted, so
-    // that no move was recorded. So we ask the other hosts what they run, and decide again.
-    return decideSync({ ...view, elsewhere: await runningElsewhere(this.#host) });
   }
 
   /** Writes and removes definitions as decided, and reports the definitions that are kept without a VM. */
@@ -415,32 +394,3 @@ class SyncRun {
 /** True for a bug of ours. An expected error is a `MinimeError`, or a system error, which has a `code`. */
 const isDefect = (error: unknown): boolean =>
   !(error instanceof MinimeError) && (error as NodeJS.ErrnoException).code === undefined;
-
-/**
- * Describes the VMs and their saved definitions for `decideSync`, which compares them by `hash`. Autostart is
- * saved with a definition but is not part of its hash, so it is appended here.
- *
- * `remembered` has the VMs whose autostart Minime has taken over. It is undefined if it cannot be read, and
- * then autostart is left out of the comparison.
- */
-function comparableVersions(
-  vms: readonly VmRecord[],
-  stored: readonly Stored[],
-  remembered: ReadonlyMap<string, string> | undefined,
-): Pick<SyncView, 'present' | 'stored'> {
-  const versionOf = ({ hash, autostart }: { hash: string; autostart: boolean }): string =>
-    remembered === undefined ? hash : `${hash} ${autostart}`;
-  return {
-    present: vms.map((vm) => {
-      const autostart = vm.autostart || remembered?.has(vm.uuid) === true;
-      const hash =
-        vm.unreadable === undefined ? versionOf({ hash: vm.definitionHash, autostart }) : undefined;
-      return { uuid: vm.uuid, hash, persistent: vm.persistent };
-    }),
-    stored: stored.map((each) =>
-      each.state === 'good'
-        ? { uuid: each.uuid, state: each.state, hash: versionOf(each.definition) }
-        : { uuid: each.uuid, state: each.state },
-    ),
-  };
-}

@@ -106,7 +106,8 @@ export function localStore(storage: ReplicaStorage): ReplicaStore {
     remove: (file) => removeFile(images, file),
     open: (file) => images.open(imageAt(images, file), 'r+'),
     room: async (uuid, disks) => {
-      // Only a new replica needs this check. The stamps of an existing replica reveal a missing disk.
+      // The mount points are checked for a new replica only, since the stamps of an existing one reveal a
+      // missing disk.
       if ((await heldReplicas.read(host, uuid)) === undefined)
         for (const { path } of disks) await mustBeMounted(host, path);
       return await roomBeside(host, disks);

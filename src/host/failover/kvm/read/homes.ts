@@ -186,7 +186,7 @@ export class HomeWatch {
 
   /** Remembers for the record that the home was cut off but alive, if the obstacle says so. */
   #noteIfAlive(home: string, watched: Watched, obstacle: Finding): void {
-    // For some seconds, the heartbeat of a host that has just died looks like that of a living host.
+    // The heartbeat of a host that has just died looks like that of a living host for some seconds.
     const isSure = this.#msSinceMount(watched) > 2 * stoppedAfterMs;
     if (isSure && obstacle.id === 'failover-host-alive')
       watched.wasAlive = `${home} was cut off from the network, but alive.`;

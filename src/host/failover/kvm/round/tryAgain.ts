@@ -281,7 +281,8 @@ async function isBeyondDoubt(
   if (answer === undefined) return !members.includes(host) && runsNothing(await world.fates.of(host));
   const vmThere = answer.running.find((vm) => vm.uuid === uuid);
   const isLibvirtSilent = answer.defined === undefined;
-  // Without libvirt, a process on the target of a migration may be the VM, or only the receiving half.
+  // A process on the target of a migration may be the VM, or only the half that receives it. Only libvirt
+  // could tell which.
   if (isLibvirtSilent && migratingTo === host) return vmThere === undefined;
   // A libvirt that is silent may still carry out the start.
   if (isLibvirtSilent && vmThere === undefined) return false;
