@@ -138,7 +138,10 @@ it.each(['read-only', 'dead', 'full'])(
     withReplica(async (site) => {
       dataDiskOf(site.cluster, 'n1').fault = fault;
       await writeAndSend(site);
-      expect((await replicasOf(site, 'n3')).sent[0].error.kind).toBe('storage');
+      expect((await replicasOf(site, 'n3')).sent[0].error).toMatchObject({
+        kind: 'storage',
+        message: expect.stringMatching(/^n1\b| on n1\b/),
+      });
       dataDiskOf(site.cluster, 'n1').fault = undefined;
       await writeAndSend(site);
       expect([told(site), await failOver(site)]).toEqual([[], [['n1', [1, 2, 3]]]]);

@@ -3,8 +3,8 @@ import type { LimitFunction } from 'p-limit';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { type ReplicaSettings, type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { hourMs, minuteMs } from '../../../util/units.ts';
-import { explained } from '../../adapters/linux/libvirt/explained.ts';
 import { disksInUse, disksLock, givingWay } from '../../replicas/locks.ts';
+import { placedOn } from '../../replicas/placedError.ts';
 import type { LocalDiskFile } from '../../replicas/records.ts';
 import { type SendingStatus } from '../../replicas/status.ts';
 import { type NamedVm } from '../../store/register/entry.ts';
@@ -234,13 +234,14 @@ export class VmSender {
     const { clock } = platform.host;
     const beganAt = clock.elapsed();
     const errors: ErrorInfo[] = [];
-    const addError = (error: unknown): void => void errors.push(toErrorInfo(explained(error)));
+    const addError = async (error: unknown): Promise<void> =>
+      void errors.push(toErrorInfo(await placedOn(platform.host, error)));
     if (observed.obstacle !== undefined) errors.push(observed.obstacle);
     else {
       // If no better peer is found, passes continue to the present one. So the error counts only for a VM
       // that has no peer.
-      await this.#chooseNextPeer(observed).catch((error: unknown) => {
-        if (this.status.peer === undefined) addError(error);
+      await this.#chooseNextPeer(observed).catch(async (error: unknown) => {
+        if (this.status.peer === undefined) await addError(error);
       });
       for (const to of this.peers) await this.#queuePass(observed, to).catch(addError);
     }

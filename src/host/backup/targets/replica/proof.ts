@@ -1,9 +1,10 @@
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { noteEvent } from '../../../cluster/history/note.ts';
 import { notifyInBackground } from '../../../cluster/notify/send.ts';
+import { placedOn } from '../../../replicas/placedError.ts';
 import { type Held, type HeldDisk, type ImageStamp } from '../../../replicas/records.ts';
 import { emptyLog } from './replicaFiles.ts';
-import type { ReplicaStore } from './store.ts';
+import { type ReplicaStore } from './store.ts';
 
 /*
  * Proves that the images of a replica are what its record describes. The record may lie on another disk than
@@ -101,7 +102,7 @@ export async function provedForPass(
     differenceInState = await firstDifference(store, held, held.disks);
     differenceInNext = await firstDifference(store, held, held.next?.disks ?? []);
   } catch (error) {
-    const fault = toErrorInfo(error);
+    const fault = toErrorInfo(await placedOn(store.host, error));
     if (fault.kind !== 'storage') throw error;
     return { held: await withDoubtRecorded(store, held), fault };
   }

@@ -2,11 +2,12 @@ import { setMaxListeners } from 'node:events';
 import { type ErrorInfo, MinimeError } from '../../../../contract/errors.ts';
 import { type CopyEntry } from '../../../../contract/vm/copies.ts';
 import { minuteMs } from '../../../../util/units.ts';
-import { nodeNameOf } from '../../../host.ts';
+import { type Host, nodeNameOf } from '../../../host.ts';
 import { definitionDigest } from '../../../replicas/definition.ts';
 import { generationIn } from '../../../replicas/generation.ts';
 import { givingWay, replicaInUse, replicaLock } from '../../../replicas/locks.ts';
 import { momentNow, momentOf, readRenewals, timeBetween, writeRenewals } from '../../../replicas/loss.ts';
+import { placedOn } from '../../../replicas/placedError.ts';
 import {
   canStart,
   generationInWork,
@@ -251,6 +252,19 @@ export class ReplicaReceiver {
   }
 }
 
+/** Returns the receiver's handlers, changed so that each error of a disk names the host that has the disk. */
+function handlersOf({ handlers }: ReplicaReceiver, host: Host): Handlers<typeof replicaCalls> {
+  const entries = Object.entries(handlers) as [string, (...given: unknown[]) => Promise<unknown>][];
+  const placed = entries.map(([name, handle]) => [
+    name,
+    (...given: unknown[]) =>
+      handle(...given).catch(async (error: unknown) => {
+        throw await placedOn(host, error);
+      }),
+  ]);
+  return Object.fromEntries(placed) as Handlers<typeof replicaCalls>;
+}
+
 /** Answers the calls of the sender on the host `from`, until the input ends. */
 export function serveReplicas(
   storage: ReplicaStorage,
@@ -258,12 +272,13 @@ export function serveReplicas(
   streams: Parameters<typeof serveCalls>[2],
 ): Promise<void> {
   const receiver = new ReplicaReceiver(localStore(storage), from);
-  return serveCalls(replicaCalls, receiver.handlers, streams, () => receiver.close());
+  return serveCalls(replicaCalls, handlersOf(receiver, storage.host), streams, () => receiver.close());
 }
 
 /** Runs a receiver in the sender's own process, as the keeper does for the replicas of VMs on ESXi. */
 export function receiverHere(store: ReplicaStore, from: string, onClosed: () => Promise<void>): ReplicaPeer {
   const receiver = new ReplicaReceiver(store, from);
+  const handlers = handlersOf(receiver, store.host);
   return {
     close: () => void receiver.close().then(onClosed, onClosed),
     ask: async (name, params) => {
@@ -271,7 +286,7 @@ export function receiverHere(store: ReplicaStore, from: string, onClosed: () => 
       // The bytes are copied, because sender and receiver each return their own buffer to the pool.
       const ownParams = 'bytes' in parsed ? { ...parsed, bytes: Buffer.from(parsed.bytes) } : parsed;
       // TypeScript cannot see that the handler, the parameters and the result all belong to the call `name`.
-      const handler = receiver.handlers[name] as unknown as (params: unknown) => Promise<never>;
+      const handler = handlers[name] as unknown as (params: unknown) => Promise<never>;
       return await handler(ownParams);
     },
   };
