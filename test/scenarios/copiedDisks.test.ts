@@ -343,3 +343,36 @@ it.each(['force-off', 'shut-down'])('a %s that no majority has stored is not rep
     });
   }),
 );
+
+it.each([5, 50, 125])(
+  'a sync that has failed for %i s is repeated soon after its cause has ended',
+  (seconds) =>
+    withHosts({ hosts: ['n1', 'n3'], witness: true }, async (site) => {
+      const failedSyncs = async () =>
+        (await site.health('n3')).problems.filter(({ id }) => id === 'sync-failed');
+      const full = refuseCopies(['n1'], 'n3');
+      await power(site, 'n3', 'shut-down');
+      await site.wait(seconds);
+      expect(await failedSyncs()).toHaveLength(1);
+      full.mockRestore();
+      await site.wait(35);
+      expect(await failedSyncs()).toEqual([]);
+    }),
+);
+
+it.each([
+  [['n1', 'n3'], true, 'vmcl confirm-off n1'],
+  [['n1', 'n2', 'n3'], false, 'Bring back hosts'],
+])('a host of %j that has booted alone is not told to wait for what cannot come', (hosts, witness, advice) =>
+  withHosts({ hosts, witness }, async (site) => {
+    for (const host of hosts) site.cluster.kill(host);
+    await site.wait(20);
+    await boot(site, 'n3');
+    const { problems } = await site.health('n3');
+    const { results } = await site.order('n3', 'vm.power', { uuids: [uuid], action: 'start' });
+    const remedies = [...problems, results[0].problem].map(({ remedy = '' }) => remedy);
+    expect(remedies.filter((remedy) => remedy.startsWith('Wait'))).toEqual([]);
+    expect(remedies).toContainEqual(expect.stringContaining(advice));
+    expect(results[0].problem.cause).toContain('no quorum');
+  }),
+);

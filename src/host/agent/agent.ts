@@ -94,6 +94,7 @@ export class Agent {
     this.#selfTests = host.selfTests && new SelfTestSchedule(host, host.selfTests);
     const strays = new StraySweeper(host);
     this.#ownList = new OwnListSender(host);
+    let hasSyncFailed = false;
     this.#sync = new PeriodicLoop({
       clock: host.clock,
       run: async () => {
@@ -104,12 +105,15 @@ export class Agent {
         // last known state is worth nothing.
         const { hypervisor } = this.#hypervisorLost ? host : cachedHost;
         void this.#ownList.send();
-        await regularSync({ ...host, hypervisor });
+        const { problems } = await regularSync({ ...host, hypervisor });
+        hasSyncFailed = problems.some(({ id }) => id === 'sync-failed');
         await strays.look();
       },
       onFailure: (error) => host.log.error({ error }, 'cannot sync; retrying later'),
       firstMs: 20_000,
       everyMs: 2 * minuteMs,
+      // No event says that the cause of a failure has ended, and changes are unsaved until the next sync.
+      soonerMs: () => (hasSyncFailed ? 30_000 : undefined),
       // libvirt sends several events for one change.
       requestMs: 1000,
       // The VMs that a failover starts here need the processor.

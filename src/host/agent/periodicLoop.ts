@@ -8,6 +8,8 @@ export interface PeriodicLoopOptions {
   firstMs: number;
   /** From the end of one run to the start of the next. */
   everyMs: number;
+  /** If this returns a time after a run, that time replaces `everyMs` once. */
+  soonerMs?: () => number | undefined;
   /** From a request to its run. Requests within this time share one run. */
   requestMs: number;
   /** True while something more urgent is in progress. Requests wait for it, but not for long. */
@@ -69,8 +71,8 @@ export class PeriodicLoop {
       await this.#runOnce();
     } while (this.#again && !this.#stopped);
     this.#running = false;
-    if (!this.#stopped)
-      this.#timer = timeLimit(this.#options.everyMs, () => void this.#run(), this.#options.clock);
+    const { clock, everyMs, soonerMs } = this.#options;
+    if (!this.#stopped) this.#timer = timeLimit(soonerMs?.() ?? everyMs, () => void this.#run(), clock);
   }
 
   async #runOnce(): Promise<void> {

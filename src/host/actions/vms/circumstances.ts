@@ -58,5 +58,6 @@ async function startCircumstances(
       ]),
     ),
   ]);
-  return { elsewhere, inDoubt, rejoined, maintenance: maintenance[self] !== undefined };
+  const canRejoin = rejoined || (await host.engine.state()).quorate;
+  return { elsewhere, inDoubt, rejoined, canRejoin, maintenance: maintenance[self] !== undefined };
 }

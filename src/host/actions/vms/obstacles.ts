@@ -19,6 +19,8 @@ export interface StartCircumstances {
   inDoubt: ReadonlyMap<string, string>;
   /** True if this host has decided which of its VMs to start after its boot. */
   rejoined: boolean;
+  /** False if this host has not rejoined, and cannot do so for lack of quorum. */
+  canRejoin: boolean;
   maintenance: boolean;
 }
 
@@ -77,7 +79,7 @@ export function notOurs(
   { uuid, name }: VmRecord,
   done: string,
   self: string,
-  { elsewhere, inDoubt, rejoined }: StartCircumstances,
+  { elsewhere, inDoubt, rejoined, canRejoin }: StartCircumstances,
 ): ErrorInfo | undefined {
   const there = elsewhere.get(uuid);
   if (there !== undefined) {
@@ -97,9 +99,18 @@ export function notOurs(
     };
   }
   if (rejoined) return undefined;
+  const message = `${self} has booted and does not know yet which of its VMs run elsewhere.`;
+  if (!canRejoin)
+    return {
+      kind: 'busy',
+      message,
+      cause: 'It has no quorum.',
+      remedy:
+        'Bring the other hosts back. If they cannot come back, the Overview and "vmcl status" say what to do.',
+    };
   return {
     kind: 'busy',
-    message: `${self} has booted and does not know yet which of its VMs run elsewhere.`,
+    message,
     remedy: `Wait until it has started its own VMs. If this lasts, check the quorum disk of ${self}.`,
   };
 }

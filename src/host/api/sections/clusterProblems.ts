@@ -110,8 +110,9 @@ function notQuorate({ votes, waitsFor }: EngineState): Finding {
   };
 }
 
-function judgeMembers({ members, inMaintenance }: EngineState): Finding[] {
+function judgeMembers({ members, inMaintenance, quorate }: EngineState): Finding[] {
   return members.flatMap(({ name, online, pacemaker }): Finding[] => {
+    if (pacemaker?.state === 'unclean' && !quorate) return [unseenWithoutQuorum(name)];
     if (pacemaker?.state === 'unclean') {
       return [
         {
@@ -145,6 +146,16 @@ function judgeMembers({ members, inMaintenance }: EngineState): Finding[] {
     return [judgeMode(name, pacemaker.state)];
   });
 }
+
+/** Pacemaker fences no host without quorum, and after a boot it calls every host unclean that it has not seen. */
+const unseenWithoutQuorum = (host: string): Finding => ({
+  id: 'member-unclean',
+  severity: 'error',
+  host,
+  title: `${host} does not respond, and may still run VMs.`,
+  cause: 'It cannot be fenced while this part of the cluster has no quorum.',
+  remedy: `Switch ${host} on, or repair the links to it.`,
+});
 
 function judgeMode(host: string, state: 'offline' | 'pending' | 'standby' | 'maintenance'): Finding {
   const titles = {
