@@ -14,7 +14,10 @@ export const variables: Readonly<Record<string, readonly [readBy: string, meanin
     'the console',
     'How much it logs to standard error: `trace`, `debug`, `info`, `warn` (the default), `error`, `fatal` or `silent`.',
   ],
-  VMCL_LOG: ['`vmcl`', 'The same for the host program, whose services log to the journal. Default: `info`.'],
+  VMCL_LOG: [
+    '`vmcl`',
+    'The same for the host program, whose services log to the journal. Default: `info`. A terminal gets sentences instead of JSON unless this is set.',
+  ],
   VMCL_SELF_TEST: [
     '`vmcl agent`',
     '`manual`: the host runs only the [self-tests](../guide/self-test.md) that you start.',

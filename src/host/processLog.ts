@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
+import { isatty } from 'node:tty';
 import type { DestinationStream } from 'pino';
 import { toErrorInfo } from '../contract/errors.ts';
 import { printable } from '../contract/printable.ts';
 import type { Log } from './host.ts';
+import { logLineInWords } from './util/logLineInWords.ts';
 
 /**
  * sshd sends the standard error of `vmcl dispatch` to the calling host, but this log belongs in this host's
@@ -43,6 +45,11 @@ function withPriority(to: DestinationStream): DestinationStream {
   return stream;
 }
 
+/** Writes each line as a sentence. An admin who types a command cannot be expected to read JSON. */
+const inWords = (to: DestinationStream): DestinationStream => ({
+  write: (line) => to.write(`${printable(logLineInWords(line))}\n`),
+});
+
 /** systemd sends the standard error of these to the journal. */
 const isUnit = ['agent', 'shutdown', 'backup serve-vm'].some((command) =>
   process.argv.slice(2).join(' ').startsWith(command),
@@ -61,12 +68,15 @@ function openLog(): Log {
       hooks: { streamWrite: printable },
       serializers: { error: (error: unknown) => toErrorInfo(error) },
     },
-    process.argv[2] === 'dispatch'
-      ? withPriority(journalOfDispatch())
-      : isUnit
-        ? withPriority(toError)
-        : toError,
+    destination(toError),
   );
+}
+
+function destination(toError: DestinationStream): DestinationStream {
+  if (process.argv[2] === 'dispatch') return withPriority(journalOfDispatch());
+  if (isUnit) return withPriority(toError);
+  // Programs that read standard error get JSON, as do admins who have asked for the log.
+  return isatty(2) && process.env.VMCL_LOG === undefined ? inWords(toError) : toError;
 }
 
 let opened: Log | undefined;
