@@ -255,4 +255,26 @@ export const replicas: Mutation[] = [
       name: 'the overlays stay while the order has not decided whether the VM has left',
     },
   },
+  {
+    name: 'disk-cut-while-running',
+    promise: 'A disk that is cut short while its VM runs does not overwrite the replica.',
+    file: 'src/host/backup/replication/shrinkingDisks.ts',
+    from: 'file.size < (sizes.get(path) ?? 0)',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/backup/replication/shrinkingDisks.test.ts',
+      name: 'disk 0 stays faulty after a cut, although its file grows again',
+    },
+  },
+  {
+    name: 'cut-disk-after-shutdown',
+    promise: 'A disk that was cut short does not overwrite the replica once its VM is off.',
+    file: 'src/host/backup/replication/ownDisks.ts',
+    from: 'source.cutShort !== undefined',
+    to: 'false',
+    caughtBy: {
+      file: 'src/host/backup/replication/shrinkingDisks.test.ts',
+      name: 'disk 1 stays faulty after a cut, although its file grows again',
+    },
+  },
 ];
