@@ -11,6 +11,8 @@ export const texts = {
   copying: (to: string, share: number) => `copying to ${to}: ${Math.floor(100 * share)} %`,
   progress: (to: string) => `Copy to ${to}`,
   on: (peer: string, seconds: number) => `On ${peer}: would lose ${lossInWords(seconds)}`,
+  wayOut: (peer: string, seconds: number) =>
+    `You can start its replica on ${peer}, which would lose ${lossInWords(seconds)}`,
   notReady: 'None could start yet',
   unknown: 'Its host does not report it',
   none: 'Its disks are only on its host. With a replica, it can fail over and move.',

@@ -25,6 +25,7 @@ import { usePoints } from '../../backups/points/usePoints.ts';
 import { RepositoryDialog } from '../../backups/RepositoryDialog.tsx';
 import { VaultDialog } from '../../backups/vaults/VaultDialog.tsx';
 import { useStored } from '../../backups/vms/useStored.ts';
+import { ReplicaAsWayOut } from '../../replicas/ReplicaAsWayOut.tsx';
 import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/page.ts';
 import { IfHostDies } from './IfHostDies.tsx';
@@ -72,6 +73,7 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: ShownVm }) {
           <IfHostDies cluster={cluster} row={row} />
         </Fact>
         <Fact name={words.storage}>
+          <ReplicaAsWayOut clusterKey={cluster.key} uuid={row.uuid} />
           {rows.length === 0 ? <Status tone="warning">{words.noPoint(job)}</Status> : null}
           {keptIn(false)}
           {rows.map((each) => (

@@ -2,6 +2,7 @@
 
 import { act, cleanup } from '@testing-library/react';
 import { afterEach, expect, it } from 'vitest';
+import { noReplicas } from '../../../../contract/vm/replicas.ts';
 import { withVaults } from '../../../testing/fixtures/vaults.ts';
 import { vmware, vmwareProtected } from '../../../testing/fixtures/vmware.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
@@ -87,4 +88,17 @@ it.each(['crm', 'accounting', 'print'])('shows on the page of %s only its own mo
   await act(() => renderConsole((cluster) => <VmPage cluster={cluster} uuid={`uuid-${vm}`} />, vmware()));
   const rows = [...document.querySelectorAll('table[aria-label="Moves to KVM"] tbody tr')];
   expect(rows.map((row) => row.textContent.split('esxi-1')[0])).toEqual(vm === 'print' ? [] : [vm]);
+});
+
+it.each([
+  [{ peer: 'kvm1', lossS: 42 }, /Its storage diesYou can start its replica on kvm1, which would lose 42 s/],
+  [{ peer: 'kvm1' }, /Its storage dies(?!You can start)/],
+])('says what a replica that is reported as %j is worth if the storage dies', async (replica, text) => {
+  const snapshot = structuredClone(withVaults());
+  for (const { entry, sections } of snapshot.hosts) {
+    const sent = entry.id === 'kvm2' ? [{ uuid: 'uuid-web-2', name: 'web-2', sent: 0, ...replica }] : [];
+    sections.replicas = { host: entry.id, settings: noReplicas, sent, held: [], old: [] };
+  }
+  await act(() => renderConsole((cluster) => <VmPage cluster={cluster} uuid="uuid-web-2" />, snapshot));
+  expect(document.body.textContent).toMatch(text);
 });
