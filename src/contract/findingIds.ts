@@ -32,7 +32,8 @@ export type FindingId =
   | 'access-denied' | 'migration-blocked' | 'migration-ports' | 'ports-to-open' | 'storage-heartbeat' | 'storage-heartbeat-unheard'
   | 'copies-unchecked' | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-lost' | 'copy-outdated-runs' | 'order-interrupted'
   | 'vault-at-risk' | 'vault-copies-stopped' | 'vault-lock-ends' | 'vault-not-watched' | 'vault-touched'
-  | 'backup-disks-left-out' | 'backup-prune-waits' | 'cannot-change' | 'choices' | 'clock-not-synchronised' | 'clock-skew'
+  | 'backup-disks-left-out' | 'backup-prune-waits' | 'cannot-change' | 'choices' | 'clashing-names'
+  | 'clock-not-synchronised' | 'clock-skew'
   | 'clocks' | 'corosync-conf-unparsable' | 'corosync-no-answer' | 'data-folder-in-use'
   | 'definition-kept-hidden' | 'definition-kept-many' | 'definition-missing' | 'definition-newer'
   | 'definition-not-handed-over' | 'definition-not-read' | 'definition-refused' | 'definition-tampered'
@@ -113,7 +114,8 @@ export type FindingId =
   | 'vmware-journal-not-saved' | 'vmware-keeper-alone' | 'vmware-keeper-inside' | 'vmware-no-point'
   | 'vmware-stop-planned' | 'vmware-storage-lost' | 'vmware-vms-down' | 'vmware-not-removed' | 'vmware-tool-missing'
   | 'vmware-no-room' | 'vmware-rule-outdated' | 'vmware-vm-outside' | 'vmware-vm-unsupported' | 'vmware-vm-untracked'
-  | 'watchdog-missing' | 'watchdog-needs-three' | 'watchdog-taken' | 'wrong-cluster';
+  | 'watchdog-missing' | 'watchdog-needs-three' | 'watchdog-taken' | 'watchdog-timeout-too-long'
+  | 'watchdog-timeout-too-short' | 'wrong-cluster';
 
 /** The first words of an ID, or all of them. */
 type Family<Id extends string = FindingId> = Id extends `${infer First}-${infer Rest}` ? First | `${First}-${Family<Rest>}` : Id;

@@ -147,6 +147,13 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     guards: ['src/host/failover/kvm'],
   },
   {
+    name: 'host-names',
+    needs: ['lab'],
+    runs: [lab('hostNames')],
+    minutes: 4,
+    guards: ['electron/console/deploy/cib'],
+  },
+  {
     name: 'copies',
     needs: ['lab'],
     runs: [lab('copies')],

@@ -107,6 +107,13 @@ async function runDeployment(site: Site, spec: DeploymentSpec): Promise<void> {
   const errors = findings.filter(({ severity }) => severity === 'error');
   assert.equal(state, 'done', JSON.stringify([error, errors]));
   await site.untilHealthy();
+  assert.deepEqual(
+    findings
+      .filter(({ id }) => id === 'watchdog')
+      .map(({ title }) => title)
+      .toSorted(),
+    hostNames.map((host) => `${host} has the watchdog ${device} (i6300ESB timer).`),
+  );
 }
 
 /** Checks with the kernel that the watchdog counts down, and that it is SBD who feeds it. */

@@ -213,6 +213,18 @@ describe('comparing with the live CIB', () => {
     expect(staleFenceParameters(live(withAgent), wantedConfiguration(withAgent, timing))).toEqual([]);
   });
 
+  it.each([
+    ['n1', 'n2', 'n1:5s;n2:0s'],
+    ['kvm', 'kvm2', 'kvm2:0s;kvm:5s'],
+    ['kvm2', 'kvm', 'kvm2:5s;kvm:0s'],
+    ['Node1', 'node10', 'node10:0s;Node1:5s'],
+    ['a', 'rack-b', 'a:5s;rack-b:0s'],
+  ])('of %s and %s, lists no name before one that begins with it', (first, second, delays) => {
+    const spec = specOf(2);
+    const hosts = spec.hosts.map((host, index) => ({ ...host, nodeName: index === 0 ? first : second }));
+    expect(toXml(wantedConfiguration({ ...spec, hosts }, timing))).toContain(`value="${delays}"`);
+  });
+
   it('removes the fencing delay when a two-host cluster grows', () => {
     const stale = staleFenceParameters(live(specOf(2)), wantedConfiguration(specOf(3), timing));
     expect(stale.map(({ attributes }) => attributes['id'])).toEqual([

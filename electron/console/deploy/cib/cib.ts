@@ -79,12 +79,24 @@ export function wantedConfiguration(spec: DeploymentSpec, timing: SbdTiming): Xm
   ]);
 }
 
+/**
+ * Returns the IDs of all elements of the configuration, with repetitions. They are joined from fixed words
+ * and the names of hosts, so two names can yield the same ID: `vmcl-kvm-home` is the group of `kvm-home`, and
+ * also a constraint of `kvm`.
+ */
+export const configurationIds = (spec: DeploymentSpec): string[] =>
+  // No ID depends on the times.
+  findAll(wantedConfiguration(spec, { watchdogS: 0, msgwaitS: 0 }), () => true).flatMap(
+    ({ attributes }) => attributes['id'] ?? [],
+  );
+
 /** Only for the very first start of a cluster. */
 export const QUICK_ELECTION = nvpair('cib-bootstrap-options', 'dc-deadtime', '2s');
 
 /**
- * Schema of Pacemaker 2.1.0, the oldest that Minime deploys. Each tool that reads the CIB loads this schema
- * and all later ones: with 3.0, `crm_mon` took twice the processor time.
+ * Schema of Pacemaker 2.1.0. The oldest release that Minime deploys is 2.1.2, the first with delays by host.
+ * Each tool that reads the CIB loads this schema and all later ones: with 3.0, `crm_mon` took twice the
+ * processor time.
  */
 const SCHEMA = 'pacemaker-3.7';
 
@@ -251,7 +263,11 @@ function fenceResources(spec: DeploymentSpec): XmlElement[] {
 function fenceDelay(spec: DeploymentSpec): Record<string, string> {
   const [first, second] = spec.hosts;
   if (spec.hosts.length !== 2 || first === undefined || second === undefined) return {};
-  return { pcmk_delay_base: `${first.nodeName}:5s;${second.nodeName}:0s` };
+  const delays = [`${first.nodeName}:5s`, `${second.nodeName}:0s`];
+  // Pacemaker 2.1.2 to 3.0.1 takes the first entry with which the target's name begins, in any case
+  // (`get_action_delay_base`). So `kvm2` must stand before `kvm`, or both would wait and both be reset.
+  const isSecondHidden = second.nodeName.toLowerCase().startsWith(first.nodeName.toLowerCase());
+  return { pcmk_delay_base: (isSecondHidden ? delays.toReversed() : delays).join(';') };
 }
 
 /** A host must not run its own fence resource. */

@@ -19,9 +19,49 @@ export interface Watchdogs {
 
 export async function watchdogsOf(probe: Probe): Promise<Watchdogs> {
   const [devices, installed] = await Promise.all([watchdogDevices(probe), installedDriver(probe)]);
-  if (devices.length > 0) return { devices, driver: installed };
+  if (devices.length > 0) {
+    // A softdog that an admin has loaded is no hardware either, and may be gone after the next boot.
+    const isSoftware = installed === null && (await describeWatchdog(probe, '/dev/watchdog')).isSoftware;
+    return { devices, driver: isSoftware ? SOFTDOG : installed };
+  }
   // No device exists, so a driver installed earlier does not work here: look for another one.
   return { devices, driver: bestDriver((await probe.exec('sh', '-c', FIND_DRIVERS)).stdout) };
+}
+
+/** What the kernel says about a watchdog. It says nothing about a device of an old kind of driver. */
+export interface WatchdogDescription {
+  /** The name that the driver gives itself. */
+  identity: string | undefined;
+  isSoftware: boolean;
+  /** The shortest and the longest timeout that the driver states, in seconds. */
+  shortestS: number | undefined;
+  longestS: number | undefined;
+}
+
+/**
+ * Prints three lines from sysfs, each empty if the kernel lacks it. The device itself is not opened, since
+ * that would arm it. `/dev/watchdog` is a second name of `watchdog0`.
+ */
+const DESCRIBE = `name=$(basename "$(readlink -f "$1")")
+[ "$name" = watchdog ] && name=watchdog0
+for fact in identity min_timeout max_timeout; do
+  echo "$(head -c 64 "/sys/class/watchdog/$name/$fact" 2>/dev/null)"
+done`;
+
+/** Older kernels state no limits. Intel's management engine is a common device with a high one (`mei_wdt.c`). */
+const knownShortestS = new Map([['iamt_wdt', 120]]);
+
+export async function describeWatchdog(probe: Probe, device: string): Promise<WatchdogDescription> {
+  const { stdout } = await probe.exec('sh', '-c', DESCRIBE, 'minime-watchdog', device);
+  const [identity = '', shortest, longest] = stdout.split('\n');
+  // A limit of 0 means that the driver has none.
+  const seconds = (text: string | undefined): number | undefined => Number(text) || undefined;
+  return {
+    identity: identity === '' ? undefined : identity,
+    isSoftware: identity === 'Software Watchdog',
+    shortestS: seconds(shortest) ?? knownShortestS.get(identity),
+    longestS: seconds(longest),
+  };
 }
 
 async function watchdogDevices(probe: Probe): Promise<string[]> {

@@ -2,6 +2,7 @@ import { witnessTimes } from '../../../../src/contract/cluster/fencingTime.ts';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { usesSbd } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
+import { configurationIds } from '../cib/cib.ts';
 import { bad, good } from './findings.ts';
 
 /** Finds errors in the choices themselves, independent of the hosts. */
@@ -22,6 +23,7 @@ export function checkChoices(spec: DeploymentSpec): Finding[] {
         remedy: 'Take one of them out.',
       }),
     ),
+    ...checkNamePairs(spec),
     ...checkLinks(spec),
     ...checkCableEnds(spec),
     ...checkQuorumDisks(spec),
@@ -29,6 +31,27 @@ export function checkChoices(spec: DeploymentSpec): Finding[] {
     ...checkWitness(spec),
   ];
   return findings.length > 0 ? findings : [good('choices', 'The choices fit together.')];
+}
+
+/** Finds pairs of different names that would give two elements of Pacemaker's configuration the same ID. */
+function checkNamePairs(spec: DeploymentSpec): Finding[] {
+  if (repeated(configurationIds(spec)).length === 0) return [];
+  const pairs = spec.hosts.flatMap((one, index) =>
+    spec.hosts.slice(index + 1).map((other) => ({ one, other })),
+  );
+  return pairs.flatMap(({ one, other }) => {
+    const [id] = repeated(configurationIds({ ...spec, hosts: [one, other] }));
+    if (id === undefined || one.nodeName === other.nodeName) return [];
+    return bad(
+      'clashing-names',
+      `The names ${one.nodeName} and ${other.nodeName} cannot be in one cluster.`,
+      {
+        subject: other.nodeName,
+        cause: `Two parts of Pacemaker's configuration would both be called ${id}.`,
+        remedy: 'Give one of these hosts another name in the cluster. Its own host name can stay.',
+      },
+    );
+  });
 }
 
 function checkLinks(spec: DeploymentSpec): Finding[] {

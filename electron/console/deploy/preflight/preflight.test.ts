@@ -12,8 +12,9 @@ import { checkChoices } from './choices.ts';
 import { checkClocks } from './clocks.ts';
 import { checkDispatchPort } from './dispatch.ts';
 import { checkExisting } from './existing.ts';
-import { checkAddresses, checkMount, checkPackages, checkWatchdog } from './host.ts';
+import { checkAddresses, checkMount, checkPackages } from './host.ts';
 import { checkIdentity } from './identity.ts';
+import { checkWatchdog } from './watchdog.ts';
 
 function inspection(name: string, changes: Partial<Inspection> = {}): Inspection {
   return {
@@ -124,6 +125,20 @@ describe('choices', () => {
     ],
   ])('are refused as %s', (id, change) => {
     expect(ids(checkChoices(change(specOf(3))))).toContain(id);
+  });
+
+  it.each([
+    [['kvm', 'kvm2', 'kvm-2'], []],
+    [['kvm', 'kvm-home', 'n3'], ['clashing-names']],
+    [['1', 'n2', 'agent-1'], ['clashing-names']],
+    [['n1', 'a-monitor', 'a'], ['clashing-names']],
+  ])('must give each element of the CIB an ID of its own: %j', (names, expected) => {
+    const spec = specOf(3, { quorumDisks: { kind: 'image', folder: '/srv', sizeMiB: 100 } });
+    const hosts = spec.hosts.map((host, index) => ({ ...host, nodeName: names[index] }));
+    const findings = checkChoices({ ...spec, hosts });
+    expect(ids(findings)).toEqual(expected);
+    for (const { title } of findings.filter(({ id }) => id === 'clashing-names'))
+      expect(title).toContain(names.filter((name) => !/^n\d$/.test(name)).join(' and '));
   });
 
   it('allow fencing by watchdog alone only if the survivors have a majority', () => {
@@ -260,6 +275,25 @@ describe('a watchdog', () => {
     const inspected = inspection('n1', { watchdogs: { devices, driver } });
     const spec = specOf(3, { fencing: { method: 'sbd-watchdog', watchdog: chosen } });
     expect(ids(await checkWatchdog(probeOf(host), inspected, spec))).toEqual(expected);
+  });
+
+  it.each([
+    ['iTCO_wdt\n1\n613', undefined, 'watchdog', 'n1 has the watchdog /dev/watchdog (iTCO_wdt).'],
+    ['\n\n', undefined, 'watchdog', 'n1 has the watchdog /dev/watchdog. The kernel does not say'],
+    ['Software Watchdog\n1\n65535', undefined, 'software-watchdog', 'only the watchdog of its own kernel'],
+    ['iamt_wdt\n120\n65535', undefined, 'watchdog-timeout-too-short', 'under 120 s'],
+    ['iamt_wdt\n\n', undefined, 'watchdog-timeout-too-short', 'under 120 s'],
+    ['ACPI Watchdog Action Table (WDAT)\n6\n0', 5, 'watchdog-timeout-too-short', 'under 6 s'],
+    ['ACPI Watchdog Action Table (WDAT)\n6\n0', 6, 'watchdog', '(WDAT)'],
+    ['sunxi-wdt\n1\n16', 17, 'watchdog-timeout-too-long', 'over 16 s'],
+    ['sunxi-wdt\n1\n16', 16, 'watchdog', 'sunxi-wdt'],
+  ])('that the kernel describes as %j, with a timeout of %s s', async (stdout, watchdogS, id, words) => {
+    const host = new ScriptedHost('n1');
+    host.answer = (argv) => (argv.includes('minime-watchdog') ? { stdout } : undefined);
+    const spec = specOf(3, { fencing: { method: 'sbd-watchdog', watchdog: chosen, watchdogS } });
+    expect(await checkWatchdog(probeOf(host), inspection('n1'), spec)).toMatchObject([
+      { id, title: expect.stringContaining(words) },
+    ]);
   });
 });
 

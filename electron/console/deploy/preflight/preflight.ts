@@ -27,13 +27,13 @@ import {
   checkMount,
   checkPackages,
   checkSpace,
-  checkWatchdog,
 } from './host.ts';
 import { checkIdentity } from './identity.ts';
 import { checkMigration } from './migration.ts';
 import { amongOpen, checkClosed } from './network.ts';
 import { checkSharedFolder } from './sharedFolders.ts';
 import { checkTimes } from './times.ts';
+import { checkWatchdog } from './watchdog.ts';
 
 /**
  * Checks all hosts in parallel. Reports every finding as it arrives, and returns all of them. Findings with

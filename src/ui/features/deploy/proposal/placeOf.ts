@@ -19,7 +19,7 @@ const aboutLinks = [
 
 /** The line that a finding of the check concerns. Findings about a host itself belong to `hosts`. */
 export function lineOfFinding({ id, subject }: Finding, poisonPillDisks: readonly string[]): LineId {
-  if (id === 'duplicate-name') return 'name';
+  if (id === 'duplicate-name' || id === 'clashing-names') return 'name';
   if (isOfFamily(id, 'witness')) return 'witness';
   if (isOfFamily(id, ...aboutLinks)) return 'links';
   if (isOfFamily(id, 'shared-folder', 'storage')) return 'folder';
