@@ -12,7 +12,7 @@ import { freezeRunRecord } from '../protection/sync/run-record/freeze.ts';
 import { sync } from '../protection/sync/sync.ts';
 import { copyDisksOf, type FakeCluster, fakeCluster, otherUuid, web } from '../testing/fakeCluster.ts';
 import { readVmList } from '../wanted/vmLists.ts';
-import { commit } from './homeState.ts';
+import { commit, commitTo } from './homeState.ts';
 
 const db = { uuid: otherUuid, name: 'db', memory: 1, vcpus: 1 };
 const move = { ...web, to: 'n2', at: 1, state: 'leaving' } as const;
@@ -108,4 +108,22 @@ it('a change does not count if the disk leaves before a majority has it', async 
   });
   await expect(changing).rejects.toThrow('not mounted here any more');
   expect(await ownDisk(n1.host)).toBeUndefined();
+});
+
+describe.each([
+  ['commit', (host, change) => commit(host, {}, change)],
+  ['commitTo', async (host, change) => await commitTo(host, await ownDisk(host), change)],
+])('a change by %s that misses a file on a shared disk', (_name, write) => {
+  it.each([
+    [true, { kind: 'not-found', message: 'The quorum disk of n1 is not mounted here any more.' }],
+    [false, { code: 'ENOENT' }],
+  ])('names the reason if the disk has left meanwhile: %s', async (hasLeft, error) => {
+    const { n1 } = await fakeCluster();
+    n1.disks = [{ home: 'n1', folder: '/quorum/n1', source: '/dev/shared', readOnly: false }];
+    const change = async () => {
+      if (hasLeft) n1.disks = [];
+      throw Object.assign(new Error('no such file'), { code: 'ENOENT' });
+    };
+    await expect(write(n1.host, change)).rejects.toMatchObject(error);
+  });
 });

@@ -10,6 +10,7 @@ import { gone, type HomeDisk } from '../cluster/quorum-disk/homeDisk.ts';
 import { diskOf } from '../cluster/quorum-disk/ownDisk.ts';
 import type { DiskKey, WritableDisk } from '../cluster/quorum-disk/signedFile.ts';
 import { configOf, type ExclusiveWork, type Host } from '../host.ts';
+import { isMissing } from '../util/filesIfThere.ts';
 import { UncountedError } from './voters.ts';
 
 interface Writing {
@@ -72,6 +73,10 @@ async function publish(host: Host, home: string, change: PromiseSettledResult<un
       host.log.warn({ error: change.reason, home }, 'cannot change a quorum disk');
     throw new UncountedError(toErrorInfo(error), { cause: error });
   }
+  // The engine may unmount a shared disk in the middle of a change, whose files are then missing. That is no
+  // defect, so the caller is told that the disk has left.
+  const missesFile = change.status === 'rejected' && isMissing(change.reason);
+  if (missesFile && (await diskOf(host, home)) === undefined) throw gone(home);
 }
 
 const writable = (disk: DiskKey): WritableDisk => ({ ...disk, isWritable: true });
