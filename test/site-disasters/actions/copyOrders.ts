@@ -59,8 +59,9 @@ export const copyOrders: Actions = {
     },
     run: async (judge, [name, host = '', when]) => {
       const vm = judge.vm(name);
+      // Only an ESXi host can run the VM beside an old copy of it.
       for (const other of when === 'at-once' ? [] : inSight(judge, vm.runsOn))
-        if (other !== host) await turnOff(judge, vm, other, 'force-off');
+        if (other !== host || isEsxi(host)) await turnOff(judge, vm, other, 'force-off');
       await decide(judge, vm, host, 'choose');
     },
   },

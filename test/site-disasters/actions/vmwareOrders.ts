@@ -211,7 +211,11 @@ export const vmwareOrders: Actions = {
       vm.isKvmWithdrawn ||= !vm.mayGoToKvm;
       vm.mayGoToKvm = true;
       await judge.admin.call(judge.admin.keeper, 'vmware.toKvm', { uuids: [vm.uuid], target });
-      vm.isKvmWithdrawn = target === null;
+      // Minime cannot switch the autostart off on a host that is down already, so a start on KVM is not safe.
+      const startsAtBoot = judge.scene.site.esxi
+        .registrations(vm.name)
+        .some(({ host, autostart }) => autostart && !judge.scene.isUp(host.name));
+      vm.isKvmWithdrawn = target === null || startsAtBoot;
       // A failover that has begun may go on.
       if (target === null && vm.runsOn.length > 0 && vm.history.triedOn === undefined) vm.mayGoToKvm = false;
     },

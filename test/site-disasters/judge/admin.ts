@@ -62,6 +62,11 @@ export class Admin {
     return await this.#scene.site.call(host, name, params);
   }
 
+  /** True while the admin waits for the next look in order to go on, as after a call that has failed. */
+  get awaitsLook(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   /** Repeats a call at each look, until it is accepted. */
   insist(call: () => Promise<unknown>): void {
     call().catch(async () => {

@@ -190,7 +190,7 @@ class Game {
     for (let isLast = false; !isLast; ) {
       await scene.site.wait(Math.min(everyS, Math.round(end - scene.now) / 1000), stop);
       isLast = stop() || scene.now >= end - 1;
-      if (isLast || orders.size > 0) {
+      if (isLast || orders.size > 0 || admin.awaitsLook) {
         void admin.look();
         await scene.site.wait(0);
         judge.noticeStarts();
