@@ -46,8 +46,9 @@ export function qemuCommand(name: MachineName, room: Room): string[] {
     'qemu-system-x86_64',
     // Not q35, whose chipset has a second watchdog. Without SVM, the hosts emulate their guests too.
     ...['-nodefaults', '-display', 'none', '-machine', 'pc', '-accel', 'tcg', '-cpu', 'qemu64,-svm'],
-    // By default, a host takes VMs only while 2 GiB stay free. Memory that is not used costs nothing.
-    ...['-m', name === 'nas' ? '512' : '3072', '-uuid', uuid, '-qmp', 'stdio'],
+    // By default, a host takes VMs only while 2 GiB stay free, and its own services use over 1 GiB at
+    // times. Memory that is not used costs nothing.
+    ...['-m', name === 'nas' ? '512' : '4096', '-uuid', uuid, '-qmp', 'stdio'],
     ...['-kernel', room.image.kernel, '-initrd', room.image.initrd, '-append', kernelLine.join(' ')],
     ...['-chardev', `file,id=console,path=${own}/console.log,append=on`, '-serial', 'chardev:console'],
     ...['-drive', `if=none,id=system,file=${own}/system.qcow2,format=qcow2`],
