@@ -94,10 +94,12 @@ export function beginWatches(
     every(10_000, 'check that libvirt has started its VMs', () =>
       reportFailedAutostarts({ ...host, hypervisor: cachedHost.hypervisor }, self),
     ),
+    // The first look comes at once, since a host may be a single one only until it joins the next cluster.
     every(
       10_000,
       'look for VMs that a boot has left off',
       vmsLeftOffReport({ ...host, hypervisor: cachedHost.hypervisor }, self, vmEvents),
+      0,
     ),
     every(10_000, 'check whether restored VMs have started', () =>
       forgetStarted({ ...host, hypervisor: cachedHost.hypervisor }, async (vm) =>
