@@ -274,6 +274,8 @@ export const dispatchCalls = {
       signed: z.string().optional(),
       /** When each VMware host last answered, in Unix milliseconds. No part of `version`, which would never hold. */
       seen: z.array(z.tuple([z.string().max(63), z.number().int().nonnegative()])).optional(),
+      /** A reading of the keeper's clock, with the boot in which it was made. Times are Unix milliseconds. */
+      moment: z.object({ at: z.number(), bootId: z.string().max(200), bootedAt: z.number() }).optional(),
     }),
   },
   /** Whether an ESXi host of the cluster answers this host. */

@@ -286,6 +286,11 @@ export const replicaLossSchema = z.object({ lossS: z.number(), warning: z.string
 export const replicaPermitSchema = z.object({
   /** When its host was confirmed to be off, in Unix milliseconds. */
   fencedAt: z.number(),
+  /**
+   * The loss in seconds as the keeper has calculated it. The host of the replica counts at least this much:
+   * `fencedAt` is a reading of the keeper's clock, which may lag behind its own. Release 0.4.1 omits it.
+   */
+  leastLossS: z.number().optional(),
   /** The seconds of writes that the start may lose. */
   allowedS: z.number(),
 });

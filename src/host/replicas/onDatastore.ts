@@ -13,6 +13,7 @@ import { nodeNameOf } from '../host.ts';
 import { headsOf, vmxOfCopy } from '../store/register/entry.ts';
 import { readEntry } from '../store/register/register.ts';
 import { replicaLock } from './locks.ts';
+import { asOwnMoment } from './otherClocks.ts';
 import { canStart, type Held, heldSchema } from './records.ts';
 import { isGivenUp } from './settings.ts';
 import { readSending } from './status.ts';
@@ -53,7 +54,8 @@ export async function readOnDatastore({ host, vmware }: Reached, folder: string)
   const opened = unseal('replica', bytes.toString(), await host.clusterKey());
   const record = opened.state === 'good' ? recordSchema.safeParse(opened.body).data : undefined;
   if (record === undefined || record.uuid !== uuidOfFolder(folder)) return undefined;
-  const { keeper, ...held } = record;
+  const { keeper, ...stored } = record;
+  const held = { ...stored, moment: await asOwnMoment(host, keeper, stored.moment) };
   const isLogOutOfReach = held.log.bytes !== 0 && keeper !== (await nodeNameOf(host));
   if (!isLogOutOfReach) return held;
   // The log lies on an earlier keeper. So the log and the base are dropped, and the next pass compares all

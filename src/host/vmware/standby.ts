@@ -10,6 +10,7 @@ import { localCopy, localCopyFolder } from '../cluster/vmware-access/lastState.t
 import { keeperHome, vmwareSettings } from '../cluster/vmware-access/settings.ts';
 import type { Host } from '../host.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
+import { noteClockOf } from '../replicas/otherClocks.ts';
 import { rm } from '../util/files.ts';
 import { agentDown, notePoll, whatToWatch } from './agentDown.ts';
 import { keepLocalCopy, mergeSeen } from './keeperState.ts';
@@ -18,6 +19,8 @@ import { keepLocalCopy, mergeSeen } from './keeperState.ts';
 const reportAfterMs = 90_000;
 /** The role moves only after this time, so a quorum disk that comes a little late keeps it. */
 const moveAfterMs = 120_000;
+/** The keeper's clock is noted only from an answer that has come this soon, since a delay falsifies it. */
+const promptMs = 1000;
 
 /**
  * The standby runs on every Linux host. It copies the keeper's state, reports if there is no keeper, and
@@ -125,13 +128,16 @@ export class KeeperStandby {
       return `${holder} has the quorum disk of ${home}, but is offline or has no agent.`;
     const withSeen = state.alone !== true && clock.elapsed() - this.#seenCopiedAt >= minuteMs;
     if (withSeen) this.#seenCopiedAt = clock.elapsed();
+    const askedAt = clock.elapsed();
     // Pacemaker vouches for a host that only this one cannot ask, or that is not updated yet.
     const answer = await peers
       .call(holder, 'vmware.keeperState', { known: this.#version ?? '', withSeen }, { timeoutMs: 10_000 })
       .catch(() => undefined);
     if (answer === undefined) return undefined;
     if (!answer.isKeeper) return `The agent of ${holder} cannot do it. Its log says why.`;
+    const isPrompt = clock.elapsed() - askedAt <= promptMs;
     try {
+      if (answer.moment !== undefined && isPrompt) await noteClockOf(this.#host, holder, answer.moment);
       if (answer.signed !== undefined && state.alone !== true) await keepLocalCopy(this.#host, answer.signed);
       this.#version = answer.version;
       if (answer.seen !== undefined) await mergeSeen(this.#host, await localCopy(this.#host), answer.seen);

@@ -277,4 +277,29 @@ export const replicas: Mutation[] = [
       name: 'disk 1 stays faulty after a cut, although its file grows again',
     },
   },
+  {
+    name: 'loss-by-a-lagging-keeper',
+    promise: "A replica on KVM tells its whole loss although the keeper's clock lags.",
+    file: 'src/host/vmware/failover/fromReplica.ts',
+    from: 'leastLossS: replica.lossS',
+    to: 'leastLossS: undefined',
+    caughtBy: {
+      sequence:
+        'esxi local autostart protected boards replica replica-on-kvm; 0s clock-back n1 90s; 45s kill e1',
+      rule: 'writes-lost',
+    },
+  },
+  {
+    name: 'loss-by-the-next-keeper',
+    promise:
+      "The next keeper tells the whole loss of a replica although its clock lags behind the last one's.",
+    file: 'src/host/replicas/otherClocks.ts',
+    from: 'noted?.bootId !== moment.bootId',
+    to: 'noted !== null',
+    caughtBy: {
+      sequence:
+        'esxi local autostart protected boards replica; 0s clock-back n2 90s; 45s kill n1; 0s kill e1; 70s nothing',
+      rule: 'writes-lost',
+    },
+  },
 ];

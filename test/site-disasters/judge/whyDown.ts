@@ -84,12 +84,14 @@ const isWell = (scene: Scene, host: string): boolean =>
 function whyDownOnEsxi(scene: Scene, vm: VmWatch): Reason | undefined {
   const { home } = vm;
   if (!scene.canHaveKeeper) return 'no-keeper';
-  // A start that waits for an answer holds the VM's locks, and nobody can answer it on an unplugged host.
+  // A start that waits for an answer holds the VM's locks, and nobody can answer it on a silent host.
   const isLockedAway = scene.site.esxi
     .registrations(vm.name)
     .some(
       ({ host, run }) =>
-        host.name !== home && run?.question !== undefined && scene.has(`unplug ${host.name}`),
+        host.name !== home &&
+        run?.question !== undefined &&
+        scene.has(`unplug ${host.name}`, `hostd-hangs ${host.name}`),
     );
   if (isLockedAway) return 'host-is-unfit';
   if (isWell(scene, home)) return undefined;

@@ -38,7 +38,7 @@ import { testVmOf } from '../../ports/selfTests.ts';
 import { mustHaveFilesOf } from '../../protection/portability/sameFile.ts';
 import { drillCheck } from '../../protection/trials/drillCheck.ts';
 import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
-import { judgeReplicas } from '../../replicas/loss.ts';
+import { judgeReplicas, momentNow } from '../../replicas/loss.ts';
 import { readReplicasSection } from '../../replicas/status.ts';
 import { storedDiskFile, storeInMirror } from '../../store/mirrors/mirrorFiles.ts';
 import { answerList, answerRead, answerWrite } from '../../store/register/entryFiles.ts';
@@ -141,7 +141,10 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
       working: await isOrderedHere(host, uuid),
       poweringOn: await isPoweringOn(host, uuid),
     }),
-    'vmware.keeperState': (params) => answerKeeperState(host, params),
+    'vmware.keeperState': async (params) => ({
+      ...(await answerKeeperState(host, params)),
+      moment: await momentNow(host),
+    }),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
     'diskCopy.store': (copy) => storeInMirror(host, copy),
     'diskCopy.file': async ({ home, name }) => ({

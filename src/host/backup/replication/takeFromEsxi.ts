@@ -85,7 +85,7 @@ export function takeFromEsxi(platform: Replicating, request: TakeRequest): Promi
  */
 async function take(
   store: ReplicaStore,
-  { vm: uuid, on, vmx, fencedAt, allowedS }: TakeRequest,
+  { vm: uuid, on, vmx, fencedAt, leastLossS = 0, allowedS }: TakeRequest,
   prepare: Prepare,
   settle: () => Promise<void>,
 ): Promise<void> {
@@ -107,7 +107,7 @@ async function take(
     hasRivals
   )
     throw refused(`${on} has no complete replica of its present copy.`);
-  const lostS = lossUntil(found.moment, await momentNow(host), fencedAt);
+  const lostS = Math.max(leastLossS, lossUntil(found.moment, await momentNow(host), fencedAt));
   if (lostS > allowedS)
     throw refused(`Its replica would lose up to ${lossInWords(lostS)}, which no admin has accepted.`);
   const originalHost = found.vmware.host;

@@ -26,7 +26,7 @@ export function permitFor(
 ): ReplicaPermit | undefined {
   const off = entryOf(failover, vm.from)?.off;
   const replica = replicaFor(observation, vm);
-  return off && replica && { fencedAt: off.at, allowedS: replica.mostLossS };
+  return off && replica && { fencedAt: off.at, leastLossS: replica.lossS, allowedS: replica.mostLossS };
 }
 
 /**
