@@ -1,16 +1,13 @@
-import type { DeploymentSpec, HostFacts } from '../../../../src/contract/deployment/deployment.ts';
-import { usesSbd } from '../../../../src/contract/deployment/deployment.ts';
+import type { HostFacts } from '../../../../src/contract/deployment/deployment.ts';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { knowsNosymfollow } from '../../../../src/contract/host-api/mountVersion.ts';
 import { libvirtControl } from '../../../../src/provision/libvirtDaemons.ts';
 import { MiB } from '../../../../src/util/units.ts';
-import { testPath } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
-import { SOFTDOG } from '../facts/watchdogs.ts';
 import type { Inspection } from '../plan/inspection.ts';
 import { nodeFindings } from '../plan/packages/nodeFindings.ts';
 import { untestedRelease } from '../plan/warnings.ts';
-import { bad, doubtful, good } from './findings.ts';
+import { bad, good } from './findings.ts';
 
 /** Space for the packages with some reserve, and the space needed if they are already installed. */
 const ROOM_FOR_PACKAGES = 800 * MiB;

@@ -1,17 +1,16 @@
 import { setMaxListeners } from 'node:events';
 import type { LimitFunction } from 'p-limit';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
-import { type ReplicaSettings, type ReplicaWish, shortestIntervalS } from '../../../contract/vm/replicas.ts';
+import { type ReplicaSettings, shortestIntervalS } from '../../../contract/vm/replicas.ts';
 import { hourMs, minuteMs } from '../../../util/units.ts';
 import { disksInUse, disksLock, givingWay } from '../../replicas/locks.ts';
 import { placedOn } from '../../replicas/placedError.ts';
-import type { LocalDiskFile } from '../../replicas/records.ts';
 import { type SendingStatus } from '../../replicas/status.ts';
 import { type NamedVm } from '../../store/register/entry.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 import { type Assigned } from './choosePeer.ts';
 import { type ObservedVm } from './observedVm.ts';
-import { makePass, type PassResult, type PassSource } from './pass.ts';
+import { makePass, type PassResult } from './pass.ts';
 import { PeerLinks } from './peerLinks.ts';
 import { type Replicating } from './ports.ts';
 

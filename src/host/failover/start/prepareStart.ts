@@ -1,33 +1,17 @@
-import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
-import type { DispatchCallParams } from '../../../contract/host-api/dispatchProtocol.ts';
+import { MinimeError } from '../../../contract/errors.ts';
 import { isDisk } from '../../../contract/vm/passedDevice.ts';
-import { outdatedDefinition, type StartOutcome } from '../../../contract/vm/startOutcome.ts';
-import { isActive } from '../../../contract/vm/vm.ts';
 import { withTimeout } from '../../../util/time.ts';
 import type { Definition } from '../../cluster/quorum-disk/format.ts';
-import { verifyDefinition } from '../../cluster/quorum-disk/verifyDefinition.ts';
-import { hasFlag } from '../../cluster/run-files/flags.ts';
-import {
-  forgetStarting,
-  gaveUpSince,
-  noteStarting,
-  type StartingVm,
-  startingVms,
-} from '../../cluster/run-files/starting.ts';
 import { mustBeTheVm } from '../../copies/gate.ts';
-import { rememberAutostart } from '../../copies/rememberedAutostart.ts';
 import { saveOutdatedHere } from '../../copies/saveDefinition.ts';
 import type { Host } from '../../host.ts';
 import { nodeNameOf } from '../../host.ts';
-import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
+import { type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
 import { mustNotHaveOtherFile } from '../../protection/portability/sameFile.ts';
 import { copyIdOf } from '../../store/register/entry.ts';
-import { dropDefinition } from '../stale-definitions/dropDefinition.ts';
-import { reasonToKeepArriving } from './arriving.ts';
 import { prepareMs } from './limits.ts';
-import { noteHomeEarly } from './noteHome.ts';
 import { currentDefinition, diskPathsOf, mustBeCurrent } from './snapshotLayers.ts';
-import { patiently, reasonOf, startDefined, superviseAbandonedStart } from './superviseStart.ts';
+import { patiently } from './superviseStart.ts';
 import { needsReplica, takeReplica } from './takeReplica.ts';
 
 /** What a VM is about to start from. */

@@ -1,9 +1,6 @@
-import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { toErrorInfo } from '../../../contract/errors.ts';
 import type { DispatchCallParams } from '../../../contract/host-api/dispatchProtocol.ts';
-import { isDisk } from '../../../contract/vm/passedDevice.ts';
-import { outdatedDefinition, type StartOutcome } from '../../../contract/vm/startOutcome.ts';
-import { isActive } from '../../../contract/vm/vm.ts';
-import { withTimeout } from '../../../util/time.ts';
+import { type StartOutcome } from '../../../contract/vm/startOutcome.ts';
 import type { Definition } from '../../cluster/quorum-disk/format.ts';
 import { verifyDefinition } from '../../cluster/quorum-disk/verifyDefinition.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
@@ -14,23 +11,17 @@ import {
   type StartingVm,
   startingVms,
 } from '../../cluster/run-files/starting.ts';
-import { mustBeTheVm } from '../../copies/gate.ts';
 import { rememberAutostart } from '../../copies/rememberedAutostart.ts';
-import { saveOutdatedHere } from '../../copies/saveDefinition.ts';
 import type { Host } from '../../host.ts';
-import { nodeNameOf } from '../../host.ts';
-import { type DiskLayer, ordinaryMemory, type VmContent, type VmRecord } from '../../ports/hypervisor.ts';
-import { mustNotHaveOtherFile } from '../../protection/portability/sameFile.ts';
-import { copyIdOf } from '../../store/register/entry.ts';
+import { ordinaryMemory } from '../../ports/hypervisor.ts';
 import { dropDefinition } from '../stale-definitions/dropDefinition.ts';
-import { reasonToKeepArriving } from './arriving.ts';
 import { prepareMs } from './limits.ts';
 import { noteHomeEarly } from './noteHome.ts';
 import { type Prepared, prepareStart } from './prepareStart.ts';
 import { presenceHere } from './presence.ts';
 import { layerAbove } from './snapshotLayers.ts';
 import { patiently, reasonOf, startDefined, superviseAbandonedStart } from './superviseStart.ts';
-import { needsReplica, takeReplica } from './takeReplica.ts';
+import { needsReplica } from './takeReplica.ts';
 
 /*
  * This file answers the call `vm.start`, with which a failover, a rejoin or an admin has a VM started on this

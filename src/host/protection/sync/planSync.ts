@@ -1,44 +1,8 @@
-import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
-import type { Finding } from '../../../contract/finding.ts';
-import type { SyncReport } from '../../../contract/host-api/hostState.ts';
-import { type HostConfig, isAlone } from '../../../contract/host-api/manifest.ts';
-import { isTied } from '../../../contract/host-api/protection.ts';
-import { NewerError } from '../../../contract/stored/stored.ts';
-import type { Definition } from '../../cluster/quorum-disk/format.ts';
-import { changeMoved, type MovedVm, movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
-import type { RunRecord } from '../../cluster/quorum-disk/runRecord.ts';
-import type { DiskKey, WritableDisk } from '../../cluster/quorum-disk/signedFile.ts';
-import { DefinitionStore, type Stored } from '../../cluster/quorum-disk/store.ts';
-import { markSynced, readRecord, writeRecord } from '../../cluster/quorum-disk/syncMark.ts';
-import { withSyncShown } from '../../cluster/run-files/syncProgress.ts';
+import { type Stored } from '../../cluster/quorum-disk/store.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
-import { commit } from '../../store/homeState.ts';
-import { knownCopies } from '../../store/register/entryFiles.ts';
-import { UncountedError } from '../../store/voters.ts';
-import { findingOf } from '../../util/findingOf.ts';
-import { wantedOn } from '../../wanted/wanted.ts';
-import { judgePortability } from '../portability/findings.ts';
-import { PortabilityReader, publishFacts } from '../portability/reader.ts';
-import { keptAutostart, replaceAutostart } from './autostart.ts';
 import { decideSync, type SyncDecision, type SyncView } from './decide.ts';
-import {
-  autostartNotTakenOver,
-  diskWasOld,
-  keptHidden,
-  keptMany,
-  notHere,
-  notRead,
-  writeFailure,
-} from './findings.ts';
-import { noteLateMoves } from './lateMoves.ts';
-import { goneGuests, madeHereSinceMove, splitMoved } from './moved.ts';
-import { noteGuests } from './noteGuests.ts';
-import { ownDefinition, withKnownStorage } from './ownDefinition.ts';
-import { noteDisk } from './run-record/noteDisk.ts';
-import { noteRunning } from './run-record/noteRunning.ts';
-import { noteOwnProcesses, noteOwnVms, type Synced } from './run-record/ownList.ts';
 import { runningElsewhere } from './runningElsewhere.ts';
 
 /**

@@ -11,7 +11,6 @@ import type { DiskKey, WritableDisk } from '../../cluster/quorum-disk/signedFile
 import { DefinitionStore, type Stored } from '../../cluster/quorum-disk/store.ts';
 import { markSynced, readRecord, writeRecord } from '../../cluster/quorum-disk/syncMark.ts';
 import { withSyncShown } from '../../cluster/run-files/syncProgress.ts';
-import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { commit } from '../../store/homeState.ts';
@@ -22,7 +21,7 @@ import { wantedOn } from '../../wanted/wanted.ts';
 import { judgePortability } from '../portability/findings.ts';
 import { PortabilityReader, publishFacts } from '../portability/reader.ts';
 import { keptAutostart, replaceAutostart } from './autostart.ts';
-import { decideSync, type SyncDecision, type SyncView } from './decide.ts';
+import { type SyncDecision } from './decide.ts';
 import {
   autostartNotTakenOver,
   diskWasOld,
@@ -40,7 +39,6 @@ import { planSync } from './planSync.ts';
 import { noteDisk } from './run-record/noteDisk.ts';
 import { noteRunning } from './run-record/noteRunning.ts';
 import { noteOwnProcesses, noteOwnVms, type Synced } from './run-record/ownList.ts';
-import { runningElsewhere } from './runningElsewhere.ts';
 
 /*
  * A sync saves on this host's quorum disk what another host needs to restart this host's VMs: their
