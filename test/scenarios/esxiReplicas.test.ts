@@ -258,3 +258,37 @@ it('an obstacle between two passes is shown for as long as it lasts', () =>
     await site.wait(40);
     expect((await sent()).error).toBeUndefined();
   }));
+
+it('the loss of a replica on KVM is not rounded up when an admin confirms the fencing', () =>
+  withReplica({ hasBoard: false, wanted: { peer: 'n2', folder: vmFolder } }, async (site) => {
+    const [{ at }] = (await site.order('n2', 'status', {})).sections.replicas.held;
+    site.esxi.cutPower('e1');
+    await site.wait(120 - (site.clock.now() - at) / 1000);
+    await site.order('n1', 'vmware.confirmOff', { target: 'e1' });
+    await site.wait(40);
+    expect(running(site)).toEqual([['n2', [1]]]);
+    const events = (await site.order('n1', 'status', {})).sections.history;
+    const { record } = await site.order('n1', 'failover.get', { id: events.failovers[0].id });
+    expect(record.vms[0].attempts.at(-1).lostS).toSatisfy((lostS) => lostS >= 120 && lostS < 130);
+  }));
+
+it.each([
+  ['n1', 5000],
+  ['n2', 5000],
+  ['n2', 90_000],
+])('the loss ends with the fencing although the clock of %s lags by %i ms', (lagging, lagMs) =>
+  withReplica({ hasBoard: false }, async (site) => {
+    site.cluster.host(lagging).wallClock.setBack(site.clock.now(), lagMs);
+    await site.wait(30);
+    site.cluster.kill('n1');
+    site.esxi.cutPower('e1');
+    await site.wait(1000);
+    await site.order('n2', 'vmware.confirmOff', { target: 'e1' });
+    const lossAfter = async (seconds) => {
+      await site.wait(seconds);
+      return (await site.order('n2', 'replica.start', { uuid })).lossS;
+    };
+    const lossS = await lossAfter(40);
+    expect([lossS > 1000, await lossAfter(600)]).toEqual([true, lossS]);
+  }),
+);

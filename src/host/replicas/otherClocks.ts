@@ -36,13 +36,14 @@ export async function noteClockOf(host: Host, other: string, theirs: Moment): Pr
 }
 
 /**
- * Turns a moment of the host `other` into a moment of this host's boot. A difference between the two clocks
- * then looks as if this host's clock had been set, which `timeBetween` allows for. The moment is returned as
- * it is unless this host has seen the other one in that boot.
+ * Moves a moment of the host `other` back by as much as this host's clock lags behind that host's, so that
+ * no loss is understated. A moment is never moved forward, because the fencing that ends the loss may have
+ * the other host's time too. The moment also stays as it is unless this host has seen the other in that boot.
  */
 export async function asOwnMoment(host: Host, other: string, moment: Moment): Promise<Moment> {
   const noted = await readJsonIfExists(pathOf(host, other), bootGapSchema);
   if (noted?.bootId !== moment.bootId) return moment;
-  const { bootId } = await host.machine.identity();
-  return { at: moment.at, bootId, bootedAt: moment.bootedAt + noted.gapMs };
+  const { bootId, bootedAt } = await host.machine.identity();
+  const at = bootedAt + uptimeMs(moment) - noted.gapMs;
+  return at < moment.at ? { at, bootId, bootedAt } : moment;
 }

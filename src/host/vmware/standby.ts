@@ -137,7 +137,8 @@ export class KeeperStandby {
     if (!answer.isKeeper) return `The agent of ${holder} cannot do it. Its log says why.`;
     const isPrompt = clock.elapsed() - askedAt <= promptMs;
     try {
-      if (answer.moment !== undefined && isPrompt) await noteClockOf(this.#host, holder, answer.moment);
+      if (answer.moment !== undefined && isPrompt && holder !== this.#self)
+        await noteClockOf(this.#host, holder, answer.moment);
       if (answer.signed !== undefined && state.alone !== true) await keepLocalCopy(this.#host, answer.signed);
       this.#version = answer.version;
       if (answer.seen !== undefined) await mergeSeen(this.#host, await localCopy(this.#host), answer.seen);

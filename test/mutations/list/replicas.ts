@@ -281,8 +281,8 @@ export const replicas: Mutation[] = [
     name: 'loss-by-a-lagging-keeper',
     promise: "A replica on KVM tells its whole loss although the keeper's clock lags.",
     file: 'src/host/vmware/failover/fromReplica.ts',
-    from: 'leastLossS: replica.lossS',
-    to: 'leastLossS: undefined',
+    from: 'replica?.onKvm && replica.lossS',
+    to: 'undefined',
     caughtBy: {
       sequence:
         'esxi local autostart protected boards replica replica-on-kvm; 0s clock-back n1 90s; 45s kill e1',

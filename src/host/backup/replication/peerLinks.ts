@@ -2,6 +2,7 @@ import { toErrorInfo } from '../../../contract/errors.ts';
 import { withTimeout } from '../../../util/time.ts';
 import { hourMs } from '../../../util/units.ts';
 import { type Clock } from '../../ports/clock.ts';
+import { placedAt } from '../../replicas/placedError.ts';
 import { type ReplicaPeer } from '../targets/replica/replicaCalls.ts';
 
 /**
@@ -46,7 +47,12 @@ export class PeerLinks {
       close,
       ask: (call, params) => {
         const asking = withTimeout(
-          opening.then((peer) => peer.ask(call, params)),
+          opening.then((peer) =>
+            // A receiver of release 0.4.1 does not name itself in its errors.
+            peer.ask(call, params).catch((error: unknown) => {
+              throw placedAt(name, error);
+            }),
+          ),
           call === 'commit' ? answerMs.commit : answerMs.usual,
           { clock, message: `${name} does not answer. Its storage may hang.` },
         );

@@ -26,7 +26,9 @@ export function permitFor(
 ): ReplicaPermit | undefined {
   const off = entryOf(failover, vm.from)?.off;
   const replica = replicaFor(observation, vm);
-  return off && replica && { fencedAt: off.at, leastLossS: replica.lossS, allowedS: replica.mostLossS };
+  // The keeper starts a replica on ESXi itself, by its own clock.
+  const leastLossS = replica?.onKvm && replica.lossS;
+  return off && replica && { fencedAt: off.at, leastLossS, allowedS: replica.mostLossS };
 }
 
 /**

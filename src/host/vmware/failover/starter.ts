@@ -197,6 +197,8 @@ export class Starter {
     // The entry of its last try must be gone, or that would count as the failure of this one.
     if (found === undefined || moves.some((move) => move.uuid === vm.uuid && move.failover)) return;
     const { isReplica, ...place } = found;
+    // In the round in which an admin confirms the fencing, the loss is still the rounded one that is shown.
+    if (isReplica && observation.replicas.get(vm.vmx)?.isFenced !== true) return;
     const target = { ...place, replica: isReplica && permitFor(failover, observation, vm) };
     // One at a time, so that they are listed in restart order.
     this.#steps.run({ key: kvmTurn, what: `start ${vm.name} on KVM` }, async () => {
