@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { lossOfOldDisks, lossOfReplica } from '../../src/contract/vm/replicas.ts';
 import { setStartFault } from '../../src/embedded/breakage.ts';
@@ -78,6 +78,50 @@ it('a living host whose disk is dead stops its VM before the old disks start', (
     await site.wait(45);
     await start(site, 'n3', id);
     expect(running(site)).toEqual([['n3', [1, 2]]]);
+  }));
+
+it.each([
+  ['read-only', 'is read-only'],
+  ['dead', 'EIO'],
+])('a VM keeps running if the old disks that should replace it lie on the same %s disk', (fault, words) =>
+  withReplica(async (site) => {
+    await failOverAndReturn(site);
+    await site.order('n1', 'vm.migrate', { uuid, to: 'n3' });
+    await site.wait(60);
+    const { id } = (await statesOf(site)).find(({ kind, place }) => kind === 'old-disks' && place === 'n3');
+    dataDiskOf(site.cluster, 'n3').fault = fault;
+    await site.wait(45);
+    await expect(start(site, 'n3', id)).rejects.toThrow(words);
+    dataDiskOf(site.cluster, 'n3').fault = undefined;
+    await site.wait(45);
+    expect(running(site)).toEqual([['n3', [1, 3]]]);
+  }),
+);
+
+it('a VM keeps its disks if the old disks that should replace them on the same host are gone', () =>
+  withReplica(async (site) => {
+    await failOverAndReturn(site);
+    await site.order('n1', 'vm.migrate', { uuid, to: 'n3' });
+    await site.wait(60);
+    const { id } = (await statesOf(site)).find(({ kind, place }) => kind === 'old-disks' && place === 'n3');
+    const folder = site.cluster.at(localFolder, 'n3');
+    dataDiskOf(site.cluster, 'n3').fault = 'full';
+    await site.wait(45);
+    for (const name of readdirSync(folder)) if (name.includes('before-failover')) rmSync(`${folder}/${name}`);
+    await site.order('n3', 'vm.power', { uuids: [uuid], action: 'force-off' });
+    await expect(start(site, 'n3', id)).rejects.toThrow('is gone');
+    dataDiskOf(site.cluster, 'n3').fault = undefined;
+    await site.order('n3', 'vm.power', { uuids: [uuid], action: 'start' });
+    expect(running(site)).toEqual([['n3', [1, 3]]]);
+  }));
+
+it('a replica on a read-only disk is refused in words, and the VM keeps running', () =>
+  withReplica(async (site) => {
+    dataDiskOf(site.cluster, 'n3').fault = 'read-only';
+    await site.wait(45);
+    dataDiskOf(site.cluster, 'n1').fault = 'read-only';
+    await expect(start(site, 'n1')).rejects.toThrow('on n1 is read-only');
+    expect(running(site).map(([host]) => host)).toEqual(['n3']);
   }));
 
 it('if the chosen state fails to start, the others are still there', () =>

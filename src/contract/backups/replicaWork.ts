@@ -22,6 +22,8 @@ export const replicaWork = {
     params: vm.extend({ mark: z.uuid(), isMove: z.boolean(), resumes: z.boolean().optional() }),
     result: nothing,
   },
+  /** Rejects if the old disks with this `id`, or else the replica, could not be placed. Moves no file. */
+  'check-state': { params: vm.extend({ id: z.string().optional() }), result: nothing },
   /** Gives the old disks with this `id` their paths back, for the order with this `mark`. */
   'place-old-disks': { params: vm.extend({ id: z.string(), mark: z.uuid() }), result: nothing },
   /** Renames the disks of a VM that is off on this host, and records them as old disks. */

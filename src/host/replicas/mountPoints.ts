@@ -49,3 +49,15 @@ export async function mustBeMounted(host: Host, path: string): Promise<void> {
     });
   }
 }
+
+/** Rejects if the path lies on a file system that is mounted read-only, as ext4 is after a storage error. */
+export async function mustBeWritable(host: Host, path: string): Promise<void> {
+  const mount = await host.machine.mountAt(posix.dirname(path));
+  if (mount?.readOnly !== true) return;
+  throw new MinimeError({
+    kind: 'storage',
+    message: `${mount.folder} on ${await nodeNameOf(host)} is read-only, so no VM can start from there.`,
+    remedy:
+      'Nothing was changed. Repair that disk and mount it for writing, or choose a state on another host.',
+  });
+}

@@ -4,6 +4,7 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { locateCopies } from '../../copies/locate.ts';
 import type { Host } from '../../host.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
+import { mustBeWritable } from '../../replicas/mountPoints.ts';
 import {
   heldReplicas,
   type OldDisks,
@@ -168,14 +169,15 @@ async function areInUse({ hypervisor }: Host, { disks }: OldSet): Promise<boolea
 }
 
 /**
- * Gives old disks their paths back, for an order that makes them the copy with this `mark`. The set records
- * the mark first, as `takenAs`, so that `settleOldDisks` can complete or undo this.
+ * Returns the set of old disks with this `id`, and rejects if it could not be placed. It does not look at the
+ * paths that the disks would get, because the VM's present disks may still be there.
  */
-export async function placeOldDisks(
+export async function checkOldDisks(
   platform: Replicating,
-  { vm: uuid, id, mark }: BackupWorkParams<'place-old-disks'>,
-): Promise<void> {
-  const { host, images } = platform;
+  uuid: string,
+  id: string,
+): Promise<{ old: OldDisks; set: OldSet }> {
+  const { host } = platform;
   const old = await oldDisks.read(host, uuid);
   const set = old?.sets.find(({ state }) => state?.id === id);
   if (old === undefined || set === undefined) throw replicaInUse();
@@ -185,15 +187,29 @@ export async function placeOldDisks(
       message: `A VM has the old disks of ${old.name} attached.`,
       remedy: 'Detach them first.',
     });
-  for (const { path, file } of set.disks) {
+  for (const { file } of set.disks) {
     if (!(await hasFileOnItsDisk(platform, file)))
       throw new MinimeError({
         kind: 'not-found',
         message: `The old disk ${file} is gone.`,
         remedy: 'Choose another state.',
       });
-    await mustBeFreePath(platform, path);
+    await mustBeWritable(host, file);
   }
+  return { old, set };
+}
+
+/**
+ * Gives old disks their paths back, for an order that makes them the copy with this `mark`. The set records
+ * the mark first, as `takenAs`, so that `settleOldDisks` can complete or undo this.
+ */
+export async function placeOldDisks(
+  platform: Replicating,
+  { vm: uuid, id, mark }: BackupWorkParams<'place-old-disks'>,
+): Promise<void> {
+  const { host, images } = platform;
+  const { old, set } = await checkOldDisks(platform, uuid, id);
+  for (const { path } of set.disks) await mustBeFreePath(platform, path);
   await writeSets(
     host,
     old,

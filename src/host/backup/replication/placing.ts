@@ -8,6 +8,7 @@ import type { VmRecord } from '../../ports/hypervisor.ts';
 import { openDefinition } from '../../replicas/definition.ts';
 import { overlayOf } from '../../replicas/localDisks.ts';
 import { replicaInUse } from '../../replicas/locks.ts';
+import { mustBeWritable } from '../../replicas/mountPoints.ts';
 import { type Held, heldReplicas, replicaSources } from '../../replicas/records.ts';
 import { headsOf, kvmCopyId, type NamedVm, standingOf } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
@@ -32,6 +33,19 @@ import { type Replicating } from './ports.ts';
  */
 
 /**
+ * Rejects if `placeReplica` would refuse this replica for a start. It does not look at the paths that the
+ * images would get, because the VM's present disks may still be there.
+ */
+export async function checkReplica(platform: Replicating, uuid: string): Promise<void> {
+  const { host } = platform;
+  const found = await heldReplicas.read(host, uuid);
+  if (found?.isReady !== true || found.taken !== undefined) throw replicaInUse();
+  const held = await mustBeProved(localStore(platform), found);
+  for (const { path } of held.disks) await mustBeWritable(host, path);
+  await mustHaveMedia(platform, (await openDefinition(host, uuid, held.definition)).content.xml);
+}
+
+/**
  * Gives the images of a replica the paths of the VM's disks. In a move, each image also gets an empty
  * overlay. The replica's record is marked as `taken` before any file moves, so that `settleReplica` can
  * complete or undo this from any point. `translatedXml` is the definition of a VM that comes from ESXi.
@@ -44,6 +58,7 @@ export async function placeReplica(
   const { host, images, replication } = platform;
   const found = await heldReplicas.read(host, uuid);
   if (found?.isReady !== true || found.taken !== undefined) throw replicaInUse();
+  for (const { path } of found.disks) await mustBeWritable(host, path);
   const store = localStore(platform);
   // The images must be as the last pass has left them. The log is applied, and a next state is dropped.
   const held = await withOnlyItsState(store, await mustBeProved(store, found));

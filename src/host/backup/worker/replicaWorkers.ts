@@ -2,9 +2,9 @@ import { type BackupWorkParams, type BackupWorkResult } from '../../../contract/
 import { replicaWork } from '../../../contract/backups/replicaWork.ts';
 import { sendUnderOverlays } from '../replication/departure.ts';
 import { setOwnDisksAside } from '../replication/oldCopies.ts';
-import { placeOldDisks, settleOldDisks } from '../replication/oldDisks.ts';
+import { checkOldDisks, placeOldDisks, settleOldDisks } from '../replication/oldDisks.ts';
 import { olderDisk } from '../replication/ownDisks.ts';
-import { placeReplica, settleReplica } from '../replication/placing.ts';
+import { checkReplica, placeReplica, settleReplica } from '../replication/placing.ts';
 import { type Replicating } from '../replication/ports.ts';
 import { replicate } from '../replication/sender.ts';
 import { takeFromEsxi } from '../replication/takeFromEsxi.ts';
@@ -23,6 +23,8 @@ export const replicaWorkers = (platform: Replicating): ReplicaWorkers => ({
   replicate: (_, { signal }) => done(replicate(platform, signal)),
   'place-replica': (params) => done(placeReplica(platform, params)),
   'settle-replica': ({ vm }) => done(settleReplica(platform, vm).then(() => settleOldDisks(platform, vm))),
+  'check-state': ({ vm, id }) =>
+    done(id === undefined ? checkReplica(platform, vm) : checkOldDisks(platform, vm, id)),
   'place-old-disks': (params) => done(placeOldDisks(platform, params)),
   'set-aside': ({ vm }) => done(setOwnDisksAside(platform, vm)),
   'check-own-disks': async ({ vm: uuid }) => {

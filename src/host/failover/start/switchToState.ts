@@ -22,6 +22,8 @@ interface LocalState {
   definition: string | undefined;
   /** How many seconds of writes a start from this state loses at most. */
   lossS: number;
+  /** The ID of the old disks, or undefined for the replica. */
+  oldDisks?: string;
   /**
    * Makes sure that the present copy is off, or rejects. The record of copies already forbids that copy to
    * start, so it stays off.
@@ -40,10 +42,14 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
   const self = await nodeNameOf(host);
   const definition = await openDefinition(host, uuid, state.definition);
   const { content } = definition;
+  // If the present copy is here, it is stopped and set aside before the state is placed. So whatever speaks
+  // against the state must be found first. Otherwise the placing comes first, and checks the same.
+  const isHere = current?.copy.host === self;
+  if (isHere) await host.backupWork.do('check-state', { vm: uuid, id: state.oldDisks });
   // The order gives the new copy its `mark`. `switchTo` calls `make`, and records that this copy is the VM.
   await withOrder(host, { uuid, name, generation: current?.id }, state.cause, async ({ mark, switchTo }) => {
     const make = async (): Promise<void> => {
-      if (current?.copy.host === self) {
+      if (isHere) {
         // The present copy is here and has the same paths, so its disks must be set aside first. They are
         // kept as old disks, to which an admin can go back.
         await state.release(mark);

@@ -79,6 +79,7 @@ export function takeOldDisks(host: Host, vm: NamedVm, id: string, acceptedS: num
       cause: fromOldDisks,
       definition,
       lossS,
+      oldDisks: id,
       release: (mark) => mustBeReleased(host, entry, mark),
       place: (mark) => host.backupWork.do('place-old-disks', { vm: vm.uuid, id, mark }),
     });
