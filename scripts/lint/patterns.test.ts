@@ -7,6 +7,8 @@ test.each([
   ['protection/sync/a.ts', 'await vmware.setAutostart(id, !held);', 1],
   ['protection/sync/a.ts', 'await vmware.setAutostart(id, false); loop.start();', 0],
   ['agent/a.ts', 'await readRunRecord(disk); (await readVmList(host, of))[0].unsaved;', 3],
+  ['backup/a.ts', 'sshToPeer(routesToPeer(config, peer)[0]); dispatch?.hosts[peer];', 3],
+  ['backup/a.ts', 'bulkRoutes(config, peer); dispatch?.hosts[peer] !== undefined;', 0],
   ['wanted/a.ts', 'await readRunRecord(disk);', 0],
   [
     'agent/a.ts',

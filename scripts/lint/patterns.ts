@@ -49,6 +49,12 @@ const rules: readonly Rule[] = [
     why: 'only src/host/store knows who must answer; write to a quorum disk with its commit',
   },
   {
+    files: /^src\/host\//,
+    except: /^src\/host\/adapters\/linux\/(ssh|bulk)\//,
+    refused: /\b(routesToPeer|sshToPeer)\(|\bdispatch\??\.hosts\[[^\]]*\](?! [!=]== undefined)/g,
+    why: "bulk data could starve Corosync; take another host's address from bulkRoutes, and connect with openBulk",
+  },
+  {
     files: /./,
     except: readsAddresses,
     alsoInTests: true,

@@ -154,6 +154,13 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     guards: ['electron/console/deploy/cib'],
   },
   {
+    name: 'bulk-traffic',
+    needs: ['lab'],
+    runs: [lab('bulkTraffic')],
+    minutes: 4,
+    guards: ['src/host/adapters/linux/bulk', 'src/host/adapters/linux/libvirt/migration'],
+  },
+  {
     name: 'copies',
     needs: ['lab'],
     runs: [lab('copies')],

@@ -1,3 +1,4 @@
+import { MinimeError } from '../../contract/errors.ts';
 import type { PassedDevice } from '../../contract/vm/passedDevice.ts';
 import type { Trial } from '../../contract/vm/trial.ts';
 import type { Pause, VmState } from '../../contract/vm/vm.ts';
@@ -297,6 +298,9 @@ export interface MigrationOptions {
   /** Called with 0 to 100 whenever the value changes. */
   onProgress?: (percent: number) => void;
 }
+
+/** A migration was given up, because the guest changes its memory too fast. It still runs here, at full speed. */
+export class NotConverging extends MinimeError {}
 
 export interface PullOptions {
   signal: AbortSignal;

@@ -39,14 +39,17 @@ export class S3Client {
   readonly #bucket: Bucket;
   readonly #clock: StoreClock;
   readonly #signal: AbortSignal | undefined;
+  readonly #pace: PutOptions['pace'];
   readonly #agent: Agent;
   readonly #inTurn = pLimit(8);
   #waitsS = firstWaitsS;
 
-  constructor(bucket: Bucket, clock: StoreClock, signal?: AbortSignal) {
+  /** `pace`: for all data, in both directions. */
+  constructor(bucket: Bucket, clock: StoreClock, signal?: AbortSignal, pace?: PutOptions['pace']) {
     this.#bucket = bucket;
     this.#clock = clock;
     this.#signal = signal;
+    this.#pace = pace;
     this.#agent = agentFor(bucket);
   }
 
@@ -71,9 +74,11 @@ export class S3Client {
     const { host } = new URL(this.#bucket.address);
     const outgoing = request({ ...this.#signed(wanted), agent: this.#agent, signal: this.#signal });
     outgoing.setTimeout(silenceMs, () => outgoing.destroy(timedOut()));
+    const paceAll = this.#pace;
     const paced = async function* (): AsyncGenerator<Buffer> {
       for (const chunk of content) {
         await pace?.(chunk.length);
+        await paceAll?.(chunk.length);
         yield chunk;
       }
     };
@@ -85,6 +90,7 @@ export class S3Client {
       const body = await bodyOf(incoming, Math.max(expected, limits.vaultAnswer.value), host);
       // A server may refuse before it has all of the content.
       if (!outgoing.writableEnded) outgoing.destroy();
+      await paceAll?.(body.length);
       return { status: incoming.statusCode ?? 0, headers: incoming.headers, body };
     } catch (error) {
       outgoing.destroy();

@@ -22,10 +22,10 @@ export class S3Store implements ObjectStore {
   /** Empty, or with a slash at its end. */
   readonly #folder: string;
 
-  constructor(bucket: Bucket, clock: StoreClock, signal?: AbortSignal) {
+  constructor(bucket: Bucket, clock: StoreClock, signal?: AbortSignal, pace?: PutOptions['pace']) {
     this.#bucket = bucket;
     this.#clock = clock;
-    this.#client = new S3Client(bucket, clock, signal);
+    this.#client = new S3Client(bucket, clock, signal, pace);
     this.#folder = [...bucket.address.split('/').slice(4), ''].join('/');
   }
 

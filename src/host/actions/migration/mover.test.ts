@@ -15,6 +15,7 @@ import { setFlag } from '../../cluster/run-files/flags.ts';
 import { addRequest, dropRequest, readRequests } from '../../cluster/run-files/moveRequests.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
 import type { Host } from '../../host.ts';
+import { NotConverging } from '../../ports/hypervisor.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { plainSpec } from '../../testing/fakeHypervisor.ts';
 import { tendMoves } from './automatic.ts';
@@ -107,6 +108,31 @@ it('notes where VMs went, except those that an admin migrated', async () => {
   await evacuate();
   const { events } = await readJournal(host);
   expect(events.map(({ text }) => text)).toEqual(['web migrated from n1 to n2.']);
+});
+
+it('leaves a VM that does not converge where it is, tries no other host, and says why', async () => {
+  others.n3 = { free: 20 * gib, cpuPercent: 5, running: [] };
+  const tries: Vm[] = [];
+  onTheWay = async (vm) => {
+    tries.push(vm);
+    if (vm === 'db')
+      throw new NotConverging({ kind: 'tool-failed', message: 'It is busy.', remedy: 'Wait.' });
+  };
+  expect(await evacuate()).toEqual({
+    web: expect.stringMatching(/^moved/),
+    db: expect.stringMatching(/^failed/),
+  });
+  expect(tries.sort()).toEqual(['db', 'web']);
+  expect((await readMoves(host))?.vms).toContainEqual(
+    expect.objectContaining({ reason: 'It is busy. Wait.' }),
+  );
+  expect((await readJournal(host)).events).toContainEqual(
+    expect.objectContaining({
+      severity: 'warning',
+      text: expect.stringMatching(/^db was not migrated/),
+      details: ['It is busy. Wait.'],
+    }),
+  );
 });
 
 it('does not decide that there is no room while the memory of a moving VM counts twice', async () => {

@@ -5,7 +5,7 @@ import { dropRequest, readRequests } from '../../cluster/run-files/moveRequests.
 import { type Moves, movesDisplay, readMoves } from '../../cluster/run-files/moves.ts';
 import type { StatusFile } from '../../cluster/run-files/statusFile.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
-import { type MigrationOptions } from '../../ports/hypervisor.ts';
+import { type MigrationOptions, NotConverging } from '../../ports/hypervisor.ts';
 import { usesReplica } from '../../protection/portability/findings.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
 import { restoreSnapshots } from '../../protection/sync/snapshots.ts';
@@ -212,14 +212,30 @@ class Mover {
 
   async #failed(move: Move, to: string, error: unknown): Promise<void> {
     const { kind, message, remedy } = toErrorInfo(error);
+    const reason = [message, remedy].filter((part) => part !== undefined).join(' ');
     if (move.state === 'moved') return;
     if (await this.hasArrivedAnyway(move, to)) return;
     if (this.#signal.aborted) this.#list.stays(move, cancelled);
     else if (move.withdrawn === true) this.#giveUp(move, cancelled);
+    else if (error instanceof NotConverging) await this.#tooBusy(move, to, reason);
     else if (kind === 'busy' && move.laterTries < busyTries)
       this.#list.later(move, this.#host.clock.elapsed(), message);
     else if (kind === 'cancelled') this.#list.refused(move, to, `${to} was lost while the VM was on its way`);
-    else this.#list.refused(move, to, [message, remedy].filter((part) => part !== undefined).join(' '));
+    else this.#list.refused(move, to, reason);
+  }
+
+  /** No other host is tried: that would slow the guest down as long again, on the same network. */
+  async #tooBusy(move: Move, to: string, reason: string): Promise<void> {
+    this.#list.stays(move, reason);
+    const self = await nodeNameOf(this.#host);
+    const text = `${move.name} was not migrated from ${self} to ${to}.`;
+    await noteEvent(this.#host, {
+      kind: 'vm-power',
+      severity: 'warning',
+      host: self,
+      text,
+      details: [reason],
+    });
   }
 
   /**

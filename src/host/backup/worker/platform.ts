@@ -1,5 +1,7 @@
+import { linuxNetwork } from '../../adapters/linux/bulk/network.ts';
+import { Transfer } from '../../adapters/linux/bulk/transfer.ts';
 import { PhysicalDisks } from '../../adapters/linux/machine/physicalDisks.ts';
-import { type OpenTransport, openProcess, type Transport } from '../../adapters/linux/ssh/ssh.ts';
+import { type OpenTransport, openProcess, type Pace, type Transport } from '../../adapters/linux/ssh/ssh.ts';
 import type { Host } from '../../host.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { qemuImages } from '../images/images.ts';
@@ -34,7 +36,20 @@ function whenNeeded<Place>(load: () => Promise<Open<Place>>): Open<Place> {
   };
 }
 
-export function linuxPlatform(host: Host, runner: Runner, open: OpenTransport = openProcess): Platform {
+/** Keeps a connection with this machine to the rule for bulk traffic. */
+export const bulkPace = ({ config, clock, paths }: Host, runner: Runner, machine: string): Pace =>
+  new Transfer({ config, clock, network: linuxNetwork(runner), runFolder: paths.run }, machine).pace;
+
+export function linuxPlatform(
+  host: Host,
+  runner: Runner,
+  openUnpaced: OpenTransport = openProcess,
+): Platform {
+  const paceTo = (machine: string): Pace => bulkPace(host, runner, machine);
+  const open: OpenTransport = (argv, bulkTo) => ({
+    ...openUnpaced(argv),
+    pace: bulkTo === undefined ? undefined : paceTo(bulkTo),
+  });
   const images = { ...qemuImages(runner), forVms: linuxForVms(runner) };
   return {
     host,
@@ -48,14 +63,14 @@ export function linuxPlatform(host: Host, runner: Runner, open: OpenTransport = 
       (await import('../targets/cluster-disk/openDisk.ts')).openDisks(host, images, open),
     ),
     openStore: async (...given) =>
-      (await import('../targets/vault/openStore.ts')).linuxStores(host, open)(...given),
+      (await import('../targets/vault/openStore.ts')).linuxStores(host, open, paceTo)(...given),
     replication: async () =>
       (await import('../replication/linux/linuxReplication.ts')).linuxReplication(host, runner, open),
     physicalDisks: () => new PhysicalDisks(runner),
     forOneTask: async (work) => {
       const opened: Transport[] = [];
       const own = linuxPlatform(host, runner, (argv) => {
-        const transport = open(argv);
+        const transport = openUnpaced(argv);
         opened.push(transport);
         return transport;
       });

@@ -17,6 +17,7 @@ import type {
 import type { Runner } from '../../../ports/runner.ts';
 import type { Watch } from '../../../ports/watch.ts';
 import { CachedValue } from '../../../util/cachedValue.ts';
+import { linuxNetwork } from '../bulk/network.ts';
 import { parseCapabilities } from './capabilities.ts';
 import { setCopyMark } from './definitions/copyMark.ts';
 import { noteDamage } from './definitions/damageNote.ts';
@@ -93,6 +94,7 @@ export class LibvirtHypervisor implements Hypervisor {
       clock: systemClock,
       runFolder,
       reach: reachByTcp,
+      network: linuxNetwork(runner),
     });
     this.#lifecycle = new Lifecycle(runner, this.#virsh, runFolder, nvram);
     this.#listing = new CachedValue(() => readListing(this.#virsh, () => this.processes()), {

@@ -10,9 +10,14 @@ export interface Transport {
   /** Resolves when the process has ended, with the last line of its standard error. */
   ended: Promise<string>;
   stop(): void;
+  pace?: Pace | undefined;
 }
 
-export type OpenTransport = (argv: readonly string[]) => Transport;
+/** Counts bytes of disk data that a connection carries, and resolves when it may carry more. */
+export type Pace = (bytes: number) => Promise<void>;
+
+/** `bulkTo`: the address or name of the other end, if the connection carries disk data. */
+export type OpenTransport = (argv: readonly string[], bulkTo?: string) => Transport;
 
 const keptStderr = 2000;
 
@@ -66,7 +71,7 @@ export interface PeerRoute {
   own?: string | undefined;
 }
 
-/** Best network first. Empty if this host does not know how to reach the node. */
+/** In Corosync's order, which is for calls: bulk data takes `bulkRoutes`. Empty if this host does not know how to reach the node. */
 export function routesToPeer(config: HostConfig | undefined, node: string): PeerRoute[] {
   const { port, hosts = {} } = config?.dispatch ?? {};
   const own = hosts[config?.nodeName ?? ''] ?? [];

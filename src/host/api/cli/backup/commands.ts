@@ -4,7 +4,7 @@ import { isVaultPlace, vaultNameOf } from '../../../../contract/backups/vault.ts
 import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts';
 import { openHeld } from '../../../backup/targets/cluster-disk/openHeld.ts';
 import { findSource } from '../../../backup/targets/findPoints.ts';
-import { linuxPlatform } from '../../../backup/worker/platform.ts';
+import { bulkPace, linuxPlatform } from '../../../backup/worker/platform.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { untilStopped } from '../untilStopped.ts';
 import type { HostContext } from './context.ts';
@@ -60,12 +60,16 @@ export async function serveBackupDisk(
   { host, runner, terminal }: LinuxContext,
   name: string | { replicasOf: string },
 ): Promise<void> {
+  const { input, output } = terminal;
+  // sshd names the address of the other host first.
+  const from = process.env.SSH_CONNECTION?.split(' ')[0];
+  const pace = from === undefined ? undefined : bulkPace(host, runner, from);
   if (typeof name !== 'string') {
     setPriority(0);
     return await (await import('../../../backup/targets/replica/receiver.ts')).serveReplicas(
       linuxPlatform(host, runner),
       name.replicasOf,
-      terminal,
+      { input, output, pace },
     );
   }
   // sshd, through which other hosts connect, has a higher priority than VMs. Backups must have a lower one.
@@ -74,9 +78,9 @@ export async function serveBackupDisk(
     return await (await import('../../../backup/targets/vault/openStore.ts')).serveUsbDisk(
       host,
       vaultNameOf(name),
-      terminal,
+      { input, output, pace },
     );
   const { images } = linuxPlatform(host, runner);
   const { serveRepository } = await import('../../../backup/targets/remote/serveRepository.ts');
-  await serveRepository(() => openHeld(host, images, name), terminal.input, terminal.output);
+  await serveRepository(() => openHeld(host, images, name), input, output, pace);
 }

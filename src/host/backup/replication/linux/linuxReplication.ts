@@ -2,9 +2,11 @@ import { stat } from 'node:fs/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { receiverCommand } from '../../../../contract/vm/replicas.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
+import { openBulk } from '../../../adapters/linux/bulk/openBulk.ts';
+import { bulkRoutes } from '../../../adapters/linux/bulk/rule.ts';
 import { findVolume } from '../../../adapters/linux/libvirt/definitions/volumes.ts';
 import { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
-import { forDiskData, type OpenTransport, routesToPeer, sshToPeer } from '../../../adapters/linux/ssh/ssh.ts';
+import { type OpenTransport } from '../../../adapters/linux/ssh/ssh.ts';
 import { type Host } from '../../../host.ts';
 import { type Runner } from '../../../ports/runner.ts';
 import { localDisksOf, nothingIsShared } from '../../../replicas/localDisks.ts';
@@ -65,10 +67,7 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
   };
 }
 
-/**
- * Connects to the receiver on `peer` over SSH. The cluster's networks are tried from last to first, because
- * Corosync uses the first, and the data of disks should not delay its messages.
- */
+/** Connects to the receiver on `peer` over SSH. */
 async function reach(host: Host, peer: string, open: OpenTransport): Promise<ReplicaPeer> {
   const lost = (details: string): MinimeError =>
     new MinimeError({
@@ -90,10 +89,10 @@ async function reach(host: Host, peer: string, open: OpenTransport): Promise<Rep
   };
   // This first value is thrown only if there is no route to the peer.
   let lastFailure: unknown = lost('It is no host of this cluster.');
-  for (const route of routesToPeer(await host.config(), peer).reverse()) {
+  for (const route of bulkRoutes(await host.config(), peer)) {
     try {
       return await connectWithin(
-        open([...sshToPeer(route, { ...forDiskData, ServerAliveInterval: '4' }), receiverCommand]),
+        openBulk(open, route, receiverCommand, { ServerAliveInterval: '4' }),
         replicaCalls,
         failures,
         async (connection) => connection,

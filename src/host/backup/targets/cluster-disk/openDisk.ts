@@ -4,13 +4,9 @@ import {
   serveDiskCommand,
 } from '../../../../contract/backups/backupDisk.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import {
-  forDiskData,
-  type OpenTransport,
-  openProcess,
-  routesToPeer,
-  sshToPeer,
-} from '../../../adapters/linux/ssh/ssh.ts';
+import { openBulk } from '../../../adapters/linux/bulk/openBulk.ts';
+import { bulkRoutes } from '../../../adapters/linux/bulk/rule.ts';
+import { type OpenTransport, openProcess } from '../../../adapters/linux/ssh/ssh.ts';
 import type { Host } from '../../../host.ts';
 import type { Images } from '../../images/images.ts';
 import type { Failures } from '../remote/failures.ts';
@@ -47,8 +43,8 @@ async function connect(
   const holder = await holderOf(host, name);
   const failures = failuresWith(name, holder);
   let failed: unknown = failures.refusal('');
-  for (const way of routesToPeer(await host.config(), holder)) {
-    const transport = open([...sshToPeer(way, forDiskData), serveDiskCommand(name)]);
+  for (const way of bulkRoutes(await host.config(), holder)) {
+    const transport = openBulk(open, way, serveDiskCommand(name));
     try {
       const options = { name: formatDiskPlace(name), failures, onBroken };
       return await openWithin(transport, options);

@@ -28,7 +28,7 @@ export const reachOverSsh = (
   keepOpen<MachinePlace>(
     (place, onBroken) =>
       loggingIn(host, place, (argv, name) =>
-        openWithin(open(argv), { name, failures: failuresOf(name), onBroken }),
+        openWithin(open(argv, place.machine), { name, failures: failuresOf(name), onBroken }),
       ),
     formatMachinePlace,
   );

@@ -19,7 +19,7 @@ import {
   REPOSITORY_PROTOCOL,
   repositoryCalls,
 } from './protocol.ts';
-import { withBytes } from './withBytes.ts';
+import { bytesIn, withBytes } from './withBytes.ts';
 
 interface AskOptions {
   signal?: AbortSignal;
@@ -91,6 +91,8 @@ export class RepositoryConnection<C extends Calls = typeof repositoryCalls> {
     try {
       const asked = telling === undefined ? params : { ...params, progressToken };
       const answer = await this.#connection.sendRequest<unknown>(name, asked, cancellation.token);
+      // Afterwards, so that calls keep their order. Callers have only a few on their way.
+      await this.#transport.pace?.(bytesIn(params) + bytesIn(answer));
       const schema = this.#calls[name]?.result as z.ZodType<z.infer<C[K]['result']>>;
       const result = schema.safeParse(answer);
       if (result.success) return result.data;

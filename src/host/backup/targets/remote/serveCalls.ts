@@ -3,13 +3,21 @@ import { type Readable } from 'node:stream';
 import { type CancellationToken, ResponseError } from 'vscode-jsonrpc/node';
 import { z } from 'zod';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import type { Pace } from '../../../adapters/linux/ssh/ssh.ts';
 import { boundedConnection } from '../../../util/boundedConnection.ts';
 import { type Calls, type Failure, progressType, REPOSITORY_PREAMBLE } from './protocol.ts';
-import { withBytes } from './withBytes.ts';
+import { bytesIn, withBytes } from './withBytes.ts';
 
 interface Context {
   signal: AbortSignal;
   onProgress: (bytes: number) => void;
+}
+
+export interface Streams {
+  input: Readable;
+  output: NodeJS.WritableStream;
+  /** Holds the answers back, so that all hosts that use this one together keep to its limit. */
+  pace?: Pace | undefined;
 }
 
 export type Handlers<C extends Calls> = {
@@ -24,7 +32,7 @@ const progressToken = z.object({ progressToken: z.string().optional() });
 export async function serveCalls<C extends Calls>(
   calls: C,
   handlers: Handlers<C>,
-  { input, output }: { input: Readable; output: NodeJS.WritableStream },
+  { input, output, pace }: Streams,
   cleanUp?: () => Promise<void>,
 ): Promise<void> {
   const connection = boundedConnection(input, output, { codec: withBytes });
@@ -49,7 +57,9 @@ export async function serveCalls<C extends Calls>(
           // The host may have disconnected, which ends this program in a moment.
           connection.sendProgress(progressType, wanted, bytes).catch(() => undefined);
         };
-        return await handle(params.data, { signal: stop.signal, onProgress });
+        const result = await handle(params.data, { signal: stop.signal, onProgress });
+        await pace?.(bytesIn(given) + bytesIn(result));
+        return result;
       } catch (error) {
         return new ResponseError(errorCode, 'failed', failureOf(error));
       } finally {

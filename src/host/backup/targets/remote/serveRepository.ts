@@ -6,7 +6,7 @@ import { isZero } from '../../images/blocks.ts';
 import type { ImageFile } from '../../images/image.ts';
 import type { DiskReader, Draft, Repository, StoredDisk } from '../repository/repository.ts';
 import { REPOSITORY_PROTOCOL, repositoryCalls } from './protocol.ts';
-import { done, type Handlers, serveCalls } from './serveCalls.ts';
+import { done, type Handlers, type Streams, serveCalls } from './serveCalls.ts';
 import { ServedDisk } from './servedDisk.ts';
 
 /** Serves a repository of this machine to a host until the input ends. Then removes every restore point that is not finished. */
@@ -14,9 +14,10 @@ export async function serveRepository(
   open: () => Promise<Repository>,
   input: Readable,
   output: NodeJS.WritableStream,
+  pace?: Streams['pace'],
 ): Promise<void> {
   const session = new Session(open);
-  await serveCalls(repositoryCalls, session.handlers, { input, output }, () => session.end());
+  await serveCalls(repositoryCalls, session.handlers, { input, output, pace }, () => session.end());
 }
 
 /** What one host has open. */

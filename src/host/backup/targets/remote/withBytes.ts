@@ -33,6 +33,12 @@ export const withBytes: Codec = {
   },
 };
 
+/** The amount of disk data in the parameters or the result of a call. */
+export function bytesIn(carried: unknown): number {
+  const bytes = (carried as Carried | null)?.bytes;
+  return Buffer.isBuffer(bytes) ? bytes.length : 0;
+}
+
 function carriedBy(message: Message): [name: 'params' | 'result', carried: Carried] {
   const { params, result } = message as { params?: Carried; result?: Carried };
   return result === undefined || result === null ? ['params', params ?? undefined] : ['result', result];

@@ -4,30 +4,37 @@ import { usbDisksOf, vaultScheme } from '../../../../contract/backups/vault.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { type ObjectStore } from '../../../../vault/objectStore.ts';
 import { S3Store } from '../../../../vault/s3/s3Store.ts';
-import { forDiskData, type OpenTransport, routesToPeer, sshToPeer } from '../../../adapters/linux/ssh/ssh.ts';
+import { openBulk } from '../../../adapters/linux/bulk/openBulk.ts';
+import { bulkRoutes } from '../../../adapters/linux/bulk/rule.ts';
+import { type OpenTransport, type Pace } from '../../../adapters/linux/ssh/ssh.ts';
 import { type Host } from '../../../host.ts';
 import { failuresOf } from '../remote/failures.ts';
 import { loggingIn } from '../remote/reachOverSsh.ts';
+import { type Streams } from '../remote/serveCalls.ts';
 import { isLost } from '../repository/trouble.ts';
 import { type OpenStore } from './catalog/vault.ts';
 import { readVaultSettings } from './settings.ts';
 import { FolderStore } from './stores/folderStore.ts';
 import { remoteStore } from './stores/remoteStore.ts';
-import { type Streams, serveStore } from './stores/serveStore.ts';
+import { serveStore } from './stores/serveStore.ts';
 import { usbDiskHere } from './stores/usbDisk.ts';
 
 /** How a Linux host reaches each kind of store. */
 export const linuxStores =
-  (host: Host, open: OpenTransport): OpenStore =>
+  (host: Host, open: OpenTransport, paceTo: (machine: string) => Pace): OpenStore =>
   async ({ name, store }, { signal, isSetUp = false, makes = false }) => {
     mustHaveCiphers();
     switch (store.kind) {
-      case 's3':
-        return new S3Store(store, host.clock, signal);
-      case 'machine':
-        return await loggingIn(host, machineOf(store.address), (argv, shown) =>
-          remoteStore(open(argv), shown, failuresOf(shown), host.clock),
+      case 's3': {
+        const server = new URL(store.proxy ?? store.address).hostname.replace(/^\[|\]$/g, '');
+        return new S3Store(store, host.clock, signal, paceTo(server));
+      }
+      case 'machine': {
+        const place = machineOf(store.address);
+        return await loggingIn(host, place, (argv, shown) =>
+          remoteStore(open(argv, place.machine), shown, failuresOf(shown), host.clock),
         );
+      }
       case 'usb': {
         const found =
           (await usbDiskHere(host, usbDisksOf(store.address), makes)) ??
@@ -67,10 +74,10 @@ async function usbDiskElsewhere(
   for (const other of Object.keys(config?.dispatch?.hosts ?? {}).filter(
     (each) => each !== config?.nodeName,
   )) {
-    for (const way of routesToPeer(config, other)) {
+    for (const way of bulkRoutes(config, other)) {
       try {
         return await remoteStore(
-          open([...sshToPeer(way, forDiskData), `vmcl backup serve ${vaultScheme}${name}`]),
+          openBulk(open, way, `vmcl backup serve ${vaultScheme}${name}`),
           other,
           failuresOf(other),
           host.clock,

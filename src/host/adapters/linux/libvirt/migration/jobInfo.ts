@@ -5,6 +5,16 @@ export interface JobInfo {
   total?: number;
   processed?: number;
   remaining?: number;
+  /** Absent while libvirt still copies disks. */
+  memory?: MemorySent;
+}
+
+export interface MemorySent {
+  /** A page of zeros counts whole, as in `remaining`, although it takes only a few bytes on the way. */
+  sent: number;
+  remaining: number;
+  /** The percentage of its processor time that QEMU takes from the guest. */
+  throttle: number;
 }
 
 /** Values of `operation` (virDomainJobOperation). `Job type` 0 means that there is no job. */
@@ -23,6 +33,10 @@ export function parseJobInfo(output: string): JobInfo {
     const value = values.get(key);
     if (value !== undefined) job[name] = value;
   }
+  const of = (key: string): number => values.get(key) ?? 0;
+  const sent = (of('memory_normal') + of('memory_constant')) * of('memory_page_size');
+  if (sent > 0)
+    job.memory = { sent, remaining: of('memory_remaining'), throttle: of('auto_converge_throttle') };
   return job;
 }
 

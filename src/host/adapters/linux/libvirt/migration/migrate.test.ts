@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { HostConfig } from '../../../../../contract/host-api/manifest.ts';
 import type { Clock } from '../../../../ports/clock.ts';
+import { NotConverging } from '../../../../ports/hypervisor.ts';
 import type { Runner, RunResult } from '../../../../ports/runner.ts';
 import { Virsh } from '../virsh.ts';
 import { parseJobInfo, percentOf } from './jobInfo.ts';
@@ -15,6 +16,13 @@ const uuid = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
 const idle = 'Job type: 0\n\n';
 const sending = (processed: number, remaining: number): string =>
   `Job type: 2\n\noperation: 5\ntime_elapsed: 10\ndata_total: 1000\ndata_processed: ${processed}\ndata_remaining: ${remaining}\n`;
+/** One look for each pass over 100 pages, all of which the guest has changed again. */
+const busy = (passes: number): string[] =>
+  Array.from(
+    { length: passes },
+    (_, pass) =>
+      `${sending(pass + 1, 500)}memory_remaining: 409600\nmemory_constant: 1\nmemory_normal: ${100 * pass}\nmemory_page_size: 4096\nauto_converge_throttle: 99\n`,
+  );
 const ok = (stdout = ''): RunResult => ({ code: 0, stdout, stderr: '' });
 const failed = (stderr: string): RunResult => ({ code: 1, stdout: '', stderr });
 const dispatch = { port: 7790, hosts: { n1: ['10.0.1.1'], n2: ['10.0.1.2', '10.0.2.2'] } };
@@ -50,6 +58,12 @@ class ScriptedLibvirt {
   /** Disks that are being copied out of a restore point. */
   pulls = new Set<string>();
   silent = new Set<string>();
+  /** Addresses whose migration ports a firewall blocks. */
+  blocked = new Set<string>();
+  /** The links that Corosync finds up. */
+  links = [0, 1];
+  settings = { speed: 8796093022207, maxdowntime: 300 };
+  readonly changes: string[] = [];
   qemu = '7.2.22';
   #end: (result: RunResult) => void = () => undefined;
   readonly migration: Migration;
@@ -63,10 +77,14 @@ class ScriptedLibvirt {
     this.migration = new Migration({
       runner,
       virsh: new Virsh(runner),
-      config: () => Promise.resolve({ dispatch } as unknown as HostConfig),
+      config: () => Promise.resolve({ nodeName: 'n1', dispatch } as unknown as HostConfig),
       clock: this.clock,
       runFolder: folder,
-      reach: (address) => Promise.resolve(!this.silent.has(address)),
+      reach: async (address, port) => {
+        if (port === dispatch.port) return this.silent.has(address) ? 'blocked' : 'open';
+        return this.blocked.has(address) ? 'blocked' : 'refused';
+      },
+      network: { connectedLinks: async () => [this.links], cardsTo: async (name) => [{ name, mbit: 1000 }] },
     });
   }
 
@@ -78,6 +96,14 @@ class ScriptedLibvirt {
         this.aborts += 1;
         this.backup = undefined;
         this.#end(failed("error: operation aborted: job 'migration out' canceled by client"));
+        return Promise.resolve(ok());
+      case 'migrate-getspeed':
+        return Promise.resolve(ok(`${this.settings.speed}\n\n`));
+      case 'migrate-getmaxdowntime':
+        return Promise.resolve(ok(`${this.settings.maxdowntime}\n\n`));
+      case 'migrate-setspeed':
+      case 'migrate-setmaxdowntime':
+        this.changes.push(`${args[0]?.replace('migrate-set', '')} ${args[2]}`);
         return Promise.resolve(ok());
       case 'backup-dumpxml':
         return Promise.resolve(
@@ -115,21 +141,85 @@ describe('a live migration', () => {
       [
         ...['migrate', uuid],
         'qemu+ssh://root@n2:7790/system?command=%2Fusr%2Flib%2Fminime%2Fdispatch-ssh&proxy=native',
-        ...['--live', '--persistent', '--auto-converge', '--abort-on-error'],
-        ...['--migrateuri', 'tcp://10.0.1.2', '--listen-address', '10.0.1.2'],
+        ...[
+          '--live',
+          '--persistent',
+          '--auto-converge',
+          '--auto-converge-increment',
+          '20',
+          '--abort-on-error',
+        ],
+        ...['--migrateuri', 'tcp://10.0.2.2', '--listen-address', '10.0.2.2'],
       ],
     ]);
   });
 
-  it('uses the second heartbeat network if the first does not answer', async () => {
+  it('avoids a link whose migration ports are blocked, unless all seem to be', async () => {
     const libvirt = new ScriptedLibvirt((end) => end(ok()));
-    libvirt.silent.add('10.0.1.2');
+    for (const address of ['10.0.2.2', '10.0.1.2']) {
+      libvirt.blocked.add(address);
+      await libvirt.migration.migrate(uuid, 'n2');
+    }
+    expect(libvirt.migrations.map((args) => args[args.indexOf('--listen-address') + 1])).toEqual([
+      '10.0.1.2',
+      '10.0.2.2',
+    ]);
+  });
+
+  it('gets a limit when Corosync moves to its link', async () => {
+    const libvirt = new ScriptedLibvirt((end) => {
+      libvirt.links = [1];
+      libvirt.clock.onSleep = () => {
+        if (libvirt.jobs.length === 1) end(ok());
+      };
+    });
+    libvirt.jobs = [idle, ...busy(4), idle];
     await libvirt.migration.migrate(uuid, 'n2');
-    expect(libvirt.migrations[0]).toContain('tcp://10.0.2.2');
-    expect(await readFile(join(folder, 'dispatch-ssh.conf'), 'utf8')).toContain(
-      'Host n2\n  HostName 10.0.2.2\n  HostKeyAlias n2\n',
+    expect(libvirt.changes.filter((change) => change.startsWith('speed'))).toEqual(['speed 71']);
+  });
+
+  it('divides its limit among the disks that it copies', async () => {
+    const libvirt = new ScriptedLibvirt((end) => end(ok()));
+    libvirt.links = [1];
+    const disks = ['vda', 'vdb'].map((target) => ({ target, path: `/${target}`, overlay: `/${target}.top` }));
+    const devices = disks.map(
+      ({ target, overlay }) => `<disk><source file='${overlay}'/><target dev='${target}'/></disk>`,
     );
+    libvirt.xml = `<domain><name>web</name><uuid>${uuid}</uuid><devices>${devices.join('')}</devices></domain>`;
+    await libvirt.migration.migrate(uuid, 'n2', { overlays: { mark: uuid, disks } });
+    expect(libvirt.migrations[0]?.slice(-2)).toEqual(['--bandwidth', '35']);
+  });
+
+  it('that does not converge gets longer pauses, is given up, and leaves the settings as they were', async () => {
+    const libvirt = new ScriptedLibvirt(() => undefined);
+    libvirt.links = [1];
+    libvirt.jobs = [idle, ...busy(30)];
+    const error: unknown = await libvirt.migration.migrate(uuid, 'n2').catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(NotConverging);
+    expect(error).toMatchObject({ info: { remedy: expect.stringContaining('second heartbeat link') } });
+    expect(libvirt.changes).toEqual([500, 1000, 2000, 300].map((ms) => `maxdowntime ${ms}`));
+    expect(libvirt.aborts).toBe(1);
+  });
+
+  it('keeps a lower speed and a longer pause that an admin has set', async () => {
+    const libvirt = new ScriptedLibvirt(() => undefined);
+    libvirt.links = [1];
+    libvirt.settings = { speed: 10, maxdowntime: 5000 };
+    libvirt.jobs = [idle, ...busy(30)];
+    await expect(libvirt.migration.migrate(uuid, 'n2')).rejects.toBeInstanceOf(NotConverging);
+    expect(libvirt.migrations[0]).not.toContain('--bandwidth');
+    expect(libvirt.changes).toEqual([]);
+  });
+
+  it("uses Corosync's link with a limit if the other does not answer", async () => {
+    const libvirt = new ScriptedLibvirt((end) => end(ok()));
     libvirt.silent.add('10.0.2.2');
+    await libvirt.migration.migrate(uuid, 'n2');
+    expect(libvirt.migrations[0]?.slice(-4)).toEqual(['--listen-address', '10.0.1.2', '--bandwidth', '71']);
+    expect(await readFile(join(folder, 'dispatch-ssh.conf'), 'utf8')).toContain(
+      'Host n2\n  HostName 10.0.1.2\n  HostKeyAlias n2\n',
+    );
+    libvirt.silent.add('10.0.1.2');
     await expect(libvirt.migration.migrate(uuid, 'n2')).rejects.toMatchObject({ kind: 'unreachable' });
     await expect(libvirt.migration.migrate(uuid, 'n7')).rejects.toMatchObject({ kind: 'unsupported' });
   });

@@ -2,12 +2,16 @@ import { join } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { HostConfig } from '../../../../../contract/host-api/manifest.ts';
 import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
+import { dayMs } from '../../../../../util/units.ts';
 import { attribute, child, children, parseXml } from '../../../../../util/xml.ts';
 import type { Clock } from '../../../../ports/clock.ts';
-import type { MigrationOptions } from '../../../../ports/hypervisor.ts';
+import { type MigrationOptions, NotConverging } from '../../../../ports/hypervisor.ts';
 import type { Runner, RunResult } from '../../../../ports/runner.ts';
 import { writeAtomically } from '../../../../util/atomicFile.ts';
 import { mkdir } from '../../../../util/files.ts';
+import type { Network } from '../../bulk/network.ts';
+import { bulkRoutes } from '../../bulk/rule.ts';
+import { Transfer } from '../../bulk/transfer.ts';
 import { endBackupJob } from '../backupJob.ts';
 import { withCopyMark } from '../definitions/copyMark.ts';
 import { endPulls } from '../pull.ts';
@@ -17,13 +21,11 @@ import { withFlatBelow } from './flatBelow.ts';
 import { parseJobInfo } from './jobInfo.ts';
 import { isUnsafeForStorage, migrationFailure } from './migrationFailure.ts';
 import { followMigration } from './migrationProgress.ts';
-import { dispatchSshConfig, migrateArguments, type Reach } from './migrationRoute.ts';
+import { dispatchSshConfig, migrateArguments, type Reach, routeThatWorks } from './migrationRoute.ts';
+import { Tuning } from './tuning.ts';
 
-/**
- * Longer than any migration: each one completes, is cancelled, or is aborted when no more data is
- * transferred.
- */
-const migrationTimeoutMs = 24 * 3600_000;
+/** About the longest that a timer can wait. `followMigration` ends a migration that makes no progress. */
+const migrationTimeoutMs = 24 * dayMs;
 
 export interface MigrationDeps {
   runner: Runner;
@@ -33,15 +35,27 @@ export interface MigrationDeps {
   /** Folder for the configuration of `dispatch-ssh`. */
   runFolder: string;
   reach: Reach;
+  network: Network;
+}
+
+/** One VM on its way. `address`: where its memory is sent. */
+interface Trip {
+  vm: string;
+  target: string;
+  address: string;
+  port: number;
+  tuning: Tuning;
 }
 
 /**
  * Live migration by libvirt with `virsh` as its client ("direct"): `resources/host/bin/dispatch-ssh` makes
- * the SSH connection to the other libvirt, and QEMU sends the guest's memory to the other QEMU over the first
- * heartbeat network that answers.
+ * the SSH connection to the other libvirt, and QEMU sends the guest's memory to the other QEMU under the rule
+ * for bulk traffic.
  */
 export class Migration {
   readonly #deps: MigrationDeps;
+  /** The last address of each target. Migrations to several hosts at once share one configuration of SSH. */
+  readonly #chosen: Record<string, string> = {};
 
   constructor(deps: MigrationDeps) {
     this.#deps = deps;
@@ -53,35 +67,43 @@ export class Migration {
     options.signal?.throwIfAborted();
     const { address, port } = await this.#prepareRoute(target);
     await this.#mustBeIdle(vm);
-    if (options.overlays !== undefined)
-      return await this.#withOverlays(
-        vm,
-        target,
-        migrateArguments(vm, target, { address, port, unsafe: false }),
-        options.overlays,
-        options,
-      );
-    const argv = (unsafe: boolean): string[] =>
-      virsh.argv(migrateArguments(vm, target, { address, port, unsafe }));
-    let result = await this.#run(argv(false), vm, options);
+    const transfer = new Transfer(this.#deps, address);
+    const trip = { vm, target, address, port, tuning: await Tuning.read(virsh, vm, transfer) };
+    try {
+      const { overlays } = options;
+      const result = await (overlays === undefined
+        ? this.#withSharedDisks(trip, options)
+        : this.#withOverlays(trip, overlays, options));
+      if (result.code !== 0)
+        throw options.signal?.aborted === true ? cancelled(target) : migrationFailure(target, result);
+    } catch (error) {
+      await trip.tuning.undo();
+      throw error;
+    } finally {
+      await transfer.end();
+    }
+  }
+
+  async #withSharedDisks(trip: Trip, options: MigrationOptions): Promise<RunResult> {
+    const { vm, target, address, port } = trip;
+    const run = (unsafe: boolean): Promise<RunResult> =>
+      this.#run(trip, migrateArguments(vm, target, { address, port, unsafe }), options);
+    const result = await run(false);
     // libvirt only checks the type of the file system. `--unsafe` would also skip its check of the disk cache
     // mode, so we check that ourselves.
-    if (isUnsafeForStorage(result) && options.sharedDisks === true && (await this.#cachesAreSafe(vm))) {
-      result = await this.#run(argv(true), vm, options);
-    }
-    if (result.code === 0) return;
-    if (options.signal?.aborted === true) throw cancelled(target);
-    throw migrationFailure(target, result);
+    const isSafe =
+      isUnsafeForStorage(result) && options.sharedDisks === true && (await this.#cachesAreSafe(vm));
+    return isSafe ? await run(true) : result;
   }
 
   async #withOverlays(
-    vm: string,
-    target: string,
-    usual: readonly string[],
+    trip: Trip,
     { mark, disks }: NonNullable<MigrationOptions['overlays']>,
     options: MigrationOptions,
-  ): Promise<void> {
+  ): Promise<RunResult> {
     const { virsh } = this.#deps;
+    const { vm, target, address, port } = trip;
+    const usual = migrateArguments(vm, target, { address, port, unsafe: false });
     const marked = async (...more: string[]): Promise<string> =>
       withCopyMark(
         withFlatBelow(await virsh.run(['dumpxml', vm, '--migratable', '--security-info', ...more]), disks),
@@ -94,59 +116,55 @@ export class Migration {
       '--migrate-disks',
       disks.map((disk) => disk.target).join(),
     ];
-    const result = await withFiles(
-      [await marked(), await marked('--inactive')],
-      ([live = '', defined = '']) =>
-        this.#run(
-          virsh.argv([...usual, ...storage, '--xml', live, '--persistent-xml', defined]),
-          vm,
-          options,
-        ),
+    return await withFiles([await marked(), await marked('--inactive')], ([live = '', defined = '']) =>
+      this.#run(trip, [...usual, ...storage, '--xml', live, '--persistent-xml', defined], options),
     );
-    if (result.code !== 0)
-      throw options.signal?.aborted === true ? cancelled(target) : migrationFailure(target, result);
   }
 
-  async #run(argv: readonly string[], uuid: string, options: MigrationOptions): Promise<RunResult> {
+  async #run({ vm, tuning }: Trip, args: readonly string[], options: MigrationOptions): Promise<RunResult> {
     const { runner, virsh, clock } = this.#deps;
+    const argv = virsh.argv([...args, ...(await tuning.firstArguments(options.overlays?.disks.length ?? 0))]);
     // Not the caller's signal: killing virsh while the VM is being handed over would leave it paused.
     const kill = new AbortController();
     const migration = runner.run(argv, { timeoutMs: migrationTimeoutMs, signal: kill.signal });
-    const { stalled } = await followMigration(migration, {
+    const givenUp = await followMigration(migration, {
       clock,
-      jobInfo: async () => parseJobInfo(await virsh.run(['domjobinfo', uuid, '--rawstats'])),
+      jobInfo: async () => parseJobInfo(await virsh.run(['domjobinfo', vm, '--rawstats'])),
+      tuning,
       abort: async () => {
-        await runner.run(virsh.argv(['domjobabort', uuid]), { timeoutMs: 10_000 });
+        await runner.run(virsh.argv(['domjobabort', vm]), { timeoutMs: 10_000 });
       },
       kill: () => kill.abort(),
       ...options,
     });
     try {
       const result = await migration;
-      if (stalled && result.code !== 0) throw nothingGoesThrough();
-      return result;
+      if (givenUp === undefined || result.code === 0) return result;
+      throw givenUp.why === 'stalled' ? nothingGoesThrough() : tooBusy(givenUp.passes, tuning.isLimited);
     } catch (error) {
       if (kill.signal.aborted && options.signal?.aborted !== true) throw nothingGoesThrough();
       throw error;
     }
   }
 
-  /** `address`: where the memory is sent. */
   async #prepareRoute(target: string): Promise<{ address: string; port: number }> {
-    const { config, runFolder, reach } = this.#deps;
-    const dispatch = (await config())?.dispatch;
-    const addresses = dispatch?.hosts[target];
-    if (dispatch === undefined || addresses === undefined) throw notKnown(target);
-    for (const address of addresses) {
-      if (!(await reach(address, dispatch.port))) continue;
-      await mkdir(runFolder, { recursive: true, mode: 0o755 });
-      const path = join(runFolder, 'dispatch-ssh.conf');
-      // Concurrent migrations write the same text, except for an address that has failed in between.
-      const text = dispatchSshConfig(dispatch, { [target]: address });
-      await writeAtomically(path, text);
-      return { address, port: dispatch.port };
-    }
-    throw notReached(target, addresses);
+    const { runFolder, reach } = this.#deps;
+    const config = await this.#deps.config();
+    const routes = bulkRoutes(config, target);
+    if (config?.dispatch === undefined || routes.length === 0) throw notKnown(target);
+    const route = await routeThatWorks(routes, reach);
+    if (route === undefined)
+      throw notReached(
+        target,
+        routes.map(({ address }) => address),
+      );
+    this.#chosen[target] = route.address;
+    await mkdir(runFolder, { recursive: true, mode: 0o755 });
+    await writeAtomically(
+      join(runFolder, 'dispatch-ssh.conf'),
+      dispatchSshConfig(config.dispatch, this.#chosen),
+    );
+    return route;
   }
 
   async #mustBeIdle(uuid: string): Promise<void> {
@@ -191,6 +209,17 @@ const nothingGoesThrough = (): MinimeError =>
     kind: 'tool-failed',
     message: 'No more data reached the other host.',
     remedy: 'Check the heartbeat network between the two hosts, and libvirt on both.',
+  });
+
+const tooBusy = (passes: number, isLimited: boolean): MinimeError =>
+  new NotConverging({
+    kind: 'tool-failed',
+    message: `It changes its memory faster than the network carries it, so its migration was given up after ${passes} passes. It runs at full speed again.`,
+    remedy: `Migrate it when it is less busy, or shut it down.${
+      isLimited
+        ? " The migration was limited to protect the cluster's heartbeat: add or repair a second heartbeat link, on a network card of its own."
+        : ''
+    }`,
   });
 
 const notKnown = (target: string): MinimeError =>

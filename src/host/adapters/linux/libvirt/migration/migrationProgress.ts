@@ -1,7 +1,9 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
 import type { Clock } from '../../../../ports/clock.ts';
 import type { MigrationOptions } from '../../../../ports/hypervisor.ts';
+import { Convergence } from './convergence.ts';
 import { type JobInfo, percentOf } from './jobInfo.ts';
+import type { Tuning } from './tuning.ts';
 
 const lookEveryMs = 1000;
 /** Nothing else notices a target that died silently: TCP retries for a quarter of an hour. */
@@ -12,19 +14,20 @@ const killAfterMs = 15_000;
 export interface FollowDeps extends Pick<MigrationOptions, 'signal' | 'onProgress'> {
   clock: Clock;
   jobInfo: () => Promise<JobInfo>;
+  tuning: Pick<Tuning, 'adjust'>;
   abort: () => Promise<void>;
   /** Safe only until data of the VM was sent. */
   kill: () => void;
 }
 
-/**
- * Monitors a migration until it ends. The outcome is in `migration` itself. `stalled`: true if we aborted it
- * because no more data was transferred.
- */
+/** Why we have aborted a migration: no more data was transferred, or the memory that is left did not shrink. */
+export type GivenUp = { why: 'stalled' } | { why: 'not-converging'; passes: number };
+
+/** Monitors and steers a migration until it ends. The outcome is in `migration` itself. */
 export async function followMigration(
   migration: Promise<unknown>,
   deps: FollowDeps,
-): Promise<{ stalled: boolean }> {
+): Promise<GivenUp | undefined> {
   const { clock, signal } = deps;
   const follower = new Follower(deps);
   let ended = false;
@@ -43,16 +46,17 @@ export async function followMigration(
     if (!ended) wake = new AbortController();
   }
   signal?.removeEventListener('abort', onAbort);
-  return { stalled: follower.stalled };
+  return follower.givenUp;
 }
 
 class Follower {
   readonly #deps: FollowDeps;
+  readonly #convergence = new Convergence();
   #best = 0;
   #processed: number | undefined;
   #movedAt: number;
   #abortedAt: number | undefined;
-  stalled = false;
+  givenUp: GivenUp | undefined;
 
   constructor(deps: FollowDeps) {
     this.#deps = deps;
@@ -62,8 +66,10 @@ class Follower {
   async look(): Promise<void> {
     const { clock, signal, kill } = this.#deps;
     await this.#measure();
-    this.stalled ||= clock.elapsed() - this.#movedAt > stalledAfterMs;
-    if (!this.stalled && signal?.aborted !== true) return;
+    const { isHopeless, passes } = this.#convergence;
+    if (isHopeless) this.givenUp ??= { why: 'not-converging', passes };
+    if (clock.elapsed() - this.#movedAt > stalledAfterMs) this.givenUp ??= { why: 'stalled' };
+    if (this.givenUp === undefined && signal?.aborted !== true) return;
     this.#abortedAt ??= clock.elapsed();
     await this.#abort();
     const patient = clock.elapsed() - this.#abortedAt < killAfterMs;
@@ -71,7 +77,7 @@ class Follower {
   }
 
   async #measure(): Promise<void> {
-    const { clock, onProgress, jobInfo } = this.#deps;
+    const { clock, onProgress, jobInfo, tuning } = this.#deps;
     let info: JobInfo;
     try {
       info = await jobInfo();
@@ -80,10 +86,13 @@ class Follower {
       if (error instanceof MinimeError) return;
       throw error;
     }
+    const bytes = Math.max(0, (info.processed ?? 0) - (this.#processed ?? 0));
     if (info.processed !== undefined && info.processed !== this.#processed) {
       this.#processed = info.processed;
       this.#movedAt = clock.elapsed();
     }
+    if (info.memory !== undefined) this.#convergence.see(info.memory);
+    await tuning.adjust(bytes, info.memory !== undefined, this.#convergence.pauseMs);
     const percent = percentOf(info);
     if (percent === undefined || percent <= this.#best) return;
     this.#best = percent;

@@ -1,24 +1,48 @@
 import { connect } from 'node:net';
 import type { HostConfig } from '../../../../../contract/host-api/manifest.ts';
 import { hostPaths } from '../../../../../contract/hostPaths.ts';
-import { dispatchIdentities } from '../../ssh/ssh.ts';
+import { dispatchIdentities, type PeerRoute } from '../../ssh/ssh.ts';
 
 type Dispatch = NonNullable<HostConfig['dispatch']>;
 
-/** True if something listens there. Never rejects. */
-export type Reach = (address: string, port: number) => Promise<boolean>;
+/** `refused`: nothing listens there, but no firewall is in the way. Never rejects. */
+export type Reach = (address: string, port: number) => Promise<'open' | 'refused' | 'blocked'>;
 
 const reachWithinMs = 2000;
+/** libvirt hands its ports out from the first, so no QEMU waits at this one, and takes a probe for its VM. */
+const lastMigrationPort = 49215;
 
 export const reachByTcp: Reach = (address, port) =>
   new Promise((resolve) => {
     const socket = connect({ host: address, port, timeout: reachWithinMs });
-    const settle = (reached: boolean) => (): void => {
+    const settle = (answer: Awaited<ReturnType<Reach>>): void => {
       socket.destroy();
-      resolve(reached);
+      resolve(answer);
     };
-    socket.once('connect', settle(true)).once('timeout', settle(false)).once('error', settle(false));
+    socket
+      .once('connect', () => settle('open'))
+      .once('timeout', () => settle('blocked'))
+      .once('error', ({ code }: NodeJS.ErrnoException) =>
+        settle(code === 'ECONNREFUSED' ? 'refused' : 'blocked'),
+      );
   });
+
+/**
+ * The first route on which the other host answers. An admin's own firewall may let migrations through on only
+ * some links, and those come first. If it seems to block all, libvirt may just use other ports.
+ */
+export async function routeThatWorks(
+  routes: readonly PeerRoute[],
+  reach: Reach,
+): Promise<PeerRoute | undefined> {
+  let answering: PeerRoute | undefined;
+  for (const route of routes) {
+    if ((await reach(route.address, route.port)) !== 'open') continue;
+    if (routes.length === 1 || (await reach(route.address, lastMigrationPort)) !== 'blocked') return route;
+    answering ??= route;
+  }
+  return answering;
+}
 
 /** What we ask `vmcl dispatch` on the other host to run, see `src/host/api/peers/originalCommand.ts`. */
 export const destinationUri = (target: string, port: number): string =>
@@ -26,8 +50,8 @@ export const destinationUri = (target: string, port: number): string =>
 
 /**
  * Memory is sent to, and received at, this address only. A guest that writes faster than the network can
- * transfer is slowed down, otherwise the migration would never finish. An I/O error on the way aborts the
- * migration, not the guest.
+ * transfer is slowed down, in steps twice as large as QEMU's, since each takes two passes over its memory. An
+ * I/O error on the way aborts the migration, not the guest.
  */
 export function migrateArguments(
   uuid: string,
@@ -42,6 +66,8 @@ export function migrateArguments(
     '--live',
     '--persistent',
     '--auto-converge',
+    '--auto-converge-increment',
+    '20',
     '--abort-on-error',
     ...(unsafe ? ['--unsafe'] : []),
     '--migrateuri',

@@ -1,17 +1,11 @@
-import type { Readable } from 'node:stream';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { MiB } from '../../../../../util/units.ts';
 import { type Listed, type ObjectStore } from '../../../../../vault/objectStore.ts';
 import { systemClock } from '../../../../ports/clock.ts';
-import { done, type Handlers, serveCalls } from '../../remote/serveCalls.ts';
+import { done, type Handlers, type Streams, serveCalls } from '../../remote/serveCalls.ts';
 import { FolderStore } from './folderStore.ts';
 import { listedAtOnce, storeCalls } from './storeCalls.ts';
-
-export interface Streams {
-  input: Readable;
-  output: NodeJS.WritableStream;
-}
 
 const mostBytes = limits.vaultSeal.value + MiB;
 const mostListings = 64;
