@@ -3,6 +3,8 @@ import { hasCopiedDisks, isAlone } from '../contract/host-api/manifest.ts';
 import { aloneFolder, documentsFolder, hostPaths } from '../contract/hostPaths.ts';
 import { aloneEngine } from './adapters/linux/alone/aloneEngine.ts';
 import { folderAsDisk } from './adapters/linux/alone/folderAsDisk.ts';
+import { linuxNetwork } from './adapters/linux/bulk/network.ts';
+import { Transfer } from './adapters/linux/bulk/transfer.ts';
 import { fencedRun, linuxHeartbeats } from './adapters/linux/heartbeats/linuxHeartbeats.ts';
 import { configAtStart, readClusterKey, readHostConfig } from './adapters/linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './adapters/linux/libvirt/libvirtHypervisor.ts';
@@ -16,6 +18,7 @@ import { withFileLock } from './adapters/linux/runner/fileLock.ts';
 import { linuxSelfTests } from './adapters/linux/self-test/linuxSelfTests.ts';
 import { openProcess } from './adapters/linux/ssh/ssh.ts';
 import { esxiHosts, startHostsProcess } from './adapters/vmware/esxi/esxiHosts.ts';
+import { withPacedDisks } from './adapters/vmware/wire/withPacedDisks.ts';
 import { withWorkstation } from './adapters/vmware/workstation/withWorkstation.ts';
 import { workProcesses } from './backup/worker/workProcess.ts';
 import type { Host, Log } from './host.ts';
@@ -39,7 +42,17 @@ export interface LinuxHostOptions extends LibvirtOptions {
 /** `isApart`: a process of its own talks to the ESXi hosts. */
 export function linuxVmware(runner: Runner, isApart = false): VmwareHosts {
   const folder = join(runFolder, 'esxi');
-  return withWorkstation(esxiHosts({ runner, folder }, isApart ? startHostsProcess : undefined), folder);
+  const hosts = withWorkstation(
+    esxiHosts({ runner, folder }, isApart ? startHostsProcess : undefined),
+    folder,
+  );
+  const bulk = {
+    config: () => readHostConfig(),
+    network: linuxNetwork(runner),
+    clock: systemClock,
+    runFolder,
+  };
+  return withPacedDisks(hosts, (machine) => new Transfer(bulk, machine).pace);
 }
 
 /** This machine: libvirt, and unless it is alone Corosync, Pacemaker and ext4 quorum disks. */
