@@ -115,7 +115,8 @@ export type FindingId =
   | 'vmware-stop-planned' | 'vmware-storage-lost' | 'vmware-vms-down' | 'vmware-not-removed' | 'vmware-tool-missing'
   | 'vmware-no-room' | 'vmware-rule-outdated' | 'vmware-vm-outside' | 'vmware-vm-unsupported' | 'vmware-vm-untracked'
   | 'watchdog-missing' | 'watchdog-needs-three' | 'watchdog-taken' | 'watchdog-timeout-too-long'
-  | 'watchdog-timeout-too-short' | 'wrong-cluster';
+  | 'watchdog-timeout-too-short' | 'watchdog-not-tested' | 'watchdog-test-failed' | 'watchdog-tested'
+  | 'wrong-cluster';
 
 /** The first words of an ID, or all of them. */
 type Family<Id extends string = FindingId> = Id extends `${infer First}-${infer Rest}` ? First | `${First}-${Family<Rest>}` : Id;

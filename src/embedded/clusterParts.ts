@@ -39,5 +39,6 @@ export interface ClusterParts {
   adoptDisk(domain: Domain, host: string): void;
   at(path: string, host?: string): string;
   reaches(from: Boot, to: string): boolean;
+  reset(name: string): void;
   tell(host: string, text: string): void;
 }

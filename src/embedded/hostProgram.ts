@@ -60,6 +60,7 @@ export function hostProgram(
         boot,
         { address: addressOf([...cluster.hosts.keys()].indexOf(boot.host), 0), prefixLength: 24 },
         cluster.guests,
+        () => cluster.reset(boot.host),
       ),
     ),
     hypervisor: portIn(
@@ -80,6 +81,7 @@ export function hostProgram(
     engine: portIn(
       life,
       new EmbeddedClusterEngine({
+        watchdogIdentity: () => embedded.watchdog?.identity ?? 'Embedded watchdog',
         clock,
         timing,
         boot,

@@ -56,6 +56,7 @@ export type ExclusiveWork =
   | `power-on-${string}`
   | 'test-boot'
   | 'self-test'
+  | 'watchdog-test'
   | `start-${string}`
   | `backup-${string}`
   | `snapshots-${string}`

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { Snapshot } from '../../src/contract/console-api/consoleApi.ts';
 import { patienceMs, StartedSite } from './startedSite.ts';
 
 const hosts = ['embedded-1', 'embedded-2', 'embedded-3'];
@@ -48,6 +49,28 @@ describe('verification of the embedded cluster by the console', { timeout: 300_0
     expect(findings.filter(({ severity }) => severity === 'error')).toMatchObject([
       { id: 'fence-device', cause: 'It does not reach embedded-2.' },
     ]);
+  });
+
+  it('refuses to test the watchdog of a host with VMs, and tests it in maintenance', async () => {
+    const { clusterId } = site;
+    const target = 'embedded-3';
+    const test = async () => {
+      const input = { clusterId, target, confirm: target };
+      return await site.ended((await site.core.call('deploy.watchdogTest', input)).operationId);
+    };
+    const sectionsIn = (now: Snapshot) => now.hosts.find(({ entry }) => entry.address === target)?.sections;
+    const runsVms = (now: Snapshot) => sectionsIn(now)?.vms?.vms.some(({ state }) => state === 'running');
+    await site.until('its VMs to run', (now) => runsVms(now) === true);
+    expect((await test()).error?.remedy).toContain('into maintenance');
+    await site.core.call('maintenance.enter', { clusterId, node: target });
+    await site.until('its VMs to leave', (now) => sectionsIn(now)?.failover?.moves?.endedAt !== undefined);
+    const tested = await test();
+    expect(tested.error).toBeUndefined();
+    expect(tested.findings.map(({ id }) => id)).toEqual(['watchdog-tested', 'returned']);
+    await site.until(
+      'the result',
+      (now) => sectionsIn(now)?.cluster?.fencing.watchdog.test?.outcome === 'passed',
+    );
   });
 
   it('proves that fencing works: the host resets and is back before the test ends', async () => {

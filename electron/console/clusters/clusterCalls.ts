@@ -114,6 +114,30 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
     );
   };
 
+  /** Starts a test that resets one host. */
+  const startReset = (
+    { clusterId, target, confirm }: { clusterId: string; target: string; confirm: string },
+    title: string,
+    test: typeof deployment.fenceTest | typeof deployment.watchdogTest,
+  ) => {
+    const cluster = findCluster(sessions.views(), clusterId);
+    requireMember(cluster, target);
+    requireConfirmation(confirm, target);
+    const changes = changesOf(cluster);
+    return {
+      operationId: operations.start({
+        kind: 'fence-test',
+        title,
+        clusterName: cluster.name,
+        changes,
+        run: async (operation) => {
+          await deployment.requireUnlocked(lockOf({ changes, title }, operation));
+          await test(cluster.ref, target, proofContextOf(operation), editor);
+        },
+      }),
+    };
+  };
+
   return {
     ...createWizardCalls({ sessions, logger, editor, requireDeployable }),
 
@@ -235,25 +259,9 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
         }),
       };
     },
-    'deploy.fenceTest'({ clusterId, target, confirm }) {
-      const cluster = findCluster(sessions.views(), clusterId);
-      requireMember(cluster, target);
-      requireConfirmation(confirm, target);
-      const title = `Fence ${target}`;
-      const changes = changesOf(cluster);
-      return {
-        operationId: operations.start({
-          kind: 'fence-test',
-          title,
-          clusterName: cluster.name,
-          changes,
-          run: async (operation) => {
-            await deployment.requireUnlocked(lockOf({ changes, title }, operation));
-            await deployment.fenceTest(cluster.ref, target, proofContextOf(operation), editor);
-          },
-        }),
-      };
-    },
+    'deploy.fenceTest': (input) => startReset(input, `Fence ${input.target}`, deployment.fenceTest),
+    'deploy.watchdogTest': (input) =>
+      startReset(input, `Test the watchdog of ${input.target}`, deployment.watchdogTest),
     'deploy.removeCluster'({ clusterId, confirm }) {
       const cluster = findRememberedCluster(sessions.views(), clusterId);
       requireDeployable(memberIds(cluster));

@@ -24,3 +24,4 @@ export { preflight } from './preflight/preflight.ts';
 export { removeCluster } from './removal/removeCluster.ts';
 export { fenceTest } from './verify/fenceTest.ts';
 export { verify } from './verify/verify.ts';
+export { watchdogTest } from './verify/watchdogTest.ts';

@@ -68,6 +68,17 @@ export const deploymentSuites: readonly LongSuite[] = [
     guards: [...deploying, 'src/contract', 'test/lab/update'],
   },
   {
+    name: 'machines-watchdog',
+    needs: ['machines'],
+    runs: [{ ...lab('machineWatchdog'), env: slowMotion }],
+    minutes: 18,
+    guards: [
+      'src/host/actions/drill',
+      'src/host/adapters/linux/machine/starveWatchdog.ts',
+      'test/lab/machines',
+    ],
+  },
+  {
     name: 'selinux',
     needs: ['machines'],
     runs: [{ ...lab('selinux'), env: slowMotion }],

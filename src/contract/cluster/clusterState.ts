@@ -52,6 +52,20 @@ export const memberSchema = z.object({
 
 export const fencingMethodSchema = z.enum(['sbd-disk', 'sbd-watchdog', 'agent', 'none']);
 
+/** A test in which a host stopped feeding its watchdog. */
+export const watchdogTestSchema = z.object({
+  /** When it ended. */
+  at: epochMs,
+  /** `late`: the host outlived `limitS`. `no-reset`: it ran until the test gave up. */
+  outcome: z.enum(['passed', 'late', 'no-reset']),
+  /** Seconds for which the host ran on. */
+  seconds: z.number().nonnegative(),
+  /** Seconds within which the cluster counts on the reset. */
+  limitS: z.number(),
+  /** The name that the watchdog's driver gave itself. */
+  identity: z.string().max(100).optional(),
+});
+
 export const fencingSchema = z.object({
   /** SBD with a poison-pill disk, SBD without one, a fence agent, or none. */
   method: fencingMethodSchema,
@@ -78,6 +92,10 @@ export const fencingSchema = z.object({
     timeoutS: z.number().optional(),
     /** Set if it is `softdog`, which is part of the kernel that it watches. */
     softdog: z.literal(true).optional(),
+    /** The name that its driver gives itself. Old kinds of drivers have none. */
+    identity: z.string().max(100).optional(),
+    /** Its last test. Absent if there was none with this machine, driver and timeout. */
+    test: watchdogTestSchema.optional(),
   }),
   /** Pacemaker's fencing history, newest first, at most 20 entries. */
   history: z.array(
@@ -190,6 +208,7 @@ export type HeartbeatLink = z.infer<typeof heartbeatLinkSchema>;
 export type LinkPeer = z.infer<typeof linkPeerSchema>;
 export type Member = z.infer<typeof memberSchema>;
 export type Fencing = z.infer<typeof fencingSchema>;
+export type WatchdogTest = z.infer<typeof watchdogTestSchema>;
 export type EngineTiming = z.infer<typeof engineTimingSchema>;
 export type QuorumDiskPlacement = z.infer<typeof quorumDiskPlacementSchema>;
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { backupsSectionSchema } from '../backups/backupStatus.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
+import { watchdogTestSchema } from '../cluster/clusterState.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { beatSchema } from '../cluster/heartbeats.ts';
@@ -29,6 +30,7 @@ export const DISPATCH_PREAMBLE = 'minime-vmcl-dispatch-1';
 
 const nothing = z.object({});
 const uuid = z.object({ uuid: vmUuidSchema });
+const bootId = z.string().max(200);
 const signedEntry = z.string().max(2 ** 19);
 
 export const dispatchCalls = {
@@ -216,6 +218,29 @@ export const dispatchCalls = {
   'selfTest.merge': { params: nothing, result: z.object({ hashes: z.string() }) },
   /** Removes the VM of the caller's self-test from this host. Safe to repeat. */
   'selfTest.remove': { params: nothing, result: nothing },
+  /** Rejects with `conflict` if the watchdog of this host cannot be tested now. `at`: the time by its clock. */
+  'watchdog.check': {
+    params: nothing,
+    result: z.object({ bootId, at: z.number(), timeoutS: z.number().positive() }),
+  },
+  /**
+   * Checks the same, then stops feeding the watchdog. Returns only if no reset comes. Does nothing in another
+   * boot than `bootId`, or after `until`, which is as in `vm.start`.
+   */
+  'watchdog.starve': {
+    params: z.object({ bootId, until: z.number(), by: z.string().max(200).optional() }),
+    result: nothing,
+  },
+  /** A sign of life. `isGoingDown`: it is being tested, or shuts down. `unfedS`: seconds since it stopped feeding. */
+  'watchdog.pulse': {
+    params: nothing,
+    result: z.object({ bootId, isGoingDown: z.boolean(), unfedS: z.number().nonnegative().optional() }),
+  },
+  /** Judges and stores the test that began in `bootId`. `heardS`: the last `unfedS` that the caller has heard. */
+  'watchdog.conclude': {
+    params: z.object({ bootId, heardS: z.number().nonnegative() }),
+    result: watchdogTestSchema,
+  },
   'failover.record': { params: z.object({ record: failoverRecordSchema }), result: nothing },
   'failover.list': {
     params: nothing,

@@ -6,6 +6,7 @@ import { backupWork } from '../backups/backupWork.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
 import { spareDiskSchema, vaultPlanSchema, wantedVaultSchema } from '../backups/vaultWork.ts';
 import { newAcknowledgementSchema } from '../cluster/acknowledgement.ts';
+import { watchdogTestSchema } from '../cluster/clusterState.ts';
 import { drillSchema, rehearsalSchema } from '../cluster/drill.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { deliveriesSchema, notificationSettingsSchema } from '../cluster/notifications.ts';
@@ -120,6 +121,11 @@ export const hostCalls = {
     params: z.object({ target: z.string(), by }),
     result: fenceTestResultSchema,
   },
+  /**
+   * Has `target` stop feeding its watchdog, measures the time until its reset, and returns when it has booted.
+   * Must be called on another host. Destructive: the console asks for confirmation first.
+   */
+  'watchdog.test': { params: z.object({ target: z.string(), by }), result: watchdogTestSchema },
   /** Queries every fence device through this host. Takes as long as the slowest device. Changes nothing. */
   'fence.devices': { params: empty, result: fenceDevicesSchema },
   /**

@@ -58,6 +58,7 @@ export const storedFormats = {
   knownSeals: 'state/vaults/*/*.seals-1.json',
   vaultNote: 'state/vaults/*/*/{verified.json,boot.json,screen.png}',
   vmList: 'state/vm-lists/*/*.json',
+  watchdogTest: 'state/watchdog-test.json',
 
   definition: 'quorum/*/{definitions,removed}/*.json',
   runRecord: 'quorum/*/running.json',

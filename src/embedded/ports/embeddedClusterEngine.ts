@@ -38,6 +38,7 @@ export interface EmbeddedClusterEngineOptions {
   isUp: (host: string) => boolean;
   lacksAgent: (boot: Boot | undefined) => boolean;
   inMaintenance: () => boolean;
+  watchdogIdentity: () => string;
 }
 
 const watchdogTimeoutS = 5;
@@ -73,7 +74,11 @@ export class EmbeddedClusterEngine implements ClusterEngine {
         agents: ['fence_sbd'],
         enabled: hasPacemaker && !this.#options.isAlone,
         devices: [{ path: poisonPillDisk, readable: engine.sbd.hasDisk, slots }],
-        watchdog: { device: '/dev/watchdog', timeoutS: watchdogTimeoutS },
+        watchdog: {
+          device: '/dev/watchdog',
+          timeoutS: watchdogTimeoutS,
+          identity: this.#options.watchdogIdentity(),
+        },
         history: engine.history.slice(0, 20),
       },
       quorumDisks: decides ? hosts.map((home) => this.#placement(home)) : [],

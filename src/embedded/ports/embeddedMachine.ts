@@ -12,6 +12,8 @@ import { isShared, localFolder, sharedFolder } from '../world/sharedStorage.ts';
 
 const storageBytes = 2 * 1024 ** 4;
 const lockedFile = '.minime-lock';
+/** SBD has last fed the watchdog a moment before it is stopped. */
+const watchdogResetMs = 4700;
 const ticksPerMs = 0.1;
 /** A guest uses its memory gradually. Until then the host counts it as free. */
 const memoryShownAfterMs = 15_000;
@@ -22,6 +24,7 @@ export class EmbeddedMachine implements Machine {
   readonly #host: EmbeddedHost;
   readonly #boot: Boot;
   readonly #guests: Guests;
+  readonly #reset: () => void;
   readonly #network: { address: string; prefixLength: number };
 
   constructor(
@@ -30,7 +33,9 @@ export class EmbeddedMachine implements Machine {
     boot: Boot,
     network: { address: string; prefixLength: number },
     guests: Guests,
+    reset: () => void,
   ) {
+    this.#reset = reset;
     this.#guests = guests;
     this.#network = network;
     this.#clock = clock;
@@ -153,6 +158,13 @@ export class EmbeddedMachine implements Machine {
 
   async foreignVms(): Promise<never[]> {
     return [];
+  }
+
+  async starveWatchdog(forS: number): Promise<void> {
+    const { resetsAfterMs = watchdogResetMs } = this.#host.watchdog ?? {};
+    this.#clock.after(Math.min(resetsAfterMs, forS * 1000), () => {
+      if (!this.#boot.life.over) this.#reset();
+    });
   }
 
   async lacksRules(): Promise<undefined> {

@@ -34,6 +34,8 @@ export interface EmbeddedHost {
   wallClock: WallClock;
   /** Result of fencing this host. */
   fencing: 'works' | 'fails';
+  /** Its watchdog, if that is not the usual one. `resetsAfterMs` is infinite if it never resets the host. */
+  watchdog?: { identity?: string; resetsAfterMs?: number };
   /** True if the host boots again after a reset. */
   plugged: boolean;
   hypervisorAnswers: boolean;

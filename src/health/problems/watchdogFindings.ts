@@ -1,4 +1,5 @@
 import type { ClusterSection } from '../../contract/cluster/clusterState.ts';
+import { watchdogVerdict } from '../../contract/cluster/watchdogTest.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { Cluster } from '../site/clusters.ts';
 
@@ -9,11 +10,24 @@ import type { Cluster } from '../site/clusters.ts';
  */
 export function watchdogFindings({ hosts }: Cluster): Finding[] {
   const relying = hosts.flatMap(({ name, view }) =>
-    view !== null && reliesOnSbd(view) ? [{ name, ...view.fencing.watchdog }] : [],
+    view !== null && reliesOnSbd(view)
+      ? [{ name, method: view.fencing.method, ...view.fencing.watchdog }]
+      : [],
   );
   const without = relying.filter(({ device }) => device === undefined).map(({ name }) => name);
   const soft = relying.filter(({ softdog }) => softdog === true).map(({ name }) => name);
+  const untested = relying
+    .filter(
+      ({ method, device, test }) => method === 'sbd-watchdog' && device !== undefined && test === undefined,
+    )
+    .map(({ name }) => name);
+  // A broken watchdog also breaks the fencing by poison pill of a host that hangs.
+  const failed = relying.flatMap(({ name, test }) =>
+    test === undefined || test.outcome === 'passed' ? [] : watchdogVerdict(name, test),
+  );
   return [
+    ...failed,
+    ...(untested.length === 0 ? [] : [notTested(untested)]),
     ...(without.length === 0 ? [] : [noWatchdog(without)]),
     ...(soft.length === 0 ? [] : [onlySoftdog(soft)]),
   ];
@@ -24,6 +38,15 @@ function reliesOnSbd({ engine, fencing, problems }: ClusterSection): boolean {
   const isKnown = engine === 'running' && !problems.some(({ id }) => id === 'sbd-no-answer');
   return isKnown && fencing.enabled && ['sbd-disk', 'sbd-watchdog'].includes(fencing.method);
 }
+
+const notTested = (names: readonly string[]): Finding => ({
+  id: 'watchdog-not-tested',
+  severity: 'warning',
+  title: 'Not every watchdog has been tested',
+  cause: `${names.join(', ')}: nothing has shown that the watchdog resets the host, and this cluster has no other fencing. If it does not, the VMs of a host that hangs run twice. A fence test does not use the watchdog.`,
+  remedy:
+    'Put each of these hosts into maintenance in turn, and test its watchdog: in the console, or with vmcl test-watchdog on another host.',
+});
 
 const noWatchdog = (names: readonly string[]): Finding => ({
   id: 'no-watchdog',

@@ -6,6 +6,7 @@ import { pause } from '../../util/time.ts';
 import { readMaintenance } from '../cluster/policy/notes.ts';
 import { isDoubted } from '../cluster/run-files/doubtedGenerations.ts';
 import { hasFlag } from '../cluster/run-files/flags.ts';
+import { mustNotTestWatchdog } from '../cluster/run-files/watchdogTest.ts';
 import { mustKeepPledge } from '../cluster/survey/pledges.ts';
 import type { Reached } from '../cluster/vmware-access/reach.ts';
 import { readVmwareSettings } from '../cluster/vmware-access/settings.ts';
@@ -117,6 +118,7 @@ export async function mustAcceptVms(host: Host, vmName: string, target?: string)
       message: `${vmName} cannot start on ${name}, because ${name} is shutting down.`,
       remedy: `Choose another host, or wait until ${name} is back.`,
     });
+  if (name === config.nodeName) await mustNotTestWatchdog(host, vmName);
   // A restore must work after a disaster that has also stopped the cluster engine.
   const maintenance = await readMaintenance(host).catch((error: unknown) => {
     host.log.warn({ error }, 'cannot read which hosts are in maintenance');
@@ -188,6 +190,7 @@ async function claimIfDoubted(host: Host, { uuid, name, current }: CopyEntry): P
 export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal): Promise<void> {
   const entry = await mustBeStartable(host, vm);
   if (entry !== undefined) await claimIfDoubted(host, entry);
+  await mustNotTestWatchdog(host, vm.name);
   signal?.throwIfAborted();
   await host.hypervisor.start(vm.uuid, signal);
   // An order on another host must learn of this start, or it would discard what the VM writes here. We wait

@@ -98,6 +98,11 @@ export interface Machine {
   lacksRules(): Promise<Denial['by'] | undefined>;
   /** VMs outside the libvirt that Minime uses. */
   foreignVms(): Promise<ForeignVm[]>;
+  /**
+   * Keeps SBD from feeding the watchdog, and lets no software reset the host for `forS` seconds. Then SBD
+   * continues, and reboots it. Rejects with `conflict` if SBD feeds no watchdog.
+   */
+  starveWatchdog(forS: number): Promise<void>;
   /** True if this program is installed. */
   hasTool(name: string): Promise<boolean>;
   /** True if the clock is synchronised with a time source. Undefined if that is unknown. */

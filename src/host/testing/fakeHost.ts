@@ -91,6 +91,7 @@ export class FakeHost extends FakeHypervisor {
             bootedAt: 1,
             bootId: this.bootId,
           }),
+        starveWatchdog: () => Promise.reject(new Error('This host has no watchdog.')),
         cpu: () => Promise.resolve({ busy: 1, total: 2, cores: 4 }),
         memory: () => Promise.resolve({ total: 2 ** 30, free: 2 ** 29 }),
         mounts: () => Promise.resolve(this.mounts),

@@ -79,12 +79,18 @@ export class Machine {
     qemu.stderr.on('data', complain);
     qemu.stdin.on('error', complain).write('{"execute": "qmp_capabilities"}\n');
     createInterface({ input: qemu.stdout }).on('line', (line) => {
-      if (line.includes('"event": "WATCHDOG"')) this.watchdogResets.push(Date.now());
+      if (line.includes('"event": "WATCHDOG"') && !line.includes('"none"'))
+        this.watchdogResets.push(Date.now());
     });
     const cpu = groups.find(
       (group) => existsSync(`${group}/cpu.shares`) || existsSync(`${group}/cpu.weight`),
     );
     if (cpu !== undefined) await writeFile(`${cpu}/cgroup.procs`, String(qemu.pid));
+  }
+
+  /** Until its power is cut, its watchdog runs out without any effect, as with a wrong setting in the firmware. */
+  breakWatchdog(): void {
+    this.#qemu?.stdin?.write('{"execute": "watchdog-set-action", "arguments": {"action": "none"}}\n');
   }
 
   /** Does nothing if it is off. */

@@ -33,7 +33,6 @@ const neededFields: Partial<Record<StoredFormat, string[]>> = {
 /** No sample has anything in these lists yet. Every other list at the top of a format must have content. */
 const emptyLists: Partial<Record<StoredFormat, string[]>> = {
   backupMemory: ['told'],
-  lastRunning: ['missed'],
   selfTest: ['failed'],
   vmwareJournal: ['obeyed', 'ended'],
   question: ['running', 'announced', 'defined', 'onPoints', 'shutDown', 'copyEpochs'],

@@ -168,6 +168,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/cluster/run-files/retries.ts': [1, 'temporary'],
     'src/host/cluster/run-files/selfTest.ts': [1, 'selfTest'],
     'src/host/cluster/run-files/trials.ts': [2, 'trials'],
+    'src/host/cluster/run-files/watchdogTest.ts': [1, 'watchdogTest'],
     'src/host/cluster/survey/pledges.ts': [1, 'pledge'],
     'src/host/cluster/survey/throughEngine.ts': [2, 'question'],
     'src/host/protection/sync/autostart.ts': [1, 'keptAutostart'],

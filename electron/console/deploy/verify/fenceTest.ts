@@ -22,19 +22,7 @@ export async function fenceTest(
   by: string,
 ): Promise<{ seconds: number }> {
   const { reporter, signal } = context;
-  const asked = cluster.members.find(
-    (member) => member.nodeName !== target && context.hosts.has(member.hostId),
-  );
-  if (asked === undefined) {
-    throw new MinimeError({
-      kind: 'unreachable',
-      host: target,
-      message: `No other host can be asked to fence ${target}.`,
-      remedy: 'Connect to another host of this cluster.',
-    });
-  }
-  const [node] = nodesOf([asked], context);
-  if (node === undefined) throw new RangeError('A host was asked for.');
+  const node = anotherNode(cluster, target, context, `to fence ${target}`);
 
   const fence = `fence-test/${target}/fence`;
   reporter.step(fence, { host: target, title: `${node.name} fences ${target}`, state: 'running' });
@@ -51,17 +39,49 @@ export async function fenceTest(
     return result.seconds;
   });
   reporter.finding(good('fenced', `${target} was fenced in ${seconds.toFixed(1)} s.`, { host: target }));
+  await awaitReturn(node, target, context);
+  return { seconds };
+}
 
+/** A connected host other than `target`. `purpose` completes "No other host can be asked …". */
+export function anotherNode(
+  cluster: ClusterRef,
+  target: string,
+  context: ProofContext,
+  purpose: string,
+): Node {
+  const asked = cluster.members.find(
+    (member) => member.nodeName !== target && context.hosts.has(member.hostId),
+  );
+  if (asked === undefined) {
+    throw new MinimeError({
+      kind: 'unreachable',
+      host: target,
+      message: `No other host can be asked ${purpose}.`,
+      remedy: 'Connect to another host of this cluster.',
+    });
+  }
+  const [node] = nodesOf([asked], context);
+  if (node === undefined) throw new RangeError('A host was asked for.');
+  return node;
+}
+
+/** The step that waits until `node` sees `target` as a member again. */
+export async function awaitReturn(node: Node, target: string, context: ProofContext): Promise<void> {
+  const { reporter } = context;
   const back = `fence-test/${target}/return`;
   reporter.step(back, { host: target, title: `Wait until ${target} is a member again`, state: 'running' });
   const started = Date.now();
   await step(context, back, () => untilMember(node, target, context));
   const after = ((Date.now() - started) / 1000).toFixed(0);
   reporter.finding(good('returned', `${target} was a member again ${after} s later.`, { host: target }));
-  return { seconds };
 }
 
-async function step<T>({ reporter, signal }: ProofContext, id: string, work: () => Promise<T>): Promise<T> {
+export async function step<T>(
+  { reporter, signal }: ProofContext,
+  id: string,
+  work: () => Promise<T>,
+): Promise<T> {
   try {
     throwIfAborted(signal);
     const result = await work();
@@ -87,7 +107,7 @@ async function untilMember(node: Node, target: string, { resources, signal }: Pr
   throw new MinimeError({
     kind: 'timeout',
     host: target,
-    message: `${target} was fenced but is not a member again.`,
+    message: `${target} was reset but is not a member again.`,
     cause: `Minime waited ${RETURN_MS / 60_000} minutes.`,
     remedy:
       'Look at its console: it may be switched off, or stuck while booting. If it is up, see why its engine is not: journalctl -u pacemaker -u corosync.',

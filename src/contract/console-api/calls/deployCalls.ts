@@ -71,6 +71,11 @@ export const deployCalls = {
     input: clusterId.extend({ target: z.string(), confirm: z.string() }),
     output: operationStarted,
   },
+  /** Has the watchdog of `target` reset it. `confirm`: its name as typed by the admin. */
+  'deploy.watchdogTest': {
+    input: clusterId.extend({ target: z.string(), confirm: z.string() }),
+    output: operationStarted,
+  },
   /** `confirm`: the cluster's name as typed by the admin. */
   'deploy.removeCluster': { input: clusterId.extend({ confirm: z.string() }), output: operationStarted },
   'deploy.addHost': {

@@ -1,9 +1,11 @@
 import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
+import { watchdogTestTimes, watchdogVerdict } from '../../../contract/cluster/watchdogTest.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
 import { lossesIfOff } from '../../../health/site/replicaLosses.ts';
 import { confirmFence, fenceTest } from '../../actions/drill/fenceTest.ts';
+import { planWatchdogTest, watchdogTest } from '../../actions/drill/watchdogTest.ts';
 import { allTold } from '../../cluster/history/note.ts';
 import { readVmwareSettings } from '../../cluster/vmware-access/settings.ts';
 import type { Host } from '../../host.ts';
@@ -80,6 +82,24 @@ export function addFencing(
       );
       await allTold(host);
       finish(ok ? exitCodes.done : exitCodes.failed);
+    });
+
+  program
+    .command('test-watchdog <host>')
+    .description('have the watchdog of another host, which must run no VM, reset it, and measure the time')
+    .action(async (target: string) => {
+      const { limitS, patienceS } = watchdogTestTimes((await planWatchdogTest(host, target)).timeoutS);
+      output.write(
+        `${target} stops feeding its watchdog, and is reset without a shutdown. The test passes if that takes less than ${limitS} s.\n` +
+          `If no reset comes within ${patienceS} s, SBD reboots it. Type ${target} to confirm: `,
+      );
+      await mustBeTyped(target);
+      const onProgress = (message: string): void => void output.write(`${message}\n`);
+      const by = await adminHere(host);
+      const result = await untilStopped((signal) => watchdogTest(host, target, { signal, onProgress, by }));
+      const { title, cause, remedy } = watchdogVerdict(target, result);
+      for (const line of [title, cause, remedy]) if (line !== undefined) output.write(`${line}\n`);
+      finish(result.outcome === 'passed' ? exitCodes.done : exitCodes.failed);
     });
 }
 

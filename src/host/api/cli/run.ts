@@ -37,6 +37,7 @@ const ofClusters = [
   'autostart',
   'disk',
   'fence',
+  'test-watchdog',
   'confirm-off',
   'disks',
   'add-disk',

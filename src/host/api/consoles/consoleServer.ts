@@ -13,6 +13,7 @@ import { limits } from '../../../contract/limits.ts';
 import { beginDrill } from '../../actions/drill/begin.ts';
 import { confirmFence, fenceTest } from '../../actions/drill/fenceTest.ts';
 import { rehearse } from '../../actions/drill/rehearse.ts';
+import { watchdogTest } from '../../actions/drill/watchdogTest.ts';
 import { beginMaintenance, bringVmsHome, endMaintenance } from '../../actions/migration/calls.ts';
 import { startSelfTest } from '../../actions/self-test/calls.ts';
 import { changeSnapshot } from '../../actions/vms/changeSnapshot.ts';
@@ -106,6 +107,7 @@ export function consoleHandlers(
     'selfTest.start': (_params, { signal }) => done(startSelfTest(host, signal)),
     'selfTest.cancel': () => done(askToCancel(host, 'it was cancelled')),
     'fence.test': ({ target, by }, context) => fenceTest(host, target, { ...context, by }),
+    'watchdog.test': ({ target, by }, context) => watchdogTest(host, target, { ...context, by }),
     'fence.devices': () => host.engine.fenceDevices(),
     'manifest.verify': async () => verifyManifest(host.paths.manifest, await nodeNameOf(host)),
     'policy.set': async ({ policy, editedBy, changes }) => ({

@@ -6,6 +6,12 @@ import {
   type DispatchCallResult,
 } from '../../../contract/host-api/dispatchProtocol.ts';
 import { drillContents } from '../../actions/drill/contents.ts';
+import {
+  checkWatchdogTest,
+  concludeWatchdogTest,
+  starveWatchdog,
+  watchdogPulse,
+} from '../../actions/drill/starveWatchdog.ts';
 import { moveTo } from '../../actions/migration/calls.ts';
 import { homeListedHere } from '../../actions/migration/homeOf.ts';
 import { isLeaving } from '../../actions/migration/leaving.ts';
@@ -101,6 +107,10 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'vm.decide': (word) => decideVm(host, word),
     'drill.contents': () => drillContents(host),
     'drill.check': (params) => drillCheck(host, params),
+    'watchdog.check': () => checkWatchdogTest(host),
+    'watchdog.starve': (request) => starveWatchdog(host, request).then(() => ({})),
+    'watchdog.pulse': () => watchdogPulse(host),
+    'watchdog.conclude': (test) => concludeWatchdogTest(host, test),
     'trial.vms': () => vmsToTry(host),
     'trial.vm': ({ uuid }) => vmToTry(host, uuid),
     'selfTest.expect': () => expectTestVm(host, asker),

@@ -4,6 +4,7 @@ import type { Finding } from '../../../contract/finding.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { firstOf } from '../../../util/words.ts';
 import { readFolderLocks } from '../../cluster/run-files/folderLocks.ts';
+import { lastWatchdogTest } from '../../cluster/run-files/watchdogTest.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
 import { missingVms } from '../../wanted/vmLists.ts';
@@ -18,6 +19,8 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     readFolderLocks(host),
   ]);
   const members = await Promise.all(state.members.map((member) => withLoss(host, member)));
+  const { watchdog } = state.fencing;
+  const test = await lastWatchdogTest(host, watchdog);
   const self = state.localNode ?? config?.nodeName ?? identity.hostname;
   const name = state.clusterName ?? config?.clusterName;
   return {
@@ -29,7 +32,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     // What they say changes every second.
     heartbeats: heard.map((one) => heartbeatSchema.parse(one)),
     folderLocks,
-    fencing: state.fencing,
+    fencing: test === undefined ? state.fencing : { ...state.fencing, watchdog: { ...watchdog, test } },
     quorumDisks: state.quorumDisks,
     virtualIps: state.virtualIps,
     backupDisks: state.backupDisks,

@@ -8,6 +8,7 @@ import { writeUntilReboot } from '../../util/atomicFile.ts';
 import { rename } from '../../util/files.ts';
 import { namesIn, readJsonIfExists } from '../../util/filesIfThere.ts';
 import { hasFlag } from './flags.ts';
+import { mustNotTestWatchdog } from './watchdogTest.ts';
 
 /**
  * Time for libvirt on the other host to begin the migration. It needs an SSH connection and a few calls, on
@@ -47,6 +48,7 @@ export async function expectVm(host: Host, from: string, { uuid, name }: Expecte
       cause: `${from} says that it is not moving this VM here.`,
     });
   }
+  await mustNotTestWatchdog(host, name);
   const note = { uuid, name, from, until: host.clock.now() + expectedForMs };
   await writeUntilReboot(pathOf(host, uuid), JSON.stringify(note), 0o700);
 }

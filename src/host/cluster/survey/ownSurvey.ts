@@ -13,6 +13,7 @@ import { readAnnounced } from '../run-files/announced.ts';
 import { hasFlag } from '../run-files/flags.ts';
 import { type StartingVm, shutDownVms, startingVms } from '../run-files/starting.ts';
 import { readTrials } from '../run-files/trials.ts';
+import { runningWatchdogTest } from '../run-files/watchdogTest.ts';
 
 /**
  * The caller waits 3 s for a survey at first, and then again for 10 s. A slow libvirt is worth the second
@@ -26,7 +27,7 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     answerOf(host, promise, `${who} has not answered within ${patienceMs / 1000} s.`);
   // Read first: a start that is no longer announced then shows in the answers below.
   const { announced, inDoubt } = await readAnnounced(host);
-  const [name, { bootId }, load, vms, processes, starting, maintenance, shuttingDown, rejoining] =
+  const [name, { bootId }, load, vms, processes, starting, maintenance, shuttingDown, rejoining, test] =
     await Promise.all([
       nodeNameOf(host),
       host.machine.identity(),
@@ -38,6 +39,7 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
       patiently('The cluster engine', readMaintenance(host)),
       hasFlag(host, 'shutting-down'),
       isRejoining(host),
+      runningWatchdogTest(host),
     ]);
   const records = vms instanceof MinimeError ? undefined : vms;
   const [memory, cpu] = await Promise.all([host.machine.memory(), host.machine.cpu()]);
@@ -50,7 +52,10 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     (uuid) => measured?.vms[uuid],
   );
   const trials = await trialsNow(host, running, processes instanceof MinimeError ? [] : processes);
-  const unavailable = reasonNotToTakeVms(name, { vms, processes, maintenance, shuttingDown });
+  const unavailable =
+    test !== undefined
+      ? `${name} is testing its watchdog.`
+      : reasonNotToTakeVms(name, { vms, processes, maintenance, shuttingDown });
   const marks = (records ?? []).flatMap(({ uuid, spec }) =>
     spec.copyMark === undefined ? [] : [[uuid, spec.copyMark] as const],
   );

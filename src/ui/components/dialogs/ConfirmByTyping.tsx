@@ -12,18 +12,35 @@ interface ConfirmByTypingProps {
   /** What that word is, e.g. "the name of the cluster". */
   expectedIs: string;
   action: string;
+  /** True while the action is not possible. The children say why. */
+  isRefused?: boolean;
   perform: () => Promise<unknown>;
   close: () => void;
 }
 
 /** A confirmation that cannot be given by accident. Stays open, with the reason, if the action fails. */
-export function ConfirmByTyping({ children, expected, expectedIs, perform, ...frame }: ConfirmByTypingProps) {
+export function ConfirmByTyping({
+  children,
+  expected,
+  expectedIs,
+  isRefused = false,
+  perform,
+  ...frame
+}: ConfirmByTypingProps) {
   const [typed, setTyped] = useState('');
   const submit = () => perform().then(() => true);
   return (
-    <FormDialog {...frame} size="medium" isDanger isDisabled={typed !== expected} submit={submit}>
+    <FormDialog
+      {...frame}
+      size="medium"
+      isDanger
+      isDisabled={isRefused || typed !== expected}
+      submit={submit}
+    >
       {children}
-      <TextField label={texts.confirmByTyping(expectedIs, expected)} value={typed} onChange={setTyped} />
+      {isRefused ? null : (
+        <TextField label={texts.confirmByTyping(expectedIs, expected)} value={typed} onChange={setTyped} />
+      )}
     </FormDialog>
   );
 }

@@ -15,6 +15,7 @@ import { UpdateReviewDialog } from './cluster/UpdateReviewDialog.tsx';
 import { needsUpdate } from './cluster/updates.ts';
 import { FenceTestDialog } from './FenceTestDialog.tsx';
 import { texts } from './texts/index.ts';
+import { WatchdogTestDialog } from './WatchdogTestDialog.tsx';
 
 const words = texts.actions;
 
@@ -53,6 +54,7 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
   const inMenu = {
     verify: false,
     testFencing: true,
+    testWatchdog: cluster.view.fencing.method.startsWith('sbd'),
     remove: deployed,
     addHost: !embedded,
     grow: !embedded,
@@ -84,6 +86,7 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
       )}
       {dialog === 'addHost' ? <AddClusterHostDialog {...opened} /> : null}
       {dialog === 'testFencing' ? <FenceTestDialog {...opened} /> : null}
+      {dialog === 'testWatchdog' ? <WatchdogTestDialog {...opened} /> : null}
       {dialog === 'shrink' ? <ShrinkDialog {...opened} /> : null}
       {dialog === 'remove' ? <RemoveClusterDialog {...opened} /> : null}
     </>

@@ -156,10 +156,11 @@ describe('breaking it', () => {
       cleanup();
       return names;
     };
-    expect(await items(embedded())).toEqual(['Test fencing']);
+    expect(await items(embedded())).toEqual(['Test fencing', 'Test the watchdog']);
     expect(await items(healthy())).toEqual([
       'Add a host',
       'Test fencing',
+      'Test the watchdog',
       'Shrink to one host',
       'Remove cluster',
     ]);

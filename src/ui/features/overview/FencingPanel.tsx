@@ -1,4 +1,4 @@
-import type { Fencing } from '../../../contract/cluster/clusterState.ts';
+import type { Fencing, WatchdogTest } from '../../../contract/cluster/clusterState.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { Pair } from '../../components/layout/Pair.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
@@ -23,11 +23,12 @@ export function FencingPanel({ cluster }: { cluster: Cluster }) {
   const live = cluster.viewFrom.freshness === 'live';
   const method = words.methods[fencing.method];
   const { device, timeoutS } = fencing.watchdog;
+  const tests = watchdogTests(cluster);
   return (
     <Panel title={words.title} summary={live ? null : <StaleBadge since={cluster.viewFrom.staleSince} />}>
       <dl className="mm-pairs">
         <Pair name={words.method}>
-          <Status tone={methodTone(fencing, live)}>
+          <Status tone={methodTone(fencing, live, tests)}>
             {fencing.enabled ? method : words.switchedOff(method)}
           </Status>
         </Pair>
@@ -41,15 +42,54 @@ export function FencingPanel({ cluster }: { cluster: Cluster }) {
       {fencing.devices.map((device) => (
         <PoisonPillDisk key={device.path} device={device} live={live} />
       ))}
+      {tests.length === 0 ? null : <WatchdogTests tests={tests} live={live} />}
       <h3 className="mm-subhead">{words.history}</h3>
       <History history={fencing.history} />
     </Panel>
   );
 }
 
-function methodTone(fencing: Fencing, live: boolean): Tone {
+interface HostTest {
+  host: string;
+  test: WatchdogTest | undefined;
+  tone: Tone;
+}
+
+/** An untested watchdog is listed only where it is the only fencing. */
+function watchdogTests({ hosts, view: { fencing } }: Cluster): HostTest[] {
+  if (!fencing.method.startsWith('sbd')) return [];
+  return hosts.flatMap(({ name: host, view }): HostTest[] => {
+    const { device, test } = view?.fencing.watchdog ?? {};
+    if (test !== undefined) return [{ host, test, tone: test.outcome === 'passed' ? 'ok' : 'error' }];
+    return device !== undefined && fencing.method === 'sbd-watchdog' ? [{ host, test, tone: 'warning' }] : [];
+  });
+}
+
+function methodTone(fencing: Fencing, live: boolean, tests: readonly HostTest[]): Tone {
   if (!live) return 'unknown';
-  return fencing.method !== 'none' && fencing.enabled ? 'ok' : 'error';
+  if (fencing.method === 'none' || !fencing.enabled) return 'error';
+  return (['error', 'warning'] as const).find((worst) => tests.some(({ tone }) => tone === worst)) ?? 'ok';
+}
+
+function WatchdogTests({ tests, live }: { tests: readonly HostTest[]; live: boolean }) {
+  return (
+    <>
+      <h3 className="mm-subhead">{words.watchdogTests}</h3>
+      <ul className="mm-lines" aria-label={words.watchdogTests}>
+        {tests.map(({ host, test, tone }) => (
+          <li key={host}>
+            <Status tone={live ? tone : 'unknown'}>{words.watchdogTest(host, test)}</Status>{' '}
+            {test === undefined ? null : (
+              <span className="mm-dim">
+                <Age at={test.at} />
+                {test.identity === undefined ? null : `, ${test.identity}`}
+              </span>
+            )}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
 }
 
 function PoisonPillDisk({ device, live }: { device: Fencing['devices'][number]; live: boolean }) {

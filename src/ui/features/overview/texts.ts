@@ -1,4 +1,4 @@
-import type { Fencing } from '../../../contract/cluster/clusterState.ts';
+import type { Fencing, WatchdogTest } from '../../../contract/cluster/clusterState.ts';
 import { count } from '../../../util/words.ts';
 import { shortenMiddle } from '../../components/format.ts';
 import type { HeartbeatPlace } from '../../store/selectors/otherHeartbeats.ts';
@@ -225,6 +225,14 @@ const fencing = {
   watchdog: 'Watchdog',
   noWatchdog: 'none',
   watchdogTimeout: (device: string, seconds: number) => `${device}, ${seconds} s`,
+  watchdogTests: 'Watchdog tests',
+  watchdogTest: (host: string, test: WatchdogTest | undefined) => {
+    if (test === undefined) return `${host}: not tested`;
+    const seconds = `${test.seconds.toFixed(1)} s`;
+    return test.outcome === 'passed'
+      ? `${host}: reset after ${seconds}`
+      : `${host}: failed, still ran after ${seconds}`;
+  },
   unreadable: 'cannot be read',
   slots: (disk: string) => `Slots of ${disk}`,
   history: 'Fencing history',

@@ -12,6 +12,7 @@ import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { CopyRemedy } from '../copies/OtherCopies.tsx';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
+import { WatchdogTestDialog } from '../deploy/WatchdogTestDialog.tsx';
 import { StartFromReplica } from '../replicas/StartFromReplica.tsx';
 import { EsxiRemedy } from '../vmware/hosts/EsxiRemedy.tsx';
 import { AcceptRisk } from './AcceptRisk.tsx';
@@ -86,6 +87,14 @@ function Action({ cluster, clusterId, action }: ActionProps) {
       return (
         <DialogButton text={words.testFencing} size="sm">
           {(close) => <FenceTestDialog cluster={cluster} clusterId={clusterId} close={close} />}
+        </DialogButton>
+      );
+    case 'test-watchdog':
+      return (
+        <DialogButton text={words.testWatchdog} size="sm">
+          {(close) => (
+            <WatchdogTestDialog cluster={cluster} clusterId={clusterId} host={action.host} close={close} />
+          )}
         </DialogButton>
       );
     case 'fence':

@@ -9,6 +9,7 @@ const words = texts.actions;
 /** An action offered right beside a problem. */
 export type ProblemAction =
   | { kind: 'test-fencing' }
+  | { kind: 'test-watchdog'; host: string | undefined }
   | { kind: 'fence'; host: string }
   | { kind: 'sync'; hostId: string; host: string }
   | { kind: 'self-test'; hostId: string }
@@ -67,6 +68,8 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
   const actions: ProblemAction[] = [];
   const host = cluster.hosts.find((one) => one.name === name)?.host;
   if (id === 'fencing-never-tested') actions.push({ kind: 'test-fencing' });
+  if (id === 'watchdog-not-tested' || id === 'watchdog-test-failed')
+    actions.push({ kind: 'test-watchdog', host: name });
   // By now the host may answer again, and fencing it would end its VMs for nothing.
   if (id === 'silent-host-may-run-vms' && name !== undefined && staleSince === null)
     actions.push({ kind: 'fence', host: name });

@@ -22,6 +22,7 @@ const actions = {
   showLog: 'Show log',
   testAgain: 'Test again',
   testFencing: 'Test fencing…',
+  testWatchdog: 'Test the watchdog…',
   fence: (host: string) => `Fence ${host}…`,
   connect: 'Connect',
   sync: (host: string) => `Sync ${host} now`,

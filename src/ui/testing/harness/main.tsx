@@ -34,6 +34,7 @@ const known: Record<string, () => Snapshot> = {
   hostDown: scenarios.hostDown,
   selfTested,
   softdog: scenarios.softdog,
+  watchdogsOnly: scenarios.watchdogsOnly,
   unconfirmed: scenarios.unconfirmed,
   storageFull: scenarios.storageFull,
   vmsDown: failovers.vmsDown,

@@ -19,6 +19,7 @@ import { readChannels } from '../../../../src/host/cluster/notify/settings.ts';
 import { policyForFailover } from '../../../../src/host/cluster/policy/policyInForce.ts';
 import { readResult } from '../../../../src/host/cluster/run-files/selfTest.ts';
 import { readTrials } from '../../../../src/host/cluster/run-files/trials.ts';
+import { readWatchdogTests } from '../../../../src/host/cluster/run-files/watchdogTest.ts';
 import { storedPledge } from '../../../../src/host/cluster/survey/pledges.ts';
 import { rememberedAutostart } from '../../../../src/host/copies/rememberedAutostart.ts';
 import { type Host } from '../../../../src/host/host.ts';
@@ -110,6 +111,7 @@ export const hostReaders = {
   pledge: whole(({ host, stem }) => storedPledge(host, stem)),
   policyCopy: whole(async ({ host }) => (await policyForFailover(withoutEngine(host))).policy),
   restores: bySchema(journalSchema),
+  watchdogTest: whole(({ host }) => readWatchdogTests(host)),
   selfTest: whole(({ host }) => readResult(host)),
   keptSnapshot: async ({ folder, names: [, , uuid = ''], stem, text }) => {
     const folders = { kept: join(folder, 'state/snapshots'), libvirt: folder };

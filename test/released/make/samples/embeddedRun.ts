@@ -20,7 +20,7 @@ const by = 'admin';
 // Virtual time does not wait for a module to load.
 await import('../../../../src/host/backup/worker/replicaWorkers.ts');
 
-export const stories = [failover, rivalCopies, replicas, vmware, singleHost];
+export const stories = [failover, rivalCopies, replicas, vmware, singleHost, watchdog];
 
 /** Takes embedded hosts through the work and the troubles during which they store something. Time is virtual. */
 export async function recordEmbedded(): Promise<Recording> {
@@ -89,6 +89,13 @@ function failover(recorder: SiteRecorder): Promise<void> {
     setDiskFault(cluster, 'n1', 'read-only');
     await site.order('n1', 'maintenance.enter', {});
     await site.wait(40);
+  });
+}
+
+function watchdog(recorder: SiteRecorder): Promise<void> {
+  return recorder.play('a test of a watchdog', { hosts: [], linux: { vms: [localWeb] } }, async (site) => {
+    await site.order('n1', 'watchdog.test', { target: 'n2', by });
+    await site.wait(10);
   });
 }
 

@@ -19,6 +19,7 @@ import { findForeignVms } from './foreignVms.ts';
 import { isLocked, withLockedFile } from './imageLocks.ts';
 import { lacksRules } from './lacksRules.ts';
 import { hasMark, withMark } from './marks.ts';
+import { starveWatchdog } from './starveWatchdog.ts';
 import { lvsCommand, parseThinPools } from './thinPools.ts';
 
 const ticksPerSecond = 100;
@@ -244,6 +245,10 @@ export class LinuxMachine implements Machine {
 
   async foreignVms(): Promise<ForeignVm[]> {
     return await findForeignVms(this.#runner, await this.mounts());
+  }
+
+  starveWatchdog(forS: number): Promise<void> {
+    return starveWatchdog(this.#runner, forS);
   }
 
   lacksRules(): Promise<Denial['by'] | undefined> {

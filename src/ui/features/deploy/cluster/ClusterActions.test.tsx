@@ -6,7 +6,7 @@ import { selectClusters } from '../../../../health/site/clusters.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { CLUSTER_ID, clusterSection } from '../../../testing/fixtures/cluster.ts';
 import { facts } from '../../../testing/fixtures/facts.ts';
-import { bare, healthy, NAMES } from '../../../testing/fixtures/scenarios.ts';
+import { bare, healthy, NAMES, watchdogsOnly } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { ClusterActions } from '../ClusterActions.tsx';
 import { AddClusterHostDialog } from './AddClusterHostDialog.tsx';
@@ -139,6 +139,34 @@ it('still shows the host that was selected for a fence test if that host goes do
       bridge.emit('host.section', { hostId, section: 'cluster', at: Date.now(), data: data(hostId) });
   });
   expect(select.value).toBe('kvm3');
+});
+
+it('tests the watchdog of an empty host, and says why it refuses others', async () => {
+  const snapshot = watchdogsOnly();
+  delete snapshot.hosts[0].sections.cluster.fencing.watchdog.device;
+  const { bridge } = await act(async () =>
+    renderConsole(content, snapshot, { 'deploy.watchdogTest': () => ({ operationId: 'o1' }) }),
+  );
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Cluster' })));
+  await act(async () => fireEvent.click(screen.getByRole('menuitem', { name: 'Test the watchdog' })));
+  const dialog = within(screen.getByRole('dialog'));
+  const select = dialog.getByRole<HTMLSelectElement>('combobox');
+  expect(select.value).toBe('kvm3');
+  for (const [value, remedy] of [
+    ['kvm1', /Turn on the hardware watchdog/],
+    ['kvm2', /Put kvm2 into maintenance/],
+  ] as const) {
+    fireEvent.change(select, { target: { value } });
+    expect(dialog.getByText(remedy)).toBeTruthy();
+    expect(dialog.queryByRole('textbox')).toBeNull();
+  }
+  fireEvent.change(select, { target: { value: 'kvm3' } });
+  fireEvent.change(dialog.getByRole('textbox'), { target: { value: 'kvm3' } });
+  await act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Reset kvm3' })));
+  expect(bridge.calls).toContainEqual({
+    name: 'deploy.watchdogTest',
+    input: { clusterId: CLUSTER_ID, target: 'kvm3', confirm: 'kvm3' },
+  });
 });
 
 it('describes the selected host, even if one selected before answers later', async () => {

@@ -1,3 +1,4 @@
+import type { WatchdogTest } from '../../../../contract/cluster/clusterState.ts';
 import { count, firstOf } from '../../../../util/words.ts';
 
 export const actions = {
@@ -8,6 +9,7 @@ export const actions = {
   menu: { cluster: 'Cluster', singleHost: 'Minime' },
   addHost: 'Add a host',
   testFencing: 'Test fencing',
+  testWatchdog: 'Test the watchdog',
   shrink: 'Shrink to one host',
   grow: 'Grow into a cluster',
 };
@@ -55,6 +57,22 @@ export const fenceTest = {
   option: (host: string, vms: number) => `${host} (${count(vms, 'running VM')})`,
   cutOff: (host: string, vms: number) =>
     `${count(vms, 'running VM')} on ${host} will go down as in a power failure.`,
+};
+
+const outcomes = { passed: 'passed', late: 'failed', 'no-reset': 'failed', none: 'not tested' };
+
+export const watchdogTest = {
+  title: 'Test the watchdog',
+  expected: 'the name of the host to reset',
+  action: (host: string) => `Reset ${host}`,
+  what: 'The selected host stops feeding its watchdog, as if it hung, and another host measures the time.',
+  reset: 'It is reset without a shutdown.',
+  meanwhile: 'Until it is back, it takes no VMs, and the replicas that it stores are not updated.',
+  host: 'Host to test',
+  option: (host: string, outcome: WatchdogTest['outcome'] | undefined, vms: number) =>
+    `${host} (${outcomes[outcome ?? 'none']}, ${count(vms, 'running VM')})`,
+  times: (host: string, identity: string | undefined, times: { limitS: number; patienceS: number }) =>
+    `The test passes if ${identity ?? 'the watchdog'} resets ${host} within ${times.limitS} s. If no reset comes within ${times.patienceS} s, SBD reboots the host.`,
 };
 
 export const fenceHost = {

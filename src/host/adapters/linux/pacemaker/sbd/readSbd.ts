@@ -1,6 +1,6 @@
 import type { EngineTiming, Fencing } from '../../../../../contract/cluster/clusterState.ts';
 import type { EngineTools, PoisonPillDisk } from '../engineTools.ts';
-import { isSoftdog } from './softdog.ts';
+import { watchdogIdentity } from './watchdogIdentity.ts';
 
 export interface SbdAnswer {
   devices: PoisonPillDisk[];
@@ -19,8 +19,8 @@ export async function readSbd(
   const config = await tools.sbdConfig();
   if (config === undefined) return { devices: [], watchdog: {}, times: {} };
   const { watchdogDevice: device } = config;
-  const [isSoft, ...devices] = await Promise.all([
-    device !== undefined && isSoftdog(device),
+  const [identity, ...devices] = await Promise.all([
+    device === undefined ? undefined : watchdogIdentity(device),
     ...config.devices.map((path) => tools.poisonPillDisk(path)),
   ]);
   const readable = devices.find((device) => device.readable);
@@ -31,7 +31,8 @@ export async function readSbd(
     devices,
     watchdog: {
       ...(device === undefined ? {} : { device }),
-      ...(isSoft ? { softdog: true } : {}),
+      ...(identity === undefined ? {} : { identity }),
+      ...(identity === 'Software Watchdog' ? { softdog: true } : {}),
       ...(times.watchdogS === undefined ? {} : { timeoutS: times.watchdogS }),
     },
     times,

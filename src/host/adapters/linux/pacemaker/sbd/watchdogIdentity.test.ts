@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { isSoftdog } from './softdog.ts';
+import { watchdogIdentity } from './watchdogIdentity.ts';
 
 let folder = '';
 beforeEach(async () => {
@@ -18,14 +18,14 @@ beforeEach(async () => {
 afterEach(async () => await rm(folder, { recursive: true }));
 
 it("distinguishes the kernel's software watchdog from hardware", async () => {
-  expect(await isSoftdog('/nowhere/watchdog', folder)).toBe(true);
-  expect(await isSoftdog('/nowhere/watchdog0', folder)).toBe(true);
-  expect(await isSoftdog('/nowhere/watchdog1', folder)).toBe(false);
-  expect(await isSoftdog('/nowhere/watchdog7', folder)).toBe(false);
+  expect(await watchdogIdentity('/nowhere/watchdog', folder)).toBe('Software Watchdog');
+  expect(await watchdogIdentity('/nowhere/watchdog0', folder)).toBe('Software Watchdog');
+  expect(await watchdogIdentity('/nowhere/watchdog1', folder)).toBe('iTCO_wdt');
+  expect(await watchdogIdentity('/nowhere/watchdog7', folder)).toBeUndefined();
 });
 
 it('follows a symbolic link to the device', async () => {
   await writeFile(path.join(folder, 'watchdog'), '');
   await symlink('watchdog', path.join(folder, 'wd'));
-  expect(await isSoftdog(path.join(folder, 'wd'), folder)).toBe(true);
+  expect(await watchdogIdentity(path.join(folder, 'wd'), folder)).toBe('Software Watchdog');
 });
