@@ -37,8 +37,16 @@ function whenNeeded<Place>(load: () => Promise<Open<Place>>): Open<Place> {
 }
 
 /** Keeps a connection with this machine to the rule for bulk traffic. */
-export const bulkPace = ({ config, clock, paths }: Host, runner: Runner, machine: string): Pace =>
-  new Transfer({ config, clock, network: linuxNetwork(runner), runFolder: paths.run }, machine).pace;
+export const bulkPace = (host: Host, runner: Runner, machine: string): Pace =>
+  new Transfer(
+    {
+      config: () => host.config(),
+      clock: host.clock,
+      network: linuxNetwork(runner),
+      runFolder: host.paths.run,
+    },
+    machine,
+  ).pace;
 
 export function linuxPlatform(
   host: Host,

@@ -38,7 +38,7 @@ describe('the rule for bulk traffic', () => {
     ['only the last is up', ['0', '2', '2'], [0, 2]],
     ['it tells nothing', [], [0, 1, 2]],
   ])("knows Corosync's links while %s", (_, up, links) => {
-    const connected = up.map((digits) => [...digits].map(Number));
+    const connected = up.map((digits) => digits.split('').map(Number));
     expect(corosyncAddresses(configOf(3, 3), connected)).toEqual(links.map((link) => `10.0.${link}.2`));
   });
 
