@@ -95,6 +95,8 @@ export type FindingId =
   | 'virtual-ip-away' | 'virtual-ip-down' | 'vm-acceleration-missing' | 'vm-adapted' | 'vm-autostart'
   | 'vm-base-image-local' | 'vm-bridge-missing' | 'vm-brings-hosts-down' | 'vm-card-missing'
   | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-unfit'
+  | 'ha-paused' | 'ha-pause-overdue' | 'ha-pause-incomplete' | 'ha-pause-host-silent' | 'ha-pause-vms-wait'
+  | 'site-stopping' | 'failover-waits-for-site' | 'hosts-left-out'
   | 'replica-untidy' | 'vm-disk-failed'
   | 'replica-at-risk' | 'replica-unused' | 'vm-replica-copying' | 'vm-replica-missing' | 'vm-replica-old'
   | 'vm-cpu-differs' | 'vm-crashed' | 'vm-disk-local' | 'vm-disk-unknown' | 'vm-ends-again' | 'vm-file-local'

@@ -28,6 +28,9 @@ export const hostPaths = {
   /** Mount points of backup disks: one folder per disk. */
   backupDisks: '/var/lib/minime/backup',
   state: '/var/lib/minime',
+  /** While either file exists, drop-ins keep the units of the cluster engine from starting. */
+  engineHeld: '/var/lib/minime/engine-held',
+  engineHeldUntilBoot: '/run/minime/engine-held',
   agentFolder: '/usr/lib/ocf/resource.d/minime',
   /** SSH keys that the hosts of a cluster use to call each other; see `docs/failover.md`. */
   dispatch: '/etc/minime/dispatch',

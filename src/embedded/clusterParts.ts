@@ -30,6 +30,10 @@ export interface ClusterParts {
   readonly hostFiles: HostFiles;
   readonly installations: Installations;
   readonly bare: BareHosts | undefined;
+  readonly shuttingDown: WeakSet<Boot>;
+  startEngine(boot: Boot, parts: 'membership' | 'all'): void;
+  stopEngine(boot: Boot, parts: 'pacemaker' | 'all'): Promise<void>;
+  shutDown(name: string): Promise<void>;
   host(name: string): EmbeddedHost;
   configOf(host: string): HostConfig;
   clusterKeyOf(host: string): Buffer;

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import type { HostConfig } from '../contract/host-api/manifest.ts';
-import { shutDownHost } from '../host/actions/migration/shutdown.ts';
+import { shutDownHost } from '../host/actions/shutdown/shutdown.ts';
 import { needsPledges } from '../host/cluster/survey/pledges.ts';
 import { withdrawPledge } from '../host/store/pledging.ts';
 import { routeFiles } from '../host/util/files.ts';
@@ -105,6 +105,7 @@ export class EmbeddedCluster {
       linkUp: (link, a, b) => this.network.linkUp(link, a, b),
       links: linkCount,
       reachesWitness: description.witness === true ? (host) => this.network.reachesWitness(host) : undefined,
+      isDiskless: description.sharesNothing === true,
       configured: () => this.bare?.configured ?? true,
       fencingWorks: (host) => this.host(host).fencing === 'works',
       poison: (host) => this.#poison(host),
@@ -158,6 +159,7 @@ export class EmbeddedCluster {
     const { name } = host;
     const boot = new Boot(name, ++host.boots, kernelAt);
     host.boot = boot;
+    if (host.engineHeld === 'until-boot') host.engineHeld = undefined;
     clock.after(timing.bootMs, () => {
       if (boot.life.over) return;
       this.guests.locks.release(name);
@@ -179,26 +181,29 @@ export class EmbeddedCluster {
     });
   }
 
-  /** Does nothing if the engine is running, or the host has none. */
-  startEngine(boot: Boot): void {
+  /** Does nothing if these parts are running, the engine is held, or the host has none. */
+  startEngine(boot: Boot, parts: 'membership' | 'all' = 'all'): void {
+    if (this.host(boot.host).engineHeld !== undefined || this.installations.of(boot.host)?.hasEngine !== true)
+      return;
     // systemd lets a start wait for a stop that has begun.
     if (this.#afterStop.has(boot)) this.#afterStop.set(boot, 'start');
-    else if (!boot.engineUp && this.installations.of(boot.host)?.hasEngine === true) this.engine.join(boot);
+    else if (!boot.engineUp) this.engine.join(boot, parts);
+    else if (boot.isPacemakerStopped && parts === 'all') this.engine.startPacemaker(boot);
   }
 
   /** Stops the engine cleanly, as for an update. */
-  async stopEngine(boot: Boot): Promise<void> {
+  async stopEngine(boot: Boot, parts: 'pacemaker' | 'all' = 'all'): Promise<void> {
     if (!boot.engineUp) return;
     this.#afterStop.set(boot, 'stay');
-    if (
-      needsPledges(this.installations.of(boot.host)?.config) &&
-      this.installations.servesCluster(boot.host)
-    ) {
+    const mustWithdraw =
+      needsPledges(this.installations.of(boot.host)?.config) && this.installations.servesCluster(boot.host);
+    if (mustWithdraw && !boot.isPacemakerStopped) {
       boot.stoppedEngineOf = boot.engineSince;
       await Promise.race([withdrawPledge(this.program(boot).host), boot.ended]);
       if (boot.life.over) return;
     }
-    await this.engine.leave(boot);
+    await (parts === 'all' ? this.engine.leave(boot) : this.engine.stopPacemaker(boot));
+    this.engine.notifyWatchers();
     this.heartbeats.disarms(boot);
     const isToStart = this.#afterStop.get(boot) === 'start';
     this.#afterStop.delete(boot);

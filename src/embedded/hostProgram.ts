@@ -24,6 +24,9 @@ import { addressOf } from './world/network.ts';
 
 const lockWaitS = 60;
 
+const noAgent = (): MinimeError =>
+  new MinimeError({ kind: 'unreachable', message: 'The agent does not run.' });
+
 /** Starts the host program on an embedded host. The counterpart of `linuxHost`. */
 export function hostProgram(
   cluster: ClusterParts,
@@ -61,6 +64,7 @@ export function hostProgram(
         { address: addressOf([...cluster.hosts.keys()].indexOf(boot.host), 0), prefixLength: 24 },
         cluster.guests,
         () => cluster.reset(boot.host),
+        () => void cluster.shutDown(boot.host),
       ),
     ),
     hypervisor: portIn(
@@ -91,6 +95,11 @@ export function hostProgram(
         },
         clusterName: config.clusterName,
         isAlone: seemsAlone,
+        isDiskless: cluster.options.description.sharesNothing === true,
+        machine: embedded,
+        start: (parts) => cluster.startEngine(boot, parts),
+        // During a shutdown, systemd lets only Pacemaker be stopped out of its order.
+        stop: (parts) => cluster.stopEngine(boot, cluster.shuttingDown.has(boot) ? 'pacemaker' : parts),
         network: cluster.network,
         engine: cluster.engine,
         isUp: (other) => cluster.host(other).boot?.engineUp === true,
@@ -125,7 +134,7 @@ export function hostProgram(
     heartbeats: portIn(life, {
       heard: async () => (hasCopiedDisks(config) ? [] : cluster.heartbeats.heardBy(boot.host)),
       fencedRun: async () =>
-        boot.engineUp && boot.stoppedEngineOf !== boot.engineSince
+        boot.engineUp && !boot.isPacemakerStopped && boot.stoppedEngineOf !== boot.engineSince
           ? `${boot.id} ${boot.engineSince}`
           : undefined,
     }),
@@ -152,10 +161,14 @@ export function hostProgram(
       startOwnVms: async () => agent()?.startOwnVms(),
       startVmsOf: async (home) => agent()?.startVmsOf(home),
       lookAtBackups: async () => await agent()?.lookAtBackups(),
+      stopWithSite: async () => {
+        const running = agent();
+        if (running === undefined) throw noAgent();
+        await running.stopWithSite();
+      },
       cancelBackupTask: async (id) => {
         const running = agent();
-        if (running === undefined)
-          throw new MinimeError({ kind: 'unreachable', message: 'The agent does not run.' });
+        if (running === undefined) throw noAgent();
         await running.cancelBackupTask(id);
       },
     },

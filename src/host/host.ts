@@ -52,6 +52,9 @@ export type ExclusiveWork =
   | 'trial'
   | 'copies'
   | 'import'
+  | 'pause'
+  | 'shutdown'
+  | 'votes'
   | `order-${string}`
   | `power-on-${string}`
   | 'test-boot'
@@ -98,6 +101,8 @@ export interface Host {
     startVmsOf(home: string): Promise<void>;
     /** Handles requests of admins about backups (`askForBackup`), and starts backups that are due. */
     lookAtBackups(): Promise<void>;
+    /** Stops this host with the whole site (`addSiteStop`), unless that is in progress already. */
+    stopWithSite(): Promise<void>;
     /** Cancels a backup task by its ID. Does nothing if the task has ended. */
     cancelBackupTask(id: string): Promise<void>;
   };

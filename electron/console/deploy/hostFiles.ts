@@ -47,6 +47,10 @@ const dropIns = {
    */
   'ssh.service': 'systemd/ssh.conf',
   'ssh@.service': 'systemd/ssh.conf',
+  /** Keeps the engine from starting while high availability is paused. */
+  'corosync.service': 'systemd/engine.conf',
+  'corosync-qdevice.service': 'systemd/engine.conf',
+  'pacemaker.service': 'systemd/engine.conf',
 };
 export const DROP_IN_FOLDERS = Object.keys(dropIns).map((unit) => `${UNIT_FOLDER}/${unit}.d`);
 

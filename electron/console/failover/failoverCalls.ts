@@ -45,7 +45,8 @@ export function createFailoverCalls({ sessions, records, editor }: FailoverCalls
         ({ session }) => session.view().sections.cluster?.waitsFor === target,
       );
       const { session } = waiting ?? quorateMember(sessions, cluster, (name) => name !== target);
-      return await ask(session, 'fence.confirm', { target, by: editor });
+      await ask(session, 'fence.confirm', { target, by: editor });
+      return {};
     },
     async 'problems.acknowledge'({ clusterId, problems }) {
       const { session } = quorateMember(sessions, findCluster(sessions.views(), clusterId));

@@ -27,6 +27,8 @@ export const failoverSuites = (seed: number): LongSuite[] => [
       'src/planner',
       'src/embedded',
       'src/host/actions/migration',
+      'src/host/actions/pause',
+      'src/host/actions/shutdown',
       'test/scenarios',
       'src/host/failover/stale-definitions',
       'src/host/cluster/survey',

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { backupDiskSchema } from '../backups/backupDisk.ts';
 import { findingSchema } from '../finding.ts';
 import { heartbeatSchema } from './heartbeats.ts';
+import { leavingSchema, pauseSchema } from './pause.ts';
 import { folderLocksSchema } from './storageLocks.ts';
 import { virtualIpSchema } from './virtualIp.ts';
 
@@ -180,6 +181,10 @@ export const clusterSectionSchema = z.object({
       votes: z.boolean(),
     })
     .optional(),
+  /** Set while high availability is paused on this host. */
+  pause: pauseSchema.optional(),
+  /** Set while this host shuts down. */
+  leaving: leavingSchema.optional(),
   /** Set if the hosts have no shared folder, and so no heartbeat on one. */
   sharesNothing: z.literal(true).optional(),
   /** All hosts of the cluster, also those that are down. */

@@ -46,6 +46,10 @@ export const eventKinds = [
   'alarm',
   /** A VMware host was added or removed, or one of its VMs was moved to KVM. */
   'vmware',
+  /** High availability was paused or resumed. */
+  'pause',
+  /** The whole site was shut down. */
+  'site-stop',
   /** An event kind of a newer version. */
   'other',
 ] as const;

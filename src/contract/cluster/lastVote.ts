@@ -25,6 +25,12 @@ export function mustSpareTheOthers(
       kind: 'conflict',
       message: `${target} stays up: without it, the other hosts would reset themselves, with their VMs.`,
       cause: 'They have quorum only with its vote.',
-      remedy: `${bringBackVotes(cluster)} To switch the whole site off, shut down all VMs, then the hosts.`,
+      remedy: `${bringBackVotes(cluster)} To switch the whole site off, choose “Shut the site down”.`,
     });
 }
+
+export const returnOneByOne =
+  'Switch the missing hosts on one at a time, each with its heartbeat links connected. Together and cut off from this host, they would be a majority that starts old copies of its VMs.';
+
+/** What an admin must know before a minority of three or more hosts goes on alone. */
+export const goingOnAlone = `Once all missing hosts are confirmed to be off, the rest goes on without their votes. It lacks whatever they did after it last saw them. ${returnOneByOne}`;

@@ -5,6 +5,7 @@ import { watchdogTestSchema } from '../cluster/clusterState.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { beatSchema } from '../cluster/heartbeats.ts';
+import { pauseReportSchema, pauseSteps, pauseWishSchema, siteStopRequestSchema } from '../cluster/pause.ts';
 import { nodeNameSchema } from '../deployment/deployment.ts';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
@@ -330,6 +331,15 @@ export const dispatchCalls = {
   },
   /** Whether the calling host would reset itself without quorum. `at`: of the pledge that this host has now. */
   'host.pledge': { params: beatSchema.omit({ marks: true }), result: z.object({ at: z.number() }) },
+  'pause.report': { params: nothing, result: pauseReportSchema },
+  /** From now on this host begins no failover. Can be repeated, and then renews the wish. */
+  'pause.begin': { params: pauseWishSchema, result: nothing },
+  /** Rejects with `conflict` if the pause here is in a phase in which that step is not safe. */
+  'pause.step': { params: z.object({ step: z.enum(pauseSteps) }), result: nothing },
+  /** Has this host stop with the whole site. Returns at once. The earliest of several deadlines counts. */
+  'site.stop': { params: siteStopRequestSchema, result: nothing },
+  /** The calling host is one of two with a witness, and leaves. This host takes its vote, and goes on alone. */
+  'votes.take': { params: nothing, result: nothing },
   'replica.list': { params: nothing, result: replicasSectionSchema },
   /** Prepares the replica of this `pass` for a live migration from the calling host. Returns when the VM runs here, or rejects. */
   'replica.receive': { params: uuid.extend({ pass: z.uuid(), resumes: z.boolean() }), result: nothing },

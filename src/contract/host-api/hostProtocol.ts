@@ -10,6 +10,7 @@ import { watchdogTestSchema } from '../cluster/clusterState.ts';
 import { drillSchema, rehearsalSchema } from '../cluster/drill.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { deliveriesSchema, notificationSettingsSchema } from '../cluster/notifications.ts';
+import { pauseRequestSchema, resumeRequestSchema, siteStopRequestSchema } from '../cluster/pause.ts';
 import { policySchema } from '../cluster/policy.ts';
 import { virtualIpNameSchema, virtualIpSpecSchema } from '../cluster/virtualIp.ts';
 import { findingSchema } from '../finding.ts';
@@ -126,6 +127,12 @@ export const hostCalls = {
    * Must be called on another host. Destructive: the console asks for confirmation first.
    */
   'watchdog.test': { params: z.object({ target: z.string(), by }), result: watchdogTestSchema },
+  /** Pauses high availability on all hosts. Waits for failovers that are running, and reports its progress. */
+  'ha.pause': { params: pauseRequestSchema, result: empty },
+  /** Ends the pause on all hosts. If the cluster would not be safe, rejects and stays paused. */
+  'ha.resume': { params: resumeRequestSchema, result: empty },
+  /** Has all hosts stop their VMs and power off. Returns once they know. `untold`: those that do not answer. */
+  'site.stop': { params: siteStopRequestSchema, result: z.object({ untold: z.array(z.string()) }) },
   /** Queries every fence device through this host. Takes as long as the slowest device. Changes nothing. */
   'fence.devices': { params: empty, result: fenceDevicesSchema },
   /**
@@ -165,9 +172,13 @@ export const hostCalls = {
   },
   /**
    * Tells the cluster that `target` is off, as confirmed by the admin, so that its failover can continue.
-   * Dangerous if it is not true, so the console has the admin type the host's name first.
+   * Dangerous if it is not true, so the console has the admin type the host's name first. `stillMissing`:
+   * the hosts that must be confirmed too before this host gets quorum.
    */
-  'fence.confirm': { params: z.object({ target: z.string(), by }), result: empty },
+  'fence.confirm': {
+    params: z.object({ target: z.string(), by }),
+    result: z.object({ stillMissing: z.array(z.string()).optional() }),
+  },
   /**
    * Puts this host into maintenance and migrates its VMs away. Returns once this has begun; see the section
    * `failover`.

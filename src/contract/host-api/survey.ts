@@ -144,6 +144,7 @@ export const hostFateSchema = z.object({
           begunAt: z.number(),
           stoppedAt: z.number().optional(),
           replicas: z.record(z.string(), z.string()).optional(),
+          withSite: z.literal(true).optional(),
         })
         .optional(),
     })

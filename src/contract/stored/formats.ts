@@ -48,6 +48,8 @@ export const storedFormats = {
   notificationsCopy: 'state/notifications.sealed',
   outbox: 'state/outbox.json',
   outdatedCopy: 'state/outdated-copies/**',
+  pause: 'state/pause.json',
+  survivor: 'state/survivor.json',
   pledge: 'state/pledges/*/*.json',
   policyCopy: 'state/policy.json',
   restores: 'state/restores.json',
@@ -139,6 +141,8 @@ export type StoredFormat = keyof typeof storedFormats;
 /** These files lie in the same places, but no release needs what another one has left in them. */
 export const disposableFiles = [
   'state/{cluster.xml,first-cib.xml,loaded.cil}',
+  // It is empty, and only tells systemd of the pause in `pause.json`.
+  'state/engine-held',
   'quorum/*/{monitor,tmp/*,**.new}',
   'repository/{.fingerprints,.queue,*/.new-*}/**',
   'vault/probes/*',

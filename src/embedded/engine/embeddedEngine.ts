@@ -23,6 +23,8 @@ export interface EmbeddedEngineOptions {
   links: number;
   /** Undefined without a witness. */
   reachesWitness: ((host: string) => boolean) | undefined;
+  /** True if SBD has no poison-pill disk, and only its watchdog. */
+  isDiskless: boolean;
   /** True if the engine has its configuration. Until then it runs no resource and fences no host. */
   configured: () => boolean;
   fencingWorks: (host: string) => boolean;
@@ -129,16 +131,18 @@ export class EmbeddedEngine {
       this.published.forget((name) => name === gone);
     }
     this.#hosts.splice(0, this.#hosts.length, ...hosts);
+    this.#members.reload();
     this.#members.networkChanged();
     this.#look();
   }
 
   /** The engine of this host has started. */
-  join(boot: Boot): void {
+  join(boot: Boot, parts: 'membership' | 'all' = 'all'): void {
     boot.engineUp = true;
+    boot.isPacemakerStopped = parts === 'membership';
     boot.engineSince = this.#options.clock.elapsed();
     boot.engineStartedAt = this.#options.clock.now();
-    this.#left.delete(boot.host);
+    if (parts === 'all') this.#left.delete(boot.host);
     // A host that was removed while it was off stays a cluster of its own, without quorum.
     if (!this.#hosts.includes(boot.host))
       for (const shared of [this.documents, this.published]) shared.isolate(boot);
@@ -152,7 +156,23 @@ export class EmbeddedEngine {
 
   /** SBD runs exactly when Pacemaker does. */
   hasPacemaker(boot: Boot): boolean {
-    return boot.engineUp && !this.withoutPacemaker.has(boot.host) && this.sbd.hasStarted(boot);
+    const isStopped = boot.isPacemakerStopped || this.withoutPacemaker.has(boot.host);
+    return boot.engineUp && !isStopped && this.sbd.hasStarted(boot);
+  }
+
+  /** Starts Pacemaker on a host whose Corosync runs. */
+  startPacemaker(boot: Boot): void {
+    const { clock } = this.#options;
+    // The fencing history and what is known of absent hosts are only in Pacemaker's memory.
+    if (!this.#members.up.some((each) => this.hasPacemaker(each))) {
+      this.#standings.forgetAll();
+      this.#active = [];
+    }
+    boot.isPacemakerStopped = false;
+    boot.engineSince = clock.elapsed();
+    boot.engineStartedAt = clock.now();
+    this.#left.delete(boot.host);
+    this.#look();
   }
 
   /** Call this after the configuration has changed, or SBD has started. */
@@ -160,22 +180,46 @@ export class EmbeddedEngine {
     this.#look();
   }
 
-  /**
-   * Moves the groups of this host elsewhere, then leaves the cluster cleanly, so that the host is not fenced.
-   */
-  async leave(boot: Boot): Promise<void> {
+  /** Moves the groups of this host elsewhere, then stops Pacemaker cleanly, so that the host is not fenced. */
+  async stopPacemaker(boot: Boot): Promise<void> {
+    if (boot.isPacemakerStopped) return;
     this.#leaving.add(boot);
-    // Without a configuration no other host would take them.
-    if (!this.#options.configured()) await this.groups.release(boot);
     this.groups.settle();
     const end = this.#options.clock.now() + leaveTimeoutMs;
     while (this.groups.holds(boot) && this.#options.clock.now() < end) {
-      await sleepOn(this.#options.clock, leaveLookMs);
+      // No other host would take them.
+      if (this.#candidates().length === 0) await Promise.race([this.groups.release(boot), boot.ended]);
+      if (this.groups.holds(boot)) await sleepOn(this.#options.clock, leaveLookMs);
     }
     // Otherwise the side with quorum has not heard of it, and fences this host.
     if (this.hasQuorum(boot)) this.#left.add(boot.host);
     this.#leaving.delete(boot);
+    boot.isPacemakerStopped = true;
+  }
+
+  /** Leaves the cluster cleanly. */
+  async leave(boot: Boot): Promise<void> {
+    await this.stopPacemaker(boot);
     boot.engineUp = false;
+    this.#look();
+  }
+
+  votesOf(boot: Boot): ReturnType<Members['votesOf']> {
+    return this.#members.votesOf(boot);
+  }
+
+  setVotes(asker: Boot, byMember: Record<string, number>, expected: number): void {
+    if (!this.#members.setVotes(asker, byMember, expected))
+      throw new MinimeError({
+        kind: 'tool-failed',
+        message: 'Corosync refuses these votes.',
+        host: asker.host,
+      });
+    this.#look();
+  }
+
+  stopWaiting(boot: Boot): void {
+    this.#members.stopWaiting(boot);
     this.#look();
   }
 
@@ -223,13 +267,6 @@ export class EmbeddedEngine {
       });
     }
     if (this.waitsFor(asker) === target) this.#members.stopWaiting(asker);
-    else if (!this.hasQuorum(asker)) {
-      throw new MinimeError({
-        kind: 'tool-failed',
-        message: `${asker.host} has no quorum: what it is told has no effect.`,
-        host: asker.host,
-      });
-    }
     this.#fencer.confirm(target);
   }
 
@@ -282,13 +319,8 @@ export class EmbeddedEngine {
     const { up } = this.#members;
     if (up.length === 0) this.#standings.forgetAll();
     const began = this.#active.length === 0 && active.length > 0;
-    // With a witness, SBD has only its watchdog, which resets a host that has lost quorum.
-    for (const boot of this.#options.reachesWitness === undefined
-      ? []
-      : this.#active.filter((each) => !active.includes(each)))
-      this.#options.clock.after(watchdogMs, () => {
-        if (!boot.life.over && boot.engineUp && !this.hasQuorum(boot)) this.#options.poison(boot.host);
-      });
+    for (const boot of this.#active)
+      if (!active.includes(boot) && this.hasPacemaker(boot)) this.#starve(boot);
     this.#active = active;
     for (const boot of up) {
       for (const shared of [this.documents, this.published]) {
@@ -299,6 +331,19 @@ export class EmbeddedEngine {
     if (active.length > 0) this.#judge(began);
     this.groups.settle();
     this.notifyWatchers();
+  }
+
+  /**
+   * SBD resets a host that has lost quorum, unless it can read its poison-pill disk. It spares a Pacemaker that
+   * has stopped in time, or has never had quorum.
+   */
+  #starve(boot: Boot): void {
+    const run = boot.engineSince;
+    this.#options.clock.after(watchdogMs, () => {
+      const isArmed = !boot.life.over && this.hasPacemaker(boot) && boot.engineSince === run;
+      const hasDisk = !this.#options.isDiskless && this.sbd.hasDisk;
+      if (isArmed && !hasDisk && !this.hasQuorum(boot)) this.#options.poison(boot.host);
+    });
   }
 
   /** Updates what the side with quorum knows about each host, and fences those that are lost. */

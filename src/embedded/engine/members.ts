@@ -2,7 +2,7 @@ import type { WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';
 import type { EngineEventLog } from './happenings.ts';
-import { hasQuorum, sidesOf } from './membership.ts';
+import { newVoter, sidesOf, type Tally, tally, type Voter } from './membership.ts';
 
 export interface MembersOptions {
   clock: WorldClock;
@@ -22,7 +22,7 @@ export class Members {
   readonly #up = new Map<string, Boot>();
   readonly #views = new Map<Boot, readonly Boot[]>();
   #votedFor: Boot | undefined;
-  readonly #sawAll = new Set<Boot>();
+  readonly #voters = new WeakMap<Boot, Voter>();
   readonly #silence = new LostContacts();
 
   constructor(options: MembersOptions) {
@@ -38,6 +38,7 @@ export class Members {
   join(boot: Boot): void {
     this.#up.set(boot.host, boot);
     this.#views.set(boot, [boot]);
+    this.#voters.set(boot, newVoter());
     boot.life.onEnd(() => this.#silence.noteDead(boot, this.#options.clock.now()));
     this.networkChanged();
   }
@@ -52,19 +53,41 @@ export class Members {
     return (this.#views.get(boot) ?? []).map(({ host }) => host);
   }
 
-  /**
-   * In a cluster of two, the other host, until this one has seen it once since it booted. Otherwise
-   * undefined.
-   */
+  /** In a cluster of two, the other host, while `wait_for_all` keeps this one from quorum without it. */
   waitsFor(boot: Boot): string | undefined {
     const { hosts } = this.#options;
-    if (hosts.length !== 2 || this.#sawAll.has(boot) || this.seenBy(boot).length !== 1) return undefined;
+    if (hosts.length !== 2 || !this.#voter(boot).waits || this.seenBy(boot).length !== 1) return undefined;
     return hosts.find((host) => host !== boot.host);
   }
 
-  /** An admin has confirmed that the other host is off, so this one need not wait for it. */
+  /** Cancels `wait_for_all` on the side of this host, until it next loses quorum. */
   stopWaiting(boot: Boot): void {
-    this.#sawAll.add(boot);
+    for (const member of this.#sideOf(boot)) this.#voter(member).waits = false;
+  }
+
+  /** The votes as this host counts them. `witness` is undefined if the cluster has none. */
+  votesOf(boot: Boot): Tally & { byMember: Record<string, number>; witness: 0 | 1 | undefined } {
+    const side = this.#sideOf(boot);
+    const byMember = Object.fromEntries(side.map((member) => [member.host, this.#voter(member).votes]));
+    return { ...this.#tally(side), byMember, witness: this.#witnessVote(side) };
+  }
+
+  /** Like `corosync-quorumtool`. False, and without effect, if the side would not have the votes it needs. */
+  setVotes(boot: Boot, byMember: Record<string, number>, expected: number): boolean {
+    const side = this.#sideOf(boot);
+    const changed = side.map((member) => {
+      const voter = this.#voter(member);
+      return { ...voter, expected, votes: byMember[member.host] ?? voter.votes };
+    });
+    const { total, needed } = tally(changed, this.#options.hosts.length, this.#witnessVote(side));
+    if (total > expected || total < needed) return false;
+    for (const [index, member] of side.entries()) Object.assign(this.#voter(member), changed[index]);
+    return true;
+  }
+
+  /** A reload of the configuration ends what was set at run time. */
+  reload(): void {
+    for (const boot of this.up) Object.assign(this.#voter(boot), { votes: 1, expected: undefined });
   }
 
   /**
@@ -72,7 +95,7 @@ export class Members {
    * side has quorum.
    */
   agree(isFenced: (host: string) => boolean): readonly Boot[] {
-    const { hosts, clock, timing, tell } = this.#options;
+    const { clock, timing, tell } = this.#options;
     const heardUntil = clock.now() - timing.detectionMs;
     for (const [host, boot] of this.#up) {
       const fenced = boot.life.over && isFenced(host);
@@ -86,17 +109,18 @@ export class Members {
       // Hosts whose connection broke only a moment ago still consider each other members.
       return silent === 'no' || (silent === 'for-a-moment' && this.#views.get(a)?.includes(b) === true);
     });
+    this.#electWithWitness(sides);
+    const quorate = sides.filter((side) => this.#count(side));
     for (const side of sides) {
-      if (side.length === hosts.length) for (const boot of side) this.#sawAll.add(boot);
       const names = side.map(({ host }) => host).join(' ');
       const changed = side.some((boot) => this.seenBy(boot).join(' ') !== names);
-      if (changed) tell(`members: ${names}${this.#mayAct(side) ? '' : ' (no quorum)'}`);
+      if (changed) tell(`members: ${names}${quorate.includes(side) ? '' : ' (no quorum)'}`);
       for (const boot of side) {
-        if (!this.#mayAct(side)) this.#noteLost(boot, side);
+        if (!quorate.includes(side)) this.#noteLost(boot, side);
         this.#views.set(boot, side);
       }
     }
-    return sides.find((side) => this.#mayAct(side)) ?? [];
+    return quorate[0] ?? [];
   }
 
   /** Hosts without quorum see the others leave, while the others do not record it. */
@@ -108,17 +132,49 @@ export class Members {
     }
   }
 
-  #mayAct(side: readonly Boot[]): boolean {
-    const sawAll = side.some((boot) => this.#sawAll.has(boot));
+  /** Counts the votes of a side, and lets its hosts remember the result. True if it has quorum. */
+  #count(side: readonly Boot[]): boolean {
+    const { expected, isQuorate } = this.#tally(side);
+    const isAsConfigured =
+      expected === this.#options.hosts.length + (this.#witnessVote(side) === undefined ? 0 : 1);
+    for (const boot of side)
+      Object.assign(this.#voter(boot), {
+        expected: isAsConfigured ? undefined : expected,
+        isQuorate,
+        waits: !isQuorate,
+      });
+    return isQuorate;
+  }
+
+  /** `ffsplit`: of two halves that reach the witness, the one that has its vote keeps it. Else the first gets it. */
+  #electWithWitness(sides: readonly (readonly Boot[])[]): void {
+    const asking = sides
+      .flatMap((side) => (side.length === 1 ? side : []))
+      .filter(({ host }) => this.#options.reachesWitness?.(host));
+    const seasoned = asking.find((boot) => this.#voter(boot).isQuorate);
+    this.#votedFor = asking.find((boot) => boot === this.#votedFor) ?? seasoned ?? asking[0];
+  }
+
+  #witnessVote(side: readonly Boot[]): 0 | 1 | undefined {
     const { hosts, reachesWitness } = this.#options;
-    // `ffsplit`: of two halves that reach the witness, the one that has its vote keeps it; else the first gets it.
-    if (reachesWitness !== undefined && hosts.length === 2 && side.length === 1) {
-      const asking = this.up.filter((boot) => this.#sawAll.has(boot) && reachesWitness(boot.host));
-      this.#votedFor = asking.find((boot) => boot === this.#votedFor) ?? asking[0];
-      return side[0] === this.#votedFor;
-    }
-    this.#votedFor = undefined;
-    return hasQuorum(side.length, hosts.length, sawAll);
+    if (reachesWitness === undefined || hosts.length !== 2) return undefined;
+    const hasVote = side.some(
+      (boot) => reachesWitness(boot.host) && (side.length > 1 || boot === this.#votedFor),
+    );
+    return hasVote ? 1 : 0;
+  }
+
+  #tally(side: readonly Boot[]): Tally {
+    const voters = side.map((boot) => this.#voter(boot));
+    return tally(voters, this.#options.hosts.length, this.#witnessVote(side));
+  }
+
+  #sideOf(boot: Boot): readonly Boot[] {
+    return this.#views.get(boot) ?? [];
+  }
+
+  #voter(boot: Boot): Voter {
+    return this.#voters.get(boot) ?? newVoter();
   }
 }
 

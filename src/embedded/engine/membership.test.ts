@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hasQuorum, sidesOf } from './membership.ts';
+import { newVoter, sidesOf, tally } from './membership.ts';
 
 describe('membership', () => {
   it('includes hosts that are connected only through others', () => {
@@ -10,14 +10,22 @@ describe('membership', () => {
     expect(sidesOf([c, d, a, b], hear)).toEqual([[c, a, b], [d]]);
   });
 
+  const voter = (more = {}) => ({ ...newVoter(), ...more });
+  const seasoned = voter({ waits: false, isQuorate: true });
+
   it.each([
-    [1, 1, false, true],
-    [1, 2, false, false],
-    [1, 2, true, true],
-    [2, 3, false, true],
-    [2, 4, true, false],
-    [3, 4, false, true],
-  ])('%i of %i (all seen: %s) have quorum: %s', (members, expected, sawAll, quorum) => {
-    expect(hasQuorum(members, expected, sawAll)).toBe(quorum);
+    ['one of two that has just started', [voter()], 2, undefined, false],
+    ['one of two that has met the other', [seasoned], 2, undefined, true],
+    ['two of three', [voter(), voter()], 3, undefined, true],
+    ['two of four', [seasoned, seasoned], 4, undefined, false],
+    ['one of three that expects one vote', [voter({ expected: 1 })], 3, undefined, true],
+    ['one with the witness', [seasoned], 2, 1, true],
+    ['one without the witness', [seasoned], 2, 0, false],
+    ['one with the witness that has lost quorum before', [voter()], 2, 1, false],
+    ['two without the witness that have just started', [voter(), voter()], 2, 0, false],
+    ['one with two votes and the witness that has just started', [voter({ votes: 2 })], 2, 1, true],
+    ['one with two votes that has just started', [voter({ votes: 2 })], 2, 0, false],
+  ])('%s has quorum or not', (_what, side, hosts, witness, isQuorate) => {
+    expect(tally(side, hosts, witness).isQuorate).toBe(isQuorate);
   });
 });

@@ -20,6 +20,7 @@ import type { WallClock } from '../time/wallClock.ts';
 import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';
+import type { EmbeddedHost } from '../world/embeddedHost.ts';
 import { addressOf, links, type Network } from '../world/network.ts';
 import { poisonPillDisk } from '../world/sharedStorage.ts';
 
@@ -32,6 +33,11 @@ export interface EmbeddedClusterEngineOptions {
   hosts: readonly string[];
   clusterName: string;
   isAlone: boolean;
+  /** True if SBD has only its watchdog. */
+  isDiskless: boolean;
+  machine: Pick<EmbeddedHost, 'engineHeld'>;
+  start: (parts: 'membership' | 'all') => void;
+  stop: (parts: 'pacemaker' | 'all') => Promise<void>;
   network: Network;
   engine: EmbeddedEngine;
   /** True if that host is on and its engine runs. */
@@ -43,6 +49,8 @@ export interface EmbeddedClusterEngineOptions {
 
 const watchdogTimeoutS = 5;
 const latencyUs = 180;
+/** From a range that is reserved for documentation. */
+const witnessAddress = '203.0.113.1';
 
 /** The embedded engine from the point of view of one host. */
 export class EmbeddedClusterEngine implements ClusterEngine {
@@ -60,25 +68,29 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     const hasPacemaker = engine.hasPacemaker(boot);
     const decides = quorate && hasPacemaker;
     const slots = hosts.map((host) => ({ host, message: 'clear' }));
+    const { isDiskless, machine } = this.#options;
+    const { expected, total, needed, byMember, witness } = engine.votesOf(boot);
+    // A host that was removed while it was off still counts the hosts that it knew.
+    const isListed = engine.hosts.includes(boot.host);
     const state: EngineState = {
       engine: boot.engineUp ? 'running' : 'stopped',
       transport: 'knet',
       clusterName,
       localNode: boot.host,
       quorate,
-      votes: { expected: hosts.length, total: seen.length, needed: Math.floor(hosts.length / 2) + 1 },
+      ...(boot.engineUp && { votes: { expected: isListed ? expected : hosts.length, total, needed } }),
       members: hosts.map((name, index) => this.#member(name, index + 1, seen)),
       links: boot.engineUp ? this.#links() : [],
       fencing: {
-        method: 'sbd-disk',
-        agents: ['fence_sbd'],
+        method: isDiskless ? 'sbd-watchdog' : 'sbd-disk',
+        agents: isDiskless ? [] : ['fence_sbd'],
         enabled: hasPacemaker && !this.#options.isAlone,
-        devices: [{ path: poisonPillDisk, readable: engine.sbd.hasDisk, slots }],
         watchdog: {
           device: '/dev/watchdog',
           timeoutS: watchdogTimeoutS,
           identity: this.#options.watchdogIdentity(),
         },
+        devices: isDiskless ? [] : [{ path: poisonPillDisk, readable: engine.sbd.hasDisk, slots }],
         history: engine.history.slice(0, 20),
       },
       quorumDisks: decides ? hosts.map((home) => this.#placement(home)) : [],
@@ -89,6 +101,12 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     };
     if (this.#options.isAlone) state.alone = true;
     if (waitsFor !== undefined) state.waitsFor = waitsFor;
+    if (witness !== undefined && boot.engineUp) {
+      state.witness = { address: witnessAddress, votes: witness === 1 };
+      state.memberVotes = byMember;
+    }
+    if (!hasPacemaker && machine.engineHeld !== undefined) state.isHeld = true;
+    if (isDiskless && hasPacemaker) state.timing = { stonithWatchdogTimeoutS: 2 * watchdogTimeoutS };
     if (inMaintenance()) state.inMaintenance = true;
     return state;
   }
@@ -147,14 +165,37 @@ export class EmbeddedClusterEngine implements ClusterEngine {
 
   async retryStartup(): Promise<string[]> {
     const { boot, engine } = this.#options;
+    const { quorate, witness, members } = await this.state();
+    if (!quorate && witness !== undefined && members.every(({ online }) => online)) engine.stopWaiting(boot);
     if (!boot.engineUp || !engine.sbd.hasFailed(boot)) return [];
     engine.sbd.begin(boot);
     engine.settle();
     return ['sbd.service'];
   }
 
+  async hold(parts: 'pacemaker' | 'all', { isLasting }: { isLasting: boolean }): Promise<void> {
+    this.#options.machine.engineHeld = isLasting ? 'lasting' : 'until-boot';
+    await this.#options.stop(parts);
+    this.#tellThisHost();
+  }
+
+  async release(): Promise<void> {
+    this.#options.machine.engineHeld = undefined;
+  }
+
+  async startParts(parts: 'membership' | 'all'): Promise<void> {
+    const { clock, timing, start } = this.#options;
+    await sleepOn(clock, timing.joinMs);
+    start(parts);
+    this.#tellThisHost();
+  }
+
+  async setVotes(byMember: Record<string, number>, expected: number): Promise<void> {
+    this.#options.engine.setVotes(this.#options.boot, byMember, expected);
+  }
+
   async documents(prefix: string): Promise<Map<string, string>> {
-    this.#mustRun();
+    if (this.#options.machine.engineHeld === undefined) this.#mustRun();
     const all = this.#options.engine.documents.of(this.#options.boot);
     const found = new Map<string, string>();
     for (const name of all.keys()) if (name.startsWith(prefix)) found.set(name, all.get(name) ?? '');
@@ -259,6 +300,10 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     await sleepOn(clock, timing.documentMs);
     // A host that died meanwhile must not change anything.
     return boot.life.over ? new Map() : documents.of(boot);
+  }
+
+  #tellThisHost(): void {
+    for (const listener of this.#options.boot.engineListeners) listener();
   }
 
   #tellAll(): void {

@@ -27,6 +27,8 @@ export class EmbeddedMachine implements Machine {
   readonly #reset: () => void;
   readonly #network: { address: string; prefixLength: number };
 
+  readonly #shutDown: () => void;
+
   constructor(
     clock: WorldClock,
     host: EmbeddedHost,
@@ -34,8 +36,10 @@ export class EmbeddedMachine implements Machine {
     network: { address: string; prefixLength: number },
     guests: Guests,
     reset: () => void,
+    shutDown: () => void,
   ) {
     this.#reset = reset;
+    this.#shutDown = shutDown;
     this.#guests = guests;
     this.#network = network;
     this.#clock = clock;
@@ -144,6 +148,10 @@ export class EmbeddedMachine implements Machine {
   }
 
   /** No other machines are in the hosts' network. */
+  async powerOff(): Promise<void> {
+    this.#shutDown();
+  }
+
   async hasTool(): Promise<boolean> {
     return true;
   }

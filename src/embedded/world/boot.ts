@@ -78,6 +78,8 @@ export class Boot {
   booted = false;
   /** True if the cluster engine is running. */
   engineUp = false;
+  /** True if only Corosync runs, because Pacemaker was stopped cleanly. */
+  isPacemakerStopped = false;
   /** Last start of the engine, by `clock.elapsed`. */
   engineSince = 0;
   /** The same in Unix milliseconds. */

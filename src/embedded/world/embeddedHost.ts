@@ -36,6 +36,8 @@ export interface EmbeddedHost {
   fencing: 'works' | 'fails';
   /** Its watchdog, if that is not the usual one. `resetsAfterMs` is infinite if it never resets the host. */
   watchdog?: { identity?: string; resetsAfterMs?: number };
+  /** Set while a pause keeps its engine from starting. */
+  engineHeld?: 'lasting' | 'until-boot' | undefined;
   /** True if the host boots again after a reset. */
   plugged: boolean;
   hypervisorAnswers: boolean;

@@ -4,11 +4,13 @@ import { pause } from '../../util/time.ts';
 import { minuteMs } from '../../util/units.ts';
 import { runMoves } from '../actions/migration/mover.ts';
 import { SelfTestSchedule } from '../actions/self-test/schedule.ts';
+import { shutDownHost } from '../actions/shutdown/shutdown.ts';
 import { BackupScheduler } from '../backup/schedule/scheduler.ts';
 import { LoadLog } from '../cluster/load/loadLog.ts';
 import { bringDocuments } from '../cluster/policy/keptDocuments.ts';
 import { forgetAnnounced } from '../cluster/run-files/announced.ts';
 import { dropRequest, readRequests } from '../cluster/run-files/moveRequests.ts';
+import { readSiteStop } from '../cluster/run-files/siteStop.ts';
 import { isStartingVms } from '../cluster/run-files/starting.ts';
 import type { StatusFile } from '../cluster/run-files/statusFile.ts';
 import {
@@ -62,6 +64,8 @@ export interface AgentOptions {
   die: (why: string) => void;
 }
 
+const leavingMs = 10_000;
+
 /** Runs everything that Minime does on a host: starts and stops loops, and retries those that failed. */
 export class Agent {
   readonly #options: AgentOptions;
@@ -77,12 +81,13 @@ export class Agent {
   readonly #homes = new Map<string, HomeSupervisor>();
   readonly #vmwareStatus: StatusFile<VmwareStatus>;
   #watches: Watch[] = [];
-  #lookouts: PeriodicLoop[] = [];
+  #lookouts: Watch[] = [];
   #questions: Watch | undefined;
   #hypervisorLost = false;
   #vmEvents = 0;
   #ending = false;
   #leaving = false;
+  #stoppingWithSite: Promise<void> | undefined;
   readonly #look = coalesce(() => this.#lookAtHomes());
   readonly #answer: () => Promise<void>;
 
@@ -194,6 +199,7 @@ export class Agent {
     this.#beginLoadLog();
     await this.#beginBackups();
     this.#beginTrials();
+    if ((await readSiteStop(host))?.isOrdered === true) await this.stopWithSite();
   }
 
   async startMoves(): Promise<void> {
@@ -226,6 +232,22 @@ export class Agent {
 
   async cancelBackupTask(id: string): Promise<void> {
     this.#backups?.scheduler.cancel(id);
+  }
+
+  async stopWithSite(): Promise<void> {
+    const { host } = this.#options;
+    this.#stoppingWithSite ??= (async () => {
+      // An agent that has only just begun does not send its replicas yet, and their last passes are due.
+      const sending = this.#replicas
+        .look()
+        .catch((error: unknown) => host.log.warn({ error }, 'cannot look after the replicas'));
+      // A backup that is slow to end must not use up the time of the guests.
+      await pause(host.clock, leavingMs, {
+        woken: Promise.all([sending, this.leave()]).then(() => undefined),
+      });
+      await shutDownHost(host);
+      await host.machine.powerOff();
+    })().catch((error: unknown) => host.log.error({ error }, 'cannot power off with the site'));
   }
 
   /**

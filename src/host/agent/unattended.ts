@@ -6,6 +6,7 @@ import { notifyInBackground } from '../cluster/notify/send.ts';
 import { cacheChannels } from '../cluster/notify/settings.ts';
 import { readRecord } from '../cluster/quorum-disk/syncMark.ts';
 import { clearFlag, hasFlag, setFlag } from '../cluster/run-files/flags.ts';
+import { readPause } from '../cluster/run-files/pause.ts';
 import { WaitNotifier } from '../failover/kvm/read/waits.ts';
 import { notSeenRunning } from '../failover/kvm/round/allClear.ts';
 import { raiseAlarm } from '../failover/shared/alarm.ts';
@@ -14,6 +15,7 @@ import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
 import type { NamedVm } from '../store/register/entry.ts';
 import { isUnchecked } from '../store/voters.ts';
 import { missingVms } from '../wanted/vmLists.ts';
+import { pauseAlarms } from './pauseAlarms.ts';
 import { cannotLookAfter, unfencedHosts, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 
 /** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */
@@ -112,6 +114,8 @@ export class UnattendedNotifier {
 
   async #problems(state: EngineState, hasEngine: boolean): Promise<Finding[]> {
     const host = this.#host;
+    const pause = await readPause(host).catch(() => undefined);
+    if (pause !== undefined) return await pauseAlarms(host, pause, state);
     const hasRejoined = await hasFlag(host, 'rejoined');
     // Later, a service that has failed may be one that an admin is working on.
     if (hasEngine ? !state.quorate && state.witness !== undefined : !hasRejoined) await this.#retry();

@@ -93,7 +93,7 @@ const noQuorum = ({ votes, waitsFor, members }: EngineState, self: string): Find
       : `It has not seen ${waitsFor} since it started.`,
   remedy:
     waitsFor === undefined
-      ? 'Bring back the missing hosts, or the links to them.'
+      ? 'Bring back the missing hosts, or the links to them. If they cannot come back, make sure that they are off, then run vmcl confirm-off for each.'
       : `Switch ${waitsFor} on. If it cannot come back, make sure that it is off, then run: vmcl confirm-off ${waitsFor}.`,
 });
 

@@ -1,9 +1,11 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import { shareMaintenance } from '../actions/migration/calls.ts';
 import type { SelfTestSchedule } from '../actions/self-test/schedule.ts';
+import { endPauseForShutdown } from '../actions/shutdown/lastVote.ts';
 import { deliverWaiting } from '../cluster/notify/deliver.ts';
 import { forgetStarted } from '../cluster/run-files/failedStarts.ts';
 import type { Host } from '../host.ts';
+import type { Watch } from '../ports/watch.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
 import { MembersWatch } from '../store/pledging.ts';
 import { isOutdatedOnKvm } from '../store/register/entry.ts';
@@ -15,6 +17,7 @@ import { PeriodicLoop } from './periodicLoop.ts';
 import { ReplicaWatch } from './replicaWatch.ts';
 import { RoutineReports } from './routineReports.ts';
 import { RunsTwiceWatch } from './runsTwice.ts';
+import { lookAfterSurvivor } from './survivorWatch.ts';
 import { UnattendedNotifier } from './unattended.ts';
 import { reportUntriedVms, untriedLookMs } from './untriedVms.ts';
 import { vmsLeftOffReport } from './vmsLeftOff.ts';
@@ -52,7 +55,7 @@ export function beginWatches(
     failures,
     die,
   }: WatchOptions,
-): PeriodicLoop[] {
+): Watch[] {
   const every = (everyMs: number, what: string, run: () => Promise<void>, firstMs = everyMs): PeriodicLoop =>
     new PeriodicLoop({
       clock: host.clock,
@@ -84,7 +87,12 @@ export function beginWatches(
     // A test would start a libvirt that an admin has stopped.
     if (!isHypervisorLost()) await selfTests?.look();
   };
+  // The witness may fail at any moment after the partner, so the votes follow each change of the engine.
+  const votes = every(10_000, 'look after the votes', () => lookAfterSurvivor(host), 2000);
   return [
+    votes,
+    host.engine.watch((what) => what === 'state' && votes.request()),
+    every(10_000, "end the pause for another host's shutdown", () => endPauseForShutdown(host)),
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),

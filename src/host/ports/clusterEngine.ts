@@ -35,6 +35,10 @@ export interface EngineState {
   /** The only host that has not been seen since the engine started, if quorum depends on it. */
   waitsFor?: string;
   witness?: { address: string; votes: boolean };
+  /** Only with a witness: the votes of each member that is online. That is one, until `setVotes`. */
+  memberVotes?: Record<string, number>;
+  /** Set while `hold` keeps the engine from starting. */
+  isHeld?: true;
   members: Member[];
   links: HeartbeatLink[];
   fencing: Fencing;
@@ -121,8 +125,24 @@ export interface ClusterEngine {
    */
   retryStartup(): Promise<string[]>;
   /**
+   * Stops Pacemaker cleanly, after which SBD no longer resets this host for a loss of quorum. With `all`, also
+   * stops Corosync and SBD, unless the host is shutting down. They stay stopped until `release`, or until the
+   * next boot unless `isLasting`.
+   */
+  hold(parts: 'pacemaker' | 'all', options: { isLasting: boolean }): Promise<void>;
+  /** Ends `hold`, and starts nothing. */
+  release(): Promise<void>;
+  /** Starts Corosync with SBD, and with `all` Pacemaker too. Does nothing for parts that run. */
+  startParts(parts: 'membership' | 'all'): Promise<void>;
+  /**
+   * Changes the votes of these members and the number that is expected, until Corosync restarts. Corosync
+   * refuses what would cost the quorum, and this then rejects with `tool-failed`.
+   */
+  setVotes(byMember: Record<string, number>, expected: number): Promise<void>;
+  /**
    * Small texts by name, shared by all hosts of the cluster. Returns those whose names begin with `prefix`.
-   * Rejects with `unreachable` while the engine is not running.
+   * Rejects with `unreachable` while the engine is not running, unless it is held: then this returns what it
+   * had last.
    */
   documents(prefix: string): Promise<Map<string, string>>;
   /** Atomic across the cluster. False if the name exists: that document then stays unchanged. */

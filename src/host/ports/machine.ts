@@ -103,6 +103,8 @@ export interface Machine {
    * continues, and reboots it. Rejects with `conflict` if SBD feeds no watchdog.
    */
   starveWatchdog(forS: number): Promise<void>;
+  /** Begins a clean shutdown, which ends with the power off. Does not wait for it. */
+  powerOff(): Promise<void>;
   /** True if this program is installed. */
   hasTool(name: string): Promise<boolean>;
   /** True if the clock is synchronised with a time source. Undefined if that is unknown. */

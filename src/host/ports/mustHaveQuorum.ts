@@ -8,6 +8,12 @@ export async function mustHaveQuorum(
 ): Promise<EngineState> {
   const state = await engine.state();
   if (state.engine === 'running' && state.quorate) return state;
+  if (state.isHeld === true)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `High availability is paused, so this host cannot ${what}.`,
+      remedy: 'Resume it on the Overview, or with "vmcl ha resume".',
+    });
   throw new MinimeError({
     kind: 'conflict',
     message: `This host has no quorum, so it cannot ${what}.`,

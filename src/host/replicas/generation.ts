@@ -38,7 +38,11 @@ export async function renewGeneration(host: Host, vm: VmRecord, cause: string): 
  * generation is doubted gets a new generation when it starts here: see `startOnKvm`.
  */
 export async function doubtReplicatedVms(host: Host): Promise<void> {
-  if (!(await isUnchecked(host))) return;
+  if (await isUnchecked(host)) await doubtOwnGenerations(host);
+}
+
+/** The same for any host that goes on without the hosts that may have written last. */
+export async function doubtOwnGenerations(host: Host): Promise<void> {
   const [{ vms }, copies, self] = await Promise.all([
     replicaSettings(host),
     knownCopies(host),

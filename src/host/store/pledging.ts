@@ -1,6 +1,7 @@
 import { nextStamp } from '../../contract/cluster/failover.ts';
 import { type Beat } from '../../contract/cluster/heartbeats.ts';
 import { minuteMs } from '../../util/units.ts';
+import { readPause } from '../cluster/run-files/pause.ts';
 import { startingVms } from '../cluster/run-files/starting.ts';
 import { onlineMembers } from '../cluster/survey/members.ts';
 import { hadQuorumPath, needsPledges, storedPledge, storePledge } from '../cluster/survey/pledges.ts';
@@ -67,9 +68,12 @@ export async function withdrawPledge(host: Host): Promise<void> {
   while ((await runningVms(host)) > 0) {
     // A failure counts as if no host had been told, so the loop tries again.
     const told = await sendPledge(host, 'living', async () => ({ canBeFenced: false, vms: 1 })).catch(
-      () => [],
+      (): string[] => [],
     );
     if (2 * told.length > hosts.length) return;
+    // A pause goes on without the hosts that are off, even if the others are no majority.
+    const { without = [] } = (await readPause(host).catch(() => undefined)) ?? {};
+    if (hosts.every((name) => told.includes(name) || without.includes(name))) return;
     host.log.warn(
       {},
       'Pacemaker keeps running until the other hosts can be told that it stops, or no VM runs here',

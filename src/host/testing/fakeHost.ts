@@ -200,6 +200,7 @@ export class FakeHost extends FakeHypervisor {
         startOwnVms: () => Promise.resolve(),
         startVmsOf: () => Promise.resolve(),
         lookAtBackups: () => Promise.resolve(),
+        stopWithSite: () => Promise.resolve(),
         cancelBackupTask: () => Promise.resolve(),
       },
       paths: {

@@ -48,7 +48,7 @@ export const replicaStates: Mutation[] = [
   {
     name: 'last-pass-at-shutdown',
     promise: 'A host that shuts down waits for its last passes.',
-    file: 'src/host/actions/migration/lastPasses.ts',
+    file: 'src/host/actions/shutdown/lastPasses.ts',
     from: 'awaited.length === 0',
     to: 'true',
     caughtBy: {

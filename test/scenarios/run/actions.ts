@@ -27,7 +27,7 @@ import {
   takeSnapshot,
 } from '../../../src/embedded/testing/breakage.ts';
 import type { DiskFault } from '../../../src/embedded/world/sharedStorage.ts';
-import { confirmFence } from '../../../src/host/actions/drill/fenceTest.ts';
+import { confirmFence } from '../../../src/host/actions/drill/confirmOff.ts';
 import { beginMaintenance, endMaintenance } from '../../../src/host/actions/migration/calls.ts';
 import { migrateVm } from '../../../src/host/actions/vms/migrate.ts';
 import { decideVmAnywhere } from '../../../src/host/api/decideVm.ts';

@@ -1,4 +1,4 @@
-import { hasQuorum } from '../../../src/embedded/engine/membership.ts';
+import { newVoter, tally } from '../../../src/embedded/engine/membership.ts';
 import { VirtualClock } from '../../../src/embedded/testing/virtualClock.ts';
 import type { Life } from '../../../src/embedded/world/life.ts';
 import type { Dice } from '../../site-disasters/case/dice.ts';
@@ -113,3 +113,11 @@ export class World {
     return !boot.life.over && hasQuorum(boot.members.length, this.machines.length, boot.sawAll);
   }
 }
+
+/** `sawAll`: the side has seen all hosts together since they booted. */
+const hasQuorum = (members: number, hosts: number, sawAll: boolean): boolean =>
+  tally(
+    Array.from({ length: members }, () => ({ ...newVoter(), waits: !sawAll })),
+    hosts,
+    undefined,
+  ).isQuorate;

@@ -7,8 +7,6 @@ import type { NewEvent } from '../../cluster/history/outages.ts';
 import { noteFenceTest } from '../../cluster/policy/notes.ts';
 import type { Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
-import { doubtReplicatedVms } from '../../replicas/generation.ts';
-import { goOnUnchecked } from '../../store/voters.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { memberCalled } from './target.ts';
 
@@ -63,26 +61,6 @@ async function note(host: Host, target: string, method: Fencing['method']): Prom
     if (!(error instanceof MinimeError)) throw error;
     host.log.warn({ error }, 'cannot record the fence test in the cluster');
   }
-}
-
-/** Records an admin's confirmation that a host is off. Rejects like `confirmFenced`. */
-export async function confirmFence(host: Host, target: string, by?: string): Promise<Record<string, never>> {
-  await host.engine.confirmFenced(target);
-  // The admin's word must take effect even if this fails. Later writes here are then kept as an outdated copy.
-  await doubtReplicatedVms(host).catch((error: unknown) =>
-    host.log.error({ error }, 'cannot note which replicated VMs may have failed over'),
-  );
-  await goOnUnchecked(host);
-  host.log.warn({ target }, "recorded an admin's confirmation that a host is off");
-
-  await noteEvent(host, {
-    kind: 'fence-confirmed',
-    severity: 'warning',
-    host: target,
-    text: `An admin confirmed that ${target} is off: it counts as fenced.`,
-    by,
-  });
-  return {};
 }
 
 const fenceTestEvent = (target: string, by: string | undefined, detail: string): NewEvent => ({

@@ -18,11 +18,11 @@ import type { Host } from '../../host.ts';
 import { NotConverging } from '../../ports/hypervisor.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import { plainSpec } from '../../testing/fakeHypervisor.ts';
+import { shutDownHost } from '../shutdown/shutdown.ts';
 import { tendMoves } from './automatic.ts';
 import { moveTo } from './calls.ts';
 import { noteStayed } from './handover.ts';
 import { runMoves } from './mover.ts';
-import { shutDownHost } from './shutdown.ts';
 
 const gib = 2 ** 30;
 const uuids = {

@@ -17,7 +17,7 @@ import { noteRunning } from '../../protection/sync/run-record/noteRunning.ts';
 import { noteOwnVms, type Synced } from '../../protection/sync/run-record/ownList.ts';
 import { sendOwnList } from '../../protection/sync/run-record/sendOwnList.ts';
 import { commitTo } from '../../store/homeState.ts';
-import { waitUntilStopped } from '../migration/shutdown.ts';
+import { waitUntilStopped } from '../shutdown/kvmGuests.ts';
 import { circumstancesOf } from './circumstances.ts';
 import { each, type Problems } from './each.ts';
 import { notHere, obstacleTo } from './obstacles.ts';

@@ -1,14 +1,18 @@
 import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
+import { goingOnAlone } from '../../../contract/cluster/lastVote.ts';
 import { watchdogTestTimes, watchdogVerdict } from '../../../contract/cluster/watchdogTest.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { listed } from '../../../contract/listed.ts';
 import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
 import { lossesIfOff } from '../../../health/site/replicaLosses.ts';
-import { confirmFence, fenceTest } from '../../actions/drill/fenceTest.ts';
+import { confirmFence } from '../../actions/drill/confirmOff.ts';
+import { fenceTest } from '../../actions/drill/fenceTest.ts';
 import { planWatchdogTest, watchdogTest } from '../../actions/drill/watchdogTest.ts';
 import { allTold } from '../../cluster/history/note.ts';
 import { readVmwareSettings } from '../../cluster/vmware-access/settings.ts';
 import type { Host } from '../../host.ts';
+import type { EngineState } from '../../ports/clusterEngine.ts';
 import { readReplicasSection, replicatedOnEsxi } from '../../replicas/status.ts';
 import { withdrawPledge } from '../../store/pledging.ts';
 import { poll } from '../../store/voters.ts';
@@ -46,6 +50,10 @@ export function addFencing(
         `What replicated VMs would lose is not known: ${toErrorInfo(error).message}`,
       ]);
       for (const line of losses) output.write(`${line}\n`);
+      const { quorate = true, members = [] } = await host.engine
+        .state()
+        .catch(() => ({}) as Partial<EngineState>);
+      if (!quorate && members.length > 2) output.write(`${goingOnAlone}\n`);
       output.write(
         `If ${target} still runs, its VMs run twice. That destroys shared disks; with replicas, the writes of one side are lost.\n` +
           `Power ${target} off, and check that it really is off. Then type its name to confirm: `,
@@ -54,9 +62,12 @@ export function addFencing(
       const by = await adminHere(host);
       // What keeps the list from being read must not keep a Linux host from being confirmed.
       const { hosts } = await readVmwareSettings(host).catch(() => noVmware);
-      if (hosts.some(({ name }) => name === target)) await confirmOff(host, { target, by });
-      else await confirmFence(host, target, by);
+      const isVmware = hosts.some(({ name }) => name === target);
+      if (isVmware) await confirmOff(host, { target, by });
+      const { stillMissing } = isVmware ? {} : await confirmFence(host, target, by);
       output.write(`${target} counts as fenced.\n`);
+      if (stillMissing !== undefined)
+        output.write(`This host gets quorum once you have done the same for ${listed(stillMissing)}.\n`);
       await allTold(host);
       finish(exitCodes.done);
     });

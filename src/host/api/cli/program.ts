@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { sectionNames } from '../../../contract/host-api/hostState.ts';
 import { printable } from '../../../contract/printable.ts';
-import { shutDownHost } from '../../actions/migration/shutdown.ts';
+import { shutDownHost } from '../../actions/shutdown/shutdown.ts';
 import { commandAgent } from '../../adapters/linux/machine/agentSocket.ts';
 import { readHealth } from '../../agent/health/readHealth.ts';
 import { regularSync } from '../../agent/regularSync.ts';
@@ -31,6 +31,7 @@ import { addCopiesCommands } from './copies.ts';
 import { exitCodes } from './exitCodes.ts';
 import { addFencing } from './fencing.ts';
 import { addCheck, addMetrics } from './monitoring.ts';
+import { addPauseCommands, addSiteCommands } from './pause.ts';
 import { addRemovalSteps } from './removalSteps.ts';
 import { addReplicaCommands } from './replicas.ts';
 import { emptyProgram } from './runProgram.ts';
@@ -224,6 +225,8 @@ export function vmclProgram(
   addRemovalSteps(program, host, finish, print);
 
   addFencing(program, host, finish, terminal);
+  addPauseCommands(program, { host, terminal, finish });
+  addSiteCommands(program, { host, terminal, finish });
   addCopiesCommands(program, { host, terminal, finish });
   addReplicaCommands(program, { host, terminal, finish });
   addVmwareCommands(program, { host, terminal, finish });

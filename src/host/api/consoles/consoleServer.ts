@@ -11,11 +11,15 @@ import {
 } from '../../../contract/host-api/hostProtocol.ts';
 import { limits } from '../../../contract/limits.ts';
 import { beginDrill } from '../../actions/drill/begin.ts';
-import { confirmFence, fenceTest } from '../../actions/drill/fenceTest.ts';
+import { confirmFence } from '../../actions/drill/confirmOff.ts';
+import { fenceTest } from '../../actions/drill/fenceTest.ts';
 import { rehearse } from '../../actions/drill/rehearse.ts';
 import { watchdogTest } from '../../actions/drill/watchdogTest.ts';
 import { beginMaintenance, bringVmsHome, endMaintenance } from '../../actions/migration/calls.ts';
+import { pause } from '../../actions/pause/pause.ts';
+import { resume } from '../../actions/pause/resume.ts';
 import { startSelfTest } from '../../actions/self-test/calls.ts';
+import { stopSite } from '../../actions/shutdown/stopSite.ts';
 import { changeSnapshot } from '../../actions/vms/changeSnapshot.ts';
 import { migrateVm } from '../../actions/vms/migrate.ts';
 import { powerVms } from '../../actions/vms/power.ts';
@@ -108,6 +112,10 @@ export function consoleHandlers(
     'selfTest.cancel': () => done(askToCancel(host, 'it was cancelled')),
     'fence.test': ({ target, by }, context) => fenceTest(host, target, { ...context, by }),
     'watchdog.test': ({ target, by }, context) => watchdogTest(host, target, { ...context, by }),
+    'ha.pause': ({ without = [], ...wish }, context) =>
+      done(pause(host, { ...wish, reason: 'admin', without }, context)),
+    'ha.resume': (request, context) => resume(host, request, context).then(() => ({})),
+    'site.stop': (request) => stopSite(host, request),
     'fence.devices': () => host.engine.fenceDevices(),
     'manifest.verify': async () => verifyManifest(host.paths.manifest, await nodeNameOf(host)),
     'policy.set': async ({ policy, editedBy, changes }) => ({

@@ -17,7 +17,10 @@ import { homeListedHere } from '../../actions/migration/homeOf.ts';
 import { isLeaving } from '../../actions/migration/leaving.ts';
 import { noteMoved } from '../../actions/migration/noteMoved.ts';
 import { noteMigrated, placedMark, receiveWithReplica } from '../../actions/migration/replicaMove.ts';
+import { pauseReport } from '../../actions/pause/report.ts';
+import { beginPause, takeStep } from '../../actions/pause/steps.ts';
 import { expectTestVm, isTestVmLeaving, testsOf } from '../../actions/self-test/calls.ts';
+import { joinSiteStop } from '../../actions/shutdown/stopSite.ts';
 import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
 import { sendingLock } from '../../backup/targets/vault/otherHosts.ts';
 import { keepEvents, readJournal } from '../../cluster/history/journal.ts';
@@ -48,6 +51,7 @@ import { judgeReplicas, momentNow } from '../../replicas/loss.ts';
 import { readReplicasSection } from '../../replicas/status.ts';
 import { storedDiskFile, storeInMirror } from '../../store/mirrors/mirrorFiles.ts';
 import { answerList, answerRead, answerWrite } from '../../store/register/entryFiles.ts';
+import { endSurvival, takeVoteOf } from '../../store/survivor.ts';
 import { stateOfOrphan } from '../../vmware/acceptLoss.ts';
 import { answerKeeperState } from '../../vmware/keeperState.ts';
 import { receiveVmLists } from '../../wanted/vmLists.ts';
@@ -144,7 +148,10 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     },
     'events.list': async () => ({ events: (await readJournal(host)).events }),
     'copies.read': ({ uuid }) => answerRead(host, uuid),
-    'copies.list': ({ digest }) => answerList(host, digest),
+    'copies.list': async ({ digest }) => {
+      await endSurvival(host);
+      return await answerList(host, digest);
+    },
     'copies.write': ({ signed }) => answerWrite(host, signed),
     'copies.find': async ({ uuid }) => ({ copies: await copiesSeenHere(host, uuid) }),
     'copies.working': async ({ uuid }) => ({
@@ -160,9 +167,15 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'diskCopy.file': async ({ home, name }) => ({
       file: (await storedDiskFile(host, home, name))?.toString('base64'),
     }),
-    'host.pledge': async ({ at, vms, canBeFenced }) => ({
-      at: await storePledge(host, asker, { at, vms, canBeFenced }),
-    }),
+    'host.pledge': async ({ at, vms, canBeFenced }) => {
+      if (canBeFenced && asker !== (await nodeNameOf(host))) await endSurvival(host);
+      return { at: await storePledge(host, asker, { at, vms, canBeFenced }) };
+    },
+    'pause.report': () => pauseReport(host),
+    'pause.begin': (wish) => beginPause(host, wish).then(() => ({})),
+    'pause.step': ({ step }) => takeStep(host, step).then(() => ({})),
+    'site.stop': (request) => joinSiteStop(host, request).then(() => ({})),
+    'votes.take': () => takeVoteOf(host, asker).then(() => ({})),
     'replica.list': () => readReplicasSection(host),
     'replica.receive': (vm) => receiveWithReplica(host, asker, vm).then(() => ({})),
     'replica.handOver': (asked) => handOver(host, asked),

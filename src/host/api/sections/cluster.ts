@@ -3,7 +3,11 @@ import { type Heard, heartbeatSchema } from '../../../contract/cluster/heartbeat
 import type { Finding } from '../../../contract/finding.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { firstOf } from '../../../util/words.ts';
+import { pauseProblems } from '../../actions/pause/problems.ts';
+import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { readFolderLocks } from '../../cluster/run-files/folderLocks.ts';
+import { readPause } from '../../cluster/run-files/pause.ts';
+import { readLeaving } from '../../cluster/run-files/siteStop.ts';
 import { lastWatchdogTest } from '../../cluster/run-files/watchdogTest.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
@@ -18,6 +22,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     host.heartbeats.heard(),
     readFolderLocks(host),
   ]);
+  const [pause, leaving] = await Promise.all([readPause(host), readLeaving(host)]);
   const members = await Promise.all(state.members.map((member) => withLoss(host, member)));
   const { watchdog } = state.fencing;
   const test = await lastWatchdogTest(host, watchdog);
@@ -37,7 +42,16 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     virtualIps: state.virtualIps,
     backupDisks: state.backupDisks,
     problems: [
-      ...(await Promise.all(clusterProblems(state, self).map((problem) => withVms(host, state, problem)))),
+      ...(pause === undefined
+        ? await Promise.all(clusterProblems(state, self).map((problem) => withVms(host, state, problem)))
+        : pauseProblems({
+            self,
+            pause,
+            leaving,
+            engine: state.engine,
+            hasRejoined: await hasFlag(host, 'rejoined'),
+            now: host.clock.now(),
+          })),
       ...(config === undefined || state.alone
         ? []
         : heartbeatProblems(heard, state, self, config.sharedFolders?.length !== 0)),
@@ -48,6 +62,8 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     votes: state.votes,
     waitsFor: state.waitsFor,
     witness: state.witness,
+    pause,
+    leaving,
     sharesNothing: (config?.sharedFolders?.length === 0 && !isAlone(config)) || undefined,
     timing: state.timing,
   };

@@ -1,6 +1,8 @@
 import { backupDiskIdPrefix } from '../../../contract/backups/backupDisk.ts';
+import { returnOneByOne } from '../../../contract/cluster/lastVote.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { FindingId } from '../../../contract/findingIds.ts';
+import { listed } from '../../../contract/listed.ts';
 import {
   type EngineState,
   type EngineTrouble,
@@ -23,6 +25,7 @@ function judgeRunning(state: EngineState, self: string): Finding[] {
   return [
     ...(state.quorate ? [] : [notQuorate(state)]),
     ...(pacemakerAnswers(state) ? [] : [pacemakerStopped(self)]),
+    ...judgeCount(state),
     ...judgeMembers(state),
     ...judgeLinks(state, self),
     ...judgeFencing(state, self),
@@ -105,9 +108,25 @@ function notQuorate({ votes, waitsFor }: EngineState): Finding {
     id: 'not-quorate',
     severity: 'error',
     title: 'This part of the cluster has no quorum, so it starts no VMs.',
-    remedy: 'Bring back hosts or the links to them.',
+    remedy:
+      'Bring back hosts or the links to them. If they cannot come back, power them off and confirm that for each: on the Overview, or with vmcl confirm-off.',
     cause,
   };
+}
+
+/** Hosts that an admin has confirmed to be off have no vote until they return. */
+function judgeCount({ quorate, votes, members }: EngineState): Finding[] {
+  const absent = members.filter(({ online }) => !online).map(({ name }) => name);
+  if (!quorate || votes === undefined || votes.expected >= members.length || absent.length === 0) return [];
+  return [
+    {
+      id: 'hosts-left-out',
+      severity: 'warning',
+      title: `The cluster goes on without the votes of ${listed(absent)}.`,
+      cause: 'An admin has confirmed that they are off. After a boot, that must be confirmed again.',
+      remedy: returnOneByOne,
+    },
+  ];
 }
 
 function judgeMembers({ members, inMaintenance, quorate }: EngineState): Finding[] {

@@ -6,7 +6,7 @@ import { type EngineState, pacemakerAnswers } from '../../ports/clusterEngine.ts
 
 /** What keeps the cluster from fencing a failed host, and so from starting its VMs elsewhere. Pure. */
 export function judgeFencing(
-  { fencing, members, inMaintenance, witness, quorate }: EngineState,
+  { fencing, members, inMaintenance, witness, quorate, memberVotes }: EngineState,
   self: string,
 ): Finding[] {
   const problems: Finding[] = inMaintenance === true ? [maintenanceMode] : [];
@@ -27,6 +27,8 @@ export function judgeFencing(
       remedy: 'Deploy again with a fence method.',
     });
   }
+  // The survivor of two hosts casts its partner's vote too.
+  const isSurvivor = memberVotes?.[self] === 2;
   if (witness?.votes === false && quorate)
     problems.push({
       id: 'witness-lost',
@@ -34,10 +36,12 @@ export function judgeFencing(
       host: self,
       subject: witness.address,
       title: `${self} has no vote from the witness ${witness.address}.`,
-      cause: 'If either host now fails or reboots, the other loses quorum, and may reset itself.',
+      cause: isSurvivor
+        ? 'It goes on alone, but would start no VM after a boot.'
+        : 'If either host now fails, the other loses quorum, and may reset itself.',
       remedy: 'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on this host.',
     });
-  else if (witness !== undefined && quorate && members.some(({ online }) => !online))
+  else if (witness !== undefined && quorate && !isSurvivor && members.some(({ online }) => !online))
     problems.push({
       id: 'witness-needed',
       severity: 'warning',

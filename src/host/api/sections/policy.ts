@@ -24,7 +24,7 @@ export async function readPolicySection(
   nameOf: (uuid: string) => string,
 ): Promise<PolicySection> {
   if ((await configIfGood(host)) === undefined) return { policy: null, maintenance: {}, problems: [] };
-  const [{ found, problems }, maintenance, fenceTested, { fencing, timing }, notifications, acknowledged] =
+  const [{ found, problems }, maintenance, fenceTested, state, notifications, acknowledged] =
     await Promise.all([
       readPolicyInForce(host),
       readMaintenance(host),
@@ -48,8 +48,9 @@ export async function readPolicySection(
       ...notifications.problems,
       ...(await acknowledgedProblems(host)),
       ...(found === null ? [] : policyProblems(found.policy, nameOf)),
-      ...testProblems(fencing, fenceTested),
-      ...timeoutProblems(fencing.method, timing ?? {}),
+      ...testProblems(state.fencing, fenceTested),
+      // An engine that is held for a pause does not tell its times.
+      ...(state.isHeld === true ? [] : timeoutProblems(state.fencing.method, state.timing ?? {})),
     ],
   };
 }

@@ -21,6 +21,8 @@ export const runRecordSchema = z.object({
       stoppedAt: z.number().optional(),
       /** The hosts whose replicas had every write by then, by the UUIDs of the VMs. Release 0.4.1 recorded none. */
       replicas: z.record(z.string(), z.string()).optional(),
+      /** Set if the whole site was shut down. The other hosts then wait for this one when they are back. */
+      withSite: z.literal(true).optional(),
     })
     .optional(),
   vms: z.array(wantedVmSchema),

@@ -10,6 +10,7 @@ import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
 import { type ActivityKind, activityWriter } from '../../cluster/run-files/activity.ts';
 import { announcer } from '../../cluster/run-files/announced.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
+import { isPaused } from '../../cluster/run-files/pause.ts';
 import { pendingRetries, takeRetries } from '../../cluster/run-files/retries.ts';
 import { fatesOf } from '../../cluster/survey/fates.ts';
 import { surveyThroughEngine } from '../../cluster/survey/throughEngine.ts';
@@ -63,6 +64,7 @@ export async function worldOf(
     awayDisks: async () => (await mounted()).filter(({ home }) => home !== nodeName),
     ownDisk: async () => (await mounted()).find(({ home }) => home === nodeName),
     isMounted: async (disk) => (await mounted()).includes(disk),
+    isPaused: () => isPaused(host),
     noteDisk: async ({ home }) => {
       try {
         await updateNoteAfterFailover(host, home);

@@ -38,6 +38,8 @@ const groups: Record<EventKind, EventGroup> = {
   'problem-acknowledged': 'changes',
   'virtual-ip': 'changes',
   vmware: 'changes',
+  pause: 'changes',
+  'site-stop': 'hosts',
   other: 'hosts',
 };
 

@@ -17,6 +17,7 @@ import { loadHistory } from '../../../../src/host/cluster/load/loadLog.ts';
 import { readOutbox } from '../../../../src/host/cluster/notify/outbox.ts';
 import { readChannels } from '../../../../src/host/cluster/notify/settings.ts';
 import { policyForFailover } from '../../../../src/host/cluster/policy/policyInForce.ts';
+import { readPause } from '../../../../src/host/cluster/run-files/pause.ts';
 import { readResult } from '../../../../src/host/cluster/run-files/selfTest.ts';
 import { readTrials } from '../../../../src/host/cluster/run-files/trials.ts';
 import { readWatchdogTests } from '../../../../src/host/cluster/run-files/watchdogTest.ts';
@@ -31,6 +32,7 @@ import { heldReplicas, oldDisks, replicaSources } from '../../../../src/host/rep
 import { replicaSettings } from '../../../../src/host/replicas/settings.ts';
 import { openMirrorList, storedDiskFile } from '../../../../src/host/store/mirrors/mirrorFiles.ts';
 import { ownFile } from '../../../../src/host/store/register/entryFiles.ts';
+import { readSurvival } from '../../../../src/host/store/survivor.ts';
 import { storedVmList } from '../../../../src/host/wanted/vmLists.ts';
 import { bySchema, type Json, linesOf, type NoReader, type Reader, whole } from '../sample.ts';
 import { decrypted } from './documents.ts';
@@ -108,6 +110,8 @@ export const hostReaders = {
     text === '' ? {} : await decrypted(host, text),
   ],
   outbox: whole(({ host }) => readOutbox(host)),
+  pause: whole(({ host }) => readPause(host)),
+  survivor: whole(({ host }) => readSurvival(host)),
   pledge: whole(({ host, stem }) => storedPledge(host, stem)),
   policyCopy: whole(async ({ host }) => (await policyForFailover(withoutEngine(host))).policy),
   restores: bySchema(journalSchema),

@@ -20,7 +20,7 @@ const by = 'admin';
 // Virtual time does not wait for a module to load.
 await import('../../../../src/host/backup/worker/replicaWorkers.ts');
 
-export const stories = [failover, rivalCopies, replicas, vmware, singleHost, watchdog];
+export const stories = [failover, rivalCopies, replicas, vmware, singleHost, watchdog, pausedSurvivor];
 
 /** Takes embedded hosts through the work and the troubles during which they store something. Time is virtual. */
 export async function recordEmbedded(): Promise<Recording> {
@@ -95,6 +95,16 @@ function failover(recorder: SiteRecorder): Promise<void> {
 function watchdog(recorder: SiteRecorder): Promise<void> {
   return recorder.play('a test of a watchdog', { hosts: [], linux: { vms: [localWeb] } }, async (site) => {
     await site.order('n1', 'watchdog.test', { target: 'n2', by });
+    await site.wait(10);
+  });
+}
+
+function pausedSurvivor(recorder: SiteRecorder): Promise<void> {
+  const linux = { hosts: ['n1', 'n2'], witness: true, sharesNothing: true };
+  return recorder.play('a survivor that pauses', { hosts: [], linux }, async (site) => {
+    site.cluster.kill('n2');
+    await site.wait(40);
+    await site.order('n1', 'ha.pause', { minutes: 30, by });
     await site.wait(10);
   });
 }

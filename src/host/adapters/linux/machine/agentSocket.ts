@@ -24,6 +24,7 @@ const commands = {
   startVmsOf: 'start-vms-of',
   lookAtBackups: 'look-at-backups',
   cancelBackupTask: 'cancel-backup-task',
+  stopWithSite: 'stop-with-site',
   leave: 'leave',
 } satisfies Record<keyof AgentCommands, string>;
 export type AgentCommands = Host['agent'] & { leave(): Promise<void> };

@@ -212,6 +212,13 @@ export class LinuxMachine implements Machine {
     return result?.code === 0;
   }
 
+  async powerOff(): Promise<void> {
+    // This is what `systemctl poweroff` does in the end. It asks logind first, which a logged-in user's
+    // inhibitor can make refuse.
+    const start = ['systemctl', 'start', '--no-block', '--job-mode=replace-irreversibly'];
+    await this.#runner.must([...start, 'poweroff.target']);
+  }
+
   async hasTool(name: string): Promise<boolean> {
     const { PATH = '' } = toolEnvironment();
     return PATH.split(':').some((folder) => existsSync(`${folder}/${name}`));

@@ -16,7 +16,8 @@ import type { Watch } from '../../../ports/watch.ts';
 import type { CachedValue } from '../../../util/cachedValue.ts';
 import { answer, hasAnswer, optional, parseConf } from './answers.ts';
 import { composeState, noEngine } from './compose.ts';
-import { factsAttribute, parseConfiguration } from './configuration.ts';
+import { type Configuration, factsAttribute, parseConfiguration } from './configuration.ts';
+import { setVotes } from './corosync/votes.ts';
 import { Documents } from './documents.ts';
 import { EngineTools } from './engineTools.ts';
 import { watchEngine } from './engineWatch.ts';
@@ -29,6 +30,7 @@ import { BackupDisks } from './resources/backupDisks.ts';
 import { askFenceDevices } from './resources/fenceDevices.ts';
 import { Resources } from './resources/resources.ts';
 import { VirtualIps } from './resources/virtualIps.ts';
+import * as services from './services.ts';
 import { doWithoutWitness, retryStartup } from './startup.ts';
 
 export interface PacemakerEngineOptions {
@@ -60,6 +62,9 @@ export class PacemakerEngine implements ClusterEngine {
   #awaitsFencing = true;
   /** Since when each host is gone, in Unix milliseconds. Until this program finds it online again. */
   readonly #goneSince = new Map<string, number>();
+
+  /** What was read last of the CIB that Pacemaker has saved. */
+  #saved: { cib: string; configuration: Configuration } | undefined;
 
   constructor({ runner, fencingMethod, eventsPath, corosyncConf }: PacemakerEngineOptions) {
     this.#eventsPath = eventsPath;
@@ -117,7 +122,7 @@ export class PacemakerEngine implements ClusterEngine {
       state.members.some(
         ({ online, pacemaker: seen }) => seen?.state === 'unclean' || (!online && seen?.state !== 'offline'),
       );
-    return state;
+    return !hasPacemaker && (await services.isHeld()) ? { ...state, isHeld: true } : state;
   }
 
   fence(target: string, options: FenceOptions): Promise<void> {
@@ -174,10 +179,40 @@ export class PacemakerEngine implements ClusterEngine {
     return await retryStartup(this.#runner);
   }
 
+  hold(parts: 'pacemaker' | 'all', { isLasting }: { isLasting: boolean }): Promise<void> {
+    return this.#changingAll(services.hold(this.#runner, parts, isLasting));
+  }
+
+  release(): Promise<void> {
+    return services.release();
+  }
+
+  startParts(parts: 'membership' | 'all'): Promise<void> {
+    return this.#changingAll(services.start(this.#runner, parts));
+  }
+
+  async setVotes(byMember: Record<string, number>, expected: number): Promise<void> {
+    const changes = (await this.state()).members.flatMap(({ name, nodeId }) => {
+      const votes = byMember[name];
+      return votes === undefined ? [] : [[nodeId, votes] as const];
+    });
+    await this.#changingAll(setVotes(this.#runner, new Map(changes), expected));
+  }
+
   async documents(prefix: string): Promise<Map<string, string>> {
     if (this.#events === undefined) this.#parts.outdateCib();
-    const { documents } = await this.#parts.configuration.get();
+    const { documents } = await this.#parts.configuration
+      .get()
+      .catch(async (error: unknown) => (await this.#savedConfiguration()) ?? Promise.reject(error));
     return new Map([...documents].filter(([name]) => name.startsWith(prefix)));
+  }
+
+  /** Undefined unless the engine is held. */
+  async #savedConfiguration(): Promise<Configuration | undefined> {
+    const cib = await services.cibWhileHeld();
+    if (cib === undefined) return undefined;
+    if (this.#saved?.cib !== cib) this.#saved = { cib, configuration: parseConfiguration(cib) };
+    return this.#saved.configuration;
   }
 
   createDocument(name: string, text: string): Promise<boolean> {
@@ -290,6 +325,16 @@ export class PacemakerEngine implements ClusterEngine {
         tell('figures');
       },
     });
+  }
+
+  /** No event tells of a change of the votes, or of a start of the engine. */
+  async #changingAll(change: Promise<void>): Promise<void> {
+    try {
+      await change;
+    } finally {
+      this.#parts.outdateAll();
+      for (const { onChange } of [...this.#watchers]) onChange('state');
+    }
   }
 
   /** After a change by this host we read the CIB again without waiting for a notification. */

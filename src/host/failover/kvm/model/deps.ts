@@ -36,6 +36,8 @@ export interface FailoverWorld {
   awayDisks(): Promise<HomeDisk[]>;
   /** True if this disk is still mounted here. */
   isMounted(disk: HomeDisk): Promise<boolean>;
+  /** True while high availability is paused on this host. */
+  isPaused(): Promise<boolean>;
   /**
    * Updates the cluster's note about what is on this disk, so that the disk's home host can detect if an
    * older state is restored. Never rejects.

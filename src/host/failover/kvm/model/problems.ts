@@ -116,6 +116,15 @@ export const leftByPolicy = (home: string): Finding => ({
   title: `${home} was shut down cleanly. By the policy, its VMs stay down until it is back.`,
 });
 
+export const waitingForSite = (home: string, minutes: number): Finding => ({
+  id: 'failover-waits-for-site',
+  severity: 'error',
+  host: home,
+  title: `${home} is not back after the stop of the site: its VMs wait for it.`,
+  cause: `They start on other hosts after ${minutes} minutes.`,
+  remedy: `Switch ${home} on. If it stays off, confirm that on the Overview, or with vmcl confirm-off ${home}.`,
+});
+
 export const waitingForOwner = (owner: string): Finding => ({
   id: 'failover-waits-for-owner',
   severity: 'info',

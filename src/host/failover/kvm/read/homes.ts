@@ -3,7 +3,9 @@ import type { Policy } from '../../../../contract/cluster/policy.ts';
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { Finding } from '../../../../contract/finding.ts';
 import type { HostLoss } from '../../../../contract/host-api/survey.ts';
+import { minuteMs } from '../../../../util/units.ts';
 import { firstOf } from '../../../../util/words.ts';
+import { confirmedByHand } from '../../../adapters/linux/pacemaker/loss.ts';
 import type { HomeDisk } from '../../../cluster/quorum-disk/homeDisk.ts';
 import { awayOnly } from '../../../cluster/quorum-disk/movedVms.ts';
 import type { FoundRecord, RunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
@@ -53,13 +55,15 @@ type Judgement =
   | { kind: 'ready'; loss: HostLoss; settled?: ReadonlySet<string> }
   /** No VM may start, and `finding` says why. */
   | { kind: 'waiting'; finding: Finding }
-  /** The home is still a member, and may be about to leave. No VM may start, and nothing is reported yet. */
+  /** The home may be about to leave, or there is a pause. No VM may start, and nothing is reported. */
   | { kind: 'too-early' };
 
 const waitWith = (finding: Finding): Judgement => ({ kind: 'waiting', finding });
 
 /** A host that shuts down stays a member for some seconds, so a member is judged only after this time. */
 const leavingMs = 30_000;
+/** Servers with much memory test it for several minutes before they boot. */
+const bootingMs = 10 * minuteMs;
 /** A problem names at most this many of the home's VMs. */
 const maxNamedVms = 10;
 
@@ -150,6 +154,8 @@ export class HomeWatch {
    */
   async #judge(disk: HomeDisk, watched: Watched): Promise<Judgement> {
     const { home } = disk;
+    // Quorum disks move while the hosts stop Pacemaker one by one, which is no failure.
+    if (await this.#world.isPaused()) return { kind: 'too-early' };
     let found: FoundRecord;
     try {
       found = await disk.runRecord();
@@ -175,7 +181,9 @@ export class HomeWatch {
     }
 
     const { policy } = await this.#world.policy();
-    const obstacle = obstacleToFailover(home, fate, record, policy);
+    const obstacle =
+      obstacleToFailover(home, fate, record, policy) ??
+      lateAfterSiteStop(home, fate, this.#msSinceMount(watched));
     if (obstacle !== undefined) {
       this.#noteIfAlive(home, watched, obstacle);
       return waitWith(obstacle);
@@ -241,6 +249,15 @@ function obstacleToFailover(
   if (!runsNothing(fate)) return withVmNames(whyNotConfirmed(home, fate), record);
   const wasShutDown = fate.record?.shutdown !== undefined;
   return wasShutDown && policy.failover.hostShutdown === 'leave' ? problems.leftByPolicy(home) : undefined;
+}
+
+/**
+ * After the whole site was off, its hosts boot at different speeds, and each should start its own VMs. So a
+ * host that went down with the site is waited for, unless an admin has confirmed that it stays off.
+ */
+function lateAfterSiteStop(home: string, { record, loss }: Fate, waitedMs: number): Finding | undefined {
+  const isAwaited = record?.shutdown?.withSite === true && loss.how !== confirmedByHand;
+  return isAwaited && waitedMs < bootingMs ? problems.waitingForSite(home, bootingMs / minuteMs) : undefined;
 }
 
 /**

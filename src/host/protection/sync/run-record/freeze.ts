@@ -75,16 +75,20 @@ async function recordToFreeze(host: Host, disk: DiskKey, before: RunRecord | und
 /**
  * Records that the shutdown has stopped all VMs. From then on, other hosts may start them, as the policy
  * says, so call this only when it is confirmed that no VM runs here any more. `replicas` names, by the UUID
- * of each VM, the host whose replica has all its writes.
+ * of each VM, the host whose replica has all its writes. `withSite` is true if all hosts shut down.
  */
-export async function noteAllStopped(host: Host, replicas?: Record<string, string>): Promise<void> {
+export async function noteAllStopped(
+  host: Host,
+  replicas?: Record<string, string>,
+  withSite = false,
+): Promise<void> {
   await host.exclusively('sync', async () => {
     const disk = await ownDisk(host);
     const record = disk === undefined ? undefined : await trustedRunRecord(disk);
     if (disk === undefined || record?.shutdown === undefined) return;
     await commitRecord(host, disk, {
       ...record,
-      shutdown: { ...record.shutdown, stoppedAt: host.clock.now(), replicas },
+      shutdown: { ...record.shutdown, stoppedAt: host.clock.now(), replicas, ...(withSite && { withSite }) },
     }).catch((error: unknown) => rethrowUnlessUnmounted(host, error));
   });
 }

@@ -6,7 +6,17 @@ import { initialPolicy, type Policy } from '../../../contract/cluster/policy.ts'
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
-import { stopVms } from './shutdown.ts';
+import { kvmGuests } from './kvmGuests.ts';
+import { stopInTiers } from './stopInTiers.ts';
+
+const stopVms = (host: Host, policy: Policy, tiersElsewhere = (): number[] => []) =>
+  stopInTiers(host, {
+    policy,
+    guests: () => kvmGuests(host),
+    tiersElsewhere,
+    leftMs: () => 300_000 - host.clock.elapsed(),
+    onLook: async () => undefined,
+  });
 
 const uuids = {
   db: 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa',
@@ -79,6 +89,11 @@ describe('shutting VMs down', () => {
     expect(events).toEqual(['0 web is asked', '5 web is off', '5 db is asked', '8 db is off']);
   });
 
+  it('waits with its first tier for the later tiers of other hosts', async () => {
+    await stopVms(host, policy, () => (elapsed < 40_000 ? [1] : []));
+    expect(events).toEqual(['0 web is asked', '5 web is off', '40 db is asked', '43 db is off']);
+  });
+
   it('asks a guest again that was still booting', async () => {
     const { hypervisor } = host;
     const shutdown = async (uuid: string): Promise<void> => {
@@ -99,8 +114,10 @@ describe('shutting VMs down', () => {
       '5 web is off',
       ...[30, 60, 90, 120].map((second) => `${second} deaf is asked`),
       '150 db is asked',
+      '150 deaf is asked',
       '153 db is off',
-      '153 deaf loses its power',
+      ...[180, 210, 240, 270].map((second) => `${second} deaf is asked`),
+      '300 deaf loses its power',
     ]);
   });
 
@@ -133,6 +150,6 @@ describe('shutting VMs down', () => {
     if (web !== undefined) web.state = 'paused';
     delete takes.web;
     await stopVms(host, policy);
-    expect(events).toEqual(['0 web is asked', '0 db is asked', '3 db is off', '3 web loses its power']);
+    expect(events).toEqual(['0 db is asked', '3 db is off', '3 web loses its power']);
   });
 });

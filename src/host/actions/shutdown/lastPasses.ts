@@ -1,5 +1,4 @@
 import { minuteMs } from '../../../util/units.ts';
-import { onlineMembers } from '../../cluster/survey/members.ts';
 import type { Host } from '../../host.ts';
 import { earlierReplicaIsKept, readSending, type SendingStatus } from '../../replicas/status.ts';
 
@@ -9,12 +8,19 @@ const mostFailures = 6;
 /** A pass shows no progress while its receiver applies a large log, or while a move that was cut off is undone. */
 const stalledMs = 5 * minuteMs;
 
+interface LastPasses {
+  /** True once the shutdown can wait no longer. */
+  isLate(): boolean;
+  /** The other hosts whose replicas are worth waiting for. */
+  receivers(): Promise<string[]>;
+}
+
 /**
- * Waits until the replicas have all that this host's VMs wrote before they stopped, for as long as that makes progress,
- * but not beyond `end` by `clock.elapsed`. Returns the hosts whose replicas lack nothing, by the UUIDs of the VMs.
+ * Waits until the replicas have all that this host's VMs wrote before they stopped, for as long as that makes
+ * progress. Returns the hosts whose replicas lack nothing, by the UUIDs of the VMs.
  */
-export async function untilLastPasses(host: Host, end: number): Promise<Record<string, string>> {
-  const { clock, engine } = host;
+export async function untilLastPasses(host: Host, passes: LastPasses): Promise<Record<string, string>> {
+  const { clock } = host;
   const stoppedAt = clock.now();
   const isWhole = ({ at = 0 }: SendingStatus): boolean => at >= stoppedAt;
   let progress = { mark: '', at: clock.elapsed() };
@@ -27,15 +33,14 @@ export async function untilLastPasses(host: Host, end: number): Promise<Record<s
     );
     const mark = JSON.stringify(behind.map(({ sent, copying }) => [sent, copying?.share]));
     if (mark !== progress.mark) progress = { mark, at: now };
-    // Without its engine, this host cannot record its shutdown, so no other would start the VMs.
-    const online = behind.length === 0 ? [] : await onlineMembers(engine).catch((): string[] => []);
+    const online = behind.length === 0 ? [] : await passes.receivers();
     const awaited = behind.filter(({ uuid, peer, copying, failures = 0 }) => {
       const before = Math.min(failedBefore.get(uuid) ?? failures, failures);
       failedBefore.set(uuid, before);
       const hasPeer = online.some((name) => name === peer || name === copying?.to);
       return hasPeer && failures - before < mostFailures;
     });
-    if (awaited.length === 0 || now >= end || now - progress.at > stalledMs)
+    if (awaited.length === 0 || passes.isLate() || now - progress.at > stalledMs)
       return Object.fromEntries(all.filter(isWhole).map(({ uuid, peer = '' }) => [uuid, peer]));
   }
 }

@@ -1,0 +1,140 @@
+import { lastFencing } from '../../../contract/cluster/clusterState.ts';
+import type { PauseWish } from '../../../contract/cluster/pause.ts';
+import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
+import { listed } from '../../../contract/listed.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { count } from '../../../util/words.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
+import { readPause } from '../../cluster/run-files/pause.ts';
+import { mayRunVms } from '../../cluster/survey/fates.ts';
+import { type Host } from '../../host.ts';
+import { askForReports, onAll, type Progress, type Reports, stopEngines } from './allHosts.ts';
+import { hostsToPause } from './hostsToPause.ts';
+import { resume } from './resume.ts';
+
+/** A failover of many VMs in several tiers can take this long. */
+const patienceMs = 15 * minuteMs;
+const lookEveryMs = 2000;
+
+/**
+ * Pauses high availability on all hosts. Once this resolves, no host is reset or fenced, and nothing fails
+ * over. It can be repeated, which completes a pause that was cut off, and announces a new duration.
+ */
+export async function pause(host: Host, asked: PauseWish, progress: Progress = {}): Promise<void> {
+  const before = await readPause(host);
+  const all = await hostsToPause(host, asked.without);
+  const names = await untilCalm(host, all, [...asked.without, ...(before?.without ?? [])], progress);
+  const wish = { ...asked, without: all.filter((name) => !names.includes(name)) };
+  try {
+    await onAll(host, names, wish);
+    // A failover may have begun just before the hosts heard of the pause.
+    await untilCalm(host, names, [], progress);
+    progress.signal?.throwIfAborted();
+    await stopEngines(host, names, progress);
+  } catch (error) {
+    if (before === undefined) await undo(host, names, progress);
+    throw error;
+  }
+  await noteEvent(host, {
+    kind: 'pause',
+    severity: 'warning',
+    by: asked.by,
+    text:
+      asked.reason === 'change'
+        ? 'High availability was paused for a change of the cluster.'
+        : `High availability was paused for ${count(asked.minutes, 'minute')}.`,
+  });
+}
+
+/**
+ * Waits until no host has work that a pause would cut off, and until each one either answers or is off.
+ * Returns those that answer. `knownOff` are off if they do not answer.
+ */
+async function untilCalm(
+  host: Host,
+  all: readonly string[],
+  knownOff: readonly string[],
+  { signal, onProgress }: Progress,
+): Promise<string[]> {
+  const end = host.clock.elapsed() + patienceMs;
+  let [calmLooks, told] = [0, ''];
+  for (;;) {
+    const found = await askForReports(host, all);
+    const awaited = await whatToWaitFor(host, found, knownOff);
+    calmLooks = awaited === undefined ? calmLooks + 1 : 0;
+    // The failover of a host begins a moment after its fencing, so one calm look does not prove its end.
+    if (calmLooks > (found.silent.size > 0 ? 2 : 0)) return [...found.reports.keys()];
+    if (awaited !== undefined && host.clock.elapsed() > end) throw stillBusy(awaited);
+    if (awaited !== undefined && awaited !== told) onProgress?.(`Waiting for ${awaited}.`);
+    told = awaited ?? told;
+    await host.clock.sleep(lookEveryMs, signal);
+  }
+}
+
+/** Says what the pause has to wait for, if anything. Rejects if waiting would not help. */
+async function whatToWaitFor(
+  host: Host,
+  { reports, silent }: Reports,
+  knownOff: readonly string[],
+): Promise<string | undefined> {
+  const seen = new Set([...reports.values()].flatMap(({ members }) => members));
+  const { quorate, members, fencing } = await host.engine.state();
+  const unconfirmed = await mayRunVms(
+    host,
+    [...silent.keys()].filter((name) => !knownOff.includes(name)),
+  );
+  for (const [name, error] of silent) {
+    // A member that has just died is still seen for some seconds, but so is one that only cannot be called.
+    if (seen.has(name) || error.kind === 'unsupported') throw noAnswer(name, error, true);
+    if (!unconfirmed.includes(name)) continue;
+    const isLost = members.some((one) => one.name === name && one.pacemaker?.state === 'unclean');
+    const isFencingInVain = lastFencing(fencing.history, name)?.outcome === 'failed';
+    if (!quorate || !isLost || isFencingInVain) throw noAnswer(name, error, false);
+    return `the fencing of ${name}`;
+  }
+  for (const [name, { leaving }] of reports) if (leaving !== undefined) throw isShuttingDown(name);
+  const work = [...reports].flatMap(([name, { busyWith }]) => busyWith.map((what) => `${what} on ${name}`));
+  return work.length === 0 ? undefined : listed(work);
+}
+
+/** Half a pause protects nothing. If it cannot be undone either, the hosts show it as a problem. */
+async function undo(host: Host, names: readonly string[], { onProgress }: Progress): Promise<void> {
+  onProgress?.('The pause was not completed. Resuming high availability.');
+  try {
+    const { reports, silent } = await askForReports(host, names);
+    const hasStoppedAny = [...reports.values()].some(({ isArmed }) => !isArmed);
+    if (hasStoppedAny) await resume(host, { without: [...silent.keys()] }, { onProgress });
+    else await onAll(host, [...reports.keys()], 'end');
+  } catch (error) {
+    host.log.error({ error }, 'cannot undo a pause that was not completed');
+  }
+}
+
+const noAnswer = (name: string, { kind, message }: ErrorInfo, isMember: boolean): MinimeError =>
+  new MinimeError({
+    kind: 'unreachable',
+    host: name,
+    message: `High availability was not paused, because ${name} cannot take part.`,
+    cause: kind === 'unsupported' ? 'Its host program is too old.' : message,
+    remedy:
+      kind === 'unsupported'
+        ? 'Update the host program from the console.'
+        : isMember
+          ? `It is a member, and could be reset. Check minime-dispatch on ${name}, and try again.`
+          : `Bring ${name} back. If it is off, pause without it: "vmcl ha pause --without ${name}".`,
+  });
+
+const isShuttingDown = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    host: name,
+    message: `High availability was not paused, because ${name} is shutting down.`,
+    remedy: 'Try again when it is off.',
+  });
+
+const stillBusy = (awaited: string): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `High availability was not paused: it has waited ${patienceMs / minuteMs} minutes for ${awaited}.`,
+    remedy: 'Let that end, or cancel it. Then pause again.',
+  });

@@ -1,0 +1,98 @@
+import type { Leaving, Pause } from '../../../contract/cluster/pause.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { count } from '../../../util/words.ts';
+import type { EngineState } from '../../ports/clusterEngine.ts';
+
+/* The problems of a host whose high availability is paused. They replace all that concern its engine. Pure. */
+
+const resumeIt = 'Resume it on the Overview, or with "vmcl ha resume".';
+
+export interface PausedHost {
+  self: string;
+  pause: Pause;
+  leaving: Leaving | undefined;
+  engine: EngineState['engine'];
+  /** False if this host has booted, and has not started its VMs since. */
+  hasRejoined: boolean;
+  /** Unix milliseconds. */
+  now: number;
+}
+
+export function pauseProblems(paused: PausedHost): Finding[] {
+  const { self, pause, leaving, engine, hasRejoined, now } = paused;
+  if (leaving?.forcedAt !== undefined) return [siteStopping(self, leaving)];
+  const isComplete = pause.phase === 'paused' && engine !== 'running';
+  return [
+    now > pause.until ? overdue(pause) : inForce(pause),
+    ...(isComplete ? [] : [incomplete(self, pause)]),
+    ...(hasRejoined ? [] : [vmsWait(self)]),
+  ];
+}
+
+const risk = 'No host is reset or fenced. If a host fails, its VMs stay down.';
+
+const inForce = ({ reason, by }: Pause): Finding => ({
+  id: 'ha-paused',
+  severity: 'warning',
+  title: 'High availability is paused: nothing fails over.',
+  cause: `${reason === 'admin' ? `${by ?? 'An admin'} has paused it.` : causes[reason]} ${risk}`,
+  remedy: remedyFor(reason),
+});
+
+const causes = { change: 'The cluster is being changed.', shutdown: 'Another host is shutting down.' };
+
+const remedyFor = (reason: Pause['reason']): string =>
+  reason === 'change' ? 'If that change was cut off, run it again from the console.' : resumeIt;
+
+const overdue = ({ reason, since, until }: Pause): Finding => ({
+  id: 'ha-pause-overdue',
+  severity: 'error',
+  title: 'High availability is still paused: nothing fails over.',
+  cause: `The pause was meant to last ${count(Math.round((until - since) / minuteMs), 'minute')}. ${risk}`,
+  remedy: `${remedyFor(reason)} If you need more time, pause again.`,
+});
+
+const incomplete = (host: string, { phase }: Pause): Finding => ({
+  id: 'ha-pause-incomplete',
+  severity: 'warning',
+  host,
+  title: `The cluster engine of ${host} is not stopped: a network fault can still reset it.`,
+  cause: `High availability is being ${phase === 'resuming' ? 'resumed' : 'paused'}, or that was cut off.`,
+  remedy: 'If this lasts for minutes, pause or resume again.',
+});
+
+const vmsWait = (host: string): Finding => ({
+  id: 'ha-pause-vms-wait',
+  severity: 'error',
+  host,
+  title: `${host} has booted, and starts its VMs only when high availability is resumed.`,
+  remedy: resumeIt,
+});
+
+/** Without the engine, nothing else notices that a host has died. */
+export const silentInPause = (host: string): Finding => ({
+  id: 'ha-pause-host-silent',
+  severity: 'error',
+  host,
+  title: `${host} does not answer while high availability is paused: its VMs may be down.`,
+  cause: 'That is expected while you work on its network.',
+  remedy: `Otherwise bring it back. Or switch it off, and run "vmcl ha resume --without ${host}".`,
+});
+
+const stages: Record<Leaving['stage'], (running: number) => string> = {
+  vms: (running) => `This host waits for ${count(running, 'VM')} to shut down.`,
+  replicas: () => 'The VMs of this host are off. It sends their last writes to the replicas.',
+  done: () => 'The VMs of this host are off. It waits for the other hosts, and then powers off.',
+};
+
+export const stageInWords = ({ stage, running }: Leaving): string => stages[stage](running);
+
+const siteStopping = (host: string, leaving: Leaving): Finding => ({
+  id: 'site-stopping',
+  severity: 'warning',
+  host,
+  title: `${host} is shutting down with the whole site.`,
+  cause: stageInWords(leaving),
+  remedy: 'Switch the hosts on again when they are off. The VMs then start by themselves.',
+});

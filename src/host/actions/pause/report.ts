@@ -1,0 +1,46 @@
+import type { PauseReport } from '../../../contract/cluster/pause.ts';
+import { readActivity } from '../../cluster/run-files/activity.ts';
+import { readMoves } from '../../cluster/run-files/moves.ts';
+import { readPause } from '../../cluster/run-files/pause.ts';
+import { readLeaving } from '../../cluster/run-files/siteStop.ts';
+import { isStartingVms } from '../../cluster/run-files/starting.ts';
+import { type Host, nodeNameOf } from '../../host.ts';
+
+/** What this host tells another that pauses, resumes or stops the site. */
+export async function pauseReport(host: Host): Promise<PauseReport> {
+  const [self, state, pause, leaving, busyWith] = await Promise.all([
+    nodeNameOf(host),
+    // A shutdown asks every second, and must get its answer even if the engine hangs.
+    host.engine.state().catch(() => undefined),
+    readPause(host),
+    readLeaving(host),
+    runningWork(host),
+  ]);
+  const { members = [], quorate = false, witness, fencing } = state ?? {};
+  return {
+    pause,
+    leaving,
+    busyWith,
+    members: members.filter(({ online }) => online).map(({ name }) => name),
+    quorate,
+    hasWitnessVote: witness?.votes,
+    unreadableDisks: fencing?.devices.filter(({ readable }) => !readable).map(({ path }) => path) ?? [],
+    isArmed: members.some(({ name, pacemaker }) => name === self && pacemaker?.state === 'online'),
+  };
+}
+
+/** The work that a stop of the engine would cut off, and that would leave VMs down or half moved. */
+async function runningWork(host: Host): Promise<string[]> {
+  const [failover, rejoin, vmware, moves, isStarting] = await Promise.all([
+    readActivity(host, 'failover'),
+    readActivity(host, 'rejoin'),
+    readActivity(host, 'vmware'),
+    readMoves(host),
+    isStartingVms(host),
+  ]);
+  return [
+    ...(failover.running.length + vmware.running.length > 0 ? ['a failover'] : []),
+    ...(rejoin.running.length > 0 || isStarting ? ['the start of VMs'] : []),
+    ...(moves !== undefined && moves.endedAt === undefined ? ['a migration'] : []),
+  ];
+}

@@ -1,0 +1,121 @@
+import { longestPauseMinutes, type Pause } from '../../../contract/cluster/pause.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { listed } from '../../../contract/listed.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
+import type { Host } from '../../host.ts';
+import { askForReports, onAll, type Progress, stopEngines } from './allHosts.ts';
+import { hostsToPause } from './hostsToPause.ts';
+import { type Obstacle, obstacleToResuming } from './obstacle.ts';
+
+/** Corosync forms its membership within seconds, and the witness answers as quickly. */
+const membershipMs = 30_000;
+/** A membership that holds for this many looks is no flicker of a loose cable. */
+const steadyLooks = 3;
+/** Pacemaker elects its coordinator within 20 s, and may have to wait for SBD first. */
+const armingMs = 3 * minuteMs;
+const lookEveryMs = 1000;
+
+interface ResumeRequest {
+  /** Hosts that will not answer, and `theWitness` if that will not vote. */
+  without?: readonly string[] | undefined;
+  by?: string | undefined;
+}
+
+/**
+ * Ends the pause on all hosts. Corosync starts first, which is harmless, and Pacemaker only once all hosts see
+ * each other. Otherwise this rejects, and the cluster stays paused. False if no host was paused.
+ */
+export async function resume(
+  host: Host,
+  { without = [], by }: ResumeRequest,
+  progress: Progress = {},
+): Promise<boolean> {
+  const { reports, silent } = await askForReports(host, await hostsToPause(host, without));
+  const pauses = [...reports.values()].flatMap(({ pause }) => pause ?? []);
+  const [first] = pauses;
+  if (first === undefined) return false;
+  for (const [name, { message }] of silent)
+    if (!without.includes(name) && !pauses.every((pause) => pause.without.includes(name)))
+      throw notSafe({
+        cause: message,
+        remedy: `Bring ${name} back, and resume again. If it is off, resume without it: "vmcl ha resume --without ${name}". It is then fenced.`,
+      });
+  const names = [...reports.keys()];
+  const paused = names.filter((name) => reports.get(name)?.pause !== undefined);
+  try {
+    progress.onProgress?.('Starting Corosync on all hosts.');
+    await onAll(host, paused, 'rejoin');
+    progress.onProgress?.('Checking that all hosts see each other.');
+    await untilSafe(host, names, without, progress.signal);
+  } catch (error) {
+    // Hosts whose Pacemaker runs need the votes of the others.
+    if ([...reports.values()].every(({ isArmed }) => !isArmed)) await pauseAgain(host, paused, first);
+    throw error;
+  }
+  progress.onProgress?.('Starting Pacemaker on all hosts.');
+  await onAll(host, paused, 'arm');
+  await untilArmed(host, paused);
+  await onAll(host, paused, 'end');
+  await noteEvent(host, { kind: 'pause', severity: 'info', by, text: 'High availability was resumed.' });
+  return true;
+}
+
+async function untilSafe(
+  host: Host,
+  names: readonly string[],
+  without: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const end = host.clock.elapsed() + membershipMs;
+  for (let safeLooks = 0; safeLooks < steadyLooks; await host.clock.sleep(lookEveryMs, signal)) {
+    const { reports, silent } = await askForReports(host, names);
+    const [error] = silent.values();
+    const obstacle =
+      error === undefined
+        ? obstacleToResuming(reports, without)
+        : { cause: error.message, remedy: 'Bring that host back, and resume again.' };
+    if (obstacle !== undefined && host.clock.elapsed() > end) throw notSafe(obstacle);
+    safeLooks = obstacle === undefined ? safeLooks + 1 : 0;
+  }
+}
+
+async function untilArmed(host: Host, names: readonly string[]): Promise<void> {
+  const end = host.clock.elapsed() + armingMs;
+  for (; ; await host.clock.sleep(lookEveryMs)) {
+    const { reports } = await askForReports(host, names);
+    const late = names.filter((name) => reports.get(name)?.isArmed !== true);
+    if (late.length === 0) return;
+    if (host.clock.elapsed() > end)
+      throw new MinimeError({
+        kind: 'timeout',
+        message: `High availability is only partly resumed: Pacemaker has not joined on ${listed(late)}.`,
+        cause: 'Hosts may be reset again, but nothing fails over yet.',
+        remedy: 'See journalctl -u pacemaker -u sbd there. Then resume or pause again.',
+      });
+  }
+}
+
+/** Returns to the pause as it was. Never rejects: the hosts show it as a problem if they are not paused. */
+async function pauseAgain(
+  host: Host,
+  names: readonly string[],
+  { reason, by, without, until }: Pause,
+): Promise<void> {
+  const leftMinutes = Math.ceil((until - host.clock.now()) / minuteMs);
+  const minutes = Math.max(1, Math.min(leftMinutes, longestPauseMinutes));
+  try {
+    const { reports } = await askForReports(host, names);
+    await onAll(host, [...reports.keys()], { reason, by, without, minutes });
+    await stopEngines(host, [...reports.keys()]);
+  } catch (error) {
+    host.log.error({ error }, 'cannot return to the pause');
+  }
+}
+
+const notSafe = (obstacle: Obstacle): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: 'High availability stays paused, because the cluster would not be safe.',
+    ...obstacle,
+  });

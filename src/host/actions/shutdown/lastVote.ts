@@ -1,0 +1,56 @@
+import { listed } from '../../../contract/listed.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
+import { readPause } from '../../cluster/run-files/pause.ts';
+import { readLeaving } from '../../cluster/run-files/siteStop.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { askForReports, onAll } from '../pause/allHosts.ts';
+import { takeStep } from '../pause/steps.ts';
+import type { Fellows } from './fellows.ts';
+
+/*
+ * A host that shuts down takes its vote with it. This file keeps that from resetting the hosts that stay.
+ *
+ * One of two hosts with a witness hands its vote to its partner. In a larger cluster that would not be safe,
+ * because the hosts that are off could return and form a majority of their own. There, the hosts that stay
+ * stop Pacemaker, and start it again once the vote is gone. SBD spares a host whose Pacemaker has never had
+ * quorum, so they wait for the next quorum with their VMs running.
+ */
+
+/** The pause lasts until the host is off. This only says when it counts as overdue. */
+const pauseMinutes = 30;
+
+/** Call this last in a shutdown, when no VM runs here any more. */
+export async function spareTheOthers(host: Host, fellows: Fellows): Promise<void> {
+  const self = await nodeNameOf(host);
+  const { quorate, members, witness, votes, fencing } = await host.engine.state({ fresh: true });
+  const others = members.filter(({ name, online }) => online && name !== self).map(({ name }) => name);
+  const [partner] = others;
+  if (!quorate || partner === undefined) return;
+  if (witness !== undefined) {
+    await host.peers.call(partner, 'votes.take', {}, { timeoutMs: 20_000 });
+    return;
+  }
+  const staying = others.filter((name) => fellows.stays(name));
+  if (fencing.method !== 'sbd-watchdog' || staying.length === 0 || staying.length >= (votes?.needed ?? 0))
+    return;
+  const callable = [self, ...others.filter((name) => fellows.reports.has(name))];
+  const { hosts = [] } = (await clusterHosts(host)) ?? {};
+  const without = hosts.filter((name) => name !== self && !others.includes(name));
+  await onAll(host, callable, { reason: 'shutdown', minutes: pauseMinutes, without });
+  await onAll(host, callable, 'disarm');
+  const { told } = await noteEvent(host, {
+    kind: 'pause',
+    severity: 'warning',
+    text: `${self} has shut down with a vote that quorum needs. VMs keep running on ${listed(staying)}, but none starts until more hosts are back.`,
+  });
+  await told;
+}
+
+/** Ends the pause that `spareTheOthers` has begun on this host, once no member is shutting down any more. */
+export async function endPauseForShutdown(host: Host): Promise<void> {
+  if ((await readPause(host))?.reason !== 'shutdown' || (await readLeaving(host)) !== undefined) return;
+  const { reports, silent } = await askForReports(host, await onlineMembers(host.engine));
+  if (silent.size > 0 || [...reports.values()].some(({ leaving }) => leaving !== undefined)) return;
+  for (const step of ['release', 'arm', 'end'] as const) await takeStep(host, step);
+}

@@ -1,0 +1,98 @@
+import type { Policy } from '../../../contract/cluster/policy.ts';
+import { pause } from '../../../util/time.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
+import { addRequest } from '../../cluster/run-files/moveRequests.ts';
+import { readLeaving, showLeaving } from '../../cluster/run-files/siteStop.ts';
+import type { Host } from '../../host.ts';
+import { freezeRunRecord, noteAllStopped } from '../../protection/sync/run-record/freeze.ts';
+import { runMoves } from '../migration/mover.ts';
+import { Fellows } from './fellows.ts';
+import { kvmGuests, patiently } from './kvmGuests.ts';
+import { untilLastPasses } from './lastPasses.ts';
+import { spareTheOthers } from './lastVote.ts';
+import { stopInTiers } from './stopInTiers.ts';
+import { WithSite } from './withSite.ts';
+
+/** systemd allows 25 minutes for the whole shutdown. */
+const wholeMs = 24 * minuteMs;
+const movingMs = 15 * minuteMs;
+const shuttingDownMs = 5 * minuteMs;
+
+/**
+ * Takes care of the VMs of a host that shuts down cleanly, alone or with the whole site. VMs that it stops
+ * still count as wanted: depending on the policy, other hosts start them, or this host does when it is back.
+ * It can be repeated, and continues where another process has ended. Never rejects, and nothing here may
+ * prevent the shutdown.
+ */
+export function shutDownHost(host: Host): Promise<void> {
+  const shutDown = async (): Promise<void> => {
+    if ((await readLeaving(host))?.stage === 'done') return;
+    const end = host.clock.elapsed() + wholeMs;
+    const site = new WithSite(host, { stoppingMs: shuttingDownMs, wholeMs });
+    await attempt(host, 'the run record could not be frozen', () => freezeRunRecord(host));
+    const fellows = await Fellows.watch(host);
+    try {
+      await site.follow(fellows);
+      await attempt(host, 'VMs could not be shut down', () => endVms(host, site, end));
+      await attempt(host, 'the stop of the site was not completed', () => site.finish());
+      if (!(await site.areAllLeaving()))
+        await attempt(host, 'the other hosts may lose their quorum', () => spareTheOthers(host, fellows));
+    } finally {
+      site.stop();
+      fellows.stop();
+    }
+  };
+  return attempt(host, 'the shutdown has failed', () =>
+    host.exclusively('shutdown', shutDown, wholeMs / 1000),
+  );
+}
+
+/** `end` is by `clock.elapsed`. */
+async function endVms(host: Host, site: WithSite, end: number): Promise<void> {
+  const { policy } = await policyForFailover(host);
+  if (policy.failover.hostShutdown === 'migrate' && !site.hasBegun)
+    await attempt(host, 'VMs could not be moved off', () => moveOff(host, site.begun));
+  const forced = await stopVms(host, policy, site);
+  await showLeaving(host, { tiers: [], running: 0, stage: 'replicas' });
+  const replicas = await untilLastPasses(host, {
+    isLate: () => host.clock.elapsed() >= end || site.isLateForPasses,
+    receivers: () => site.hostsThatAreUp(),
+  });
+  await site.noteStop(forced);
+  // This allows other hosts to start the VMs, so nothing may be running here any more.
+  if ((await host.hypervisor.processes()).length > 0) return;
+  await site.withOwnDisk(() => noteAllStopped(host, replicas, site.hasBegun));
+}
+
+function stopVms(host: Host, policy: Policy, site: WithSite): Promise<string[]> {
+  const end = host.clock.elapsed() + shuttingDownMs;
+  return stopInTiers(host, {
+    policy,
+    guests: () => kvmGuests(host),
+    tiersElsewhere: () => site.tiersElsewhere,
+    leftMs: () => site.msUntilForced ?? end - host.clock.elapsed(),
+    onLook: (tiers, running) => showLeaving(host, { tiers, running, stage: 'vms' }),
+  });
+}
+
+async function attempt(host: Host, failure: string, work: () => Promise<void>): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    host.log.error({ error }, failure);
+  }
+}
+
+/** Ends early once `isInVain` resolves, because the other hosts shut down too. */
+async function moveOff(host: Host, isInVain: Promise<void>): Promise<void> {
+  await addRequest(host, { kind: 'evacuate', reason: 'shutdown' });
+  const done = new AbortController();
+  const late = new AbortController();
+  void pause(host.clock, movingMs, { signal: done.signal, woken: isInVain }).then(() => late.abort());
+  try {
+    await patiently(host, () => runMoves(host, late.signal));
+  } finally {
+    done.abort();
+  }
+}

@@ -1,0 +1,246 @@
+import { type PauseReport, siteStopLimitsS } from '../../../contract/cluster/pause.ts';
+import { hasCopiedDisks, isAlone } from '../../../contract/host-api/manifest.ts';
+import { listed } from '../../../contract/listed.ts';
+import { pause, withTimeout } from '../../../util/time.ts';
+import { minuteMs } from '../../../util/units.ts';
+import { noteEvent } from '../../cluster/history/note.ts';
+import { hasFlag } from '../../cluster/run-files/flags.ts';
+import { isLasting, isPaused, readPause } from '../../cluster/run-files/pause.ts';
+import { addSiteStop, readSiteStop, type SiteStop, showLeaving } from '../../cluster/run-files/siteStop.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
+import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
+import { beginPause, takeStep } from '../pause/steps.ts';
+import type { Fellows } from './fellows.ts';
+
+/*
+ * The part of a host's shutdown that concerns the whole site. The site stops if an admin or a UPS has ordered
+ * that, or if all hosts turn out to be shutting down. No host leads: each one pauses its own engine, waits for
+ * the tiers of the others, and leaves only when all are done or the time is up. So it does not matter where
+ * the order was given, or which hosts fail meanwhile.
+ */
+
+const lookEveryMs = 1000;
+/** The last passes end this long before the power goes off, which leaves time to record the stop. */
+const recordingMs = 5000;
+const mountMs = 30_000;
+
+/** The time that a shutdown has without an order: for its VMs, and in all. */
+interface UsualTimes {
+  stoppingMs: number;
+  wholeMs: number;
+}
+
+export class WithSite {
+  /** Resolves when the site is found to stop. */
+  readonly begun: Promise<void>;
+  readonly #host: Host;
+  readonly #times: UsualTimes;
+  readonly #since: number;
+  readonly #end = new AbortController();
+  #begin = (): void => undefined;
+  #fellows: Fellows | undefined;
+  #order: SiteStop | undefined;
+  /** Set once this host pauses. It resolves when Pacemaker has stopped, if that has to. Never rejects. */
+  #disarming: Promise<void> | undefined;
+
+  constructor(host: Host, times: UsualTimes) {
+    this.#host = host;
+    this.#times = times;
+    this.#since = host.clock.now();
+    this.begun = new Promise((resolve) => {
+      this.#begin = resolve;
+    });
+  }
+
+  get hasBegun(): boolean {
+    return this.#order !== undefined;
+  }
+
+  get msUntilForced(): number | undefined {
+    return this.#order && this.#order.forcedAt - this.#host.clock.now();
+  }
+
+  get isLateForPasses(): boolean {
+    return this.#order !== undefined && this.#host.clock.now() >= this.#order.offAt - recordingMs;
+  }
+
+  get tiersElsewhere(): number[] {
+    return this.hasBegun ? this.#reports.flatMap(({ leaving }) => leaving?.tiers ?? []) : [];
+  }
+
+  get #reports(): PauseReport[] {
+    return [...(this.#fellows?.reports.values() ?? [])];
+  }
+
+  /** Looks whether the site stops, now and then every second until `stop`. */
+  async follow(fellows: Fellows): Promise<void> {
+    this.#fellows = fellows;
+    const { signal } = this.#end;
+    const look = (): Promise<void> =>
+      this.#look().catch((error: unknown) =>
+        this.#host.log.warn({ error }, 'cannot tell whether the site stops'),
+      );
+    const keepLooking = async (): Promise<void> => {
+      for (;;) {
+        await pause(this.#host.clock, lookEveryMs, { signal });
+        if (signal.aborted) return;
+        await look();
+      }
+    };
+    await look();
+    void keepLooking();
+  }
+
+  stop(): void {
+    this.#end.abort();
+  }
+
+  async areAllLeaving(): Promise<boolean> {
+    return this.#fellows?.areAllLeaving(await this.#otherMembers()) === true;
+  }
+
+  /** The other hosts that could take a last pass. */
+  async hostsThatAreUp(): Promise<string[]> {
+    const isWithoutEngine = await isPaused(this.#host);
+    return isWithoutEngine ? [...(this.#fellows?.reports.keys() ?? [])] : await this.#otherMembers();
+  }
+
+  /**
+   * Runs `work`, which writes to this host's quorum disk. If a pause has unmounted that disk, it is mounted
+   * for that time. The record of a clean stop lets another host start a replica without a loss.
+   */
+  async withOwnDisk(work: () => Promise<void>): Promise<void> {
+    const host = this.#host;
+    await this.#untilTimeIsUp(this.#disarming);
+    if (!(await this.#mayMountOwnDisk())) return await work();
+    const self = await nodeNameOf(host);
+    const mounted = async (): Promise<void> => {
+      await host.exclusively(`mount-${self}`, () => host.quorumDisks.mount(self));
+      await work().finally(() => host.quorumDisks.unmount(self));
+    };
+    await withTimeout(mounted(), mountMs, { clock: host.clock });
+  }
+
+  /** Notes in the history how long the stop of this host's VMs took, if the site stops. */
+  async noteStop(forced: readonly string[]): Promise<void> {
+    if (!this.hasBegun) return;
+    const host = this.#host;
+    const self = await nodeNameOf(host);
+    const seconds = Math.round((host.clock.now() - this.#since) / 1000);
+    await noteEvent(host, {
+      kind: 'site-stop',
+      severity: forced.length > 0 ? 'warning' : 'info',
+      host: self,
+      by: this.#order?.by,
+      text: `${self} has shut down with the whole site, in ${seconds} s.`,
+      details: forced.length > 0 ? [`Forced off: ${listed(forced)}.`] : undefined,
+    });
+  }
+
+  /** Waits until no other host needs this one any more: for its vote, its mirrors or its replicas. */
+  async finish(): Promise<void> {
+    await this.#look();
+    await this.#untilTimeIsUp(this.#disarming);
+    await showLeaving(this.#host, { tiers: [], running: 0, stage: 'done' });
+    const isAwaited = ({ leaving }: PauseReport): boolean =>
+      leaving !== undefined && leaving.stage !== 'done';
+    await this.#waitFor(async () => !this.#reports.some(isAwaited));
+  }
+
+  async #look(): Promise<void> {
+    const host = this.#host;
+    if ((await readSiteStop(host)) === undefined && (await this.areAllLeaving())) {
+      const { stoppingMs, wholeMs } = this.#times;
+      const offAt = this.#since + wholeMs;
+      await addSiteStop(host, { forcedAt: host.clock.now() + stoppingMs, offAt, isOrdered: false });
+    }
+    this.#order = await readSiteStop(host);
+    if (this.#order === undefined) return;
+    this.#begin();
+    this.#disarming ??= this.#disarm(this.#order).catch((error: unknown) =>
+      host.log.error({ error }, 'cannot pause high availability for the stop of the site'),
+    );
+    if (this.#order.isOrdered) this.#passOn(this.#order);
+  }
+
+  /** The host that got the order first may have failed before it had told all others. */
+  #passOn({ offAt, by }: SiteStop): void {
+    const { peers, clock, log } = this.#host;
+    const withinS = Math.max(siteStopLimitsS.least, Math.floor((offAt - clock.now()) / 1000));
+    for (const [name, { leaving }] of this.#fellows?.reports ?? [])
+      if (leaving?.forcedAt === undefined)
+        peers
+          .call(name, 'site.stop', { withinS, by }, { timeoutMs: 5000 })
+          .catch((error: unknown) => log.warn({ error, name }, 'cannot pass the stop of the site on'));
+  }
+
+  /** Pauses this host. Corosync stops later, in the background, since that has to wait for the others. */
+  async #disarm({ isOrdered, offAt, by }: SiteStop): Promise<void> {
+    const host = this.#host;
+    const config = await host.config();
+    if (config === undefined || isAlone(config)) return;
+    const { hosts = [] } = (await clusterHosts(host)) ?? {};
+    const { quorate, members } = await host.engine.state();
+    const before = await readPause(host);
+    const absent = members.filter(({ online }) => !online).map(({ name }) => name);
+    // A side without quorum knows nothing of the absent hosts.
+    const without = before?.without ?? (quorate ? absent : []);
+    const haveAllHeard = hosts.length === without.length + this.#reports.length + 1;
+    // An admin's pause ends with the next boot only if it does on all hosts. Otherwise those that boot could
+    // fence one that is still paused.
+    if (before !== undefined && isLasting(before) && !(isOrdered && haveAllHeard)) return;
+    const minutes = Math.max(1, Math.ceil((offAt - host.clock.now()) / minuteMs));
+    await beginPause(host, { reason: 'shutdown', minutes, by, without });
+    // In a shutdown by systemd only Pacemaker can be stopped. With a poison-pill disk that would do harm: SBD
+    // survives the loss of its disk only while Pacemaker runs.
+    if (!isOrdered && config.fencing.method !== 'sbd-watchdog') return;
+    await takeStep(host, 'disarm');
+    if (isOrdered)
+      this.#stopMembership().catch((error: unknown) => host.log.error({ error }, 'cannot stop Corosync'));
+  }
+
+  async #stopMembership(): Promise<void> {
+    if (await this.#waitFor(() => this.#areOthersDisarmed())) await takeStep(this.#host, 'stop');
+  }
+
+  /** True if no other host runs Pacemaker, so that none needs this host's vote, or mounts its quorum disk. */
+  async #areOthersDisarmed(): Promise<boolean> {
+    const reports = this.#fellows?.reports ?? new Map<string, PauseReport>();
+    const isDisarmed = (name: string): boolean =>
+      ['disarmed', 'paused'].includes(reports.get(name)?.pause?.phase ?? '');
+    return [...(await this.#otherMembers()), ...reports.keys()].every(isDisarmed);
+  }
+
+  async #mayMountOwnDisk(): Promise<boolean> {
+    const host = this.#host;
+    const phase = (await readPause(host))?.phase;
+    if (!(await hasFlag(host, 'rejoined')) || (phase !== 'disarmed' && phase !== 'paused')) return false;
+    const { hosts = [] } = (await clusterHosts(host)) ?? {};
+    // Without quorum, a copied disk needs a true majority of its mirrors.
+    if (hasCopiedDisks(await host.config()) && 2 * (this.#reports.length + 1) <= hosts.length) return false;
+    const end = host.clock.elapsed() + mountMs;
+    await this.#waitFor(async () => host.clock.elapsed() > end || (await this.#areOthersDisarmed()));
+    return await this.#areOthersDisarmed();
+  }
+
+  async #otherMembers(): Promise<string[]> {
+    const self = await nodeNameOf(this.#host);
+    const members = await onlineMembers(this.#host.engine).catch((): string[] => []);
+    return members.filter((name) => name !== self);
+  }
+
+  /** False if the time is up first. Does not wait unless the site stops. */
+  async #waitFor(isReached: () => Promise<boolean>): Promise<boolean> {
+    const { clock } = this.#host;
+    while (!(await isReached())) {
+      if (this.#end.signal.aborted || clock.now() >= (this.#order?.offAt ?? 0)) return false;
+      await clock.sleep(lookEveryMs / 4);
+    }
+    return true;
+  }
+
+  async #untilTimeIsUp(work: Promise<void> | undefined): Promise<void> {
+    const leftMs = (this.#order?.offAt ?? 0) - this.#host.clock.now();
+    if (work !== undefined) await pause(this.#host.clock, Math.max(0, leftMs), { woken: work });
+  }
+}

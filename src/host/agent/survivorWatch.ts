@@ -1,0 +1,13 @@
+import type { Host } from '../host.ts';
+import { doubtReplicatedVms } from '../replicas/generation.ts';
+import { isSurvivor, tendVotes } from '../store/survivor.ts';
+import { goOnUnchecked, isUnchecked } from '../store/voters.ts';
+
+/** Lets the survivor of two hosts go on, also after a boot, when it could not ask its partner. */
+export async function lookAfterSurvivor(host: Host): Promise<void> {
+  await tendVotes(host);
+  if (!(await isUnchecked(host)) || !(await isSurvivor(host))) return;
+  // An admin may have confirmed that this host is off while it was, and let the partner go on alone.
+  await doubtReplicatedVms(host);
+  await goOnUnchecked(host);
+}

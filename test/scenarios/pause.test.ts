@@ -1,0 +1,145 @@
+import { expect, it } from 'vitest';
+import { healNetwork, partition } from '../../src/embedded/breakage.ts';
+import { uuidOf } from '../../src/embedded/description.ts';
+import {
+  allKinds,
+  atHome,
+  errors,
+  happened,
+  harm,
+  places,
+  problemIds,
+  setWitness,
+  withSite,
+} from './run/routineSite.ts';
+
+const pause = (site, host = 'n1', more = {}) =>
+  site.order(host, 'ha.pause', { minutes: 30, by: 'ann', ...more });
+const resume = (site, host = 'n1', more = {}) => site.order(host, 'ha.resume', more);
+const splitAll = (site) => site.members.forEach((name) => partition(site.cluster, [name]));
+
+it('a network that fails resets all hosts that have only their watchdog', () =>
+  withSite('three without shared storage', async (site) => {
+    splitAll(site);
+    await site.wait(12);
+    expect(harm(site).sort()).toEqual(['n1 is reset', 'n2 is reset', 'n3 is reset']);
+  }));
+
+it.each(allKinds)('a pause outlasts a dead network, and failovers work afterwards: %s', (kind) =>
+  withSite(kind, async (site) => {
+    await pause(site);
+    await site.wait(150);
+    expect(await problemIds(site)).toContain('warning ha-paused');
+    expect([await errors(site), site.mails]).toEqual([[], []]);
+    splitAll(site);
+    await site.wait(60);
+    await expect(resume(site)).rejects.toThrow('stays paused');
+    healNetwork(site.cluster);
+    await resume(site, 'n2');
+    await site.wait(60);
+    expect([harm(site), happened(site, / runs$|is off/), places(site)]).toEqual([[], [], atHome]);
+    expect((await problemIds(site)).filter((id) => /ha-|error/.test(id))).toEqual([]);
+    site.cluster.kill('n2');
+    await site.wait(60);
+    expect(places(site).web).toMatch(/^n[13]$/);
+  }),
+);
+
+it.each(allKinds)('a pause waits for the failover of a host that has just died: %s', (kind) =>
+  withSite(kind, async (site) => {
+    site.cluster.kill('n2');
+    await site.wait(5);
+    await pause(site);
+    expect(places(site).web).toMatch(/^n[13]$/);
+    await site.wait(60);
+    await resume(site);
+    site.cluster.powerOn('n2');
+    await site.wait(120);
+    expect([happened(site, /^n[13] is reset/), site.runsOn('db'), site.runsOn('web').length]).toEqual([
+      [],
+      ['n1'],
+      1,
+    ]);
+  }),
+);
+
+it('an overdue pause is an error and a mail, until it is announced anew', () =>
+  withSite('witness', async (site) => {
+    await pause(site, 'n1', { minutes: 2 });
+    await site.wait(300);
+    expect(await errors(site)).toEqual(['error ha-pause-overdue']);
+    expect(site.mails).toEqual([expect.stringContaining('still paused')]);
+    await pause(site, 'n2');
+    expect(await errors(site)).toEqual([]);
+  }));
+
+it('a host that boots during a pause fences nobody, says that its VMs wait, and starts them afterwards', () =>
+  withSite('three with shared storage', async (site) => {
+    await pause(site);
+    for (const name of ['n2', 'n3']) site.cluster.reset(name);
+    await site.wait(200);
+    expect([happened(site, /is fenced/), places(site)]).toEqual([[], { db: 'n1', web: '' }]);
+    expect(site.letters.map(({ text }) => text).join()).toContain('web');
+    await resume(site);
+    await site.wait(60);
+    expect(places(site)).toEqual(atHome);
+  }));
+
+it('a host that dies during a pause is reported, and its VMs fail over once the admin resumes without it', () =>
+  withSite('three with shared storage', async (site) => {
+    await pause(site);
+    site.cluster.kill('n2');
+    await site.wait(200);
+    expect(site.mails).toEqual([expect.stringContaining('n2 does not answer')]);
+    await expect(resume(site)).rejects.toMatchObject({
+      info: { remedy: expect.stringContaining('--without n2') },
+    });
+    await resume(site, 'n1', { without: ['n2'] });
+    await site.wait(60);
+    await site.order('n1', 'fence.confirm', { target: 'n2' });
+    await site.wait(60);
+    expect(places(site).web).toMatch(/^n[13]$/);
+  }));
+
+it('a pause does not end without the witness, unless the admin says so', () =>
+  withSite('witness', async (site) => {
+    await pause(site);
+    setWitness(site, false);
+    await expect(resume(site)).rejects.toMatchObject({ info: { cause: expect.stringContaining('witness') } });
+    expect(await problemIds(site)).not.toContain('warning ha-pause-incomplete');
+    await resume(site, 'n1', { without: ['(witness)'] });
+    await site.wait(60);
+    expect(await errors(site)).toEqual(['error witness-lost']);
+  }));
+
+it('nothing is paused if a member cannot take part', () =>
+  withSite('three without shared storage', async (site) => {
+    site.cluster.network.closePort('n3', ['n1']);
+    await expect(pause(site)).rejects.toThrow('n3 cannot take part');
+    expect((await problemIds(site, 'n2')).filter((id) => id.includes('ha-'))).toEqual([]);
+  }));
+
+it('a VM that is shut down during a pause stays off', () =>
+  withSite('witness', async (site) => {
+    await pause(site);
+    await site.order('n2', 'vm.power', { uuids: [uuidOf('web')], action: 'shut-down' });
+    await site.wait(30);
+    await resume(site);
+    await site.wait(90);
+    expect(places(site)).toEqual({ db: 'n1', web: '' });
+  }));
+
+it('two admins who pause and resume at the same time reset no host', () =>
+  withSite('three without shared storage', async (site) => {
+    for (const seconds of [0, 0.02, 0.3, 1, 2.5, 5]) {
+      await pause(site);
+      const resuming = site.call('n2', 'ha.resume', {}).catch(() => undefined);
+      await site.wait(seconds);
+      await site.outcome(
+        Promise.all([resuming, site.call('n3', 'ha.pause', { minutes: 5 }).catch(() => undefined)]),
+      );
+      await resume(site);
+      await site.wait(30);
+    }
+    expect([harm(site), places(site), await errors(site)]).toEqual([[], atHome, []]);
+  }));

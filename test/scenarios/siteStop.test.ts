@@ -1,0 +1,197 @@
+import { expect, it } from 'vitest';
+import { initialPolicy } from '../../src/contract/cluster/policy.ts';
+import { partition } from '../../src/embedded/breakage.ts';
+import { uuidOf } from '../../src/embedded/description.ts';
+import { allKinds, atHome, errors, happened, harm, places, setWitness, withSite } from './run/routineSite.ts';
+
+const stop = (site, host = 'n1', withinS = 300) => site.order(host, 'site.stop', { withinS });
+const stillOn = (site) => site.members.filter((name) => site.cluster.host(name).boot !== undefined);
+const starts = (site) => happened(site, / runs$|arrives/);
+const secondsOf = (site, text) => site.events.find((event) => event.text === text).at / 1000;
+
+const setPolicy = (site, change) =>
+  site.order('n1', 'policy.set', { policy: { ...initialPolicy, ...change }, editedBy: 'ann' });
+const dbFirst = {
+  tiers: [
+    { name: 'Data', vms: [uuidOf('db')], readiness: { kind: 'started' } },
+    { name: 'Rest', vms: [], readiness: { kind: 'started' } },
+  ],
+};
+
+async function powerReturns(site, hosts = site.members, apartS = 0) {
+  setWitness(site, true);
+  for (const name of hosts) {
+    site.cluster.powerOn(name);
+    await site.wait(apartS);
+  }
+  await site.wait(120);
+}
+
+async function failovers(site) {
+  const { history } = (await site.order('n1', 'status', {})).sections;
+  return history.failovers.filter(({ kind }) => kind === 'failover');
+}
+
+it.each(allKinds)('the site stops by tiers across its hosts, and starts again at home: %s', (kind) =>
+  withSite(
+    kind,
+    async (site) => {
+      await setPolicy(site, dbFirst);
+      await Promise.all(
+        site.members.map((name) => site.call(name, 'site.stop', { withinS: 300 })).concat(site.wait(1)),
+      );
+      setWitness(site, false);
+      await site.wait(120);
+      expect([stillOn(site), harm(site), starts(site)]).toEqual([[], [], []]);
+      expect(secondsOf(site, 'db is off') - secondsOf(site, 'web is off')).toBeGreaterThanOrEqual(30);
+      await powerReturns(site, site.members.toReversed(), 150);
+      expect([places(site), await errors(site), await failovers(site)]).toEqual([atHome, [], []]);
+    },
+    30_000,
+  ),
+);
+
+it.each(['three without shared storage', 'three with shared storage'])(
+  'the VMs of a host that never returns start elsewhere, with all their writes: %s',
+  (kind) =>
+    withSite(kind, async (site) => {
+      site.write('web');
+      await stop(site);
+      await site.wait(3600);
+      await powerReturns(site, ['n1', 'n3']);
+      expect([places(site), await errors(site)]).toEqual([
+        { db: 'n1', web: '' },
+        expect.arrayContaining(['error failover-waits-for-site']),
+      ]);
+      await site.wait(600);
+      expect(
+        site
+          .copies('web')
+          .filter(({ runsOn }) => runsOn.length > 0)
+          .map(({ data }) => data),
+      ).toEqual([[1]]);
+    }),
+);
+
+it('the admin need not wait for a host that stays off', () =>
+  withSite('witness', async (site) => {
+    site.write('web');
+    await stop(site);
+    await site.wait(3600);
+    await powerReturns(site, ['n1']);
+    await site.order('n1', 'fence.confirm', { target: 'n2' });
+    await site.wait(60);
+    expect(places(site)).toEqual({ db: 'n1', web: 'n1' });
+  }));
+
+it('what is left when the time is up is forced off, and still starts again', () =>
+  withSite(
+    'witness',
+    async (site) => {
+      await stop(site, 'n2', 60);
+      await site.wait(61);
+      expect([stillOn(site), harm(site)]).toEqual([[], []]);
+      await powerReturns(site);
+      expect(places(site)).toEqual(atHome);
+      const { events } = (await site.order('n1', 'status', {})).sections.history;
+      expect(events.flatMap(({ details = [] }) => details)).toContain('Forced off: web.');
+    },
+    900_000,
+  ));
+
+it.each([
+  ['the network fails', (site) => site.members.forEach((name) => partition(site.cluster, [name]))],
+  ['the host that gave the order dies', (site) => site.cluster.kill('n3')],
+  ['an agent is killed', (site) => site.cluster.agents.kill(site.cluster.host('n2').boot)],
+  ['an admin powers a host off too', (site) => void site.cluster.shutDown('n2')],
+])('a stop ends cleanly although %s', (_what, happen) =>
+  withSite(
+    'three without shared storage',
+    async (site) => {
+      await stop(site, 'n3');
+      await site.wait(10);
+      happen(site);
+      await site.wait(120);
+      expect([stillOn(site), harm(site), starts(site)]).toEqual([[], [], []]);
+      expect(happened(site, /(db|web) is off/)).toHaveLength(2);
+      site.cluster.network.mend();
+      await powerReturns(site);
+      expect(places(site)).toEqual(atHome);
+    },
+    30_000,
+  ),
+);
+
+it('a host without an agent stops with the site', () =>
+  withSite('three with shared storage', async (site) => {
+    site.cluster.agents.mask(site.cluster.host('n2').boot);
+    await stop(site);
+    await site.wait(300);
+    expect([stillOn(site), harm(site), starts(site)]).toEqual([[], [], []]);
+  }));
+
+it("a stop during an admin's pause ends that pause, so that the VMs start at the next power-on", () =>
+  withSite('witness', async (site) => {
+    await site.order('n1', 'ha.pause', { minutes: 30 });
+    await stop(site);
+    await site.wait(120);
+    await powerReturns(site);
+    expect(places(site)).toEqual(atHome);
+  }));
+
+it.each(allKinds.flatMap((kind) => ['restart-elsewhere', 'migrate'].map((policy) => [kind, policy])))(
+  'a plain poweroff of all hosts together resets none, and records no failover: %s, %s',
+  (kind, hostShutdown) =>
+    withSite(
+      kind,
+      async (site) => {
+        await setPolicy(site, { failover: { ...initialPolicy.failover, hostShutdown } });
+        setWitness(site, false);
+        for (const name of site.members) void site.cluster.shutDown(name);
+        await site.wait(200);
+        expect([stillOn(site), harm(site), starts(site)]).toEqual([[], [], []]);
+        await powerReturns(site);
+        expect([places(site), await failovers(site)]).toEqual([atHome, []]);
+      },
+      60_000,
+    ),
+);
+
+it.each(allKinds.flatMap((kind) => [3, 25, 100].map((apartS) => [kind, apartS])))(
+  'a plain poweroff of all hosts in turn resets none, and forgets no VM: %s, %i s apart',
+  (kind, apartS) =>
+    withSite(
+      kind,
+      async (site) => {
+        for (const name of site.members) {
+          void site.cluster.shutDown(name);
+          await site.wait(apartS / 2);
+          setWitness(site, false);
+          await site.wait(apartS / 2);
+        }
+        await site.wait(400);
+        expect([stillOn(site), harm(site)]).toEqual([[], []]);
+        await powerReturns(site);
+        expect([site.runsOn('db').length, site.runsOn('web').length]).toEqual([1, 1]);
+      },
+      20_000,
+    ),
+);
+
+it('the last host of three keeps its VM running when the second shuts down, and is protected again later', () =>
+  withSite('three without shared storage', async (site) => {
+    for (const name of ['n3', 'n2']) {
+      void site.cluster.shutDown(name);
+      await site.wait(120);
+    }
+    expect([harm(site), places(site).db, await errors(site)]).toEqual([
+      [],
+      'n1',
+      expect.arrayContaining(['error not-quorate']),
+    ]);
+    await powerReturns(site, ['n2', 'n3']);
+    expect([happened(site, /db (runs|is off)/), places(site)]).toEqual([[], atHome]);
+    site.cluster.kill('n1');
+    await site.wait(60);
+    expect(places(site).db).toBe('n2');
+  }));

@@ -1,0 +1,95 @@
+import { expect, it } from 'vitest';
+import { partition } from '../../src/embedded/breakage.ts';
+import { uuidOf } from '../../src/embedded/description.ts';
+import { errors, happened, places, problemIds, setWitness, withSite } from './run/routineSite.ts';
+
+const bothOn = (host) => ({ db: host, web: host });
+
+async function lose(site, host) {
+  site.cluster.kill(host);
+  await site.wait(60);
+}
+
+async function boot(site, ...hosts) {
+  for (const name of hosts) site.cluster.powerOn(name);
+  await site.wait(120);
+}
+
+it('the survivor of two goes on without the witness', () =>
+  withSite('witness', async (site) => {
+    await lose(site, 'n1');
+    setWitness(site, false);
+    await site.wait(300);
+    expect([happened(site, /is reset/), places(site)]).toEqual([[], bothOn('n2')]);
+  }));
+
+it('after a boot, the survivor waits for the witness, and then goes on without its partner', () =>
+  withSite('witness', async (site) => {
+    await lose(site, 'n1');
+    await lose(site, 'n2');
+    setWitness(site, false);
+    await boot(site, 'n2');
+    expect(places(site)).toEqual(bothOn(''));
+    setWitness(site, true);
+    await site.wait(120);
+    expect(places(site)).toEqual(bothOn('n2'));
+    await boot(site, 'n1');
+    expect([places(site), await errors(site)]).toEqual([bothOn('n2'), []]);
+  }));
+
+it('the host that was fenced does not go on alone', () =>
+  withSite('witness', async (site) => {
+    await lose(site, 'n1');
+    await lose(site, 'n2');
+    await boot(site, 'n1');
+    expect(places(site)).toEqual(bothOn(''));
+  }));
+
+it.each([
+  ['its agent runs', () => undefined],
+  ['it has no agent', (site) => site.cluster.agents.mask(site.cluster.host('n2').boot)],
+])('a host is no survivor any more once its partner has returned, if %s', (_what, happen) =>
+  withSite('witness', async (site) => {
+    await lose(site, 'n1');
+    happen(site);
+    await boot(site, 'n1');
+    site.cluster.kill('n1');
+    await lose(site, 'n2');
+    await boot(site, 'n2');
+    expect(places(site)).toEqual(bothOn(''));
+  }),
+);
+
+it('the partner that has returned can take over from the survivor', () =>
+  withSite('witness', async (site) => {
+    await lose(site, 'n1');
+    await boot(site, 'n1');
+    partition(site.cluster, ['n2']);
+    await site.wait(60);
+    expect([places(site), site.cluster.guests.doubleStarts]).toEqual([bothOn('n1'), []]);
+  }));
+
+it.each([
+  ['n2', 'n3'],
+  ['n3', 'n2'],
+])('the last host of three goes on, and %s and %s start nothing old', (...others) =>
+  withSite('three without shared storage', async (site) => {
+    for (const name of site.members) site.cluster.kill(name);
+    await boot(site, 'n1');
+    expect(await site.order('n1', 'fence.confirm', { target: others[0] })).toEqual({
+      stillMissing: [others[1]],
+    });
+    await site.wait(30);
+    expect(places(site)).toEqual(bothOn(''));
+    await site.order('n1', 'fence.confirm', { target: others[1] });
+    await site.wait(30);
+    await site.order('n1', 'replica.start', { uuid: uuidOf('web'), acceptedS: 9999 });
+    expect(places(site)).toEqual(bothOn('n1'));
+    expect(await problemIds(site)).toContain('warning hosts-left-out');
+    await boot(site, ...others);
+    expect([places(site), site.cluster.guests.doubleStarts]).toEqual([bothOn('n1'), []]);
+    expect(await problemIds(site)).not.toContain('warning hosts-left-out');
+    await lose(site, 'n1');
+    expect(Object.values(places(site)).join()).toMatch(/^n[23],n[23]$/);
+  }),
+);
