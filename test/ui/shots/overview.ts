@@ -22,7 +22,12 @@ export const overviewShots: readonly Shot[] = [
     act: (page) => page.getByRole('button', { name: 'Review hosts…' }).click(),
   },
   { name: 'overview-softdog', scenario: 'softdog', hash: `#/clusters/${CLUSTER}/overview` },
-  { name: 'watchdog-tests', scenario: 'watchdogsOnly', hash: `#/clusters/${CLUSTER}/overview`, height: 2000 },
+  {
+    name: 'watchdog-tests',
+    scenario: 'watchdogsOnly',
+    hash: `#/clusters/${CLUSTER}/overview`,
+    act: (page) => page.getByRole('list', { name: 'Watchdog tests' }).scrollIntoViewIfNeeded(),
+  },
   {
     name: 'watchdog-test',
     scenario: 'watchdogsOnly',
