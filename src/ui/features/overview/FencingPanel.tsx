@@ -81,8 +81,8 @@ function WatchdogTests({ tests, live }: { tests: readonly HostTest[]; live: bool
             <Status tone={live ? tone : 'unknown'}>{words.watchdogTest(host, test)}</Status>{' '}
             {test === undefined ? null : (
               <span className="mm-dim">
-                <Age at={test.at} />
-                {test.identity === undefined ? null : `, ${test.identity}`}
+                ({test.identity === undefined ? null : `${test.identity}, `}
+                <Age at={test.at} />)
               </span>
             )}
           </li>
