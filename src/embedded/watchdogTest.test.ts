@@ -1,8 +1,10 @@
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { clusterObstacle } from '../contract/cluster/watchdogTest.ts';
 import { toErrorInfo } from '../contract/errors.ts';
 import { watchdogTest } from '../host/actions/drill/watchdogTest.ts';
+import { pauseReport } from '../host/actions/pause/report.ts';
 import { migrateVm } from '../host/actions/vms/migrate.ts';
 import { powerVms } from '../host/actions/vms/power.ts';
 import { runVmcl } from '../host/api/cli/run.ts';
@@ -132,6 +134,7 @@ describe('the test of a watchdog', () => {
     );
     await expect(site.outcome(move)).rejects.toThrow();
     expect((await site.outcome(surveyHost(site.host('n2')))).unavailable).toBe('n2 is testing its watchdog.');
+    expect((await site.outcome(pauseReport(site.host('n2')))).busyWith).toEqual(['a test of the watchdog']);
     await site.outcome(result);
     await pass(60);
     await power('n2', 'start', 'mail');
@@ -145,6 +148,13 @@ describe('the test of a watchdog', () => {
     await pass(60);
     expect(await site.outcome(begin('n2'))).toMatchObject({ outcome: 'passed' });
     expect(boots()[0]).toBe(1);
+  });
+
+  it('waits for the fencing of a host that is a member again already', async () => {
+    const cluster = await site.outcome(readCluster(site.host('n1')));
+    expect(clusterObstacle('n3', cluster)).toBeUndefined();
+    cluster.fencing.history.unshift({ target: 'n2', action: 'reboot', outcome: 'pending' });
+    expect(clusterObstacle('n3', cluster)?.cause).toBe('n2 is being fenced.');
   });
 
   it('ignores a request that comes late, or after the reset', async () => {

@@ -43,11 +43,16 @@ async function testWatchdog(target: HostName) {
   const input = { clusterId: await site.clusterId(), target, confirm: target };
   const { operationId } = await site.console.call('deploy.watchdogTest', input);
   let steps = '';
+  let isBySoftware: boolean | undefined;
   const look = async () => {
     const operation = (await site.console.snapshot()).operations.find(({ id }) => id === operationId);
     const now = JSON.stringify(operation?.steps.map(({ state, detail }) => [state, detail]));
     if (now !== steps) say(now);
     steps = now;
+    // SBD reboots through the kernel's magic keys, which say so on the console. Only the first reset counts:
+    // these hosts boot before their fencing has ended, and then Pacemaker has them reset once more.
+    if (['done', 'failed'].includes(operation?.steps[0]?.state ?? ''))
+      isBySoftware ??= machine.console(200).includes('sysrq: Resetting');
     return operation?.endedAt !== undefined && operation;
   };
   const operation = await until(`the test of ${target} has ended`, look, () => steps + machine.console(1));
@@ -59,9 +64,17 @@ async function testWatchdog(target: HostName) {
     `${target} reports its result`,
     ({ cluster }) => cluster?.fencing.watchdog.test,
   );
-  // SBD reboots through the kernel's magic keys, which say so on the console.
-  return { operation, result, isBySoftware: machine.console(200).includes('sysrq: Resetting') };
+  return { operation, result, isBySoftware };
 }
+
+test('a watchdog that does nothing fails, and its host comes back in good order', async () => {
+  machines.n1.breakWatchdog();
+  const { operation, result, isBySoftware } = await testWatchdog('n1');
+  expect.soft(operation.error?.message).toBe('The watchdog of n1 (i6300ESB timer) did not reset it.');
+  expect.soft(result).toMatchObject({ outcome: 'no-reset', seconds: 20 });
+  expect.soft(isBySoftware).toBe(true);
+  await expectWatched(machines);
+});
 
 test('a watchdog that works resets its host, and the time is measured', async () => {
   const { operation, result, isBySoftware } = await testWatchdog('n2');
@@ -73,19 +86,10 @@ test('a watchdog that works resets its host, and the time is measured', async ()
   expect.soft(isBySoftware).toBe(false);
 });
 
-test('a watchdog that does nothing fails, and its host comes back in good order', async () => {
-  machines.n1.breakWatchdog();
-  const { operation, result, isBySoftware } = await testWatchdog('n1');
-  expect.soft(operation.error?.message).toBe('The watchdog of n1 (i6300ESB timer) did not reset it.');
-  expect.soft(result).toMatchObject({ outcome: 'no-reset', seconds: 20 });
-  expect.soft(isBySoftware).toBe(true);
-  await expectWatched(machines);
-});
-
 test('the hosts report the failure, and both results are in the history', async () => {
-  const { stdout } = await machines.n2.run('vmcl check');
+  const { stdout } = await machines.n2.run('vmcl check --verbose');
   say(stdout);
-  expect.soft(stdout).toContain('The watchdog of n1 (i6300ESB timer) did not reset it.');
+  expect.soft(stdout).toContain('The watchdog of n1 (i6300ESB timer) did not reset it');
   expect.soft(stdout).not.toContain('Not every watchdog has been tested');
   const events = await site.untilHost('n2', 'n2 reports its history', ({ history }) => history?.events);
   const texts = events.map(({ text }) => text).join('\n');

@@ -114,6 +114,7 @@ it('the check counts on a replica', () =>
   withReplica(async (site) => {
     await site.wait(120);
     expect((await site.health('n2')).problems.map(({ id }) => id)).toEqual([
+      'watchdog-not-tested',
       'fencing-never-tested',
       'backup-no-job',
     ]);

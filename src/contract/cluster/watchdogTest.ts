@@ -23,7 +23,7 @@ export function clusterObstacle(target: string, cluster: Cluster): ErrorInfo | u
   if (engine !== 'running' || members.every(({ pacemaker }) => pacemaker === undefined))
     return refusal(
       'The cluster engine is stopped, and with it SBD, which feeds the watchdog.',
-      'Start the engine on all hosts: systemctl start pacemaker.',
+      'If high availability is paused, resume it. Otherwise start the engine on all hosts: systemctl start pacemaker.',
     );
   if (!fencing.enabled || !fencing.method.startsWith('sbd'))
     return refusal(
@@ -36,6 +36,10 @@ export function clusterObstacle(target: string, cluster: Cluster): ErrorInfo | u
     return refusal(`${target} is not in the cluster now.`, 'Start it, and wait until it has joined.');
   if (online.length < 2)
     return refusal('No other host is up to measure the time.', 'Bring another host into the cluster first.');
+  // A host that has booted fast is a member already, and is reset once more when its fencing ends.
+  const fenced = fencing.history.find(({ outcome }) => outcome === 'pending')?.target;
+  if (fenced !== undefined)
+    return refusal(`${fenced} is being fenced.`, 'Wait until that has ended, as the Overview shows.');
   if (needsEveryVote(cluster))
     return refusal('Without its vote, the other hosts would lose quorum.', bringBackVotes(cluster));
   return undefined;

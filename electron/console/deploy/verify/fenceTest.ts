@@ -98,7 +98,10 @@ async function untilMember(node: Node, target: string, { resources, signal }: Pr
   const returned = await withVmcl(node, resources.version, signal, async (client) => {
     while (Date.now() < deadline) {
       const { sections } = await client.call('status', {}, { signal, timeoutMs: LOOK_MS });
-      if (sections.cluster?.members.some((member) => member.name === target && isUp(member))) return true;
+      const { members = [], fencing } = sections.cluster ?? {};
+      // A host that is back before its fencing has ended is reset once more.
+      const isFenced = fencing?.history.some((one) => one.target === target && one.outcome === 'pending');
+      if (isFenced !== true && members.some((member) => member.name === target && isUp(member))) return true;
       await pause(LOOK_EVERY_MS, signal);
     }
     return false;

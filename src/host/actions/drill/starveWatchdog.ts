@@ -12,6 +12,7 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import { newEventId } from '../../cluster/history/journal.ts';
 import { allTold, noteEvent, noteOnce } from '../../cluster/history/note.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
+import { readPause } from '../../cluster/run-files/pause.ts';
 import {
   type BegunTest,
   forgetRunningTest,
@@ -54,6 +55,8 @@ export async function checkWatchdogTest(host: Host): Promise<DispatchCallResult<
       'Pacemaker is in maintenance mode, and would not handle the reset.',
       'End that mode first.',
     );
+  if ((await readPause(host)) !== undefined)
+    throw refusal('High availability is paused.', 'Resume it first.');
   const work = await vmWork(host);
   if (work !== undefined) throw refusal(`${self} is busy: ${work}.`, 'Try again when that is over.');
   const { timeoutS } = await setupOf(host, watchdog);

@@ -4,6 +4,7 @@ import { readMoves } from '../../cluster/run-files/moves.ts';
 import { readPause } from '../../cluster/run-files/pause.ts';
 import { readLeaving } from '../../cluster/run-files/siteStop.ts';
 import { isStartingVms } from '../../cluster/run-files/starting.ts';
+import { runningWatchdogTest } from '../../cluster/run-files/watchdogTest.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 
 /** What this host tells another that pauses, resumes or stops the site. */
@@ -31,16 +32,18 @@ export async function pauseReport(host: Host): Promise<PauseReport> {
 
 /** The work that a stop of the engine would cut off, and that would leave VMs down or half moved. */
 async function runningWork(host: Host): Promise<string[]> {
-  const [failover, rejoin, vmware, moves, isStarting] = await Promise.all([
+  const [failover, rejoin, vmware, moves, isStarting, watchdogTest] = await Promise.all([
     readActivity(host, 'failover'),
     readActivity(host, 'rejoin'),
     readActivity(host, 'vmware'),
     readMoves(host),
     isStartingVms(host),
+    runningWatchdogTest(host),
   ]);
   return [
     ...(failover.running.length + vmware.running.length > 0 ? ['a failover'] : []),
     ...(rejoin.running.length > 0 || isStarting ? ['the start of VMs'] : []),
     ...(moves !== undefined && moves.endedAt === undefined ? ['a migration'] : []),
+    ...(watchdogTest === undefined ? [] : ['a test of the watchdog']),
   ];
 }
