@@ -156,6 +156,13 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     guards: ['electron/console/deploy/cib'],
   },
   {
+    name: 'routine',
+    needs: ['lab'],
+    runs: [lab('routine')],
+    minutes: 16,
+    guards: ['src/host/actions/pause', 'src/host/actions/shutdown'],
+  },
+  {
     name: 'bulk-traffic',
     needs: ['lab'],
     runs: [lab('bulkTraffic')],

@@ -47,7 +47,7 @@ const repositoryPackages = (release: Release): string[] => [
   ...otherBackups[release],
   ...['ipmitool', 'resource-agents', 'nodejs', 'crmsh', 'chrony', 'nftables', 'jq', 'python3', 'watchdog'],
   ...['psmisc', 'xfsprogs', 'swtpm', 'swtpm-tools'],
-  ...(release === '13' ? ['corosync-qdevice', 'corosync-qnetd'] : []),
+  ...(release === '13' ? ['corosync-qdevice', 'corosync-qnetd', 'nut-client', 'nut-server'] : []),
 ];
 
 export const mirror = 'http://deb.debian.org';

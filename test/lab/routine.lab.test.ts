@@ -1,0 +1,175 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { buildProduct } from '../support/openLab.ts';
+import { waitUntil } from '../support/progress.ts';
+import { ReplicaSite } from './replicas/replicaSite.ts';
+import {
+  addReplicated,
+  bootIds,
+  lastTick,
+  running,
+  saveJournals,
+  switchOn,
+  untilOff,
+  untilRunning,
+} from './routine/routineSite.ts';
+import { Ups } from './routine/ups.ts';
+
+const all = ['n1', 'n2', 'n3'];
+/** SBD has reset a host by then if it is going to: the lab's slowest took 14 s from the loss of quorum. */
+const resetMs = 25_000;
+const graceS = 30;
+
+let site;
+let tests = 0;
+
+beforeAll(buildProduct);
+beforeEach(({ onTestFailed }) => {
+  const [name, since] = [`routine-${++tests}`, Date.now()];
+  onTestFailed(() => saveJournals(site, name, since));
+});
+
+const tell = async (host, script) => (await site.lab.run(host, ['sh', '-c', `${script} 2>&1`])).stdout;
+const problems = async (host) =>
+  JSON.parse(await tell(host, 'vmcl status --json --problems 2>/dev/null; true')).problems.map(
+    ({ severity, id }) => `${severity} ${id}`,
+  );
+const errors = async (host) => (await problems(host)).filter((problem) => problem.startsWith('error'));
+const failovers = async () =>
+  JSON.parse(await site.sh('n1', 'vmcl status --json')).sections.history.failovers.filter(
+    ({ kind }) => kind === 'failover',
+  );
+const untilVotes = (host, pattern) =>
+  waitUntil(`the votes of ${host} match ${pattern}`, async () =>
+    pattern.test(await tell(host, 'corosync-quorumtool -s')),
+  );
+
+describe('the routine of two hosts and a witness', { concurrent: false }, () => {
+  const atHome = { n1: 'quick', n2: 'slow' };
+
+  beforeAll(async () => {
+    site = await ReplicaSite.open('routine', 'witness');
+    await Promise.all([
+      addReplicated(site, 'n1', 'quick', 'n2'),
+      addReplicated(site, 'n2', 'slow', 'n1', graceS),
+    ]);
+  });
+  afterAll(() => site?.close());
+
+  test('a pause outlasts a network that is down, and ends only when that is back', async () => {
+    const boots = await bootIds(site);
+    await site.sh('n1', 'vmcl ha pause --minutes 30');
+    expect([await problems('n2'), await errors('n2')]).toEqual([
+      expect.arrayContaining(['warning ha-paused']),
+      [],
+    ]);
+    await site.lab.partition(['n1']);
+    await site.lab.cutLink('n3', 0);
+    await sleep(resetMs);
+    expect(await tell('n1', 'vmcl ha resume')).toContain('stays paused');
+    await tell('n1', 'systemctl start pacemaker');
+    expect(await tell('n1', 'systemctl is-active corosync sbd pacemaker')).toBe('inactive\n'.repeat(3));
+    await site.lab.heal();
+    await site.sh('n2', 'vmcl ha resume');
+    await site.untilHealthy();
+    expect([await bootIds(site), await running(site), await failovers()]).toEqual([
+      boots,
+      ['quick', 'slow'],
+      [],
+    ]);
+  });
+
+  test('a plain poweroff of all machines lets a slow guest finish, and resets no host', async () => {
+    const before = lastTick(site, 'n2', 'slow');
+    await Promise.all(all.map((host) => tell(host, 'systemctl poweroff').catch(() => '')));
+    await untilOff(site, all);
+    expect(lastTick(site, 'n2', 'slow') - before).toBeGreaterThanOrEqual(graceS - 3);
+    await switchOn(site, all);
+    await untilRunning(site, atHome);
+    await site.untilHealthy();
+    expect(await failovers()).toEqual([]);
+  });
+
+  test('NUT stops the site, and cuts the power only after the hosts are off', async () => {
+    const ups = await Ups.attach(site.lab, 'n3', site.hosts, 120);
+    const before = lastTick(site, 'n2', 'slow');
+    await ups.runLow();
+    expect((await untilOff(site, all)).at(-1)).toBe('n3');
+    expect(lastTick(site, 'n2', 'slow') - before).toBeGreaterThanOrEqual(graceS - 3);
+    await switchOn(site, all);
+    await untilRunning(site, atHome);
+    await site.untilHealthy();
+    expect(await failovers()).toEqual([]);
+  });
+
+  test('the survivor goes on without the witness, and with it after a boot', async () => {
+    await site.untilReplicated('n1', 'quick');
+    await site.lab.kill('n1');
+    await untilRunning(site, { n2: 'quick slow' });
+    await untilVotes('n2', /Total votes: +3/);
+    const boots = await bootIds(site, ['n2']);
+    await site.lab.cutLink('n3', 0);
+    await sleep(resetMs);
+    await site.lab.mendLink('n3', 0);
+    expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
+    await switchOn(site, ['n2']);
+    await untilRunning(site, { n2: 'quick slow' });
+    await site.lab.boot('n1');
+    await site.untilHealthy();
+    await untilVotes('n2', /Expected votes: +3[^]*Total votes: +3/);
+    expect([await running(site), await tell('n2', 'ls /var/lib/minime/survivor.json')]).toEqual([
+      ['', 'quick slow'],
+      expect.stringContaining('No such file'),
+    ]);
+  });
+
+  test('a host that shuts down hands its vote over, even if the witness is gone', async () => {
+    const boots = await bootIds(site, ['n2']);
+    await site.lab.kill('n3');
+    await tell('n1', 'systemctl poweroff').catch(() => '');
+    await untilOff(site, ['n1']);
+    await sleep(resetMs);
+    expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
+    expect(await tell('n2', 'corosync-quorumtool -s')).toMatch(/Quorate: +Yes/);
+  });
+});
+
+describe('the routine of three hosts', { concurrent: false }, () => {
+  beforeAll(async () => {
+    site = await ReplicaSite.open('routine', 'three');
+    await Promise.all([addReplicated(site, 'n1', 'own', 'n2'), addReplicated(site, 'n2', 'other', 'n1')]);
+  });
+  afterAll(() => site?.close());
+
+  test('the last host is not reset when the others shut down in turn', async () => {
+    const boots = await bootIds(site, ['n1']);
+    for (const host of ['n3', 'n2']) {
+      await tell(host, 'systemctl poweroff').catch(() => '');
+      await untilOff(site, [host]);
+    }
+    await sleep(resetMs);
+    expect([await bootIds(site, ['n1']), await running(site, ['n1'])]).toEqual([boots, ['own']]);
+    await switchOn(site, ['n2', 'n3']);
+    await site.untilHealthy();
+    expect((await running(site)).join(' ').split(' ').filter(Boolean).sort()).toEqual(['other', 'own']);
+  });
+
+  test('the only host that returns after a power cut starts its VM and a replica, and the others start nothing old', async () => {
+    const [, onN2] = await running(site);
+    if (onN2 !== 'other') await site.move('other', 'n1', 'n2');
+    await site.untilReplicated('n2', 'other');
+    await site.lab.kill(...all);
+    await site.lab.boot('n1');
+    await waitUntil('n1 has no quorum', async () => /Current DC: n1/.test(await tell('n1', 'crm_mon -1')));
+    expect(await site.sh('n1', 'echo n2 | vmcl confirm-off n2')).toContain('done the same for n3');
+    await site.sh('n1', 'echo n3 | vmcl confirm-off n3');
+    await waitUntil('its own VM runs', async () => (await running(site, ['n1']))[0].includes('own'));
+    await tell('n1', 'vmcl replica start other --yes');
+    await untilRunning(site, { n1: 'other own' });
+    expect(await problems('n1')).toContain('warning hosts-left-out');
+    await Promise.all(['n2', 'n3'].map((host) => site.lab.boot(host)));
+    await site.untilHealthy();
+    await untilVotes('n1', /Expected votes: +3/);
+    expect(await running(site)).toEqual(['other own', '', '']);
+  });
+});
