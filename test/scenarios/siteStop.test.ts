@@ -73,6 +73,20 @@ it.each(['three without shared storage', 'three with shared storage'])(
     }),
 );
 
+it.each(['witness', 'three with shared storage'])(
+  'at the next power-on, the tiers hold across hosts: %s',
+  (kind) =>
+    withSite(kind, async (site) => {
+      const [data, rest] = dbFirst.tiers;
+      await setPolicy(site, { tiers: [{ ...data, readiness: { kind: 'delay', seconds: 40 } }, rest] });
+      await stop(site);
+      await site.wait(120);
+      await powerReturns(site);
+      expect(places(site)).toEqual(atHome);
+      expect(secondsOf(site, 'start web') - secondsOf(site, 'db runs')).toBeGreaterThanOrEqual(40);
+    }),
+);
+
 it('the admin need not wait for a host that stays off', () =>
   withSite('witness', async (site) => {
     site.write('web');

@@ -31,6 +31,7 @@ import { readHomes } from './read/wanted.ts';
 import { notifyEndOfAlarm } from './round/allClear.ts';
 import { closeEnded, closeOrphans } from './round/closeRecord.ts';
 import { Round } from './round/round.ts';
+import { VmsOfOtherHosts } from './start/otherHosts.ts';
 import { worldOf } from './world.ts';
 
 /** The pause between two checks while libvirt does not answer, or while a round has work left. */
@@ -239,6 +240,9 @@ class Rejoin {
   }
 
   async #runNewRound(context: StartContext): Promise<void> {
+    const { record } = context.contents.view;
+    const wasSiteOff =
+      !context.hasRejoined && record.state === 'good' && record.value.shutdown?.withSite === true;
     // The VMs must start even if the disk cannot be written, and so keeps its shutdown mark. That is safe
     // because a host that wants to start them elsewhere asks this host first.
     await forgetShutdown(this.#host).catch((error: unknown) => {
@@ -252,6 +256,7 @@ class Rejoin {
         policyProblems: context.policyProblems,
         signal: this.#signal,
         handover: this.#handover,
+        otherHosts: wasSiteOff ? new VmsOfOtherHosts(this.#host, context.policy) : undefined,
         readOptions: () => this.#readOptions,
         show: () => this.#show(),
         onBegin: (state) => {

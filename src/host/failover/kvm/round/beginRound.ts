@@ -10,6 +10,7 @@ import { lastKnownHosts } from '../model/lastKnown.ts';
 import { newRoundState, type RoundState, report } from '../model/roundState.ts';
 import type { HomeWatch, ReadyHome } from '../read/homes.ts';
 import type { ReadOptions } from '../read/readHome.ts';
+import type { VmsOfOtherHosts } from '../start/otherHosts.ts';
 import { closeEnded, findRecord } from './closeRecord.ts';
 import { type HomeWithContents, isByRequest, isIdle, journalToContinue, readDisks } from './join.ts';
 
@@ -27,6 +28,8 @@ export interface RoundOptions {
   policyProblems: readonly Finding[];
   signal: AbortSignal;
   handover: Handover;
+  /** Set for the rejoin after a stop of the whole site, whose tiers hold across hosts. */
+  otherHosts?: VmsOfOtherHosts | undefined;
   /** Reports homes that arrive later. A rejoin has no watch, because it has only one home. */
   watch?: HomeWatch;
   /** Says how to read the disk of a home, e.g. which VMs are wanted if its run record is unusable. */

@@ -320,15 +320,16 @@ export class Round {
    */
   #startTasks(): void {
     const { vms, policy, world } = this.#state;
-    const { signal, handover } = this.#options;
+    const { signal, handover, otherHosts } = this.#options;
     if (!this.#planning && isPlanningDue(this.#state)) this.#startPlanning();
     // The VMs of a tier may start only once all earlier tiers are ready.
-    const tiers = openTiers(vms, policy, this.#guestAgents, world.clock.elapsed());
+    const tiers = openTiers(vms, policy, this.#guestAgents, world.clock.elapsed(), otherHosts?.members);
     this.#startVms(nextStarts(vms, tiers, policy.failover.startsPerHost));
     handover.offer(this.#state);
     const polls = [
       this.#guestAgents.ask(this.#state, tiers, signal),
       this.#diskLocks.poll(this.#state, signal),
+      vms.some(({ phase, tier }) => phase === 'planned' && !tiers.has(tier)) ? otherHosts?.look() : undefined,
     ];
     for (const poll of polls) if (poll !== undefined) this.#tasks.add(poll);
   }

@@ -21,12 +21,14 @@ const holdsBack = (vm: RoundVm): boolean => !isSettled(vm) && !hasHung(vm) && !w
 
 /**
  * The tiers whose VMs may start now: the first one, and each further one once all tiers before it are ready.
+ * `elsewhere` are VMs that other hosts start at the same time.
  */
 export function openTiers(
   vms: readonly RoundVm[],
   policy: Policy,
   readiness: TierReadiness,
   now: number,
+  elsewhere: readonly TierMember[] = [],
 ): ReadonlySet<number> {
   const members = vms.map(
     (vm): TierMember => ({
@@ -38,7 +40,7 @@ export function openTiers(
         : undefined,
     }),
   );
-  const last = lastOpenTier(members, policy, now);
+  const last = lastOpenTier([...members, ...elsewhere], policy, now);
   return new Set([...policy.tiers.keys()].filter((tier) => tier <= last));
 }
 
