@@ -34,3 +34,7 @@ export const returnOneByOne =
 
 /** What an admin must know before a minority of three or more hosts goes on alone. */
 export const goingOnAlone = `Once all missing hosts are confirmed to be off, the rest goes on without their votes. It lacks whatever they did after it last saw them. ${returnOneByOne}`;
+
+/** The same for one of two hosts. The other may have noted that it is the survivor, and goes on at its next boot. */
+export const goingOnWithoutPartner =
+  'Later, switch the missing host on only while this one runs, with its heartbeat links connected. Alone, it may start old copies of the VMs.';

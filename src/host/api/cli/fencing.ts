@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import type { Command } from 'commander';
-import { goingOnAlone } from '../../../contract/cluster/lastVote.ts';
+import { goingOnAlone, goingOnWithoutPartner } from '../../../contract/cluster/lastVote.ts';
 import { watchdogTestTimes, watchdogVerdict } from '../../../contract/cluster/watchdogTest.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { listed } from '../../../contract/listed.ts';
@@ -53,7 +53,8 @@ export function addFencing(
       const { quorate = true, members = [] } = await host.engine
         .state()
         .catch(() => ({}) as Partial<EngineState>);
-      if (!quorate && members.length > 2) output.write(`${goingOnAlone}\n`);
+      if (!quorate && members.length > 1)
+        output.write(`${members.length > 2 ? goingOnAlone : goingOnWithoutPartner}\n`);
       output.write(
         `If ${target} still runs, its VMs run twice. That destroys shared disks; with replicas, the writes of one side are lost.\n` +
           `Power ${target} off, and check that it really is off. Then type its name to confirm: `,
