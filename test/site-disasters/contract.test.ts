@@ -16,7 +16,6 @@ const exemptOnHosts = {
   'it touches no VM and no copy of one': `virtualIp.add virtualIp.move virtualIp.remove backup.look backup.trust
     backup.keep vmware.networks vault.set vault.remove vault.disks`,
   'it resets a host that runs no VM, which the fault "reset" draws': 'watchdog.test',
-  'test/scenarios has their cases': 'ha.pause ha.resume site.stop',
   'the agent does the same every minute': 'backup.due',
   'it chooses among hosts, not among copies; test/scenarios draws policies': 'policy.set',
   'no fault here pauses a VM; test/scenarios resumes an outdated copy': 'vm.resume',

@@ -10,6 +10,8 @@ export interface Run {
   bootId: string;
   from: number;
   to?: number;
+  /** When it was first asked to shut down. */
+  askedToStopAt?: number;
   /** True if it arrived by live migration. */
   arrived?: true;
 }

@@ -144,6 +144,7 @@ export class Power {
     const { clock, timing, boot } = this.#options;
     const instance = boot.instances.get(uuid);
     if (instance === undefined || instance.state !== 'running') return;
+    if (instance.run !== undefined) instance.run.askedToStopAt ??= clock.now();
     clock.after(timing.guestShutdownMs, () => {
       if (!boot.life.over && boot.instances.get(uuid) === instance) void this.off(uuid);
     });

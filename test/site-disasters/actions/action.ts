@@ -99,3 +99,8 @@ export const hasLeft = ({ scene }: Judge, { definedOn }: VmWatch): boolean =>
 
 export const isOnSharedStorage = ({ copies }: VmWatch): boolean =>
   copies.every(({ runsOn, disk }) => runsOn.length === 0 || disk.startsWith('/shared'));
+
+/** The console runs one of these at a time. */
+export const isDeploying = ({ orders, scene }: Judge): boolean =>
+  scene.troubles.has('deployment') ||
+  [...orders].some(({ action }) => ['remove-host', 'add-host', 'grow', 'shrink'].includes(action));

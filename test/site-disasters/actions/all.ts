@@ -8,6 +8,7 @@ import { dataDiskFaults } from './dataDiskFaults.ts';
 import { faults } from './faults.ts';
 import { hostOrders } from './hostOrders.ts';
 import { replicaOrders } from './replicaOrders.ts';
+import { routineOrders } from './routineOrders.ts';
 import { vmOrders } from './vmOrders.ts';
 import { vmwareOrders } from './vmwareOrders.ts';
 
@@ -20,6 +21,7 @@ export const actions: Actions = {
   ...hostOrders,
   ...copyOrders,
   ...replicaOrders,
+  ...routineOrders,
 };
 
 /** Where the steps of a case come from. What a step does is chosen after its wait, among what is possible then. */

@@ -120,12 +120,30 @@ export const faults: Actions = {
   },
   mend: {
     weight: ({ scene }) => 3 * scene.damage ** 2,
-    choices: ({ scene }) => [...scene.troubles.keys()].map((trouble) => trouble.split(' ')),
+    choices: ({ scene }) =>
+      [...scene.troubles.keys()]
+        .filter((trouble) => trouble !== 'pause')
+        .map((trouble) => trouble.split(' ')),
     run: ({ scene }, trouble) => scene.mend(trouble.join(' ')),
   },
   ...lasting('split', 3, inCluster, ({ cluster }, host, isBroken) =>
     isBroken ? partition(cluster, [host]) : healNetwork(cluster),
   ),
+  // The switch is changed, which is what a pause is for. Without one, that only resets all hosts.
+  'split-all': {
+    weight: ({ routine }) => (routine.isSheltered ? 25 : 0),
+    choices: ({ scene }) => (inCluster(scene).length > 1 ? [[]] : []),
+    run: ({ scene }) => {
+      const { cluster } = scene.site;
+      const troubles = scene.members.map((host) => `split ${host}`);
+      const end = (): void => {
+        healNetwork(cluster);
+        for (const trouble of troubles) scene.troubles.delete(trouble);
+      };
+      for (const trouble of troubles) scene.troubles.set(trouble, { since: scene.now, end });
+      for (const host of scene.members) partition(cluster, [host]);
+    },
+  },
   // Only the cluster's own links fail, so a keeper that is split off still reaches the ESXi hosts, beside the next one.
   ...lasting('split-links', 3, inCluster, ({ cluster }, host, isBroken) => {
     cluster.network.keepsGateway[isBroken ? 'add' : 'delete'](host);
@@ -192,6 +210,19 @@ export const faults: Actions = {
       cluster.engine.networkChanged();
     },
   ),
+  'witness-hiccup': {
+    weight: ({ scene }) => (scene.damage > 0 ? 25 : 3),
+    choices: ({ scene }) =>
+      scene.traits.has('witness') && !scene.has('lose-witness w') ? cross(['2s', '7s', '40s']) : [],
+    run: (judge, [time = '']) => {
+      const { scene } = judge;
+      void faults['lose-witness']?.run(judge, ['w']);
+      const trouble = scene.troubles.get('lose-witness w');
+      scene.site.clock.after(1000 * Number.parseInt(time, 10), () => {
+        if (scene.troubles.get('lose-witness w') === trouble) scene.mend('lose-witness w');
+      });
+    },
+  },
   ...lasting('unplug', 4, esxiHosts, ({ esxi }, host, isBroken) => esxi.set(host, { connected: !isBroken })),
   ...lasting('lose-storage', 2, esxiHosts, ({ esxi }, host, isBroken) => esxi.setStorage(host, !isBroken)),
   ...lasting('hostd-hangs', 1, esxiHosts, ({ esxi }, host, hostdHangs) => esxi.set(host, { hostdHangs })),

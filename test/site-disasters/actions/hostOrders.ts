@@ -2,7 +2,8 @@ import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { lossesIfOff } from '../../../src/health/site/replicaLosses.ts';
 import type { Judge } from '../judge/judge.ts';
 import { isEsxi, type Scene } from '../judge/scene.ts';
-import { type Actions, cross, isAtRest, isOnSharedStorage } from './action.ts';
+import { type Actions, cross, isAtRest, isDeploying, isOnSharedStorage } from './action.ts';
+import { noticeShutdown } from './shutdowns.ts';
 
 const otherThan = (scene: Scene, host: string): string | undefined =>
   scene.online.find((each) => each !== host && scene.hasQuorum(each)) ??
@@ -17,28 +18,13 @@ const looksOff = (scene: Scene, host: string): boolean =>
   (scene.traits.has('careless') &&
     scene.has(`unplug ${host}`, `split ${host}`, `stop-engine-unseen ${host}`));
 
-const unfitForPasses = (scene: Scene): string[] =>
-  scene.members.filter(
-    (host) =>
-      !scene.isUp(host) ||
-      scene.lacksDataDisk(host) ||
-      scene.has(
-        `disk-full ${host}`,
-        `split ${host}`,
-        `split-links ${host}`,
-        `stop-engine ${host}`,
-        `stop-engine-unseen ${host}`,
-      ),
-  );
-
 /** All hosts are up, and no move or restore is half done. */
 const isWhole = (judge: Judge): boolean =>
   judge.scene.damage === 0 && judge.vms.every((vm) => isAtRest(judge, vm));
 
-/** The console runs one of these at a time. */
-const isDeploying = ({ orders, scene }: Judge): boolean =>
-  scene.troubles.has('deployment') ||
-  [...orders].some(({ action }) => ['remove-host', 'add-host', 'grow', 'shrink'].includes(action));
+/** The hosts of a cluster are changed only while it is neither paused nor being switched off. */
+const isOccupied = (judge: Judge): boolean =>
+  isDeploying(judge) || judge.scene.has('pause') || judge.stop.isUnderWay;
 
 /** A refusal takes no time, and stops nothing. */
 const hasBegun = ({ now, site }: Scene, since: number): boolean =>
@@ -95,9 +81,25 @@ const growOrShrink = (judge: Judge, change: () => Promise<unknown>): Promise<voi
     scene.isHalfDeployed = false;
   });
 
+/** Hosts without quorum must get it once all others are confirmed off on one of them. */
+async function confirmLinuxHost({ admin, scene, verdict, votes }: Judge, target: string): Promise<void> {
+  const at = otherThan(scene, target);
+  const hadQuorum = at === undefined || scene.hasQuorum(at);
+  await admin.call(at, 'fence.confirm', { target });
+  const { boot } = scene.site.cluster.host(at ?? target);
+  if (hadQuorum || boot === undefined) return;
+  const side = scene.site.cluster.engine.membersSeenBy(boot);
+  const absent = scene.members.filter((host) => !side.includes(host));
+  const confirmed = votes.confirm(boot, target);
+  if (scene.hasQuorum(at)) votes.goOnAlone(side);
+  else if (scene.troubles.size === 0 && absent.every((host) => confirmed.has(host)))
+    verdict.fail('done-without-effect', 'confirm-off', `${at} has no quorum without ${absent.join(', ')}.`);
+}
+
 export const hostOrders: Actions = {
   'confirm-off': {
-    weight: ({ scene }) => (scene.esxiHosts.some((host) => looksOff(scene, host)) ? 25 : 2),
+    weight: ({ scene, admin }) =>
+      scene.esxiHosts.some((host) => looksOff(scene, host)) ? 25 : admin.keeper === undefined ? 15 : 2,
     calls: ['fence.confirm', 'vmware.confirmOff'],
     choices: ({ scene }) =>
       cross(
@@ -109,7 +111,8 @@ export const hostOrders: Actions = {
     // On NFS, the locks of a dead host may last for minutes, and they outweigh the admin.
     isSafe: ({ scene }, [target = '']) =>
       !isEsxi(target) || (scene.protectedHosts.has(target) && !scene.traits.has('nfs')),
-    run: async ({ admin, scene, vms }, [target = '']) => {
+    run: async (judge, [target = '']) => {
+      const { admin, scene, vms } = judge;
       if (!scene.isOff(target)) scene.mistakenForOff.add(target);
       scene.disturb(target);
       if (scene.traits.has('replica') && !isEsxi(target)) {
@@ -121,7 +124,7 @@ export const hostOrders: Actions = {
         for (const vm of vms) if (warning?.includes(`${vm.name} (`)) vm.oldDisksOn = at;
       }
       if (isEsxi(target)) await admin.call(admin.keeper, 'vmware.confirmOff', { target });
-      else await admin.call(otherThan(scene, target), 'fence.confirm', { target });
+      else await confirmLinuxHost(judge, target);
       if (scene.isOff(target)) scene.declaredOff.add(target);
     },
   },
@@ -204,40 +207,17 @@ export const hostOrders: Actions = {
     run: ({ admin }, [host]) => admin.call(host, 'sync', {}),
   },
   'shut-down-host': {
-    weight: 3,
+    // A UPS goes on with the next host.
+    weight: ({ scene }) => (scene.shuttingDown.size > 0 ? 20 : 3),
     choices: ({ scene }) => cross(scene.machines.filter((host) => scene.isUp(host))),
     run: (judge, [host = '']) => {
       const { scene, vms } = judge;
-      scene.disturb(host);
-      judge.guestsEnd(host);
-      if (
-        !isEsxi(host) &&
-        (scene.site.cluster.host(host).boot?.mounts.has(host) !== true || !scene.hasQuorum(host))
-      )
-        scene.leftNoWord.add(host);
       if (!isEsxi(host)) {
-        const unfit = unfitForPasses(scene);
-        scene.shuttingDown.add(host);
-        // A guest whose start has begun ends too, and the host may have left its cluster by then.
-        scene.site.cluster.host(host).boot?.life.onEnd(() => {
-          scene.shuttingDown.delete(host);
-          const missed = scene.lacksDataDisk(host) ? scene.members : [...unfit, ...unfitForPasses(scene)];
-          scene.missedShutdownOf.set(host, missed);
-          scene.disturb(host);
-          judge.guestsEnd(host);
-          // Without libvirt it cannot stop its guests, so it must not note that they are off.
-          if (
-            scene.has(
-              `libvirt-dies ${host}`,
-              `read-only-disk ${host}`,
-              `lose-disk ${host}`,
-              `stall-disk ${host}`,
-            )
-          )
-            scene.leftNoWord.add(host);
-        });
+        noticeShutdown(judge, host);
         return void scene.site.cluster.shutDown(host);
       }
+      scene.disturb(host);
+      judge.guestsEnd(host);
       // On ESXi it is the admin who shuts the guests down.
       for (const vm of vms) if (vm.runsOn.includes(host)) vm.isWanted = false;
       return scene.site.esxi.shutDown(host);
@@ -262,7 +242,7 @@ export const hostOrders: Actions = {
     // It is mostly hosts in trouble that are removed.
     weight: ({ scene }) => (scene.troubles.size > 0 ? 10 : 3),
     choices: (judge) =>
-      judge.scene.members.length < 3 || isDeploying(judge) ? [] : cross(judge.scene.members),
+      judge.scene.members.length < 3 || isOccupied(judge) ? [] : cross(judge.scene.members),
     isSafe: ({ scene }, [host]) => scene.members.every((each) => each === host || scene.isUp(each)),
     run: (judge, [host = '']) => changeMembers(judge, () => judge.scene.site.membership.remove(host)),
   },
@@ -270,14 +250,14 @@ export const hostOrders: Actions = {
     weight: 1,
     isSafe: isWhole,
     choices: (judge) =>
-      judge.scene.members.length < 2 || isDeploying(judge) ? [] : cross(spares(judge.scene)),
+      judge.scene.members.length < 2 || isOccupied(judge) ? [] : cross(spares(judge.scene)),
     run: (judge, [host = '']) => changeMembers(judge, () => judge.scene.site.membership.add(host)),
   },
   grow: {
     weight: 10,
     choices: (judge) => {
       const hosts = spares(judge.scene).slice(0, 2);
-      return judge.scene.members.length > 1 || hosts.length === 0 || isDeploying(judge) ? [] : [hosts];
+      return judge.scene.members.length > 1 || hosts.length === 0 || isOccupied(judge) ? [] : [hosts];
     },
     isSafe: () => true,
     run: (judge, hosts) => growOrShrink(judge, () => judge.scene.site.membership.grow([...hosts])),
@@ -285,7 +265,7 @@ export const hostOrders: Actions = {
   shrink: {
     weight: 1,
     isSafe: isWhole,
-    choices: (judge) => (isDeploying(judge) ? [] : cross(inCluster(judge.scene))),
+    choices: (judge) => (isOccupied(judge) ? [] : cross(inCluster(judge.scene))),
     run: (judge, [keep = '']) =>
       growOrShrink(judge, async () => {
         await judge.scene.site.membership.shrink(keep);

@@ -57,5 +57,38 @@ const openingsByKind: Record<string, Record<string, string>> = {
   },
 };
 
-export const drawOpening = (dice: Dice, kind: string): Sequence =>
-  parseSequence(dice.chance(0.3) ? dice.pick(Object.values(openingsByKind[kind] ?? {})) : 'plain');
+const stopped = '1s site-stop n1 300s 2s';
+const lastOfThree = '1s kill n2; 0s kill n3; 45s confirm-off n2; done confirm-off n3';
+
+/** The same for the routine of a site of any kind. */
+const routines: Record<string, string> = {
+  'a pause outlasts a dead network': 'plain; 1s pause n1; done split-all; 30s mend split n1',
+  'a pause does not end on a dead network': 'plain; 1s pause n1; done split n3; 3s resume n1 all',
+  'a pause waits for a failover': 'plain; 1s kill n3; 5s pause n1',
+  'a host dies in a pause': 'plain; 1s pause n3; done kill n3; 30s resume n1 without',
+  'a host boots in a pause': 'plain; 1s pause n1; done reset n3',
+  'the site stops by tiers': 'db tiers; 1s site-stop n3 300s 40s; 100s power-returns',
+  'the time of a stop is up': 'db tiers; 1s site-stop n1 60s 100s',
+  'the network fails in a stop': 'plain; 1s site-stop n1 300s 40s; 7s split-all',
+  'a host is late after a stop': `plain; ${stopped}; 45s boot n1; 3s boot n2; 120s boot n3`,
+  'a host stays off after a stop': `plain; ${stopped}; 45s boot n2; 12s boot n1`,
+  'all hosts power off together': 'db tiers; 1s shut-down-all 40s; 100s power-returns',
+  'all hosts power off in turn': 'plain; 1s shut-down-host n3; 3s shut-down-host n2; 20s shut-down-host n1',
+  'the second host takes the quorum with it': 'db; 1s shut-down-host n2; 70s shut-down-host n3',
+  'the last of three goes on': `db; ${lastOfThree}`,
+};
+
+const routinesWithWitness: Record<string, string> = {
+  'the survivor loses the witness briefly': 'witness; 1s kill n3; 30s witness-hiccup 7s',
+  'the survivor loses the witness for long': 'witness; 1s shut-down-host n1; 12s lose-witness w',
+  'the survivor boots': 'witness; 1s kill n3; 45s reset n1',
+  'a host leaves while the witness is lost': 'witness; 1s lose-witness w; 12s shut-down-host n1',
+  'the witness is lost in a pause': 'witness; 1s pause n1; done lose-witness w; 3s split n3',
+};
+
+export function drawOpening(dice: Dice, kind: string): Sequence {
+  const ofRoutine = { ...routines, ...(kind === 'replica' && routinesWithWitness) };
+  const share = dice.fraction();
+  if (share >= 0.45) return parseSequence('plain');
+  return parseSequence(dice.pick(Object.values(share < 0.3 ? (openingsByKind[kind] ?? {}) : ofRoutine)));
+}

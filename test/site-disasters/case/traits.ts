@@ -9,6 +9,8 @@ const ofAnySite: Record<string, number> = {
   autostart: 0.6,
   /** A second VM, on n1. */
   db: 0.25,
+  /** The VM db is in an earlier tier than the others. */
+  tiers: 0.1,
   single: 0.08,
   /** A Linux host that web does not need was shut down a while ago. */
   degraded: 0.12,

@@ -1,8 +1,12 @@
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { Admin } from './admin.ts';
+import { Routine } from './routine.ts';
 import { isEsxi, type Scene } from './scene.ts';
+import { StopWatch } from './stopWatch.ts';
+import { hasStartedByItself } from './strays.ts';
 import { type Excuse, type Failure, type Reason, Verdict } from './verdict.ts';
 import { VmWatch } from './vmWatch.ts';
+import { Votes } from './votes.ts';
 import { whyDown } from './whyDown.ts';
 
 interface Order {
@@ -29,6 +33,9 @@ export class Judge {
   readonly verdict = new Verdict();
   readonly scene: Scene;
   readonly admin: Admin;
+  readonly routine: Routine;
+  readonly stop: StopWatch;
+  readonly votes: Votes;
   readonly vms: readonly VmWatch[];
   /** Those that have not ended. */
   readonly orders = new Set<Order>();
@@ -45,6 +52,9 @@ export class Judge {
   constructor(scene: Scene) {
     this.scene = scene;
     this.admin = new Admin(scene);
+    this.votes = new Votes(scene);
+    this.routine = new Routine(scene, this.verdict);
+    this.stop = new StopWatch(scene, this.verdict, this.routine);
     this.vms = ['web', 'db', 'app']
       .map((name) => new VmWatch(name, scene, this.verdict))
       .filter(({ copies }) => copies.length > 0);
@@ -55,6 +65,18 @@ export class Judge {
     const vm = this.vms.find((each) => each.name === name);
     if (vm === undefined) throw new Error(`no VM is called ${name}`);
     return vm;
+  }
+
+  /** Must be called with each event of the world. */
+  notice(host: string, text: string): void {
+    const { scene, routine } = this;
+    for (const watch of [routine, this.stop]) watch.notice(host, text);
+    this.votes.notice(text);
+    const vm = this.vms.find(({ name }) => text === `start ${name}`);
+    if (vm !== undefined && !hasStartedByItself(scene, vm.name, host))
+      routine.noticeStart(vm.name, vm.home, host);
+    vm?.beginsStart(host);
+    if (text === (isEsxi(host) ? 'loses its power' : 'is reset')) this.noticeFencing(host);
   }
 
   /** Must be called whenever time has passed. */
@@ -93,10 +115,16 @@ export class Judge {
           (trouble === `unplug ${host}` &&
             scene.now - since >= managementPatienceMs &&
             this.#needsProof(host))
-        : /^(split|stop-engine|lose-witness)/.test(trouble),
+        : /^(split|stop-engine)/.test(trouble),
     );
     const suspects = isEsxi(host) ? [host] : scene.members;
-    const isNeeded = hasReason || suspects.some((each) => scene.wasDisturbed(each));
+    const isNeeded = hasReason || suspects.some((each) => scene.wasHarmed(each));
+    if (host === this.votes.survivor)
+      this.verdict.fail(
+        'needless-fencing',
+        'the survivor',
+        `${host} is reset, although it has survived its partner.`,
+      );
     const hasLostLock =
       scene.troubles.has(`unplug ${host}`) && scene.wasDisturbed(`a guest of ${host}`, unnoticedCrashMs);
     if (!isNeeded && hasLostLock) this.verdict.excused.add('crash-out-of-sight');
@@ -234,7 +262,7 @@ export class Judge {
       needed.push('started-out-of-sight');
       return undefined;
     }
-    const reason = whyDown(this.scene, vm);
+    const reason = this.#whyDown(vm);
     // The other hosts cannot know of a start on a host that was cut off, so that host warns of this in advance.
     const warning = vm.history.ranWithoutQuorum
       ? this.admin.messageAbout(name, vm.history.startedAt, /No other host knows that/)
@@ -258,8 +286,20 @@ export class Judge {
     return undefined;
   }
 
+  /** The admin's own doing comes before the reasons that follow from it. */
+  #whyDown(vm: VmWatch): Reason | undefined {
+    const { scene, routine, stop } = this;
+    const reason = whyDown(scene, vm);
+    if (reason === 'unprotected') return reason;
+    if (scene.has('pause') && scene.online.some((host) => routine.mayBePaused.has(host))) return 'paused';
+    if (reason !== 'no-quorum') return reason;
+    if (this.votes.isQuorumOwed) return undefined;
+    return stop.offWithSite.size > 0 ? 'site-is-off' : reason;
+  }
+
   #excuseForSilence(vm: VmWatch, reason: Reason, isRepaired: boolean): Excuse | undefined {
     const { scene, admin } = this;
+    if (scene.online.length === 0 && this.stop.offWithSite.size > 0) return 'site-is-off';
     if (scene.online.length === 0)
       return reason === 'unprotected' ? 'unprotected-and-nobody-to-report' : 'nobody-to-report';
     if (vm.history.ranOutside || !scene.belongs(vm.home)) return 'left-with-its-host';

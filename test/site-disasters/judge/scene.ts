@@ -34,7 +34,10 @@ export class Scene {
   readonly missedShutdownOf = new Map<string, string[]>();
   /** A cluster is being made or removed, and protects nothing meanwhile. */
   isHalfDeployed = false;
+  /** The hosts that went on without quorum, on an admin's word, until they have met all others. */
+  wentOnAlone: readonly string[] = [];
   readonly #disturbedAt = new Map<string, number>();
+  readonly #harmedAt = new Map<string, number>();
   readonly #switchedOnAt = new Map<string, number>();
   /** When the cluster has last reset each host. */
   readonly resetAt = new Map<string, number>();
@@ -73,6 +76,11 @@ export class Scene {
   /** False for a host that the admin has removed. */
   belongs(host: string): boolean {
     return (isEsxi(host) ? this.esxiHosts : this.members).includes(host);
+  }
+
+  /** True if this host was confirmed off, and has not met the hosts that went on since. */
+  isApart(host: string): boolean {
+    return this.wentOnAlone.length > 0 && !this.wentOnAlone.includes(host) && this.members.includes(host);
   }
 
   isUp(host: string): boolean {
@@ -253,7 +261,17 @@ export class Scene {
   }
 
   disturb(host: string): void {
+    this.disturbCleanly(host);
+    this.#harmedAt.set(host, this.now);
+  }
+
+  /** Something happens that takes its time, but is no reason to reset any host. */
+  disturbCleanly(host: string): void {
     this.#disturbedAt.set(host, this.now);
+  }
+
+  wasHarmed(host: string): boolean {
+    return this.now - (this.#harmedAt.get(host) ?? Number.NEGATIVE_INFINITY) < 2 * calmAfterMs;
   }
 
   wasDisturbed(host: string, withinMs = 2 * calmAfterMs): boolean {
@@ -281,16 +299,18 @@ export class Scene {
 
   /** The same, but these troubles may have lasted for a while, and these ESXi hosts may be off unconfirmed. */
   isCalmDespite(known: readonly string[]): boolean {
+    const isPaused = this.has('pause');
     return (
       this.shuttingDown.size === 0 &&
       [...this.troubles].every(
-        ([name, { since }]) => known.includes(name) && this.now - since >= calmAfterMs,
+        ([name, { since }]) => known.includes(name) && (name === 'pause' || this.now - since >= calmAfterMs),
       ) &&
       ![...this.#disturbedAt.keys()].some((host) => this.wasDisturbed(host, calmAfterMs)) &&
       this.online.length + Number(this.traits.has('witness') && this.members.length > 1) >
         this.members.length / 2 &&
       this.online.every(
-        (host) => this.hasQuorum(host) && !(this.members.length > 1 && this.isStoppingEngine(host)),
+        (host) =>
+          isPaused || (this.hasQuorum(host) && !(this.members.length > 1 && this.isStoppingEngine(host))),
       ) &&
       [...this.esxiHosts, ...this.leftNoWord, ...this.#unwitnessed].every(
         (host) =>

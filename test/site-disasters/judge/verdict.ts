@@ -14,6 +14,7 @@ export type Rule =
   | 'no-replica'
   | 'written-below-mount-point'
   | 'needless-fencing'
+  | 'bad-stop'
   | 'never-ends'
   | 'safe-order-refused'
   | 'done-without-effect'
@@ -28,6 +29,10 @@ const reasons = {
   unprotected: 0.1,
   /** No Linux host has quorum. */
   'no-quorum': 0.09,
+  /** An admin has paused high availability, and has not resumed it on all hosts that are up. */
+  paused: 0.03,
+  /** An admin has switched the site off, and too few hosts are on again for a quorum. If none is, nobody can report. */
+  'site-is-off': 0.05,
   /** No Linux host can mount the quorum disk that the keeper of the ESXi hosts needs. */
   'no-keeper': 0.003,
   /** A change of the cluster was cut off, and waits for the admin to repeat it. */
@@ -86,6 +91,8 @@ export const excuses = {
   'autostart-was-announced': 0.012,
   /** A host has started its old disks on the word of an admin, who was warned of that. */
   'old-disks-were-announced': 0.002,
+  /** Hosts that were confirmed off have come back apart from those that went on, against a warning, with old data. */
+  'returned-apart': 0.002,
   /** A guest is left in the memory of an ESXi host without storage, where it cannot write. */
   'in-memory-only': 0.002,
   /** A guest crashed on an unplugged ESXi host. Its lock ended as if that host had lost its storage, so it was fenced. */

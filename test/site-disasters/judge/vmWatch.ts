@@ -216,14 +216,15 @@ export class VmWatch {
       this.#consentTo(start) === undefined &&
       isEsxi(start.host) &&
       this.#hasStartedByItself(start.host);
+    const isAnnounced = this.oldDisksOn === start.host;
     const isAgreed =
-      this.oldDisksOn === start.host &&
+      (isAnnounced || this.#scene.isApart(start.host)) &&
       rivals.length === 0 &&
       !this.isCurrent(start) &&
       this.#consentTo(start) === undefined;
     this.oldDisksOn = undefined;
     if (isAgreed) {
-      this.#verdict.excused.add('old-disks-were-announced');
+      this.#verdict.excused.add(isAnnounced ? 'old-disks-were-announced' : 'returned-apart');
       this.#lineage.become(stateOf(start));
       this.hasRival = true;
     }

@@ -1,11 +1,15 @@
+import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
 import { toErrorInfo } from '../../../src/contract/errors.ts';
+import { uuidOf } from '../../../src/embedded/description.ts';
 import type { EsxiSwitches } from '../../../src/embedded/esxi/switches.ts';
 import { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
 import { actions, type Script } from '../actions/all.ts';
+import { noticeShutdown } from '../actions/shutdowns.ts';
 import type { Sequence, Step } from '../case/sequence.ts';
 import { describeSite } from '../case/traits.ts';
 import { Judge } from '../judge/judge.ts';
 import { isEsxi, Scene } from '../judge/scene.ts';
+import { awaitedS } from '../judge/stopWatch.ts';
 import type { Excuse, Failure } from '../judge/verdict.ts';
 import { beginCase } from './repeatable.ts';
 
@@ -25,11 +29,11 @@ export interface Outcome {
 const nothing = 'nothing';
 
 /** How long an objection may last. For ESXi, the guide promises a notification only after 15 minutes. */
-function patienceOf({ traits, site }: Scene): number {
+function patienceOf({ scene: { traits, site }, stop }: Judge): number {
   // No VM can run while such storage still holds the lock of its .vmx, and then those of its disks.
   const locksS =
     traits.has('nfs') && traits.has('flip-slowNfsLocks') ? site.esxi.timing.slowNfsLocksMs / 1000 : 0;
-  return (traits.has('esxi') ? 17 : 7) * 60 + locksS;
+  return (traits.has('esxi') ? 17 : 7) * 60 + locksS + (stop.offWithSite.size > 0 ? awaitedS : 0);
 }
 
 /** `isVerbose`: the log also has what the host programs log. */
@@ -46,8 +50,10 @@ export async function play(traits: readonly string[], script: Script, isVerbose 
       ...describeSite(traits),
       onEvent: ({ host, text }) => {
         note(host, text);
-        game?.judge.vms.find(({ name }) => text === `start ${name}`)?.beginsStart(host);
-        if (text === (isEsxi(host) ? 'loses its power' : 'is reset')) game?.judge.noticeFencing(host);
+        game?.judge.notice(host, text);
+        // A host may hear of a stop of the site long after the order.
+        if (game !== undefined && text === 'begins to shut down' && !isEsxi(host))
+          noticeShutdown(game.judge, host);
       },
       onLog: ({ host, level, fields, message }) => {
         const { error, ...rest } = fields as { error?: unknown };
@@ -107,6 +113,7 @@ class Game {
     // One that was still shutting down may have the only record of a loss.
     if (judge.scene.traits.has('replica') && judge.scene.damage > 0) await this.#settle(true);
     for (const { replica } of judge.vms) await replica?.checkRecords();
+    await judge.routine.checkHistory();
   }
 
   async #setUp(): Promise<void> {
@@ -119,6 +126,14 @@ class Game {
     if (traits.has('no-locks')) site.cluster.guests.locks.behaviour = 'none';
     await this.#wait('0s');
     const target = members[1] ?? 'n1';
+    if (traits.has('tiers')) {
+      const tiers = [[uuidOf('db')], []].map((vms, index) => ({
+        name: `Tier ${index}`,
+        vms,
+        readiness: { kind: 'started' as const },
+      }));
+      await site.order('n1', 'policy.set', { policy: { ...initialPolicy, tiers }, editedBy: 'admin' });
+    }
     if (traits.has('protected')) this.#do('protect');
     for (const { name } of vms.filter(({ replica }) => replica !== undefined)) {
       await this.#wait(traits.has('esxi') ? '10s' : '0s');
@@ -160,6 +175,7 @@ class Game {
     const isCalm = scene.isCalmDespite(action.despite?.(judge, given) ?? []);
     const isSafe = isCalm && hasRoom && orders.size === 0 && action.isSafe?.(judge, given) === true;
     judge.disturbOrders();
+    judge.routine.noticeStep(words);
     if (name !== 'vm-crashes') for (const { history } of judge.vms) history.crashesInARow = 0;
     scene.note(`> ${words}${isSafe ? ' (safe)' : ''}`);
     const hasWorked = isSafe ? action.effect?.(judge, given) : undefined;
@@ -207,7 +223,6 @@ class Game {
   async #settle(isRepaired: boolean): Promise<void> {
     const { judge } = this;
     const { scene, admin, verdict } = judge;
-    const patienceS = patienceOf(scene);
     const leastS = scene.traits.has('watched') ? 420 : isRepaired && scene.traits.has('esxi') ? 90 : 45;
     for (let waitedS = 0; !this.#isOver; ) {
       if (isRepaired) this.#lookAfterSite();
@@ -215,6 +230,12 @@ class Game {
       await this.#pass(seconds, seconds / 3);
       waitedS += seconds;
       admin.problems = [];
+      // The judge of the stop sees to it that this ends.
+      if (judge.stop.isUnderWay) {
+        waitedS = 0;
+        continue;
+      }
+      const patienceS = patienceOf(judge);
       if (waitedS < leastS || (waitedS < patienceS && this.#isShuttingDown())) continue;
       if (judge.objection(isRepaired) === undefined) return;
       await admin.readProblems();

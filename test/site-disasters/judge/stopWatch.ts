@@ -1,0 +1,136 @@
+import { uuidOf } from '../../../src/embedded/description.ts';
+import type { Boot, Run } from '../../../src/embedded/world/boot.ts';
+import type { Routine } from './routine.ts';
+import { isEsxi, type Scene } from './scene.ts';
+import type { Verdict } from './verdict.ts';
+
+/** The guide promises that the VMs of a host wait for it so long after a stop of the site. */
+export const awaitedS = 600;
+/** What the power-off itself may take. */
+const slackMs = 5000;
+
+/** The times of a stop, in Unix milliseconds. */
+interface Deadlines {
+  since: number;
+  forcedAt: number;
+  offAt: number;
+}
+
+/** Judges a stop of the whole site: its time, the order of its tiers, and the patience with its guests. */
+export class StopWatch {
+  /** The hosts that went down with the site, and have not been switched on since. */
+  readonly offWithSite = new Set<string>();
+  hasEverStopped = false;
+  readonly #scene: Scene;
+  readonly #verdict: Verdict;
+  readonly #routine: Routine;
+  /** The hosts that are stopping. */
+  readonly #boots = new Set<Boot>();
+  #deadlines: Deadlines | undefined;
+  #usualGuestMs = 0;
+  #awaitsPower = false;
+
+  constructor(scene: Scene, verdict: Verdict, routine: Routine) {
+    this.#scene = scene;
+    this.#verdict = verdict;
+    this.#routine = routine;
+  }
+
+  get isUnderWay(): boolean {
+    return this.#boots.size > 0;
+  }
+
+  /** These hosts begin to stop. Guests take `guestS` to shut down until all hosts are off. */
+  begin(boots: readonly Boot[], times: Record<'forcedS' | 'offS' | 'guestS', number>): void {
+    const { clock, cluster } = this.#scene.site;
+    const { timing } = cluster.options;
+    const now = clock.now();
+    const given = { since: now, forcedAt: now + 1000 * times.forcedS, offAt: now + 1000 * times.offS };
+    const before = this.#deadlines ?? given;
+    if (this.#deadlines === undefined) {
+      this.#usualGuestMs = timing.guestShutdownMs;
+      timing.guestShutdownMs = 1000 * times.guestS;
+    }
+    this.#deadlines = {
+      since: before.since,
+      forcedAt: Math.min(before.forcedAt, given.forcedAt),
+      offAt: Math.min(before.offAt, given.offAt),
+    };
+    this.hasEverStopped = true;
+    this.#awaitsPower = true;
+    for (const boot of boots) this.#follow(boot, given.offAt);
+  }
+
+  /** The order has not reached this host after all. */
+  release(boot: Boot): void {
+    this.#boots.delete(boot);
+    if (this.isUnderWay || this.#deadlines === undefined) return;
+    this.#deadlines = undefined;
+    this.#scene.site.cluster.options.timing.guestShutdownMs = this.#usualGuestMs;
+  }
+
+  /** Must be called with each event of the world. */
+  notice(host: string, text: string): void {
+    if (isEsxi(host)) return;
+    if (text === 'is switched on') this.#noticePower(host);
+    const vm = /^(\w+) is off$/.exec(text)?.[1];
+    const deadlines = this.#deadlines;
+    if (vm === undefined || deadlines === undefined || !this.#routine.isUndisturbed) return;
+    const run = this.#lastRunOf(vm);
+    if (run === undefined || run.from > deadlines.since) return;
+    const { clock, cluster } = this.#scene.site;
+    const now = clock.now();
+    const { askedToStopAt = now } = run;
+    if (now < askedToStopAt + cluster.options.timing.guestShutdownMs && now < deadlines.forcedAt)
+      this.#fail('forced off early', `${vm} had ${(deadlines.forcedAt - now) / 1000} s left.`);
+    if (vm === 'db' && this.#scene.traits.has('tiers')) this.#checkTiers(askedToStopAt, deadlines);
+  }
+
+  /** The VM web is in the later tier, and has half of the time for itself. */
+  #checkTiers(askedAt: number, { since, forcedAt }: Deadlines): void {
+    const { to = Number.POSITIVE_INFINITY } = this.#lastRunOf('web') ?? { to: 0 };
+    if (askedAt < to && askedAt < (since + forcedAt) / 2 - slackMs)
+      this.#fail('out of order', 'db was asked to shut down while web still ran.');
+  }
+
+  #lastRunOf(vm: string): Run | undefined {
+    const runs = this.#scene.site.cluster.guests.copiesOf(uuidOf(vm)).flatMap((guest) => guest.runs);
+    return runs.sort((a, b) => a.from - b.from).at(-1);
+  }
+
+  #follow(boot: Boot, offAt: number): void {
+    const scene = this.#scene;
+    const { clock, cluster } = scene.site;
+    this.#boots.add(boot);
+    boot.life.onEnd(() => {
+      if (this.#boots.has(boot)) this.offWithSite.add(boot.host);
+      this.release(boot);
+    });
+    const check = (): void => {
+      if (this.#boots.has(boot)) this.#fail('late', `${boot.host} is still on when its time is up.`);
+    };
+    // Without libvirt, nothing can force a guest off.
+    const isHeldUp = (): boolean => scene.has(`libvirt-dies ${boot.host}`) && boot.instances.size > 0;
+    clock.after(offAt + slackMs - clock.now(), () =>
+      clock.after(isHeldUp() ? cluster.options.timing.guestShutdownMs : 0, check),
+    );
+  }
+
+  #noticePower(host: string): void {
+    const scene = this.#scene;
+    this.offWithSite.delete(host);
+    if (!this.#awaitsPower) return;
+    this.#awaitsPower = false;
+    // A host that boots while the others still stop is told to stop too, or sees them leave.
+    if (this.isUnderWay) this.#routine.end();
+    this.#routine.endShelter();
+    const { orders } = this.#routine;
+    scene.site.clock.after(1000 * awaitedS - 30_000, () => {
+      if (this.#routine.orders === orders && this.offWithSite.size > 0) this.#routine.end();
+    });
+  }
+
+  #fail(how: string, text: string): void {
+    this.#verdict.fail('bad-stop', how, text);
+  }
+}
