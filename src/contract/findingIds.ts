@@ -97,6 +97,8 @@ export type FindingId =
   | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-unfit'
   | 'ha-paused' | 'ha-pause-overdue' | 'ha-pause-incomplete' | 'ha-pause-host-silent' | 'ha-pause-vms-wait'
   | 'site-stopping' | 'failover-waits-for-site' | 'hosts-left-out'
+  | 'witness-delay' | 'witness-not-cleaned' | 'witness-version'
+  | 'change-unfinished' | 'host-taken-as-off' | 'watchdog-awaits-third'
   | 'replica-untidy' | 'vm-disk-failed'
   | 'replica-at-risk' | 'replica-unused' | 'vm-replica-copying' | 'vm-replica-missing' | 'vm-replica-old'
   | 'vm-cpu-differs' | 'vm-crashed' | 'vm-disk-local' | 'vm-disk-unknown' | 'vm-ends-again' | 'vm-file-local'

@@ -29,6 +29,7 @@ const exemptOnHosts = {
 const drawnInConsole = {
   'deploy.removeHost': 'remove-host',
   'deploy.addHost': 'add-host',
+  'deploy.change': 'remove-host',
   'deploy.run': 'grow',
   'deploy.shrink': 'shrink',
   'host.power': 'shut-down-host',
@@ -38,7 +39,7 @@ const exemptInConsole = {
   'it changes nothing on a host': `snapshot settings.set embedded.start embedded.remove embedded.act operations.dismiss
     support.save hosts.add hosts.remove hosts.connect hosts.disconnect hosts.loadHistory hosts.updates
     hosts.confirmMembers prompts.answer policy.forecast history.get deploy.facts deploy.fenceAgent deploy.findCables
-    deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate deploy.reviewAlone
+    deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate deploy.reviewAlone deploy.choices deploy.previewChange
     hosts.glance hosts.places vm.startChoices backups.disks backups.stored
     backups.restoreHost files.open files.list files.download files.close vmware.findWorkstation vmware.dismiss
     vmware.previewImport vault.newSheet vault.watch vault.unwatch`,

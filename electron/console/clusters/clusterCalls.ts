@@ -1,4 +1,5 @@
 import type { Logger } from 'pino';
+import type { ClusterChange } from '../../../src/contract/deployment/change.ts';
 import type { DeploymentSpec } from '../../../src/contract/deployment/deployment.ts';
 import * as deployment from '../deploy/index.ts';
 import type { CallsOf } from '../dispatch.ts';
@@ -32,6 +33,16 @@ export interface ClusterCallsOptions {
   version: string;
   /** Read again for each operation, since development builds replace these files. */
   hostResources: () => Promise<deployment.HostResources>;
+}
+
+/** What the history says about a change that has ended. */
+function noteOf({ remove = [], add, ...rest }: ClusterChange, title: string): string {
+  const isPlain = rest.witness === undefined && rest.fencing === undefined;
+  if (isPlain && add !== undefined && remove.length === 0)
+    return `${add.host.nodeName} was added to the cluster.`;
+  if (isPlain && add === undefined && remove.length === 1)
+    return `${remove[0]} was removed from the cluster.`;
+  return `The change “${title}” has ended.`;
 }
 
 type ClusterCalls = CallsOf<'deploy'>;
@@ -136,6 +147,41 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
         },
       }),
     };
+  };
+
+  const reading = () => ({ hosts: sessions.connected(), signal: new AbortController().signal });
+  const changeable = (clusterId: string, { remove = [] }: ClusterChange = {}): KnownCluster => {
+    const views = sessions.views();
+    const cluster = remove.reduce(
+      (known, node) => withRemembered(known, views, node),
+      findCluster(views, clusterId),
+    );
+    refuseEmbedded(sessions, memberIds(cluster));
+    return cluster;
+  };
+  const startClusterChange = (
+    cluster: KnownCluster,
+    change: ClusterChange,
+    { preview, hosts, joining, leavingIds, witnessIds }: deployment.ChangeReview,
+    reviewed?: string,
+  ) => {
+    const hostIds = hosts.map(({ hostId }) => hostId);
+    const onLeft = (): Promise<void> => members.dismiss(leavingIds);
+    return startChange(
+      {
+        // The log of operations has no other kinds for changes, and earlier releases must still read it.
+        kind: leavingIds.length > 0 ? 'remove-host' : 'add-host',
+        title: preview.title,
+        clusterName: cluster.name,
+        changes: [...new Set([...changesOf(cluster), ...hostIds, ...leavingIds, ...witnessIds])],
+      },
+      async (context) => {
+        const work = () =>
+          deployment.changeCluster(cluster.ref, change, context, { reviewed, by: editor, onLeft });
+        const noted = noteAfter(hostIds, noteOf(change, preview.title), members.keepDeployed(joining, work));
+        await refreshAfter([...hostIds, ...leavingIds], noted);
+      },
+    );
   };
 
   return {
@@ -284,54 +330,33 @@ export function createClusterCalls(options: ClusterCallsOptions): ClusterCalls {
         },
       );
     },
-    'deploy.addHost'({ clusterId, ...newHost }) {
-      const cluster = findCluster(sessions.views(), clusterId);
-      refuseEmbedded(sessions, memberIds(cluster));
-      const { hostId, nodeName } = newHost.host;
-      return startChange(
-        {
-          kind: 'add-host',
-          title: `Add ${nodeName} to ${cluster.name}`,
-          clusterName: cluster.name,
-          changes: [...changesOf(cluster), hostId],
-        },
-        async (context) =>
-          await refreshAfter(
-            [hostId],
-            noteAfter(
-              memberIds(cluster),
-              `${nodeName} was added to the cluster.`,
-              members.keepDeployed([newHost.host], () => deployment.addHost(cluster.ref, newHost, context)),
-            ),
-          ),
+    'deploy.choices': ({ clusterId }) => deployment.choicesOf(changeable(clusterId).ref, reading()),
+    async 'deploy.previewChange'({ clusterId, change }) {
+      return (await deployment.reviewChange(changeable(clusterId, change).ref, change, reading())).preview;
+    },
+    async 'deploy.change'({ clusterId, change, reviewed, confirm = '' }) {
+      const cluster = changeable(clusterId, change);
+      const review = await deployment.reviewChange(cluster.ref, change, reading());
+      requireConfirmation(confirm, review.preview.confirm ?? confirm);
+      return startClusterChange(cluster, change, review, reviewed);
+    },
+    async 'deploy.addHost'({ clusterId, ...add }) {
+      const cluster = changeable(clusterId);
+      return startClusterChange(
+        cluster,
+        { add },
+        await deployment.reviewChange(cluster.ref, { add }, reading()),
       );
     },
-    'deploy.removeHost'({ clusterId, node, confirm }) {
-      const views = sessions.views();
-      const cluster = withRemembered(findCluster(views, clusterId), views, node);
-      refuseEmbedded(sessions, memberIds(cluster));
+    async 'deploy.removeHost'({ clusterId, node, confirm }) {
+      const change = { remove: [node] };
+      const cluster = changeable(clusterId, change);
       requireMember(cluster, node);
       requireConfirmation(confirm, node);
-      const leaving = cluster.ref.members.filter((member) => member.nodeName === node);
-      return startChange(
-        {
-          kind: 'remove-host',
-          title: `Remove ${node} from ${cluster.name}`,
-          clusterName: cluster.name,
-          changes: changesOf(cluster),
-        },
-        async (context) => {
-          const leavingIds = leaving.map((member) => member.hostId);
-          await refreshAfter(
-            leavingIds,
-            noteAfter(
-              cluster.ref.members.filter(({ nodeName }) => nodeName !== node).map(({ hostId }) => hostId),
-              `${node} was removed from the cluster.`,
-              deployment.removeHost(cluster.ref, node, context),
-            ),
-          );
-          await members.forget(leavingIds);
-        },
+      return startClusterChange(
+        cluster,
+        change,
+        await deployment.reviewChange(cluster.ref, change, reading()),
       );
     },
     async 'deploy.reviewUpdate'({ clusterId }) {

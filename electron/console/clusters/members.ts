@@ -35,6 +35,8 @@ export interface Members {
   ): Promise<T>;
   /** Forgets hosts that were removed from their cluster. */
   forget(hostIds: readonly string[]): Promise<void>;
+  /** The same for hosts that others outlive. One that is dead would go on claiming its name by its last report. */
+  dismiss(hostIds: readonly string[]): Promise<void>;
   dispose(): void;
 }
 
@@ -95,6 +97,19 @@ export function createMembers(options: {
       }
     },
     forget: (hostIds) => keep(new Map(hostIds.map((hostId) => [hostId, null]))),
+    async dismiss(hostIds) {
+      await keep(new Map(hostIds.map((hostId) => [hostId, null])));
+      for (const hostId of hostIds.filter((id) => sessions.has(id) && !sessions.connected().has(id))) {
+        const { entry, connection } = sessions.get(hostId).view();
+        const lastKnown = { nodeName: inventory.find(hostId)?.lastKnown?.nodeName ?? entry.address };
+        await inventory.remember(hostId, lastKnown);
+        sessions.close(hostId);
+        events.emit('host.removed', { hostId });
+        const session = sessions.open({ ...entry, lastKnown });
+        events.emit('host.added', session.view());
+        if (connection.state !== 'disconnected') session.connect();
+      }
+    },
     dispose: challengeMembers({ sessions, events, logger }),
   };
 }

@@ -14,8 +14,14 @@ export { fenceAgentForm } from './fence-agents/metadata.ts';
 export { requireUnlocked, whileLocked } from './host-lock/hostLock.ts';
 export { type HostResources, readHostResources } from './hostFiles.ts';
 export { installFenceAgent } from './installPackages.ts';
-export { addHost } from './membership/addHost.ts';
-export { removeHost } from './membership/removeHost.ts';
+export {
+  addHost,
+  type ChangeReview,
+  changeCluster,
+  choicesOf,
+  removeHost,
+  reviewChange,
+} from './membership/change.ts';
 export { reviewUpdate, updateHostProgram } from './membership/updateHostProgram.ts';
 export { noteDeployment } from './note.ts';
 export { plan } from './plan/plan.ts';

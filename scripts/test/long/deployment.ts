@@ -22,6 +22,13 @@ export const deploymentSuites: readonly LongSuite[] = [
     guards: [...deploying, 'test/lab/deployment', 'electron/console/clusters', 'electron/console/operations'],
   },
   {
+    name: 'members',
+    needs: ['lab'],
+    runs: [lab('members')],
+    minutes: 15,
+    guards: ['electron/console/deploy/membership', 'src/host/actions/pause'],
+  },
+  {
     name: 'firewalls',
     needs: ['lab'],
     runs: [lab('firewalls')],

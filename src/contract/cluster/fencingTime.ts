@@ -27,6 +27,15 @@ export function expectedFencingS(cluster: Pick<ClusterSection, 'fencing' | 'timi
 export const witnessTimes = { timeoutMs: 3000, syncMs: 5000 };
 
 /**
+ * The longest round trip to the witness with which its vote comes in time. A host calls the witness at
+ * intervals of 0.8 timeouts, and qnetd gives a silent host up after 1.5 intervals. The rest of `syncMs` must
+ * suffice for two round trips: one takes the vote from the loser, and the next gives it to the survivor.
+ */
+export const longestWitnessDelayMs = Math.round(
+  (witnessTimes.syncMs - 1.5 * 0.8 * witnessTimes.timeoutMs) / 2,
+);
+
+/**
  * Seconds after which the host that lost the vote of the witness has reset itself. With 5 s for both, the slowest of the
  * lab took 14.1 s from when the split was noticed.
  */

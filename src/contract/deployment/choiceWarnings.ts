@@ -6,7 +6,7 @@ import { usesSbd } from './deployment.ts';
  * Returns warnings about the admin's choices, to be shown before deployment. Findings of severity `error`
  * have to be accepted individually.
  */
-export function choiceWarnings({ hosts, fencing, transport }: DeploymentSpec): Finding[] {
+export function choiceWarnings({ hosts, fencing, transport, witness }: DeploymentSpec): Finding[] {
   const names = hosts.map(({ nodeName }) => nodeName).join(', ');
   const links = Math.min(...hosts.map((host) => host.linkAddresses.length));
   return [
@@ -17,7 +17,10 @@ export function choiceWarnings({ hosts, fencing, transport }: DeploymentSpec): F
             severity: 'warning' as const,
             title: 'No failover begins until an admin confirms that the host is off.',
             cause: 'Without fencing, a host cannot tell whether the other is dead or only cut off.',
-            remedy: 'Add a witness, which can be any small Linux machine, or use the management boards.',
+            remedy:
+              hosts.length > 2 || witness !== undefined
+                ? 'Choose fencing by watchdog, or use the management boards.'
+                : 'Add a witness, which can be any small Linux machine, or use the management boards.',
           },
         ]
       : []),

@@ -35,7 +35,11 @@ export const fencingChoiceSchema = z.discriminatedUnion('method', [
   }),
   z.object({ method: z.literal('sbd-watchdog'), watchdog: watchdogChoice, watchdogS }),
   /** No device: a failover waits until an admin confirms that the host is off. */
-  z.object({ method: z.literal('manual') }),
+  z.object({
+    method: z.literal('manual'),
+    /** The watchdog that fenced until only two votes were left. It fences again once there are three. */
+    insteadOf: z.object({ watchdog: watchdogChoice, watchdogS }).optional(),
+  }),
   z.object({
     method: z.literal('agent'),
     agent: agentName,

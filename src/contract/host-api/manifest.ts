@@ -63,6 +63,10 @@ export const hostConfigSchema = z.object({
   sharedFolders: z.array(z.string()).optional(),
   /** Serial cables between the hosts of the cluster, which carry a heartbeat. */
   serialCables: z.array(serialCableSchema).optional(),
+  /** Set while the watchdog cannot fence, because only two hosts are left and they have no witness. */
+  awaitsThirdVote: z.literal(true).optional(),
+  /** The title of a change of the hosts, the witness or the fencing that has begun and not ended. */
+  unfinishedChange: z.string().optional(),
 });
 
 export type Manifest = z.infer<typeof manifestSchema>;

@@ -17,9 +17,9 @@ import { minuteMs } from '../../util/units.ts';
 import { endDoubts } from '../cluster/run-files/doubtedGenerations.ts';
 import { clearFlag, hasFlag, setFlag } from '../cluster/run-files/flags.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
-import { fetchMirrors } from './mirrors/fetchMirrors.ts';
-import { mustHaveSavedAll } from './register/entryFiles.ts';
-import { fetchEntries, noMajority } from './register/register.ts';
+import { fetchMirror, fetchMirrors } from './mirrors/fetchMirrors.ts';
+import { digestOf, mustHaveSavedAll, ownRecord } from './register/entryFiles.ts';
+import { fetchEntries, fetchEntriesOf, noMajority } from './register/register.ts';
 import { goOnUnchecked, hasMissedPartner, isCurrent, isMajority, isUnchecked, type Poll } from './voters.ts';
 
 const catchUpEveryMs = 5 * minuteMs;
@@ -134,6 +134,21 @@ export async function catchUpBeforeRemoval(
   if (asked.members.length > 0 && !isMajority(asked))
     throw noMajority('The record of copies cannot be fetched', asked);
   if (await hasMirrors(host)) await fetchMirrors(host, leaving);
+}
+
+/**
+ * Fetches all that these hosts know, whether or not an engine runs. Rejects if one of them does not answer.
+ * A new or reinstalled host does this before it votes: it could otherwise be part of a majority that knows
+ * nothing. The hosts that stay do it before others leave a paused cluster.
+ */
+export async function catchUpWith(host: Host, others: readonly string[]): Promise<void> {
+  const homes = (await hasMirrors(host)) ? ((await clusterHosts(host))?.hosts ?? []) : [];
+  for (const other of others) {
+    const digest = digestOf((await ownRecord(host, { fresh: true })).entries);
+    await fetchEntriesOf(host, other, digest, { timeoutMs: minuteMs });
+    for (const home of homes) await fetchMirror(host, other, home);
+  }
+  return mustHaveSavedAll(host);
 }
 
 /** Decides for an agent when its host has to catch up. */

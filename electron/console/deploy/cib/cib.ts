@@ -18,6 +18,7 @@ const homeConstraintId = (node: string): string => `vmcl-${node}-home`;
 const fenceId = (node: string): string => `fence-${node}`;
 const fenceConstraintId = (node: string): string => `fence-${node}-elsewhere`;
 export const SBD_RESOURCE = 'fence-sbd';
+const ADMIN_RESOURCE = 'fence-by-admin';
 
 const fallbackConstraintId = (node: string): string => `vmcl-fallback-${node}`;
 
@@ -139,6 +140,13 @@ export function elementsOfNode(node: string): XmlElement[] {
   ];
 }
 
+/** The IDs of the fence resources that deployment may have made for these hosts, with any way of fencing. */
+export const fenceResourceIds = (nodes: readonly string[]): string[] => [
+  SBD_RESOURCE,
+  ADMIN_RESOURCE,
+  ...nodes.map(fenceId),
+];
+
 /**
  * Parameters of fence resources in the live CIB that are no longer wanted. `pcmk_` parameters, which tell
  * Pacemaker how to treat a resource, belong to the admin and stay. The exception is the delay, which
@@ -229,7 +237,7 @@ function fenceResources(spec: DeploymentSpec): XmlElement[] {
     case 'sbd-watchdog':
       return [];
     case 'manual':
-      return [stonith('fence-by-admin', askAdminAgent, { pcmk_host_check: 'none' })];
+      return [stonith(ADMIN_RESOURCE, askAdminAgent, { pcmk_host_check: 'none' })];
     case 'sbd-disk':
       return [
         stonith(SBD_RESOURCE, 'fence_sbd', {

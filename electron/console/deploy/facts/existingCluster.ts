@@ -9,6 +9,7 @@ import {
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { NewerError, readStored } from '../../../../src/contract/stored/stored.ts';
 import { type CorosyncConf, isPackageDefault, parseCorosyncConf } from '../corosync-conf/parse.ts';
+import { DISPATCH_UNIT } from '../hostFiles.ts';
 import { type DeploymentRecord, deploymentRecordSchema, recordPath } from '../record.ts';
 import { activeStates, fileContains } from './answers.ts';
 import { type Probe, parseJson } from './probe.ts';
@@ -33,6 +34,8 @@ export interface ExistingCluster {
   /** True if Pacemaker's CIB file contains resources, whether ours or left over from another cluster. */
   configuredResources: boolean;
   pacemakerRunning: boolean;
+  /** Set if the sshd runs at which the other hosts call this one. */
+  answersPeers?: true;
   hostConfig?: HostConfig;
   manifest?: Manifest;
   record?: DeploymentRecord;
@@ -44,7 +47,13 @@ export interface RunningCorosync {
   addresses: string[];
 }
 
-const UNITS = ['corosync.service', 'pacemaker.service', 'pacemaker_remote.service', 'pve-cluster.service'];
+const UNITS = [
+  'corosync.service',
+  'pacemaker.service',
+  'pacemaker_remote.service',
+  'pve-cluster.service',
+  DISPATCH_UNIT,
+];
 
 export async function existingCluster(probe: Probe): Promise<ExistingCluster> {
   const [conf, hostConfig, manifest, record, units, resources] = await Promise.all([
@@ -55,7 +64,7 @@ export async function existingCluster(probe: Probe): Promise<ExistingCluster> {
     activeStates(probe, UNITS),
     fileContains(probe, '/var/lib/pacemaker/cib/cib.xml', '<primitive'),
   ]);
-  const [corosync, pacemaker, pacemakerRemote, proxmox] = units.map(isUp);
+  const [corosync, pacemaker, pacemakerRemote, proxmox, dispatch] = units.map(isUp);
   refuseNewer(probe, hostPaths.manifest, manifestSchema, manifest);
   refuseNewer(probe, hostPaths.hostConfig, hostConfigSchema, hostConfig);
   refuseNewer(probe, recordPath, deploymentRecordSchema, record);
@@ -68,6 +77,7 @@ export async function existingCluster(probe: Probe): Promise<ExistingCluster> {
     pacemakerRunning: pacemaker === true,
     pacemakerRemoteRunning: pacemakerRemote === true,
     proxmoxRunning: proxmox === true,
+    ...(dispatch === true && { answersPeers: true }),
     configuredResources: resources,
     ...(manifest === null
       ? {}

@@ -4,13 +4,13 @@ import { MinimeError } from '../../../../src/contract/errors.ts';
 import { type ClusterRef, type DeployContext, type Node, nodesOf } from '../context.ts';
 import { refuseNewer } from '../facts/existingCluster.ts';
 import { parseJson, probeOf } from '../facts/probe.ts';
-import { type DeploymentRecord, deploymentRecordSchema, recordPath } from '../record.ts';
+import { type DeploymentRecord, deploymentRecordSchema, recordPath, unfinished } from '../record.ts';
 
 /**
  * The choices the cluster was deployed with, with the current inventory ids of its hosts. Every member has a
  * record. Plans based on it decide keys, addresses and fencing, so the records must agree. They may differ
  * only about the host that is being added or removed (`changing`), since an earlier attempt may have been
- * interrupted. Throws `not-found` if no member has a record, `conflict` if they differ.
+ * interrupted. Throws `not-found` if no member has a record, `conflict` if they differ or a change is unfinished.
  */
 export async function recordOf(
   cluster: ClusterRef,
@@ -29,6 +29,8 @@ export async function recordOf(
       remedy: 'Deploy it again with the choices it was deployed with, then try again.',
     });
   }
+  const begun = records.find(({ record }) => record.change !== undefined)?.record.change;
+  if (begun !== undefined) throw new MinimeError({ kind: 'conflict', ...unfinished(begun) });
   for (const other of records) {
     const differences = recordDifferences(first.record, other.record, changing);
     if (differences.length > 0) throw recordsDiffer(first.host, other.host, differences);

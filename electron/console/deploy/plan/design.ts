@@ -8,7 +8,7 @@ import type { ConfNode } from '../corosync-conf/format.ts';
 import type { OwnCluster } from '../facts/foreignCluster.ts';
 import type { HostResources } from '../hostFiles.ts';
 import { clusterIdFor } from '../identity.ts';
-import { assignNodeIds } from '../record.ts';
+import { assignNodeIds, type Intent } from '../record.ts';
 import type { Inspection } from './inspection.ts';
 import { type WitnessMachine } from './inspection.ts';
 import { sbdTimes } from './sbd/sbdTimes.ts';
@@ -33,11 +33,16 @@ export interface Design {
   /** Names of fence agent parameters whose values are not shown. */
   secretParameters: ReadonlySet<string>;
   resources: HostResources;
+  /** The change that this deployment is a part of. It stays recorded on the hosts. */
+  intent?: Intent | undefined;
 }
 
 export function ownCluster({ clusterId, spec }: Design): OwnCluster {
   return { clusterId, clusterName: spec.clusterName };
 }
+
+export const isJoining = ({ intent }: Pick<Design, 'intent'>, { name }: Node): boolean =>
+  intent?.joining.some(({ nodeName }) => nodeName === name) === true;
 
 /** Each is null if no host has it yet. */
 export interface Secrets {

@@ -7,9 +7,9 @@ import { existingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
 import type { Probe } from '../facts/probe.ts';
 import { HOST_UNITS, type HostResources } from '../hostFiles.ts';
-import { formatRecord, recordPath } from '../record.ts';
+import { formatRecord, type Intent, recordPath } from '../record.ts';
 import { askAdminFiles } from './askAdmin.ts';
-import { AUTHKEY, type Design, ownCluster } from './design.ts';
+import { AUTHKEY, type Design, isJoining, ownCluster } from './design.ts';
 import { dispatchFiles, dispatchOf, hostMadeFiles } from './dispatch.ts';
 import type { Inspection } from './inspection.ts';
 import { quorumDiskSource } from './quorumDisks.ts';
@@ -55,7 +55,7 @@ export function filesOf(plan: Design, host: Inspection): PlannedFile[] {
         ]),
     ...watchdogFiles(spec, host),
     // First: a host that is configured but has no record would count as a member of another cluster.
-    record(plan),
+    record(plan, host),
     text('Write what this host knows of the cluster', hostPaths.hostConfig, '0600', hostConfig(plan, host)),
     secret(
       'Write the key that definitions are signed with',
@@ -178,18 +178,25 @@ function hostConfig(plan: Design, host: Inspection): string {
       dispatch: dispatchOf(plan.spec),
       sharedFolders: plan.spec.sharedFolders,
       serialCables: plan.spec.serialCables,
+      awaitsThirdVote: (fencing.method === 'manual' && fencing.insteadOf !== undefined) || undefined,
+      unfinishedChange: intentOn(plan, host)?.title,
     },
     null,
     2,
   )}\n`;
 }
 
-function record(plan: Design): PlannedFile {
+/** A host that fails to join keeps its files, and must not report a change that the members have undone. */
+const intentOn = (plan: Design, { node }: Inspection): Intent | undefined =>
+  isJoining(plan, node) ? undefined : plan.intent;
+
+function record(plan: Design, host: Inspection): PlannedFile {
   const content = formatRecord({
     format: 1,
     clusterId: plan.clusterId,
     nodeIds: plan.nodeIds,
     spec: plan.spec,
+    change: intentOn(plan, host),
   });
   const hidesSecrets = plan.spec.fencing.method === 'agent';
   return {

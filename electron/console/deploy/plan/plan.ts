@@ -10,6 +10,7 @@ import { type DeployContext, nodesOf } from '../context.ts';
 import type { ExistingCluster } from '../facts/existingCluster.ts';
 import { refuseForeign } from '../facts/foreignCluster.ts';
 import { probeOf } from '../facts/probe.ts';
+import { type Intent, unfinished } from '../record.ts';
 import { review } from './assess.ts';
 import { type Design, design, ownCluster } from './design.ts';
 import { inspect } from './inspection.ts';
@@ -30,11 +31,12 @@ export async function plan(
 /**
  * Inspects all hosts and designs the deployment. Throws `unreachable` if a host is not connected, and
  * `conflict` if one is in another cluster or has a newer release. Every operation gets its plan here, so none can overwrite a
- * cluster.
+ * cluster, or a change that has stopped its engine. Only that change itself passes its `intent`.
  */
 export async function prepare(
   spec: DeploymentSpec,
   context: Omit<DeployContext, 'reporter'>,
+  intent?: Intent,
 ): Promise<Design> {
   const { signal, resources } = context;
   const nodes = nodesOf(spec.hosts, context);
@@ -42,7 +44,10 @@ export async function prepare(
   for (const { node, existing } of hosts) refuseDowngrade(node.name, existing, resources.version);
   const designed = await design(spec, hosts, resources, secretParametersOf(spec), signal);
   for (const { node, existing } of hosts) refuseForeign(node.name, existing, ownCluster(designed));
-  return { ...designed, witness: await inspectWitness(spec, context) };
+  const begun = hosts.map(({ existing }) => existing.record?.change).find((one) => one?.pauses === true);
+  if (begun !== undefined && intent === undefined)
+    throw new MinimeError({ kind: 'conflict', ...unfinished(begun) });
+  return { ...designed, intent, witness: await inspectWitness(spec, context) };
 }
 
 export function refuseDowngrade(

@@ -3,6 +3,7 @@ import type { Node } from '../context.ts';
 import { testPath } from '../facts/answers.ts';
 import type { Probe } from '../facts/probe.ts';
 import { HOST_UNITS, loadedUnits, TMPFILES } from '../hostFiles.ts';
+import { newcomerSteps } from './catchUp.ts';
 import { confinementSteps } from './confinement/confinement.ts';
 import type { Design } from './design.ts';
 import { keySteps } from './dispatch.ts';
@@ -46,6 +47,7 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
         ...poisonPill.sightSteps(plan, host.node, signal),
         ...quorumDisks.sightSteps(plan, host.node),
         ...quorumDisks.privacySteps(plan, host.node),
+        ...newcomerSteps(plan, host),
         ...engineSteps(plan, host, signal),
         ...voterSteps(plan.spec, plan.witness, host.node),
         ...retiredUnitSteps(host.node, retired),
@@ -105,7 +107,7 @@ function lastManifestSteps({ node }: Inspection, manifest: PlannedFile, retired:
   return [fileStep(node, 'program', `${title}, without what was removed`, file)];
 }
 
-const tmpfilesStep = (node: Node): Step =>
+export const tmpfilesStep = (node: Node): Step =>
   commandStep(node, 'files', 'tmpfiles', 'Make the file that Pacemaker notes losses of hosts in', {
     argv: ['systemd-tmpfiles', '--create', TMPFILES],
     done: async (probe) => {

@@ -1,5 +1,4 @@
 import { type DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
-import { MinimeError } from '../../../../src/contract/errors.ts';
 import { type DeployContext, type Node, unreachable } from '../context.ts';
 import { distribution } from '../distributions/families.ts';
 import { testPath } from '../facts/answers.ts';
@@ -12,7 +11,7 @@ import { plainNeed, planPackages } from './packages/packagePlan.ts';
 import { packageSteps } from './packages/packages.ts';
 import { allAre, commandStep, type Step } from './step.ts';
 
-const QNETD = '/etc/corosync/qnetd/nssdb';
+export const QNETD = '/etc/corosync/qnetd/nssdb';
 export const QDEVICE_KEYS = '/etc/corosync/qdevice/net/nssdb';
 
 /** Undefined without a witness, and for work on a cluster that has it already. */
@@ -52,20 +51,6 @@ async function routesTo(probe: Probe, name: string): Promise<WitnessMachine['rou
   return routes;
 }
 
-/** Before 3.0.1, qnetd looks for dead clients only every 10 s, and a host waits 5 s for its vote. */
-async function mustVoteInTime({ name }: Node, probe: Probe): Promise<void> {
-  const { stdout } = await probe.exec('sh', '-c', 'corosync-qnetd -v');
-  const version = /version '(2\.[\d.]+|3\.0\.0)\b/.exec(stdout)?.[1];
-  if (version === undefined) return;
-  throw new MinimeError({
-    kind: 'unsupported',
-    host: name,
-    message: `The witness ${name} has corosync-qnetd ${version}, which is too old.`,
-    cause: 'It votes so late that the surviving host would reset itself when its partner fails.',
-    remedy: 'Install version 3.0.1 or later there, or choose another witness.',
-  });
-}
-
 export function witnessSteps(machine: WitnessMachine | undefined): Step[] {
   if (machine === undefined) return [];
   const units = ['corosync-qnetd.service'];
@@ -82,10 +67,7 @@ export function witnessSteps(machine: WitnessMachine | undefined): Step[] {
     ),
     commandStep(machine.node, 'keys', 'authority', 'Make the certificate of the witness', {
       argv: ['corosync-qnetd-certutil', '-i'],
-      done: async (probe) => {
-        await mustVoteInTime(machine.node, probe);
-        return await testPath(probe, '-e', `${QNETD}/qnetd-cacert.crt`);
-      },
+      done: (probe) => testPath(probe, '-e', `${QNETD}/qnetd-cacert.crt`),
     }),
     commandStep(machine.node, 'keys', 'qnetd', 'Start the witness, also at every boot', {
       argv: ['systemctl', 'enable', '--now', ...units],
@@ -96,7 +78,8 @@ export function witnessSteps(machine: WitnessMachine | undefined): Step[] {
   ];
 }
 
-const withInput = (script: string, ...args: string[]): string[] => [
+/** A script that finds its standard input in the file `$given`. */
+export const withInput = (script: string, ...args: string[]): string[] => [
   'sh',
   '-ec',
   `given=$(mktemp); trap 'rm -f "$given"' EXIT; cat >"$given"; ${script}`,

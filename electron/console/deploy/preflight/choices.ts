@@ -151,7 +151,7 @@ function checkWitness({ witness, hosts, fencing, sharedFolders }: DeploymentSpec
     return unfit(
       'A witness is only for two hosts.',
       'More hosts have a majority by themselves.',
-      'Leave it out. A cluster that has one must be removed and deployed anew.',
+      'Leave it out. To give a cluster with a witness a third host, use “Add a host”.',
     );
   if (
     hosts.some(

@@ -4,6 +4,7 @@ import { deviceNamed } from '../../../../src/provision/blockDevices.ts';
 import { foreignCluster } from '../facts/foreignCluster.ts';
 import type { Inspection } from '../plan/inspection.ts';
 import { quorumDiskSource } from '../plan/quorumDisks.ts';
+import { unfinished } from '../record.ts';
 import { bad, good } from './findings.ts';
 
 type Inspected = Pick<Inspection, 'node' | 'existing' | 'devices'>;
@@ -19,7 +20,12 @@ type Inspected = Pick<Inspection, 'node' | 'existing' | 'devices'>;
  * | resources, but Pacemaker does not run            | refused: left over                        |
  * | nothing, or the package's example                | no cluster                                |
  */
-export function checkExisting(inspected: Inspected, spec: DeploymentSpec, clusterId: string): Finding[] {
+export function checkExisting(
+  inspected: Inspected,
+  spec: DeploymentSpec,
+  clusterId: string,
+  isChange = false,
+): Finding[] {
   const { node, existing } = inspected;
   const host = node.name;
   const other = foreignCluster(existing, { clusterId, clusterName: spec.clusterName });
@@ -38,8 +44,12 @@ export function checkExisting(inspected: Inspected, spec: DeploymentSpec, cluste
     ];
   }
   const { manifest, record } = existing;
-  if (manifest?.clusterId === clusterId)
-    return record === undefined ? [ours(host)] : checkChange(inspected, record.spec, spec);
+  if (manifest?.clusterId === clusterId) {
+    if (record === undefined || isChange) return [ours(host)];
+    if (record.change?.pauses !== true) return checkChange(inspected, record.spec, spec);
+    const { message, cause, remedy } = unfinished(record.change);
+    return [bad('change-unfinished', message, { host, cause, remedy })];
+  }
   if (existing.configuredResources) {
     return [
       bad('left-over-resources', `Pacemaker on ${host} still has the resources of an earlier cluster.`, {
@@ -55,9 +65,10 @@ export function checkExisting(inspected: Inspected, spec: DeploymentSpec, cluste
 }
 
 /**
- * A cluster keeps its name, heartbeat transport, fencing method and quorum disks. A quorum disk stays mounted
- * until its host fails: the survivors would then mount the new one, which holds no VMs. No host can be left
- * out: the others would drop it while it runs VMs, and forget its quorum disk.
+ * A cluster keeps its name, heartbeat transport and quorum disks. A quorum disk stays mounted until its host
+ * fails: the survivors would then mount the new one, which holds no VMs. Fencing and witness change only
+ * while the engine is stopped. No host can be left out: the others would drop it while it runs VMs, and
+ * forget its quorum disk.
  */
 function checkChange(
   { node: { name: host }, existing, devices }: Inspected,
@@ -72,24 +83,29 @@ function checkChange(
     const sources = members.map((name) => quorumDiskSource(spec, name));
     return [spec.quorumDisks.kind, ...sources.map((path) => deviceNamed(devices, path)?.path ?? path)];
   };
-  const changed = (
-    [
-      ['the name', before.clusterName, after.clusterName],
-      ['the transport', before.transport, after.transport],
-      ['the way of fencing', fencingKey(before), fencingKey(after)],
-      ['its witness', before.witness?.address, after.witness?.address],
-      ['the quorum disks', disksOf(before), disksOf(after)],
-    ] as const
-  ).filter(([, old, wanted]) => JSON.stringify(old) !== JSON.stringify(wanted));
-  if (changed.length === 0) return [ours(host)];
-  const what = changed.map(([name]) => name).join(', ');
-  return [
-    bad('cannot-change', `${host} is deployed already, with other choices.`, {
-      host,
-      cause: `A cluster keeps ${what} for its life.`,
-      remedy: 'Remove the cluster and deploy it anew, or keep to what it was deployed with.',
-    }),
+  const differing = (...choices: [name: string, old: unknown, wanted: unknown][]): string =>
+    choices
+      .flatMap(([name, old, wanted]) => (JSON.stringify(old) === JSON.stringify(wanted) ? [] : name))
+      .join(', ');
+  const refused = (cause: string, remedy: string): Finding[] => [
+    bad('cannot-change', `${host} is deployed already, with other choices.`, { host, cause, remedy }),
   ];
+  const fixed = differing(
+    ['the name', before.clusterName, after.clusterName],
+    ['the transport', before.transport, after.transport],
+    ['the quorum disks', disksOf(before), disksOf(after)],
+  );
+  if (fixed !== '')
+    return refused(`A cluster keeps ${fixed} for its life.`, 'Keep to what it was deployed with.');
+  const changeable = differing(
+    ['the way of fencing', fencingKey(before), fencingKey(after)],
+    ['the witness', before.witness?.address, after.witness?.address],
+  );
+  if (changeable === '') return [ours(host)];
+  return refused(
+    `A deployment does not change ${changeable}.`,
+    'Keep to what it was deployed with. Then use “Add a host”, “Change the witness” or “Change the fencing” in the menu Cluster.',
+  );
 }
 
 const leftOut = (host: string, missing: string): Finding =>
@@ -97,10 +113,11 @@ const leftOut = (host: string, missing: string): Finding =>
     host,
     subject: missing,
     cause: 'A cluster is deployed to all its hosts: the others would drop this one while it runs VMs.',
-    remedy: `Choose ${missing} as well, under the name it has in the cluster. If it is gone for good, first use “Remove from cluster”. If this cluster has never worked, use “Remove cluster”, then deploy again.`,
+    remedy: `Choose ${missing} as well, under the name it has in the cluster. If it is gone for good, use “Replace a host” or “Remove from cluster” instead. If this cluster has never worked, use “Remove cluster”, then deploy again.`,
   });
 
 function fencingKey({ fencing }: DeploymentSpec): unknown {
+  if (fencing.method === 'manual') return fencing.method;
   return fencing.method === 'agent' ? [fencing.method, fencing.agent] : fencing;
 }
 

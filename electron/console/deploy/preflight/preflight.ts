@@ -9,7 +9,6 @@ import { clusterIdOf } from '../plan/design.ts';
 import { hasPortsToOpen } from '../plan/firewall.ts';
 import { type Inspection, inspect } from '../plan/inspection.ts';
 import { hasMultipath, sbdTimes } from '../plan/sbd/sbdTimes.ts';
-import { inspectWitness } from '../plan/witness.ts';
 import { checkCables } from './cables.ts';
 import { checkChoices } from './choices.ts';
 import { checkClocks, measureClock } from './clocks.ts';
@@ -34,12 +33,18 @@ import { amongOpen, checkClosed } from './network.ts';
 import { checkSharedFolder } from './sharedFolders.ts';
 import { checkTimes } from './times.ts';
 import { checkWatchdog } from './watchdog.ts';
+import { checkWitness } from './witness.ts';
 
 /**
  * Checks all hosts in parallel. Reports every finding as it arrives, and returns all of them. Findings with
- * severity `error` prevent deployment. Leaves nothing on the hosts. Rejects only if cancelled.
+ * severity `error` prevent deployment. Leaves nothing on the hosts. Rejects only if cancelled. With
+ * `isChange`, the hosts, witness and fencing may differ from those that are deployed.
  */
-export async function preflight(spec: DeploymentSpec, context: DeployContext): Promise<Finding[]> {
+export async function preflight(
+  spec: DeploymentSpec,
+  context: DeployContext,
+  { isChange = false } = {},
+): Promise<Finding[]> {
   const { signal } = context;
   const all: Finding[] = [];
   const names = new Map(
@@ -72,7 +77,12 @@ export async function preflight(spec: DeploymentSpec, context: DeployContext): P
       // The id of a new cluster depends on all hosts, so it is unknown if one is missing.
       Promise.resolve(
         hosts.flatMap((host) =>
-          checkExisting(host, spec, whole ? clusterId : (host.existing.manifest?.clusterId ?? clusterId)),
+          checkExisting(
+            host,
+            spec,
+            whole ? clusterId : (host.existing.manifest?.clusterId ?? clusterId),
+            isChange,
+          ),
         ),
       ),
     ),
@@ -104,12 +114,7 @@ export async function preflight(spec: DeploymentSpec, context: DeployContext): P
     ),
     ...(spec.witness === undefined
       ? []
-      : [
-          check('witness', null, 'Look at the witness', async () => {
-            const machine = await inspectWitness(spec, context);
-            return machine === undefined ? [] : checkPackages(machine);
-          }),
-        ]),
+      : [check('witness', null, 'Look at the witness', () => checkWitness(spec, nodes, context))]),
     ...(cables.length === 0
       ? []
       : [check('cables', null, 'Try the serial cables', () => checkCables(cables, nodes, signal))]),

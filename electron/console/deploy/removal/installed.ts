@@ -22,7 +22,10 @@ export interface Survey {
 }
 
 /** Inspects all members. Throws `conflict` if a host now belongs to another cluster. */
-export async function survey(cluster: ClusterRef, context: DeployContext): Promise<Survey> {
+export async function survey(
+  cluster: ClusterRef,
+  context: Pick<DeployContext, 'hosts' | 'signal'>,
+): Promise<Survey> {
   const result: Survey = { installed: [], unreachable: [] };
   await Promise.all(
     cluster.members.map(async ({ nodeName, hostId }) => {

@@ -34,6 +34,6 @@ export async function requireDown(
     host: nodeName,
     message: `${nodeName} cannot be reached, but the cluster does not know it to be down.`,
     cause: node === undefined ? 'Pacemaker does not answer.' : 'It is a member, or was not fenced.',
-    remedy: 'Connect to it, or have it fenced, then remove it again.',
+    remedy: `Connect to it. If it is dead, wait until it is fenced, or switch it off and confirm that: “vmcl confirm-off ${nodeName}” on ${leader.name}. Then try again.`,
   });
 }

@@ -11,7 +11,7 @@ import { commandStep, type Step } from '../plan/step.ts';
 /** Erases the identity of a quorum disk if it belongs to this cluster. Leaves any other disk alone. */
 export function wipeQuorumDisk(
   leader: Node,
-  cluster: { spec: DeploymentSpec; clusterId: string },
+  cluster: { spec: Pick<DeploymentSpec, 'quorumDisks'>; clusterId: string },
   nodeName: string,
 ): Step {
   const { spec, clusterId } = cluster;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { changePreviewSchema, clusterChangeSchema, newHostSchema } from '../../deployment/change.ts';
 import {
   deploymentPlanSchema,
   deploymentSpecSchema,
@@ -78,16 +79,31 @@ export const deployCalls = {
   },
   /** `confirm`: the cluster's name as typed by the admin. */
   'deploy.removeCluster': { input: clusterId.extend({ confirm: z.string() }), output: operationStarted },
-  'deploy.addHost': {
+  /** The choices that a change starts from, without passwords. `unfinished`: the title of a change that has begun. */
+  'deploy.choices': {
+    input: clusterId,
+    output: z.object({ spec: deploymentSpecSchema, unfinished: z.string().optional() }),
+  },
+  /** What `deploy.change` would do. Rejects if the change is impossible, or a host that it needs is away. */
+  'deploy.previewChange': {
+    input: clusterId.extend({ change: clusterChangeSchema }),
+    output: changePreviewSchema,
+  },
+  /**
+   * Changes the hosts, the witness or the fencing while all VMs keep running. An empty `change` finishes one
+   * that was interrupted. `reviewed` is the ID of the preview, and `confirm` the name that it asks for.
+   */
+  'deploy.change': {
     input: clusterId.extend({
-      host: deploymentSpecSchema.shape.hosts.element,
-      /** Required if quorum disks are devices. */
-      quorumDiskDevice: z.string().optional(),
-      /** Fence agent parameters of this host. Required if an agent does the fencing. */
-      fenceParameters: z.record(z.string(), z.string()).optional(),
+      change: clusterChangeSchema,
+      reviewed: z.string(),
+      confirm: z.string().optional(),
     }),
     output: operationStarted,
   },
+  /** A change that only adds a host, without a preview. */
+  'deploy.addHost': { input: clusterId.extend(newHostSchema.shape), output: operationStarted },
+  /** A change that only removes a host, without a preview. */
   'deploy.removeHost': {
     input: clusterId.extend({ node: z.string(), confirm: z.string() }),
     output: operationStarted,

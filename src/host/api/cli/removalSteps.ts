@@ -1,12 +1,12 @@
 import type { Command } from 'commander';
 import { keepDocuments } from '../../cluster/policy/keptDocuments.ts';
 import type { Host } from '../../host.ts';
-import { catchUpBeforeRemoval } from '../../store/catchUp.ts';
+import { catchUpBeforeRemoval, catchUpWith } from '../../store/catchUp.ts';
 import { forgetMirror } from '../../store/mirrors/mirrorFiles.ts';
 import { renewLocalCopy } from '../../vmware/keeperState.ts';
 import { exitCodes } from './exitCodes.ts';
 
-/** What the console runs on the hosts that stay, when others leave the cluster. */
+/** What the console runs on hosts when others leave the cluster, or when they join it. */
 export function addRemovalSteps(
   program: Command,
   host: Host,
@@ -29,6 +29,16 @@ export function addRemovalSteps(
     .option('--without <host>', 'only this host leaves: also fetch the copied quorum disks of the others')
     .action(async ({ without }: { without?: string }) => {
       await catchUpBeforeRemoval(host, without, print);
+      finish(exitCodes.done);
+    });
+
+  program
+    .command('catch-up <hosts...>', { hidden: true })
+    .description(
+      'fetch the record of copies and the copied quorum disks from these hosts; run by the console',
+    )
+    .action(async (others: string[]) => {
+      await catchUpWith(host, others);
       finish(exitCodes.done);
     });
 

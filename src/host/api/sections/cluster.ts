@@ -13,6 +13,7 @@ import { configIfGood, type Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
 import { missingVms } from '../../wanted/vmLists.ts';
 import { clusterProblems } from './clusterProblems.ts';
+import { membershipProblems } from './membershipProblems.ts';
 
 export async function readCluster(host: Host): Promise<ClusterSection> {
   const [state, config, identity, heard, folderLocks] = await Promise.all([
@@ -52,6 +53,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
             hasRejoined: await hasFlag(host, 'rejoined'),
             now: host.clock.now(),
           })),
+      ...membershipProblems(config),
       ...(config === undefined || state.alone
         ? []
         : heartbeatProblems(heard, state, self, config.sharedFolders?.length !== 0)),

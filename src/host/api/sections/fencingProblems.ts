@@ -39,7 +39,8 @@ export function judgeFencing(
       cause: isSurvivor
         ? 'It goes on alone, but would start no VM after a boot.'
         : 'If either host now fails, the other loses quorum, and may reset itself.',
-      remedy: 'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on this host.',
+      remedy:
+        'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on this host. If the witness is gone for good, use “Change the witness”.',
     });
   else if (witness !== undefined && quorate && !isSurvivor && members.some(({ online }) => !online))
     problems.push({

@@ -100,7 +100,8 @@ function throwAsOne(errors: readonly ErrorInfo[]): void {
   throw new MinimeError({ ...first, cause: [...texts].join(' ') });
 }
 
-async function fetchMirror(host: Host, source: string, home: string): Promise<void> {
+/** Brings this host's mirror of one quorum disk up to that of `source`. */
+export async function fetchMirror(host: Host, source: string, home: string): Promise<void> {
   for (let tries = 1; ; tries++) {
     const isUpToDate = await tryFetch(host, source, home);
     if (isUpToDate) return;

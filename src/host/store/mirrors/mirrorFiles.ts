@@ -170,10 +170,14 @@ export async function storedDiskFile(host: Host, home: string, name: string): Pr
 /**
  * Deletes this host's mirror of the quorum disk of a removed host, because the next host of that name must
  * not get its VMs. With `keepsFiles`, the files are first saved in a plain folder for an admin. Safe to
- * repeat.
+ * repeat. While the cluster is being changed with its engine stopped, another host may still have that name.
  */
 export async function forgetMirror(host: Host, home: string, keepsFiles: boolean): Promise<void> {
-  if (!nodeNameSchema.safeParse(home).success || (await clusterHosts(host))?.hosts.includes(home) !== false)
+  const { nodeName, unfinishedChange } = await configOf(host);
+  const isListed = (await clusterHosts(host))?.hosts.includes(home) !== false;
+  const mayBeListed = async (): Promise<boolean> =>
+    home !== nodeName && unfinishedChange !== undefined && (await host.engine.state()).engine === 'stopped';
+  if (!nodeNameSchema.safeParse(home).success || (isListed && !(await mayBeListed())))
     throw new MinimeError({ kind: 'conflict', message: `${home} has not been removed from this cluster.` });
   const folder = await folderOf(host, home);
   if (keepsFiles) await keepFiles(host, home, folder);

@@ -153,15 +153,26 @@ export async function fetchEntries(host: Host): Promise<Poll<boolean>> {
   await saveUnsaved(host).catch(logFailedWrite(host));
   // A host whose record has the same digest sends no entries.
   const digest = digestOf((await ownRecord(host, { fresh: true })).entries);
-  return await poll(host, 'members', async (other) => {
-    if (other === self) return false;
-    const answer = await host.peers.call(other, 'copies.list', { digest }, reading);
-    for (const signed of answer.signed) {
-      const { entry } = await verifyFile(host, signed);
-      if (entry !== undefined) await learn(host, entry);
-    }
-    return answer.isCurrent;
-  });
+  return await poll(
+    host,
+    'members',
+    async (other) => other !== self && (await fetchEntriesOf(host, other, digest)),
+  );
+}
+
+/** Fetches the entries of one host, unless its record has this digest. True if that host is current. */
+export async function fetchEntriesOf(
+  host: Host,
+  other: string,
+  digest: string,
+  limit = reading,
+): Promise<boolean> {
+  const answer = await host.peers.call(other, 'copies.list', { digest }, limit);
+  for (const signed of answer.signed) {
+    const { entry } = await verifyFile(host, signed);
+    if (entry !== undefined) await learn(host, entry);
+  }
+  return answer.isCurrent;
 }
 
 /**

@@ -91,7 +91,7 @@ function newNameSteps(plan: Design, wanted: XmlElement): Step[] {
   });
 }
 
-const WATCHDOG_WAITS = [
+export const WATCHDOG_WAITS = [
   { slug: 'longer-wait', name: 'stonith-watchdog-timeout' },
   { slug: 'longer-wait-new-name', name: 'fencing-watchdog-timeout' },
 ];
@@ -141,20 +141,26 @@ export function withdrawalSteps(leader: Node, gone: string): Step[] {
 }
 
 /** The virtual IPs themselves stay, and move to one of the remaining hosts. */
-function preferencesStep(leader: Node, gone: string): Step {
-  return commandStep(leader, 'configuration', 'withdraw-preferences', `Have no virtual IP prefer ${gone}`, {
-    argv: [
-      ...['cibadmin', '--delete-all', '--force', '--xpath'],
-      `//rsc_location[starts-with(@id,'${virtualIpIdPrefix}')][@node='${gone}']`,
-    ],
-    done: async (probe) => {
-      const live = await liveCib(probe);
-      return live !== null && virtualIpsPreferring(live, gone).length === 0;
+export function preferencesStep(leader: Node, gone: string): Step {
+  return commandStep(
+    leader,
+    'configuration',
+    `withdraw-preferences-${gone}`,
+    `Have no virtual IP prefer ${gone}`,
+    {
+      argv: [
+        ...['cibadmin', '--delete-all', '--force', '--xpath'],
+        `//rsc_location[starts-with(@id,'${virtualIpIdPrefix}')][@node='${gone}']`,
+      ],
+      done: async (probe) => {
+        const live = await liveCib(probe);
+        return live !== null && virtualIpsPreferring(live, gone).length === 0;
+      },
     },
-  });
+  );
 }
 
-function deletion(leader: Node, one: XmlElement): Step {
+export function deletion(leader: Node, one: XmlElement): Step {
   const id = one.attributes['id'] ?? one.tag;
   return commandStep(leader, 'configuration', `withdraw-${id}`, `Withdraw ${id}`, {
     argv: ['cibadmin', '--delete', '--force', '--xml-text', toXml(one).trim()],

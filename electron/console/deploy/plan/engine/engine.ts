@@ -42,8 +42,8 @@ export function engineSteps(plan: Design, host: Inspection, signal: AbortSignal)
 }
 
 const FIRST_CIB = '/var/lib/minime/first-cib.xml';
-const CIB_FOLDER = '/var/lib/pacemaker/cib';
-const PACEMAKER_CIB = `${CIB_FOLDER}/cib.xml`;
+export const CIB_FOLDER = '/var/lib/pacemaker/cib';
+export const PACEMAKER_CIB = `${CIB_FOLDER}/cib.xml`;
 
 /**
  * When Pacemaker starts for the first time, it waits 20 s (`dc-deadtime`) for other hosts before it calls an

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Finding } from '../../../../src/contract/finding.ts';
 import { deployedCluster } from '../testing/deployedCluster.ts';
 import { specOf } from '../testing/specs.ts';
-import { restoreMembers, specWithoutNew } from './addHost.ts';
+import { restoreMembers, specWithoutNew } from './joinRunning.ts';
 
 it('reports that the members still count a host that failed to join, if they cannot be restored', async () => {
   const findings: Finding[] = [];
