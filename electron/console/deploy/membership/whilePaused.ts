@@ -159,8 +159,8 @@ const haStep = (
 ): Step =>
   commandStep(leader, 'engine', verb, title, {
     argv: [hostPaths.command, 'ha', verb, ...(by === undefined ? [] : [`--by=${by}`]), ...flags],
-    // The lines before it are progress.
-    reason: (output) => /^vmcl: (.+(?:\n .+)*)/m.exec(output)?.[1],
+    // Its log comes before the reason, in JSON, and its progress after it.
+    reason: (output) => output.split('\n').find((line) => !line.startsWith('{')),
     done: () => Promise.resolve(false),
     verify: false,
     timeoutMs: PAUSE_TIMEOUT_MS,
