@@ -17,7 +17,7 @@ export const clusterChangeSchema = z.object({
   /** Node names of the hosts that leave. They may be dead. */
   remove: z.array(nodeNameSchema).max(32).optional(),
   add: newHostSchema.optional(),
-  /** Null removes the witness. If absent, two hosts keep theirs. */
+  /** Null removes the witness. If absent, two hosts keep theirs. An empty `hostId` keeps the machine. */
   witness: deploymentSpecSchema.shape.witness.unwrap().nullable().optional(),
   /** If absent, the fencing stays. But two hosts without a witness cannot be fenced by their watchdogs. */
   fencing: fencingChoiceSchema.optional(),
@@ -32,6 +32,8 @@ export const changePreviewSchema = z.object({
   steps: z.array(z.string()),
   /** What happens afterwards if a host fails. */
   protection: z.string(),
+  /** The hosts that leave while they work. Their VMs keep running there, without protection. */
+  leftAlone: z.array(z.string()).optional(),
   /** An error prevents the change. */
   findings: z.array(findingSchema),
   /** The name that the admin must type, if a host is removed or a device erased. */

@@ -2,7 +2,19 @@ import type { ClusterSection } from '../../contract/cluster/clusterState.ts';
 
 /** What differs between kinds of sites and between platforms. Screens ask for the ability, never for the kind. */
 
-export type SiteAction = 'verify' | 'addHost' | 'testFencing' | 'testWatchdog' | 'grow' | 'shrink' | 'remove';
+export type SiteAction =
+  | 'verify'
+  | 'addHost'
+  | 'replaceHost'
+  | 'removeHost'
+  | 'addWitness'
+  | 'changeWitness'
+  | 'changeFencing'
+  | 'testFencing'
+  | 'testWatchdog'
+  | 'grow'
+  | 'shrink'
+  | 'remove';
 
 interface SiteAbilities {
   /** Only for choosing a text. */
@@ -21,7 +33,19 @@ const cluster: SiteAbilities = {
   noun: 'cluster',
   hasQuorum: true,
   failsOver: true,
-  actions: ['verify', 'addHost', 'testFencing', 'testWatchdog', 'shrink', 'remove'],
+  actions: [
+    'verify',
+    'addHost',
+    'replaceHost',
+    'removeHost',
+    'addWitness',
+    'changeWitness',
+    'changeFencing',
+    'testFencing',
+    'testWatchdog',
+    'shrink',
+    'remove',
+  ],
   hostActions: ['sync', 'maintenance', 'leave'],
 };
 

@@ -23,6 +23,12 @@ vi.mock('../firewall/firewall.ts', () => ({
   migrationPortsOf: async () => ({}),
 }));
 vi.mock('../plan/packages/packages.ts', () => ({ packageSteps: () => [] }));
+vi.mock('../plan/confinement/selinux.ts', () => ({
+  hasSelinux: async () => false,
+  selinuxRemovalSteps: async () => [],
+}));
+vi.mock('../plan/confinement/apparmor.ts', () => ({ apparmorRemovalSteps: async () => [] }));
+vi.mock('../../../../src/provision/apparmor.ts', () => ({ apparmorFileOf: async () => undefined }));
 vi.mock('../plan/packages/packagePlan.ts', async (original) => ({
   ...(await original()),
   planPackages: async () => ({ added: [] }),

@@ -11,9 +11,9 @@ import type { ChangeOptions } from './changeOptions.ts';
 import { cleanFormerWitnesses } from './formerWitness.ts';
 import { joinRunning } from './joinRunning.ts';
 import { leaveRunning } from './leaveRunning.ts';
-import { previewOf } from './preview.ts';
-import { clearIntent } from './recordIntent.ts';
-import { baseOf, type Reading, type Situation, situationOf } from './situation.ts';
+import { nothingToDo, previewOf } from './preview.ts';
+import { clearIntent, dropTitles } from './recordIntent.ts';
+import { baseOf, nodesIn, type Reading, type Situation, situationOf } from './situation.ts';
 import { changeWhilePaused } from './whilePaused.ts';
 
 /**
@@ -27,6 +27,7 @@ export async function changeCluster(
   options: ChangeOptions = {},
 ): Promise<void> {
   const situation = await situationOf(cluster, request, context);
+  if ('found' in situation) return await dropTitles(situation.found, context);
   mustBeReviewed(situation, options.reviewed);
   const { intent, after, leaving } = situation;
   const [joining] = intent.joining;
@@ -66,7 +67,7 @@ function mustBeReviewed(situation: Situation, reviewed: string | undefined): voi
 export interface ChangeReview {
   preview: ChangePreview;
   /** The hosts that the cluster is to have, and those of them that join. */
-  hosts: DeploymentSpec['hosts'];
+  hosts: readonly { hostId: string }[];
   joining: DeploymentSpec['hosts'];
   /** The inventory IDs of the hosts that leave, and of the witnesses that the change works on. */
   leavingIds: string[];
@@ -80,6 +81,14 @@ export async function reviewChange(
   context: Reading,
 ): Promise<ChangeReview> {
   const situation = await situationOf(cluster, request, context);
+  if ('found' in situation)
+    return {
+      preview: nothingToDo,
+      hosts: nodesIn(situation.found),
+      joining: [],
+      leavingIds: [],
+      witnessIds: [],
+    };
   const { after, intent, leaving, formerWitnesses } = situation;
   return {
     preview: previewOf(situation),

@@ -29,9 +29,11 @@ function recorded({ remove = [], add, witness, fencing }: ClusterChange): Cluste
   return JSON.parse(JSON.stringify(request)) as ClusterChange;
 }
 
+export const isEmpty = (request: ClusterChange): boolean => isDeepStrictEqual(recorded(request), {});
+
 /** True if the request only asks to finish the change that has begun. */
 export function continues(begun: Intent, request: ClusterChange, { added, witness }: Machines): boolean {
-  if (isDeepStrictEqual(recorded(request), {})) return true;
+  if (isEmpty(request)) return true;
   const isSameHost = request.add === undefined || begun.joining.some(({ machineId }) => machineId === added);
   const isSameWitness = !request.witness || begun.witness === witness;
   return isDeepStrictEqual(recorded(request), begun.request) && isSameHost && isSameWitness;

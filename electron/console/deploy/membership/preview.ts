@@ -8,6 +8,16 @@ import { listed } from '../../../../src/contract/listed.ts';
 import { checkChoices } from '../preflight/choices.ts';
 import type { Leaver, Situation } from './situation.ts';
 
+export const nothingToDo: ChangePreview = {
+  id: '',
+  title: 'Close the last change',
+  steps: [
+    'No change is unfinished: the last one has done all of its work, or none. The hosts stop reporting it.',
+  ],
+  protection: 'The cluster stays as it is. If that is not what you wanted, start the change again.',
+  findings: [],
+};
+
 /** What a change will do, and what protection the cluster has afterwards. Pure. */
 export function previewOf(situation: Situation): ChangePreview {
   const { intent, after, leaving, begun, supersedes } = situation;
@@ -21,6 +31,7 @@ export function previewOf(situation: Situation): ChangePreview {
     title: intent.title,
     steps: stepsOf(situation, erased),
     protection: protectionOf(after),
+    leftAlone: leaving.flatMap(({ nodeName, state }) => (state === 'lost' ? [] : nodeName)),
     findings: [
       ...checkChoices(after).filter(({ severity }) => severity !== 'ok'),
       ...leaving.flatMap((leaver) => (leaver.state === 'lost' ? mustStayOff(leaver, situation) : [])),

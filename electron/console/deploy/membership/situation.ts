@@ -10,7 +10,7 @@ import { QDEVICE_KEYS, QNETD } from '../plan/witness.ts';
 import type { Intent } from '../record.ts';
 import { type Installed, survey } from '../removal/installed.ts';
 import { requireDown } from '../removal/requireDown.ts';
-import { continues, intentOf, type Machines } from './intent.ts';
+import { continues, intentOf, isEmpty, type Machines } from './intent.ts';
 import { hostWith, MACHINE_ID, textOn } from './machines.ts';
 import { recordOf } from './members.ts';
 
@@ -44,6 +44,11 @@ export interface Situation {
   isPaused: boolean;
   /** False if no engine runs that could say whether the lost hosts are off. */
   canTellOff: boolean;
+}
+
+/** An admin asks to finish a change, but none has begun. `found`: the members that answer. */
+interface NothingToDo {
+  found: Installed[];
 }
 
 const PAUSE = `${hostPaths.state}/pause.json`;
@@ -91,8 +96,9 @@ export async function situationOf(
   cluster: ClusterRef,
   request: ClusterChange,
   context: Reading,
-): Promise<Situation> {
+): Promise<Situation | NothingToDo> {
   const { base, begun, found } = await baseOf(cluster, context, request);
+  if (begun === undefined && isEmpty(request)) return { found };
   const machines = await machinesOf(base, request, found, context);
   const isContinued = begun !== undefined && continues(begun, request, machines);
   if (!isContinued) mustBeKnown(request, base, cluster);
@@ -160,7 +166,7 @@ async function machinesOf(
   const present = isWitnessConcerned ? await machineOf(await presentWitness(found, context)) : undefined;
   return {
     added: add && (await mustAnswer(add.host.hostId, add.host.nodeName)),
-    witness: witness ? await mustAnswer(witness.hostId, witness.address) : present,
+    witness: witness?.hostId ? await mustAnswer(witness.hostId, witness.address) : present,
     formerWitness: present,
   };
 }
@@ -185,7 +191,7 @@ async function withMachines(
   const absent = hosts.filter(({ hostId }) => !context.hosts.has(hostId)).map(({ nodeName }) => nodeName);
   if (absent.length > 0) throw notThere(absent);
   if (witness === undefined) return { ...spec, hosts };
-  const hostId = chosen?.hostId ?? (await hostWith(MACHINE_ID, intent.witness, context));
+  const hostId = chosen?.hostId || (await hostWith(MACHINE_ID, intent.witness, context));
   const mustSign =
     intent.isConfigured !== true && (intent.joining.length > 0 || intent.witness !== undefined);
   if (mustSign && hostId === undefined)

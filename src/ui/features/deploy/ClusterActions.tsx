@@ -8,7 +8,8 @@ import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
-import { AddClusterHostDialog } from './cluster/AddClusterHostDialog.tsx';
+import { ChangeDialog } from './change/ChangeDialog.tsx';
+import { isChangeKind } from './change/changeDraft.ts';
 import { RemoveClusterDialog } from './cluster/RemoveClusterDialog.tsx';
 import { ShrinkDialog } from './cluster/ShrinkDialog.tsx';
 import { UpdateReviewDialog } from './cluster/UpdateReviewDialog.tsx';
@@ -57,6 +58,11 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
     testWatchdog: cluster.view.fencing.method.startsWith('sbd'),
     remove: deployed,
     addHost: !embedded,
+    replaceHost: !embedded,
+    removeHost: !embedded,
+    addWitness: !embedded && cluster.hosts.length === 2 && cluster.view.witness === undefined,
+    changeWitness: !embedded && cluster.view.witness !== undefined,
+    changeFencing: !embedded,
     grow: !embedded,
     shrink: !embedded,
   };
@@ -84,7 +90,9 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
       {review === null ? null : (
         <UpdateReviewDialog review={review} update={startUpdate} close={() => setReview(null)} />
       )}
-      {dialog === 'addHost' ? <AddClusterHostDialog {...opened} /> : null}
+      {isChangeKind(dialog) ? (
+        <ChangeDialog kind={dialog} clusterId={clusterId} close={opened.close} />
+      ) : null}
       {dialog === 'testFencing' ? <FenceTestDialog {...opened} /> : null}
       {dialog === 'testWatchdog' ? <WatchdogTestDialog {...opened} /> : null}
       {dialog === 'shrink' ? <ShrinkDialog {...opened} /> : null}

@@ -3,7 +3,7 @@ import { useStore } from 'zustand';
 import { createDeployStore, type DeployState, type DeployStore } from './draft/deployStore.ts';
 import type { DeployDraft } from './draft/draft.ts';
 
-const DeployContext = createContext<DeployStore | null>(null);
+export const DeployContext = createContext<DeployStore | null>(null);
 
 /** Sits above the screens, so the wizard keeps its input while the admin looks at another screen. */
 export function DeployProvider({ children }: { children: ReactNode }) {

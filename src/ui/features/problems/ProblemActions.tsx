@@ -10,6 +10,7 @@ import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
 import { CopyRemedy } from '../copies/OtherCopies.tsx';
+import { ChangeButton } from '../deploy/change/ChangeDialog.tsx';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
 import { WatchdogTestDialog } from '../deploy/WatchdogTestDialog.tsx';
@@ -97,6 +98,11 @@ function Action({ cluster, clusterId, action }: ActionProps) {
           )}
         </DialogButton>
       );
+    case 'addHost':
+    case 'addWitness':
+    case 'changeWitness':
+    case 'finishChange':
+      return <ChangeButton kind={action.kind} clusterId={clusterId} />;
     case 'fence':
       return (
         <DialogButton text={words.fence(action.host)} variant="danger" size="sm">

@@ -10,6 +10,7 @@ const words = texts.actions;
 export type ProblemAction =
   | { kind: 'test-fencing' }
   | { kind: 'test-watchdog'; host: string | undefined }
+  | { kind: 'addHost' | 'addWitness' | 'changeWitness' | 'finishChange' }
   | { kind: 'fence'; host: string }
   | { kind: 'sync'; hostId: string; host: string }
   | { kind: 'self-test'; hostId: string }
@@ -70,6 +71,9 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
   if (id === 'fencing-never-tested') actions.push({ kind: 'test-fencing' });
   if (id === 'watchdog-not-tested' || id === 'watchdog-test-failed')
     actions.push({ kind: 'test-watchdog', host: name });
+  if (id === 'change-unfinished') actions.push({ kind: 'finishChange' });
+  if (id === 'watchdog-awaits-third') actions.push({ kind: 'addWitness' }, { kind: 'addHost' });
+  if (id === 'witness-lost' && !cluster.viewFrom.embedded) actions.push({ kind: 'changeWitness' });
   // By now the host may answer again, and fencing it would end its VMs for nothing.
   if (id === 'silent-host-may-run-vms' && name !== undefined && staleSince === null)
     actions.push({ kind: 'fence', host: name });

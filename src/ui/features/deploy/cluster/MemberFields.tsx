@@ -1,7 +1,6 @@
 import { FormGroup } from '@patternfly/react-core';
 import { useState } from 'react';
-import type { FenceAgent, HostFacts } from '../../../../contract/deployment/deployment.ts';
-import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { DeploymentSpec, FenceAgent, HostFacts } from '../../../../contract/deployment/deployment.ts';
 import { CellInput } from '../../../components/fields/CellInput.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
@@ -9,14 +8,16 @@ import { useAction } from '../../../components/useAction.ts';
 import { useOnArrival } from '../../../components/useOnArrival.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { commonDevices } from '../defaults/devices.ts';
-import { linksOf, type NewMember } from '../defaults/newMember.ts';
+import type { NewMember } from '../defaults/newMember.ts';
 import { DeviceSelect } from '../steps/DeviceSelect.tsx';
 import { texts } from '../texts/index.ts';
 
 const words = texts.newHost;
 
 interface MemberFieldsProps {
-  cluster: Cluster;
+  /** A host that stays, as an example. */
+  other: DeploymentSpec['hosts'][number];
+  fencing: DeploymentSpec['fencing'];
   facts: HostFacts;
   member: NewMember;
   problems: Record<string, string>;
@@ -26,7 +27,8 @@ interface MemberFieldsProps {
 }
 
 export function MemberFields({
-  cluster,
+  other,
+  fencing,
   facts,
   member,
   problems,
@@ -47,11 +49,10 @@ export function MemberFields({
       <FormGroup label={words.addresses} role="group">
         <table className="mm-fields-table">
           <tbody>
-            {linksOf(cluster.view).map((local, link) => (
+            {other.linkAddresses.map((local, link) => (
               <tr key={local}>
                 <th scope="row">
-                  {words.link(link)}{' '}
-                  <span className="mm-dim">{words.example(cluster.viewFrom.name, local)}</span>
+                  {words.link(link)} <span className="mm-dim">{words.example(other.nodeName, local)}</span>
                 </th>
                 <td>
                   <CellInput
@@ -80,15 +81,22 @@ export function MemberFields({
           />
         </FormGroup>
       )}
-      {cluster.view.fencing.method === 'agent' ? (
-        <MemberFenceFields cluster={cluster} values={fence} onChange={onFenceChange} />
+      {fencing.method === 'agent' ? (
+        <MemberFenceFields
+          name={fencing.agent}
+          hostId={other.hostId}
+          values={fence}
+          onChange={onFenceChange}
+        />
       ) : null}
     </>
   );
 }
 
 interface MemberFenceFieldsProps {
-  cluster: Cluster;
+  /** The fence agent, and a host that has it. */
+  name: string;
+  hostId: string;
   values: Record<string, string>;
   onChange: (values: Record<string, string>) => void;
 }
@@ -96,12 +104,11 @@ interface MemberFenceFieldsProps {
 /**
  * The parameters for fencing the new host. The cluster already knows those that are the same for all hosts.
  */
-function MemberFenceFields({ cluster, values, onChange }: MemberFenceFieldsProps) {
+function MemberFenceFields({ name, hostId, values, onChange }: MemberFenceFieldsProps) {
   const call = useCall();
-  const [name = ''] = cluster.view.fencing.agents;
   const [agent, setAgent] = useState<FenceAgent | null>(null);
   const { run, error, pending } = useAction(async () => {
-    setAgent(await call('deploy.fenceAgent', { hostId: cluster.viewFrom.id, agent: name }));
+    setAgent(await call('deploy.fenceAgent', { hostId, agent: name }));
   });
   useOnArrival(() => void run());
   return (

@@ -1,5 +1,4 @@
 import { deploymentSpecSchema } from '../../../../contract/deployment/deployment.ts';
-import type { Cluster } from '../../../../health/site/clusters.ts';
 import type { NewMember } from '../defaults/newMember.ts';
 import { texts } from '../texts/index.ts';
 
@@ -8,7 +7,7 @@ const words = texts.problems;
 const hostSchema = deploymentSpecSchema.shape.hosts.element;
 
 /** What is wrong with the fields of a joining host, by `nodeName`, `link:N` and `quorumDiskDevice`. */
-export function memberProblems(member: NewMember, cluster: Cluster): Record<string, string> {
+export function memberProblems(member: NewMember, staying: readonly string[]): Record<string, string> {
   const problems: Record<string, string> = {};
   const parsed = hostSchema.safeParse({
     hostId: 'new',
@@ -19,7 +18,7 @@ export function memberProblems(member: NewMember, cluster: Cluster): Record<stri
     if (path[0] === 'nodeName') problems.nodeName ??= message;
     else problems[`link:${String(path[1] ?? 0)}`] ??= words.linkAddress;
   }
-  const taken = cluster.view.members.map(({ name }) => name.toLowerCase());
+  const taken = staying.map((name) => name.toLowerCase());
   if (taken.includes(member.nodeName.trim().toLowerCase())) {
     problems.nodeName ??= words.nameTaken;
   }

@@ -1,7 +1,4 @@
-import type { ClusterSection } from '../../../../contract/cluster/clusterState.ts';
-import type { HostFacts } from '../../../../contract/deployment/deployment.ts';
-import type { QuorumDisksSection } from '../../../../contract/host-api/hostState.ts';
-import type { Cluster } from '../../../../health/site/clusters.ts';
+import type { DeploymentSpec, HostFacts } from '../../../../contract/deployment/deployment.ts';
 import { commonDevices, quorumDiskCandidates } from './devices.ts';
 import { networkOf } from './networks.ts';
 
@@ -9,35 +6,22 @@ export interface NewMember {
   nodeName: string;
   /** One for each link, in link order. */
   linkAddresses: string[];
-  /** Null if the cluster keeps its quorum disks in image files. */
+  /** Null if the cluster does not keep its quorum disks on devices. */
   quorumDiskDevice: string | null;
 }
 
-/** Proposes the fields of a joining host, based on the cluster and the host's facts. */
-export function proposeMember(
-  cluster: Cluster,
-  facts: HostFacts,
-  quorumDisks: Record<string, QuorumDisksSection>,
-): NewMember {
-  const sources = quorumDiskSources(cluster, quorumDisks);
-  const onDevices = sources.some((source) => source.startsWith('/dev/'));
-  const free = quorumDiskCandidates(commonDevices([facts])).filter(({ path }) => !sources.includes(path));
+/** Proposes the fields of a joining host. One that takes the name of a host that leaves gets its device. */
+export function proposeMember(spec: DeploymentSpec, facts: HostFacts, leaving: readonly string[]): NewMember {
+  const nodeName = facts.hostname.split('.')[0] ?? facts.hostname;
+  const devices = spec.quorumDisks.kind === 'device' ? spec.quorumDisks.devices : null;
+  const taken = Object.values(devices ?? {});
+  const free = quorumDiskCandidates(commonDevices([facts])).filter(({ path }) => !taken.includes(path));
+  const inherited = leaving.includes(nodeName) ? devices?.[nodeName] : undefined;
   return {
-    nodeName: facts.hostname.split('.')[0] ?? facts.hostname,
-    linkAddresses: linksOf(cluster.view).map((local) => addressInNetworkOf(local, facts)),
-    quorumDiskDevice: onDevices ? (free[0]?.path ?? '') : null,
+    nodeName,
+    linkAddresses: (spec.hosts[0]?.linkAddresses ?? []).map((other) => addressInNetworkOf(other, facts)),
+    quorumDiskDevice: devices === null ? null : (inherited ?? free[0]?.path ?? ''),
   };
-}
-
-/** The addresses of the host that reported this view, in link order. */
-export function linksOf(view: ClusterSection): string[] {
-  return view.links.toSorted((a, b) => a.link - b.link).map(({ localAddress }) => localAddress);
-}
-
-function quorumDiskSources(cluster: Cluster, sections: Record<string, QuorumDisksSection>): string[] {
-  return cluster.hosts.flatMap(({ host }) =>
-    host === null ? [] : (sections[host.id]?.disks ?? []).map(({ source }) => source),
-  );
 }
 
 /** The joining host's address in the network of another host's address. Empty if it has none there. */

@@ -45,6 +45,16 @@ export function toSpec(draft: DeployDraft, agent: FenceAgent | null): SpecResult
   return parsed.success && clean ? { spec: parsed.data, problems } : { spec: null, problems };
 }
 
+/** The same for the step Fencing alone. `choice` is null if one of its fields is wrong. */
+export function toFencing(
+  draft: DeployDraft,
+  agent: FenceAgent | null,
+): { choice: Pick<DeploymentSpec, 'fencing' | 'witness'> | null; problems: Record<string, string> } {
+  const problems = toSpec(draft, agent).problems.fencing;
+  const parsed = deploymentSpecSchema.pick({ fencing: true, witness: true }).safeParse(specOf(draft));
+  return { choice: parsed.success && Object.keys(problems).length === 0 ? parsed.data : null, problems };
+}
+
 const number = (text: string) => (/^\d+$/.test(text.trim()) ? Number(text) : Number.NaN);
 
 function specOf(draft: DeployDraft): unknown {

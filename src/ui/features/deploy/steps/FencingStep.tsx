@@ -21,44 +21,53 @@ const words = texts.fencing;
 const methods = ['sbd-disk', 'sbd-watchdog', 'agent', 'manual'] as const;
 
 export function FencingStep({ problems }: { problems: Problems }) {
+  return (
+    <StepFrame title={words.title} intro={words.intro}>
+      <Form onSubmit={(event) => event.preventDefault()} className="mm-form">
+        <FencingFields problems={problems} />
+      </Form>
+    </StepFrame>
+  );
+}
+
+/** The witness and the way of fencing, for a new cluster or a running one. */
+export function FencingFields({ problems }: { problems: Problems }) {
   const draft = useDeploy((state) => state.draft);
   const edit = useEditDraft();
   const change = (more: Partial<DeployDraft>) => edit((before) => touch({ ...before, ...more }, 'fencing'));
   return (
-    <StepFrame title={words.title} intro={words.intro}>
-      <Form onSubmit={(event) => event.preventDefault()} className="mm-form">
-        {draft.hostIds.length === 2 ? (
-          <WitnessFields draft={draft} problem={problems.witness} change={change} />
-        ) : null}
-        <RadioGroup label={words.method}>
-          {methods.map((method) => (
-            <Radio
-              key={method}
-              {...words.methods[method]}
-              isChecked={draft.fencing === method}
-              onChange={() => change({ fencing: method })}
-            />
-          ))}
-        </RadioGroup>
-        {draft.fencing === 'sbd-disk' ? (
-          <PoisonPillDisks draft={draft} problems={problems} change={change} />
-        ) : null}
-        {draft.fencing === 'agent' ? (
-          <AgentForm problems={problems} />
-        ) : draft.fencing === 'manual' ? null : (
-          <>
-            <Watchdog draft={draft} problem={problems.watchdog} change={change} />
-            <TextField
-              label={words.watchdogTimeout}
-              value={draft.watchdogS}
-              problem={problems.watchdogS}
-              help={words.watchdogTimeoutHelp}
-              onChange={(watchdogS) => change({ watchdogS })}
-            />
-          </>
-        )}
-      </Form>
-    </StepFrame>
+    <>
+      {draft.hostIds.length === 2 ? (
+        <WitnessFields draft={draft} problem={problems.witness} change={change} />
+      ) : null}
+      <RadioGroup label={words.method}>
+        {methods.map((method) => (
+          <Radio
+            key={method}
+            {...words.methods[method]}
+            isChecked={draft.fencing === method}
+            onChange={() => change({ fencing: method })}
+          />
+        ))}
+      </RadioGroup>
+      {draft.fencing === 'sbd-disk' ? (
+        <PoisonPillDisks draft={draft} problems={problems} change={change} />
+      ) : null}
+      {draft.fencing === 'agent' ? (
+        <AgentForm problems={problems} />
+      ) : draft.fencing === 'manual' ? null : (
+        <>
+          <Watchdog draft={draft} problem={problems.watchdog} change={change} />
+          <TextField
+            label={words.watchdogTimeout}
+            value={draft.watchdogS}
+            problem={problems.watchdogS}
+            help={words.watchdogTimeoutHelp}
+            onChange={(watchdogS) => change({ watchdogS })}
+          />
+        </>
+      )}
+    </>
   );
 }
 

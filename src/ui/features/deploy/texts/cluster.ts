@@ -8,6 +8,12 @@ export const actions = {
   verify: 'Verify',
   menu: { cluster: 'Cluster', singleHost: 'Minime' },
   addHost: 'Add a host',
+  replaceHost: 'Replace a host',
+  removeHost: 'Remove a host',
+  addWitness: 'Add a witness',
+  changeWitness: 'Change the witness',
+  changeFencing: 'Change the fencing',
+  finishChange: 'Finish the change',
   testFencing: 'Test fencing',
   testWatchdog: 'Test the watchdog',
   shrink: 'Shrink to one host',
@@ -23,12 +29,30 @@ export const shrink = {
   loss: 'VMs keep running where they are. None fails over any more, and those on the other hosts are no longer backed up.',
 };
 
+/** A change of the hosts, the witness or the fencing of a running cluster. */
+export const change = {
+  intro: 'No VM stops. You see what will be done before anything changes.',
+  reading: 'Asking the hosts',
+  again: 'Ask again',
+  unfinished: (title: string) => `“${title}” has not ended. What you choose here is added to it.`,
+  leaving: 'Hosts that leave',
+  gone: 'Hosts that are gone for good, and leave too',
+  notConnected: (host: string) => `${host} (not connected)`,
+  alsoFencing: 'Also change the witness or the fencing',
+  keptSecrets: 'A password that you leave empty stays as it is.',
+  chooseLeaving: 'Choose the host that leaves.',
+  unchanged: 'You have not changed anything.',
+  preview: 'Preview',
+  steps: 'What will be done',
+  afterwards: 'Afterwards',
+  edit: 'Change the choices',
+  confirmName: 'the name',
+  start: 'Start the change',
+};
+
 /** A host that joins a running cluster. */
 export const newHost = {
-  title: (cluster: string) => `Add a host to ${cluster}`,
-  intro: 'The host is checked first. Then it gets the same packages and files as the others, and joins.',
-  action: (cluster: string) => `Add to ${cluster}`,
-  host: 'Host',
+  host: 'New host',
   choose: 'Choose a connected host',
   noneFree: 'Every connected host already belongs to a cluster',
   connectAnother: 'Connect to another host first',
@@ -111,11 +135,6 @@ export const removal = {
     `The replicas of ${firstOf(vms, 8)} stay as files, in .minime-replicas beside the disks. To free that room, delete them first on the pages of their VMs.`,
   esxiSilentHint: 'Key and account then stay there, until you remove them yourself.',
   esxiProtected: 'Switch off the failover of VMware hosts first, under Hosts.',
-  hostTitle: (host: string, cluster: string) => `Remove ${host} from ${cluster}?`,
-  hostName: 'its name in Minime',
-  hostAction: 'Remove host',
-  host: (host: string) =>
-    `${host} leaves the cluster: its heartbeat stops, its quorum disk is released, and everything that deployment installed on it is removed. Its VMs keep running.`,
 };
 
 export const updateReview = {

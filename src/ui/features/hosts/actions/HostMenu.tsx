@@ -10,7 +10,7 @@ import { useAction } from '../../../components/useAction.ts';
 import { navigate } from '../../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectFormerCluster } from '../../../store/selectors/formerMember.ts';
-import { RemoveFromClusterDialog } from '../../deploy/cluster/RemoveFromClusterDialog.tsx';
+import { ChangeDialog } from '../../deploy/change/ChangeDialog.tsx';
 import { texts } from '../texts/index.ts';
 import { canConnect, canDisconnect } from './canConnect.ts';
 import { HostPowerDialog } from './HostPowerDialog.tsx';
@@ -73,9 +73,9 @@ export function HostMenu({ host, cluster, onPage = false }: HostMenuProps) {
         />
       ) : null}
       {dialog === 'remove-from-cluster' && typeof leaves?.id === 'string' ? (
-        <RemoveFromClusterDialog
+        <ChangeDialog
+          kind="removeHost"
           clusterId={leaves.id}
-          clusterName={leaves.name}
           node={cluster === null ? (nodeName ?? host.name) : host.name}
           close={close}
         />
