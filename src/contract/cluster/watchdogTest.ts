@@ -55,7 +55,7 @@ export function hostObstacle(
     return notTestable(
       target,
       `SBD runs without a watchdog on ${target}.`,
-      'Turn on the hardware watchdog in its firmware, then deploy again and choose it.',
+      'Turn on the hardware watchdog in its firmware, then deploy again. If it is another device, choose it under “Change the fencing”.',
     );
   if (vms.length === 0) return undefined;
   return notTestable(
@@ -85,6 +85,6 @@ export function watchdogVerdict(host: string, { outcome, seconds, limitS, identi
     host,
     title: `${watchdog} did not reset it${outcome === 'late' ? ' in time' : ''}.`,
     cause: `${host} still ran ${seconds.toFixed(1)} s after SBD had stopped feeding the watchdog, and the cluster counts on ${limitS} s. If it hangs, its VMs may run twice.`,
-    remedy: `Keep VMs off ${host} by putting it into maintenance. Turn on the watchdog in its firmware, or deploy again with another watchdog, and repeat the test. If none works, fence the hosts through their management boards.`,
+    remedy: `Keep VMs off ${host} by putting it into maintenance. Turn on the watchdog in its firmware, or choose another watchdog under “Change the fencing”, and repeat the test. If none works, fence the hosts through their management boards.`,
   };
 }

@@ -54,7 +54,7 @@ const noWatchdog = (names: readonly string[]): Finding => ({
   title: 'Not every host has a watchdog',
   cause: `${names.join(', ')}: a host that hangs may not be reset. It could still write to the disks of its VMs after they have restarted elsewhere.`,
   remedy:
-    'Turn on the hardware watchdog in the firmware of these hosts, then deploy again and choose it. If they have none, fence them through their management boards.',
+    'Turn on the hardware watchdog in the firmware of these hosts, then deploy again. If they have none, choose their management boards under “Change the fencing”.',
 });
 
 const onlySoftdog = (names: readonly string[]): Finding => ({

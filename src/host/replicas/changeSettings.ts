@@ -157,8 +157,7 @@ async function mustBeDeletable(host: Host, { uuid, name }: NamedVm, hosts: reado
     throw new MinimeError({
       kind: 'conflict',
       message: `${source} is not online, so the replica may be all that is left of ${name}.`,
-      remedy:
-        'First start the VM from its replica, bring that host back, or remove that host from the cluster.',
+      remedy: 'First start the VM from its replica, bring that host back, or replace or remove that host.',
     });
   const { sent } = await host.peers.call(source, 'replica.list', {}, { timeoutMs: 10_000 });
   mustHaveOwnDisks({ uuid, name }, source, sent);

@@ -1,4 +1,11 @@
-import { CLUSTER, type Shot } from './shot.ts';
+import type { Page } from 'playwright-core';
+import { CLUSTER, press, type Shot } from './shot.ts';
+
+async function chooseSuccessor(page: Page): Promise<void> {
+  await press(page, 'Cluster');
+  await page.getByRole('menuitem', { name: 'Replace a host' }).click();
+  await page.getByLabel('New host').selectOption({ index: 1 });
+}
 
 export const hostsShots: readonly Shot[] = [
   { name: 'hosts', scenario: 'hostDown', hash: `#/clusters/${CLUSTER}/hosts` },
@@ -69,6 +76,28 @@ export const hostsShots: readonly Shot[] = [
     act: async (page) => {
       await page.getByRole('button', { name: 'Host', exact: true }).click();
       await page.getByRole('menuitem', { name: 'Remove from cluster' }).click();
+    },
+  },
+  {
+    name: 'replace-host',
+    scenario: 'hostToReplace',
+    hash: `#/clusters/${CLUSTER}/hosts`,
+    act: chooseSuccessor,
+  },
+  {
+    name: 'replace-host-preview',
+    scenario: 'hostToReplace',
+    hash: `#/clusters/${CLUSTER}/hosts`,
+    act: (page) => chooseSuccessor(page).then(() => press(page, 'Preview')),
+  },
+  { name: 'two-hosts-left', scenario: 'twoLeft', hash: `#/clusters/${CLUSTER}` },
+  {
+    name: 'add-witness',
+    scenario: 'twoLeft',
+    hash: `#/clusters/${CLUSTER}`,
+    act: async (page) => {
+      await press(page, 'Add a witness');
+      await page.getByLabel('Witness', { exact: true }).selectOption({ index: 1 });
     },
   },
   {

@@ -141,7 +141,7 @@ const notKnown = (place: string, host: string, cause: string): MinimeError =>
     kind: 'conflict',
     message: `A VM on ${host} may still run from a restore point on ${place}.`,
     cause,
-    remedy: `Fix that first. If ${host} is gone for good, remove it from the cluster. Then try again.`,
+    remedy: `Fix that first. If ${host} is gone for good, replace it, or remove it from the cluster. Then try again.`,
   });
 
 const isNeeded = (place: string, host: string, vm: string): MinimeError =>

@@ -3,6 +3,7 @@ import type { Forecast } from '../../../contract/console-api/calls/clusterCalls.
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import type { Operation } from '../../../contract/console-api/operation.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { changeHandlers, specOf } from '../fixtures/changes.ts';
 import {
   deploySteps,
   deviceInUse,
@@ -125,6 +126,7 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
       sharedFolders: sharedFolders(),
       errors: [],
     }),
+    ...changeHandlers(specOf(snapshot)),
     'deploy.findCables': ({ ports }) => ({ cables: [ports.slice(0, 2)] }),
     'deploy.fenceAgent': () => ipmi,
     'deploy.installFenceAgent': () => ({}),

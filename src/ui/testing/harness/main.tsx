@@ -7,6 +7,7 @@ import { App } from '../../shell/App.tsx';
 import { createConsoleClient } from '../../store/consoleClient.ts';
 import { atWork, restarted } from '../fixtures/atWork.ts';
 import * as backups from '../fixtures/backups.ts';
+import { twoLeft, withSpareHost } from '../fixtures/changes.ts';
 import { backedUpHostDown, outdatedCopies } from '../fixtures/copies.ts';
 import * as embedded from '../fixtures/embedded.ts';
 import * as failovers from '../fixtures/failovers.ts';
@@ -33,6 +34,8 @@ const known: Record<string, () => Snapshot> = {
   backedUpHostDown,
   hostDown: scenarios.hostDown,
   selfTested,
+  hostToReplace: () => withSpareHost(scenarios.hostDown()),
+  twoLeft,
   softdog: scenarios.softdog,
   watchdogsOnly: scenarios.watchdogsOnly,
   unconfirmed: scenarios.unconfirmed,

@@ -97,7 +97,7 @@ function Choices(props: ChangeDialogProps & CallOutput<'deploy.choices'>) {
           {offered.map((name) => (
             <Checkbox
               key={name}
-              label={away.includes(name) ? words.notConnected(name) : name}
+              label={away.includes(name) ? words.notOnline(name) : name}
               isChecked={leaving.includes(name)}
               onChange={(leaves) =>
                 setLeaving([...leaving.filter((one) => one !== name), ...(leaves ? [name] : [])])

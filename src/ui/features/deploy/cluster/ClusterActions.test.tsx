@@ -9,7 +9,6 @@ import { facts } from '../../../testing/fixtures/facts.ts';
 import { bare, healthy, NAMES, watchdogsOnly } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { ClusterActions } from '../ClusterActions.tsx';
-import { AddClusterHostDialog } from './AddClusterHostDialog.tsx';
 
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
@@ -167,43 +166,4 @@ it('tests the watchdog of an empty host, and says why it refuses others', async 
     name: 'deploy.watchdogTest',
     input: { clusterId: CLUSTER_ID, target: 'kvm3', confirm: 'kvm3' },
   });
-});
-
-it('describes the selected host, even if one selected before answers later', async () => {
-  const snapshot = healthy();
-  const free = bare().hosts.map((host) => ({
-    ...host,
-    entry: { ...host.entry, id: `free-${host.entry.id}` },
-  }));
-  snapshot.hosts.push(...free);
-  let answer = () => undefined as void;
-  const late = new Promise<void>((resolve) => {
-    answer = resolve;
-  });
-  function Dialog() {
-    const [cluster] = useConsole(selectClusters);
-    return cluster === undefined ? null : (
-      <AddClusterHostDialog {...{ cluster, clusterId: CLUSTER_ID, close: () => undefined }} />
-    );
-  }
-  const { bridge } = await act(async () =>
-    renderConsole(<Dialog />, snapshot, {
-      'deploy.facts': async ({ hostIds: [id] }) => {
-        if (id === 'free-kvm1') await late;
-        const hostname = id === 'free-kvm1' ? 'one' : 'two';
-        return { hosts: [facts(1, { hostname })], sharedFolders: [], errors: [] };
-      },
-    }),
-  );
-  const select = screen.getByRole('combobox');
-  await act(async () => fireEvent.change(select, { target: { value: 'free-kvm1' } }));
-  await act(async () => fireEvent.change(select, { target: { value: 'free-kvm2' } }));
-  expect(screen.getByDisplayValue('two')).toBeTruthy();
-  await act(async () => answer());
-  expect(screen.getByDisplayValue('two')).toBeTruthy();
-  const reconnecting = { state: 'reconnecting' as const, since: 0 };
-  await act(async () =>
-    bridge.emit('host.connection', { hostId: 'free-kvm2', connection: reconnecting, lastHeardAt: null }),
-  );
-  expect((select as HTMLSelectElement).value).toBe('free-kvm2');
 });

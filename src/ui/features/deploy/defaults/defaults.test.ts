@@ -1,11 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FenceAgent } from '../../../../contract/deployment/deployment.ts';
-import { selectClusters } from '../../../../health/site/clusters.ts';
-import { applySnapshot } from '../../../store/reduce.ts';
-import { initialState } from '../../../store/state.ts';
-import { quorumDisk } from '../../../testing/fixtures/cluster.ts';
+import { deployedSpec } from '../../../testing/fixtures/changes.ts';
 import { facts, sharedFolders, threeFacts } from '../../../testing/fixtures/facts.ts';
-import { healthy } from '../../../testing/fixtures/scenarios.ts';
 import { memberProblems } from '../cluster/memberProblems.ts';
 import { emptyDraft, touch } from '../draft/draft.ts';
 import { toSpec } from '../draft/toSpec.ts';
@@ -201,13 +197,14 @@ describe('the wizard’s defaults', () => {
 });
 
 describe('a host that joins a cluster', () => {
-  const state = applySnapshot(initialState(), healthy());
-  const [cluster] = selectClusters(state);
   const joining = facts(4, { hostname: 'kvm4.example.net' });
+  const devices = Object.fromEntries(
+    ['kvm1', 'kvm2'].map((name) => [name, `/dev/disk/by-id/lun-qd-${name}`]),
+  );
+  const onDevices = deployedSpec(2, { quorumDisks: { kind: 'device', devices } });
 
   it('gets its addresses on the links of the cluster', () => {
-    if (cluster === undefined) throw new Error('no cluster');
-    expect(proposeMember(cluster, joining, state.sections.quorumDisks)).toEqual({
+    expect(proposeMember(deployedSpec(3), joining, [])).toEqual({
       nodeName: 'kvm4',
       linkAddresses: ['10.77.1.14', '10.77.2.14'],
       quorumDiskDevice: null,
@@ -215,21 +212,17 @@ describe('a host that joins a cluster', () => {
   });
 
   it('gets a free device if the other hosts keep their quorum disks on devices', () => {
-    if (cluster === undefined) throw new Error('no cluster');
-    const disks = Object.fromEntries(
-      ['kvm1', 'kvm2'].map((id) => [
-        id,
-        { disks: [quorumDisk(id, [], { source: `/dev/disk/by-id/lun-qd-${id}` })] },
-      ]),
-    );
-    expect(proposeMember(cluster, joining, disks).quorumDiskDevice).toBe('/dev/disk/by-id/lun-qd-kvm3');
+    expect(proposeMember(onDevices, joining, ['kvm2']).quorumDiskDevice).toBe('/dev/disk/by-id/lun-qd-kvm3');
+  });
+
+  it('gets the device of the host whose name it takes', () => {
+    expect(proposeMember(onDevices, facts(2), ['kvm2']).quorumDiskDevice).toBe(devices['kvm2']);
   });
 
   it('cannot take the name of another host, and needs an address on each link', () => {
-    if (cluster === undefined) throw new Error('no cluster');
     const problems = memberProblems(
       { nodeName: 'KVM1', linkAddresses: ['10.77.1.14', ''], quorumDiskDevice: '' },
-      cluster,
+      ['kvm1'],
     );
     expect(Object.keys(problems).sort()).toEqual(['link:1', 'nodeName', 'quorumDiskDevice']);
   });

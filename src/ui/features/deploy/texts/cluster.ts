@@ -37,7 +37,7 @@ export const change = {
   unfinished: (title: string) => `“${title}” has not ended. What you choose here is added to it.`,
   leaving: 'Hosts that leave',
   gone: 'Hosts that are gone for good, and leave too',
-  notConnected: (host: string) => `${host} (not connected)`,
+  notOnline: (host: string) => `${host} (not online)`,
   alsoFencing: 'Also change the witness or the fencing',
   keptSecrets: 'A password that you leave empty stays as it is.',
   chooseLeaving: 'Choose the host that leaves.',

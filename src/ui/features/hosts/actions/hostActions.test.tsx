@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { selectClusters } from '../../../../health/site/clusters.ts';
 import { selectHosts } from '../../../../health/site/hosts.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { changeHandlers } from '../../../testing/fixtures/changes.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { policySection } from '../../../testing/fixtures/policy.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
@@ -37,7 +38,7 @@ it('shows the most important actions at the top of the page, and the others in a
 });
 
 it('names the VMs that nobody looks after once their host is removed', async () => {
-  await act(async () => await renderConsole(<Shown as={HostButtons} />, healthy()));
+  await act(async () => await renderConsole(<Shown as={HostButtons} />, healthy(), changeHandlers()));
   await press('Host');
   await press('Remove from cluster', 'menuitem');
   expect((await screen.findByText(/^Minime will neither restart/)).textContent).toContain(
