@@ -200,6 +200,28 @@ it('a host that is added again does not get its old VMs back', () =>
     expect(site.runsOn('web')).toEqual([]);
   }));
 
+it('a new host has the quorum disks of the others before its engine starts', () =>
+  withHosts(four, async (site) => {
+    await site.outcome(site.membership.remove('n4'));
+    vi.spyOn(site.cluster, 'startEngine').mockImplementation(() => {
+      throw new Error('cut off');
+    });
+    await expect(site.outcome(site.membership.add('n4'))).rejects.toThrow('cut off');
+    const list = await site.outcome(fetching.mirrorListOn(site.host('n4'), 'n4', 'n3'));
+    expect(Object.keys(list?.content?.files ?? {})).toContain(`definitions/${uuid}.json`);
+  }));
+
+it('a new host that cannot store them does not join', () =>
+  withHosts(four, async (site) => {
+    await site.outcome(site.membership.remove('n4'));
+    const full = refuseCopies(['n4'], 'n3');
+    await expect(site.outcome(site.membership.add('n4'))).rejects.toThrow('no space left');
+    expect(site.membership.hosts).toEqual(['n1', 'n2', 'n3']);
+    full.mockRestore();
+    await site.outcome(site.membership.add('n4'));
+    expect(site.membership.hosts).toContain('n4');
+  }));
+
 it('the definitions of a dead host that is removed stay as plain files', () =>
   withHosts(four, async (site) => {
     const host = site.host('n1');

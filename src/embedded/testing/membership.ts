@@ -99,7 +99,7 @@ export class Membership {
       await onHost(cluster, boot.host, () => agents.stop(boot));
       await this.#deleteRunFiles(boot.host, ['homes', aloneFolder]);
     }
-    installations.setCluster(hosts);
+    await this.#configure(hosts);
     engine.isQuiesced = false;
     engine.setHosts(hosts);
     for (const boot of boots.filter(({ life }) => !life.over)) cluster.startEngine(boot);
@@ -153,6 +153,26 @@ export class Membership {
     installations.setSingle(keep);
     cluster.agents.start(bootOf(cluster, keep));
     cluster.tell(keep, 'continues as a single host');
+  }
+
+  /** New hosts fetch what the members know before their engine starts. If they cannot, they do not join. */
+  async #configure(hosts: readonly string[]): Promise<void> {
+    const { engine, installations } = this.#cluster;
+    const members = engine.hosts.filter((name) => installations.servesCluster(name));
+    const isNew = (name: string): boolean =>
+      !engine.hosts.includes(name) || installations.of(name) === undefined;
+    const newcomers = members.length === 0 ? [] : hosts.filter(isNew);
+    installations.setCluster(hosts);
+    for (const name of newcomers) installations.disable(name, 'hasEngine');
+    try {
+      for (const name of newcomers) await this.#vmcl(name, 'catch-up', ...members);
+    } catch (error) {
+      installations.setCluster(engine.hosts);
+      for (const name of newcomers)
+        for (const part of ['hasUnits', 'hasEngine'] as const) installations.disable(name, part);
+      throw error;
+    }
+    installations.setCluster(hosts);
   }
 
   #quorate(hosts: readonly string[]): Boot[] {

@@ -17,8 +17,13 @@ const manifestWith = (paths: string[], units: string[]): Manifest => ({
 });
 
 it('never retires what belongs to others, or what hosts have stored', () => {
-  const paths = ['/etc/default/sbd', '/etc/minime/../passwd', '/var/lib/minime/policy.json', '/etc/minimed'];
-  const before = manifestWith(paths, ['sbd.service', 'minime-x --all']);
+  const paths = [
+    '/etc/corosync/authkey',
+    '/etc/minime/../passwd',
+    '/var/lib/minime/policy.json',
+    '/etc/minimed',
+  ];
+  const before = manifestWith(paths, ['corosync.service', 'minime-x --all']);
   expect(retiredOf(before, { files: [], units: [] })).toEqual({ files: [], units: [] });
 });
 

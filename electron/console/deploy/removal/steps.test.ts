@@ -42,3 +42,19 @@ it('warns of each VM whose autostart the host withholds', async () => {
   await execute(steps, { reporter, signal: new AbortController().signal });
   expect(findings).toMatchObject(lines.map((title) => ({ severity: 'warning', host: 'n1', title })));
 });
+
+it.each([
+  ['active', true, false],
+  ['active', false, true],
+  ['inactive', true, true],
+])(
+  'withdraws a pledge only if there is one: Pacemaker %s, its drop-in %s',
+  async (state, hasFile, isSkipped) => {
+    const { action } = stopSteps(node, [], false, true).find(({ id }) => id.endsWith('/disarm'));
+    const exec = async (tool) =>
+      tool !== 'systemctl'
+        ? { code: hasFile ? 0 : 1, stdout: '', stderr: '' }
+        : { code: state === 'active' ? 0 : 3, stdout: `${state}\n`, stderr: '' };
+    expect(await action.done({ label: 'n1', exec })).toBe(isSkipped);
+  },
+);

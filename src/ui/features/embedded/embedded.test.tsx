@@ -159,6 +159,9 @@ describe('breaking it', () => {
     expect(await items(embedded())).toEqual(['Test fencing', 'Test the watchdog']);
     expect(await items(healthy())).toEqual([
       'Add a host',
+      'Replace a host',
+      'Remove a host',
+      'Change the fencing',
       'Test fencing',
       'Test the watchdog',
       'Shrink to one host',

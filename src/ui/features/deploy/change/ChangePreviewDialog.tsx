@@ -56,13 +56,13 @@ export function ChangePreviewDialog({ title, clusterId, change, edit, close }: C
       {...{ submit, close }}
     >
       <Content>
-        <h3>{words.steps}</h3>
+        <h2>{words.steps}</h2>
         <ol>
           {steps.map((step) => (
             <li key={step}>{step}</li>
           ))}
         </ol>
-        <h3>{words.afterwards}</h3>
+        <h2>{words.afterwards}</h2>
         <p>{protection}</p>
         <VmsLeftAlone clusterId={clusterId} isLeaving={(host) => leftAlone.includes(host)} />
         {leftAlone.map((node) => (
