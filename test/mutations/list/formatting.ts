@@ -103,11 +103,11 @@ export const formatting: Mutation[] = [
   {
     name: 'wipe-disk-of-lost-host',
     promise: 'The quorum disk of a host that is gone is kept.',
-    file: 'electron/console/deploy/membership/removeHost.ts',
-    from: 'if (own === undefined) return [];',
-    to: 'own ??= [];',
+    file: 'electron/console/deploy/membership/leave.ts',
+    from: 'keepsDisk || isUnknown',
+    to: 'isUnknown',
     caughtBy: {
-      file: 'electron/console/deploy/membership/removeHost.test.ts',
+      file: 'electron/console/deploy/membership/preview.test.ts',
       name: 'keeps the quorum disk of a host that is gone: VMs that were not restarted are defined only there',
     },
   },

@@ -66,7 +66,6 @@ it('keeps the passwords of a fence agent that the admin has left empty', () => {
 it.each([
   ['device', 'installed', 'n3', ['wipefs']],
   ['device', 'cleaned', undefined, ['wipefs']],
-  ['device', 'lost', undefined, []],
   ['device', 'lost', 'n3', []],
   ['copies', 'installed', 'n3', ['n3']],
   ['copies', 'lost', undefined, ['--keep-files']],
@@ -79,3 +78,7 @@ it.each([
     expect(steps.map(({ action }) => action.argv.at(kind === 'copies' ? -1 : 0))).toEqual(words);
   },
 );
+
+it('keeps the quorum disk of a host that is gone: VMs that were not restarted are defined only there', () => {
+  expect(diskSteps(situationOf(specOf(3), { remove: ['n3'] }))).toEqual([]);
+});

@@ -85,11 +85,11 @@ function xpathStep(
   node: Node,
   slug: string,
   title: string,
-  xpath: string,
+  paths: readonly string[],
   isLeft: (cib: XmlElement) => boolean,
 ): Step {
   return commandStep(node, 'configuration', slug, title, {
-    argv: ['cibadmin', '--delete-all', '--force', '--xpath', xpath],
+    argv: ['cibadmin', '--delete-all', '--force', '--xpath', paths.join('|')],
     done: async (probe) => {
       const cib = await liveCib(probe);
       return cib !== null && !isLeft(cib);
@@ -102,7 +102,7 @@ const nodeStep = (node: Node, name: string): Step =>
     node,
     `forget-${name}`,
     `Have Pacemaker forget ${name}`,
-    `//nodes/node[@uname='${name}'] | //node_state[@uname='${name}']`,
+    [`//nodes/node[@uname='${name}']`, `//node_state[@uname='${name}']`],
     (cib) => findAll(cib, ({ attributes }) => attributes['uname'] === name).length > 0,
   );
 
@@ -123,7 +123,7 @@ function formerFencingSteps({ spec, timing }: Design, node: Node): Step[] {
         node,
         `former-${id}`,
         `Withdraw ${id} if it is of a former fencing`,
-        `//rsc_location[@rsc='${id}'] | //primitive[@id='${id}']`,
+        [`//rsc_location[@rsc='${id}']`, `//primitive[@id='${id}']`],
         (cib) => isFormer(agentOf(cib, id), agentOf(wanted, id)),
       ),
     ),
@@ -132,7 +132,7 @@ function formerFencingSteps({ spec, timing }: Design, node: Node): Step[] {
         node,
         `former-${name}`,
         `Withdraw a former ${name}`,
-        `//crm_config//nvpair[@name='${name}']`,
+        [`//crm_config//nvpair[@name='${name}']`],
         (cib) => isFormer(property(cib, name), property(wanted, name)),
       ),
     ),

@@ -32,7 +32,7 @@ export const matching =
   (xpath: string) =>
   ({ tag, attributes }: XmlElement): boolean =>
     xpath
-      .split(' | ')
+      .split('|')
       .some(
         (path) =>
           path.includes(`/${tag}[`) &&
