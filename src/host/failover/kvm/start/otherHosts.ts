@@ -71,7 +71,10 @@ export class VmsOfOtherHosts {
       vm: { uuid: string };
       tier: number;
     }): Promise<TierMember> => {
-      const runs = survey.running.some((vm) => vm.uuid === uuid && !vm.starting);
+      // A VM counts as starting for some seconds after its start, even if its host has finished its rejoin.
+      const runs = survey.running.some(
+        (vm) => vm.uuid === uuid && !(vm.starting && survey.rejoining === true),
+      );
       if (!runs) return { tier, holdsBack: survey.rejoining === true };
       const up = this.#up.get(uuid) ?? { since: clock.elapsed(), hasAnswered: false };
       this.#up.set(uuid, up);
