@@ -46,8 +46,8 @@ const command = new Command('demo')
   .addArgument(
     new Argument(
       '[kind]',
-      'with simulated ESXi hosts, of a total loss, of an intrusion, or without shared storage',
-    ).choices(['vmware', 'recovery', 'vault', 'replica']),
+      'with simulated ESXi hosts, of a total loss, of an intrusion, without shared storage, or with a UPS',
+    ).choices(['vmware', 'recovery', 'vault', 'replica', 'power']),
   )
   .addOption(new Option('--like <distribution>', 'with the differences of this distribution').choices(likes))
   .parse();

@@ -158,8 +158,8 @@ export const failoverSuites = (seed: number): LongSuite[] => [
   {
     name: 'routine',
     needs: ['lab'],
-    runs: [lab('routine')],
-    minutes: 16,
+    runs: [lab('routine'), { argv: ['npm', 'run', 'demo:power'] }],
+    minutes: 22,
     guards: ['src/host/actions/pause', 'src/host/actions/shutdown'],
   },
   {
