@@ -116,7 +116,8 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
     await untilRunning(site, { n2: 'quick slow' });
     await site.lab.boot('n1');
     await site.untilHealthy();
-    await untilVotes('n2', /Expected votes: +3[^]*Total votes: +3/);
+    for (const host of site.hosts)
+      await untilVotes(host, /Expected votes: +3[^]*Total votes: +3[^]*1 +Qdevice/);
     expect([await running(site), await tell('n2', 'ls /var/lib/minime/survivor.json')]).toEqual([
       ['', 'quick slow'],
       expect.stringContaining('No such file'),

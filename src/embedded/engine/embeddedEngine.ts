@@ -218,6 +218,10 @@ export class EmbeddedEngine {
     this.#look();
   }
 
+  retryWitness(boot: Boot): void {
+    if (this.#members.retryWitness(boot)) this.#look();
+  }
+
   stopWaiting(boot: Boot): void {
     this.#members.stopWaiting(boot);
     this.#look();

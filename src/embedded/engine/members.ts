@@ -81,8 +81,23 @@ export class Members {
     });
     const { total, needed } = tally(changed, this.#options.hosts.length, this.#witnessVote(side));
     if (total > expected || total < needed) return false;
+    const wasExpected = this.#tally(side).expected;
     for (const [index, member] of side.entries()) Object.assign(this.#voter(member), changed[index]);
+    if (expected !== wasExpected) this.#checkClients(side);
     return true;
+  }
+
+  /** Starts the client of the witness on this host again. False if it had not ended. */
+  retryWitness(boot: Boot): boolean {
+    if (this.#voter(boot).hasLostClient !== true) return false;
+    this.#voter(boot).hasLostClient = this.#sideOf(boot).some((member) => this.#voter(member).votes !== 1);
+    return true;
+  }
+
+  /** The clients of the witness end unless each host has exactly one vote. */
+  #checkClients(side: readonly Boot[]): void {
+    if (side.some((member) => this.#voter(member).votes !== 1))
+      for (const member of side) this.#voter(member).hasLostClient = true;
   }
 
   /** A reload of the configuration ends what was set at run time. */
@@ -110,6 +125,8 @@ export class Members {
       return silent === 'no' || (silent === 'for-a-moment' && this.#views.get(a)?.includes(b) === true);
     });
     this.#electWithWitness(sides);
+    for (const side of sides)
+      if (side.some((boot) => this.#sideOf(boot).length < side.length)) this.#checkClients(side);
     const quorate = sides.filter((side) => this.#count(side));
     for (const side of sides) {
       const names = side.map(({ host }) => host).join(' ');
@@ -159,7 +176,10 @@ export class Members {
     const { hosts, reachesWitness } = this.#options;
     if (reachesWitness === undefined || hosts.length !== 2) return undefined;
     const hasVote = side.some(
-      (boot) => reachesWitness(boot.host) && (side.length > 1 || boot === this.#votedFor),
+      (boot) =>
+        this.#voter(boot).hasLostClient !== true &&
+        reachesWitness(boot.host) &&
+        (side.length > 1 || boot === this.#votedFor),
     );
     return hasVote ? 1 : 0;
   }

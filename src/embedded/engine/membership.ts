@@ -25,6 +25,8 @@ export interface Voter {
   /** `wait_for_all` is armed. Corosync arms it at its start, and again at every loss of quorum. */
   waits: boolean;
   isQuorate: boolean;
+  /** Set once its client of the witness has ended, because a host had another number of votes than one. */
+  hasLostClient?: boolean;
 }
 
 export const newVoter = (): Voter => ({ votes: 1, expected: undefined, waits: true, isQuorate: false });

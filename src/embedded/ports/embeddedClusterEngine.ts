@@ -173,6 +173,10 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     return ['sbd.service'];
   }
 
+  async retryWitness(): Promise<void> {
+    this.#options.engine.retryWitness(this.#options.boot);
+  }
+
   async hold(parts: 'pacemaker' | 'all', { isLasting }: { isLasting: boolean }): Promise<void> {
     this.#options.machine.engineHeld = isLasting ? 'lasting' : 'until-boot';
     await this.#options.stop(parts);

@@ -124,6 +124,8 @@ export interface ClusterEngine {
    * services. Leaves an engine alone that an admin has stopped.
    */
   retryStartup(): Promise<string[]>;
+  /** Starts the client of the witness again if it has failed, without waiting for it. */
+  retryWitness(): Promise<void>;
   /**
    * Stops Pacemaker cleanly, after which SBD no longer resets this host for a loss of quorum. With `all`, also
    * stops Corosync and SBD, unless the host is shutting down. They stay stopped until `release`, or until the

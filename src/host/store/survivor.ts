@@ -15,6 +15,10 @@ import { isUnchecked } from './voters.ts';
  * newest data. It stores that fact, and casts its partner's vote too. Two votes of three are a quorum without
  * the witness. After a boot they and the witness's vote are all three, which ends Corosync's wait for all.
  *
+ * The witness's client ends if it starts, or sees the expected votes change, while a host has another number
+ * of votes than one (`check_vqinfo_validity` in corosync-qdevice). That happens on both hosts when the partner
+ * returns, so each starts its client again once the votes are as usual.
+ *
  * The mark must be gone before the partner decides anything. A partner that returns first compares its record
  * of copies, and pledges, so both calls remove the mark even if the agent here does not run.
  */
@@ -58,11 +62,16 @@ export async function tendVotes(host: Host): Promise<void> {
       if (!(await hasSurvived(host, state, partner))) return;
       await mark(host, partner);
     }
+    // After a boot, the witness's client must have started before this host takes a second vote.
+    if (isAlone && !state.quorate && state.witness?.votes !== true) return;
     const votes = isAlone ? 2 : 1;
     if (ownVotes !== votes || state.votes?.expected !== allVotes)
       await host.engine.setVotes({ [self]: votes }, allVotes);
   };
   if (await isAnythingDue(host)) await host.exclusively('votes', tend);
+  const { witness, memberVotes = {} } = await host.engine.state();
+  if (witness?.votes === false && Object.values(memberVotes).every((votes) => votes === 1))
+    await host.engine.retryWitness();
 }
 
 /** Takes the vote of a partner that is about to leave, so that this host needs the witness at no moment. */

@@ -99,6 +99,7 @@ export function aloneEngine({ clusterName, nodeName }: HostConfig, folders: Docu
     published: async () => new Map(),
     happened: async () => [],
     retryStartup: async () => [],
+    retryWitness: nothing,
     hold: nothing,
     release: nothing,
     startParts: nothing,

@@ -31,7 +31,7 @@ import { askFenceDevices } from './resources/fenceDevices.ts';
 import { Resources } from './resources/resources.ts';
 import { VirtualIps } from './resources/virtualIps.ts';
 import * as services from './services.ts';
-import { doWithoutWitness, retryStartup } from './startup.ts';
+import { doWithoutWitness, retryStartup, retryWitness } from './startup.ts';
 
 export interface PacemakerEngineOptions {
   runner: Runner;
@@ -179,6 +179,10 @@ export class PacemakerEngine implements ClusterEngine {
     return await retryStartup(this.#runner);
   }
 
+  retryWitness(): Promise<void> {
+    return retryWitness(this.#runner);
+  }
+
   hold(parts: 'pacemaker' | 'all', { isLasting }: { isLasting: boolean }): Promise<void> {
     return this.#changingAll(services.hold(this.#runner, parts, isLasting));
   }
@@ -192,11 +196,14 @@ export class PacemakerEngine implements ClusterEngine {
   }
 
   async setVotes(byMember: Record<string, number>, expected: number): Promise<void> {
-    const changes = (await this.state()).members.flatMap(({ name, nodeId }) => {
+    const { members, votes: before } = await this.state();
+    const changes = members.flatMap(({ name, nodeId }) => {
       const votes = byMember[name];
       return votes === undefined ? [] : [[nodeId, votes] as const];
     });
-    await this.#changingAll(setVotes(this.#runner, new Map(changes), expected));
+    await this.#changingAll(
+      setVotes(this.#runner, new Map(changes), before?.expected === expected ? undefined : expected),
+    );
   }
 
   async documents(prefix: string): Promise<Map<string, string>> {

@@ -26,3 +26,12 @@ export async function doWithoutWitness(
   if (!quorate && witness !== undefined && members.every(({ online }) => online))
     await runner.must(['corosync-cmapctl', '-s', 'quorum.cancel_wait_for_all', 'u8', '1']);
 }
+
+/** systemd restarts the client of the witness only five times. See `ClusterEngine`. */
+export async function retryWitness(runner: Pick<Runner, 'run' | 'must'>): Promise<void> {
+  const unit = 'corosync-qdevice.service';
+  if ((await runner.run(['systemctl', 'is-failed', unit])).code !== 0) return;
+  await runner.must(['systemctl', 'reset-failed', unit]);
+  // Corosync may be stopping just now, and must not be started again.
+  await runner.must(['systemctl', 'start', '--no-block', '--job-mode=ignore-requirements', unit]);
+}
