@@ -48,4 +48,5 @@ export const lengthyTests: readonly string[] = [
   'test/scenarios/vmwareMoves.test.ts',
   'test/scenarios/vmwareRandom.test.ts',
   'test/scenarios/vmwareRecovery.test.ts',
+  'test/scenarios/vmwareSiteStop.test.ts',
 ];

@@ -114,7 +114,7 @@ export type FindingId =
   | 'section-vmware' | 'vmware-disk-left-out' | 'vmware-files-not-copied' | 'vmware-host-silent' | 'vmware-leftover'
   | 'vmware-move-failed' | 'vmware-probe-failed' | 'vmware-same-uuid' | 'vmware-version' | 'vmware-vm-asks'
   | 'vmware-vm-invalid' | 'vmware-vm-snapshots' | 'vmware-vm-twice' | 'vmware-vm-unconsolidated'
-  | 'vmware-autostart-stuck' | 'vmware-no-keeper' | 'vmware-vms-unseen'
+  | 'vmware-autostart-stuck' | 'vmware-no-keeper' | 'vmware-vms-unseen' | 'vmware-waits-for-site'
   | 'vmware-journal-not-saved' | 'vmware-keeper-alone' | 'vmware-keeper-inside' | 'vmware-no-point'
   | 'vmware-stop-planned' | 'vmware-storage-lost' | 'vmware-vms-down' | 'vmware-not-removed' | 'vmware-tool-missing'
   | 'vmware-no-room' | 'vmware-rule-outdated' | 'vmware-vm-outside' | 'vmware-vm-unsupported' | 'vmware-vm-untracked'

@@ -39,8 +39,8 @@ export const vmwareSuites = (seed: number): LongSuite[] => [
   {
     name: 'vmware-hosts',
     needs: ['system', 'lab'],
-    runs: [lab('vmwareBackups', 'vmwareConsole', 'vmwareFailover')],
-    minutes: 17,
+    runs: [lab('vmwareBackups', 'vmwareConsole', 'vmwareFailover', 'vmwareSiteStop')],
+    minutes: 20,
     guards: [
       'src/host/vmware',
       'src/host/cluster/vmware-access',

@@ -20,6 +20,7 @@ import { hostStatusSchema } from './hostState.ts';
 import { vmAbilitiesSchema } from './selfTest.ts';
 import { hostFateSchema, hostSurveySchema, wantedVmSchema } from './survey.ts';
 import { vmListSchema } from './vmList.ts';
+import { stopAnswerSchema } from './vmwareSiteStop.ts';
 
 /**
  * Requests between the hosts of a cluster: JSON-RPC 2.0 with Content-Length framing on `vmcl dispatch`, which
@@ -304,6 +305,8 @@ export const dispatchCalls = {
       moment: z.object({ at: z.number(), bootId: z.string().max(200), bootedAt: z.number() }).optional(),
     }),
   },
+  /** What this host has seen of the VMware hosts in the last stop of the site, and its part in that stop. */
+  'vmware.siteStop': { params: nothing, result: stopAnswerSchema },
   /** Whether an ESXi host of the cluster answers this host. */
   'vmware.life': {
     params: z.object({ name: z.string().max(63) }),

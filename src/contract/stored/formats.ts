@@ -76,6 +76,7 @@ export const storedFormats = {
   vmwareSeen: '{state,quorum/*}/vmware/*/seen.json',
   vmwareVmx: '{state,quorum/*}/vmware/*/*-*.json',
   vmwareJournal: '{state,quorum/*}/vmware/_failover.json',
+  vmwareSiteStop: 'state/vmware/_stop.json',
   workstationMark: 'vms/.minime-*-hosts/*',
 
   acknowledged: 'cib/acknowledged-*',

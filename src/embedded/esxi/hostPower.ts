@@ -1,7 +1,7 @@
-import type { Esxi, EsxiHost, Mount } from './model.ts';
-import { noticeStorage, powerOn, stop } from './power.ts';
+import type { Esxi, EsxiHost, Mount, Vm } from './model.ts';
+import { noticeStorage, powerOn, shutDownGuest, stop } from './power.ts';
 import { reload } from './registry.ts';
-import { loseUnsaved } from './settings.ts';
+import { loseUnsaved, saveSettings } from './settings.ts';
 
 /** A host renews its locks on a datastore while it is up and reaches it, and then frees those of VMs that have ended. */
 function noteSilence({ clock }: Esxi, mount: Mount): void {
@@ -26,6 +26,29 @@ export function cutPower(esxi: Esxi, host: EsxiHost): void {
   loseUnsaved(esxi, host);
   esxi.tell(host, 'loses its power');
   esxi.changed(host);
+}
+
+/** As the real adapter's script, which ends with `poweroff`. */
+export function shutDown(esxi: Esxi, host: EsxiHost, last: readonly string[], withinS: number): void {
+  const { clock, timing } = esxi;
+  const [{ life }, end] = [host, clock.elapsed() + 1000 * withinS];
+  const after = (ms: number, work: () => void): void =>
+    void clock.after(ms, () => (host.life === life ? work() : undefined));
+  const running = (): Vm[] => [...host.vms.values()].filter(({ id, run }) => run && last.includes(id));
+  const powerOff = (): void => {
+    for (const vm of host.vms.values()) stop(esxi, vm, 'is powered off');
+    if (!host.failsToSave) saveSettings(host);
+    esxi.tell(host, 'shuts down');
+    cutPower(esxi, host);
+  };
+  const wait = (): void =>
+    running().length > 0 && clock.elapsed() < end
+      ? after(1000, wait)
+      : after(timing.hostShutdownMs, powerOff);
+  after(last.length === 0 ? 0 : 20_000, () => {
+    for (const vm of running()) if (vm.run?.toolsRun === true) shutDownGuest(esxi, vm);
+    wait();
+  });
 }
 
 export function boot(esxi: Esxi, host: EsxiHost, takesMs: number): void {

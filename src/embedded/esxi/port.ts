@@ -6,7 +6,7 @@ import { otherTaskMs, type VmwareHost, type VmwareHosts, type VmwareLogin } from
 import { sleepOn } from '../time/worldClock.ts';
 import { type Caller, Connection } from './connection.ts';
 import { mustBeNew } from './files.ts';
-import { cutPower } from './hostPower.ts';
+import { cutPower, shutDown } from './hostPower.ts';
 import { type Esxi, type EsxiHost, refusal, type Vm } from './model.ts';
 import { PortDisks } from './portDisks.ts';
 import { list, readFile, removeOwnFolder, renameFolder, writeFile } from './portFiles.ts';
@@ -67,6 +67,7 @@ function vmwareHost(esxi: Esxi, address: VmwareAddress, login: VmwareLogin, call
     // A VM that waits for its locks looks as if it were off, and starts all the same.
     powerOff: (id) =>
       vimCmd(id, (vm) => (vm.run?.phase === 'locking' ? undefined : stop(esxi, vm, 'is powered off'))),
+    powerOffHost: (last, withinS) => connection.change('ssh', (host) => shutDown(esxi, host, last, withinS)),
     answer: (id, question, choice) => vimCmd(id, (vm) => answer(esxi, vm, question, choice)),
     enableTracking: (id) =>
       afterOtherTask(esxi, connection, () =>

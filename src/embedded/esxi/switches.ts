@@ -16,6 +16,7 @@ export const defaultTiming = {
   vimCmdLimitMs: 60_000,
   startLimitMs: 300_000,
   bootMs: 120_000,
+  hostShutdownMs: 4_000,
   fenceMs: 5_000,
   powerOnMs: 1_500,
   /** From the start of a guest until its Tools run. */

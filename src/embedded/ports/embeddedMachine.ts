@@ -48,10 +48,11 @@ export class EmbeddedMachine implements Machine {
   }
 
   async identity(): Promise<MachineIdentity> {
-    const { name, wallClock } = this.#host;
+    const { name, wallClock, dmiUuid } = this.#host;
     const now = this.#clock.now();
     return {
       hostname: name,
+      dmiUuid,
       machineId: `embedded-${name}`,
       distribution: { id: 'embedded', version: '1', prettyName: 'Embedded host' },
       kernel: 'embedded',

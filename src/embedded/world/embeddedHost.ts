@@ -40,6 +40,8 @@ export interface EmbeddedHost {
   engineHeld?: 'lasting' | 'until-boot' | undefined;
   /** True if the host boots again after a reset. */
   plugged: boolean;
+  /** Set if its machine is to pass for the VM with this UUID. */
+  dmiUuid?: string;
   hypervisorAnswers: boolean;
   /** Without one, its local VMs lie on its system disk. */
   dataDisk?: DataDisk;

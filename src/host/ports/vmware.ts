@@ -107,6 +107,11 @@ export interface VmwareHost {
   shutdown(vm: string): Promise<void>;
   /** Resolves once it is off. */
   powerOff(vm: string): Promise<void>;
+  /**
+   * Has an ESXi host shut down cleanly, and does not wait for that. May be repeated. The VMs in `last` keep running for a
+   * moment, are then asked to shut down, and are waited for until `withinS` is up. Rejects with `unsupported` on Workstation.
+   */
+  powerOffHost(last: readonly string[], withinS: number): Promise<void>;
   answer(vm: string, question: string, choice: string): Promise<void>;
   /**
    * Changes only the start action, or with `entry` all of the VM's entry, and saves the settings. ESXi drops an entry that

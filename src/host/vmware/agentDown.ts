@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Finding } from '../../contract/finding.ts';
 import { minuteMs } from '../../util/units.ts';
 import { firstOf } from '../../util/words.ts';
+import { readLeaving } from '../cluster/run-files/siteStop.ts';
 import type { Host } from '../host.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
@@ -19,6 +20,8 @@ export const notePoll = (host: Host): Promise<void> =>
   writeUntilReboot(pathOf(host), String(host.clock.now()));
 
 export async function isAgentDown(host: Host, showsKeeper: boolean): Promise<boolean> {
+  // The agent of a host that shuts down ends its polls on purpose.
+  if ((await readLeaving(host)) !== undefined) return false;
   const noted = await readIfExists(pathOf(host));
   // The agent of 0.3.0 notes no polls.
   if (noted === undefined && showsKeeper) return false;

@@ -1,5 +1,6 @@
 import { toErrorInfo } from '../../contract/errors.ts';
 import { aborted, pause } from '../../util/time.ts';
+import { readSiteStop } from '../cluster/run-files/siteStop.ts';
 import type { StatusFile } from '../cluster/run-files/statusFile.ts';
 import type { VmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { keeperHome, kvmMoves, vmwareSettings } from '../cluster/vmware-access/settings.ts';
@@ -25,8 +26,19 @@ export async function keepVmware(
   const watch = host.engine.watch((what) => what === 'state' && wake());
   void aborted(signal).then(wake);
   let keeper: VmwareKeeper | undefined;
+  /** An ordered stop of the site needs the role for the last passes, and ends it itself (`VmwareStop`). */
+  const stopKeeper = async (): Promise<void> => {
+    const order = await readSiteStop(host).catch(() => undefined);
+    await keeper?.stop({ leavesStatus: order?.isOrdered === true });
+    keeper = undefined;
+  };
   /** True if there is nothing to do until a document changes. */
   const reconcile = async (): Promise<boolean> => {
+    // A keeper would start the VMs that the stop shuts down, or forget them.
+    if ((await readSiteStop(host)) !== undefined) {
+      await stopKeeper();
+      return false;
+    }
     const settings = await vmwareSettings.read(host.engine);
     if (settings.home === '') return true;
     const { moves } = await kvmMoves.read(host.engine);
@@ -56,6 +68,6 @@ export async function keepVmware(
     }
   } finally {
     watch.stop();
-    await Promise.all([keeper?.stop(), arrivals?.stop()]);
+    await Promise.all([stopKeeper(), arrivals?.stop()]);
   }
 }

@@ -3,6 +3,7 @@ import type { KvmMove } from '../../contract/host-api/kvmMove.ts';
 import type { KnownVmwareHost, VmwareSettings } from '../../contract/vmware/vmwareSettings.ts';
 import { minuteMs } from '../../util/units.ts';
 import type { DiskKey } from '../cluster/quorum-disk/signedFile.ts';
+import { isPaused } from '../cluster/run-files/pause.ts';
 import type { StatusFile } from '../cluster/run-files/statusFile.ts';
 import { notKeeper, type VmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { vmsOnKvm } from '../cluster/vmware-access/onKvm.ts';
@@ -59,7 +60,8 @@ export class VmwareKeeper {
     // First, since the watches begin with the last states that this inherits.
     this.#failover ??= await EsxiFailover.open(this.#host, this.#disk, this.#wake);
     const watches = await this.#follow(settings.hosts);
-    this.#prober.startDue(watches);
+    const paused = await isPaused(this.#host);
+    if (!paused) this.#prober.startDue(watches);
     const [record, { restarts }] = await Promise.all([
       knownCopies(this.#host),
       pendingRestarts.read(this.#host.engine),
@@ -88,11 +90,14 @@ export class VmwareKeeper {
     const recorded = new Map(watches.map((watch) => [watch, watch.live]));
     const found = await this.#failover.reconcile(settings, moves, watches, () => view().hosts);
     if (found.some(({ id }) => id === 'vmware-journal-not-saved')) recorded.clear();
-    const { hosts, problems } = view();
-    problems.push(
+    const { hosts, problems: seen } = view();
+    const problems = [
+      ...seen.filter(({ id, host = '' }) => id !== 'vmware-host-silent' || !this.#failover?.awaits(host)),
       ...found,
-      ...this.#restarter.reconcile({ restarts, moves, record, watches, recorded, isFailingOver }),
-    );
+      ...(paused
+        ? []
+        : this.#restarter.reconcile({ restarts, moves, record, watches, recorded, isFailingOver })),
+    ];
     await this.#status.show({
       keeper: { hosts, progress: this.#departures.progress(), points: this.#failover.kvm.points },
       problems,
@@ -105,7 +110,8 @@ export class VmwareKeeper {
     this.#vmCount = count;
   }
 
-  async stop(): Promise<void> {
+  /** With `leavesStatus`, the sender still takes this host for the keeper. */
+  async stop({ leavesStatus = false } = {}): Promise<void> {
     this.#prober.stop();
     this.#restarter.stop();
     const watches = [...this.#watches.values()].map((watch) => watch.stop());
@@ -113,7 +119,7 @@ export class VmwareKeeper {
       this.#failover?.stop(),
       ...watches,
       this.#departures.stop(),
-      this.#status.show(notKeeper),
+      leavesStatus ? undefined : this.#status.show(notKeeper),
     ]);
   }
 

@@ -8,15 +8,16 @@ import { makeFolder } from '../cluster/quorum-disk/room.ts';
 import { seal, unseal } from '../cluster/quorum-disk/signed.ts';
 import { type DiskKey, readSigned } from '../cluster/quorum-disk/signedFile.ts';
 import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
-import { localCopy, stateFile } from '../cluster/vmware-access/lastState.ts';
+import { journalFile, localCopy, stateFile } from '../cluster/vmware-access/lastState.ts';
 import { isProbeVm } from '../cluster/vmware-access/ownThings.ts';
 import { pendingRestarts } from '../cluster/vmware-access/restarts.ts';
 import { keeperHome, vmwareSettings } from '../cluster/vmware-access/settings.ts';
+import { stopRecordFile } from '../cluster/vmware-access/stopRecord.ts';
 import type { Host } from '../host.ts';
 import { poll } from '../store/voters.ts';
 import { rm, stat } from '../util/files.ts';
 import { isMissing, namesIn } from '../util/filesIfThere.ts';
-import { asCopy, journalFile, writeJournalCopy } from './failover/journal.ts';
+import { asCopy, writeJournalCopy } from './failover/journal.ts';
 import { type StoredState, storedStateSchema } from './failover/state.ts';
 import { KeptFiles, keeperDisk } from './keptFiles.ts';
 
@@ -140,7 +141,7 @@ export async function keepLocalCopy(host: Host, signed: string): Promise<void> {
     await new KeptFiles(disk, name).keepState(host, state, new Map(uuids));
   if (journal !== undefined) await writeJournalCopy(host, journal);
   for (const name of await namesIn(disk.folder))
-    if (name !== journalFile && !names.includes(name))
+    if (![journalFile, stopRecordFile, ...names].includes(name))
       await rm(join(disk.folder, name), { recursive: true, force: true });
 }
 

@@ -19,6 +19,7 @@ const neverNotified: Ids = new Set([
 const outages: Ids = new Set([
   'vmware-vms-down',
   'vmware-vms-unseen',
+  'vmware-waits-for-site',
   'vmware-storage-lost',
   'vmware-vm-asks',
 ]);

@@ -4,6 +4,7 @@ import { minuteMs } from '../../util/units.ts';
 import { firstOf } from '../../util/words.ts';
 import { noteEvent } from '../cluster/history/note.ts';
 import { notifyInBackground } from '../cluster/notify/send.ts';
+import { isPaused } from '../cluster/run-files/pause.ts';
 import type { StatusFile } from '../cluster/run-files/statusFile.ts';
 import { standbyStatusFile, type VmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { localCopy, localCopyFolder } from '../cluster/vmware-access/lastState.ts';
@@ -82,6 +83,11 @@ export class KeeperStandby {
       if (this.#version !== undefined) await rm(localCopyFolder(host), { recursive: true, force: true });
       this.#version = undefined;
       this.#gap = undefined;
+      return await this.#status.show({ problems: [] });
+    }
+    // A pause has no keeper, and is a problem of its own. The time for the next keeper counts from its end.
+    if (await isPaused(host)) {
+      this.#gap &&= { ...this.#gap, since: host.clock.elapsed(), movableSince: undefined };
       return await this.#status.show({ problems: [] });
     }
     const [state, home = ''] = await Promise.all([host.engine.state(), keeperHome(host, settings)]);

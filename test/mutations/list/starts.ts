@@ -184,7 +184,7 @@ export const starts: Mutation[] = [
     name: 'esxi-start-replica',
     promise: 'A failover starts the replica of an ESXi VM.',
     file: 'src/host/vmware/failover/fromReplica.ts',
-    from: '{ fencedAt: off.at, leastLossS, allowedS: replica.mostLossS }',
+    from: '{ fencedAt, leastLossS, allowedS: replica.mostLossS }',
     to: 'undefined',
     caughtBy: { file: 'test/scenarios/esxiReplicas.test.ts', name: 'the next keeper finds the replica' },
   },

@@ -187,6 +187,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/cluster/vmware-access/probe/probeVm.ts': [1, 'temporary'],
     'src/host/cluster/vmware-access/restarts.ts': [1, 'vmwareRestarts'],
     'src/host/cluster/vmware-access/settings.ts': [2, 'vmwareSettings', 'kvmMoves'],
+    'src/host/cluster/vmware-access/stopRecord.ts': [1, 'vmwareSiteStop'],
     'src/host/vmware/keptFiles.ts': [4, 'vmwareState', 'vmwareSeen', 'vmwareVmx'],
     'src/host/vmware/failover/bmc.ts': [1, 'esxiBoards'],
     'src/host/vmware/failover/journal.ts': [1, 'vmwareJournal'],

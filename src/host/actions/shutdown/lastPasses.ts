@@ -9,6 +9,10 @@ const mostFailures = 6;
 const stalledMs = 5 * minuteMs;
 
 interface LastPasses {
+  /** When the VMs were off. The default is now. */
+  since?: number;
+  /** Selects the VMs. The default is those on KVM. */
+  isOwn?: (status: SendingStatus) => boolean;
   /** True once the shutdown can wait no longer. */
   isLate(): boolean;
   /** The other hosts whose replicas are worth waiting for. */
@@ -21,13 +25,13 @@ interface LastPasses {
  */
 export async function untilLastPasses(host: Host, passes: LastPasses): Promise<Record<string, string>> {
   const { clock } = host;
-  const stoppedAt = clock.now();
+  const { since: stoppedAt = clock.now(), isOwn = ({ from }) => from === undefined } = passes;
   const isWhole = ({ at = 0 }: SendingStatus): boolean => at >= stoppedAt;
   let progress = { mark: '', at: clock.elapsed() };
   const failedBefore = new Map<string, number>();
   for (; ; await clock.sleep(lookEveryMs)) {
     const now = clock.elapsed();
-    const all = (await readSending(host)).filter(({ from }) => from === undefined);
+    const all = (await readSending(host)).filter(isOwn);
     const behind = all.filter(
       (each) => !isWhole(each) && each.error?.message !== earlierReplicaIsKept.message,
     );

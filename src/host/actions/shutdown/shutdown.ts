@@ -12,6 +12,7 @@ import { kvmGuests, patiently } from './kvmGuests.ts';
 import { untilLastPasses } from './lastPasses.ts';
 import { spareTheOthers } from './lastVote.ts';
 import { stopInTiers } from './stopInTiers.ts';
+import { VmwareStop } from './vmwareStop.ts';
 import { WithSite } from './withSite.ts';
 
 /** systemd allows 25 minutes for the whole shutdown. */
@@ -30,12 +31,15 @@ export function shutDownHost(host: Host): Promise<void> {
     if ((await readLeaving(host))?.stage === 'done') return;
     const end = host.clock.elapsed() + wholeMs;
     const site = new WithSite(host, { stoppingMs: shuttingDownMs, wholeMs });
+    const vmware = new VmwareStop(host, site);
     await attempt(host, 'the run record could not be frozen', () => freezeRunRecord(host));
     const fellows = await Fellows.watch(host);
     try {
       await site.follow(fellows);
-      await attempt(host, 'VMs could not be shut down', () => endVms(host, site, end));
+      await attempt(host, 'VMs could not be shut down', () => endVms(host, site, vmware, end));
+      await attempt(host, 'VMs on VMware could not be shut down', () => vmware.finish());
       await attempt(host, 'the stop of the site was not completed', () => site.finish());
+      await vmware.powerOff();
       if (!(await site.areAllLeaving()))
         await attempt(host, 'the other hosts may lose their quorum', () => spareTheOthers(host, fellows));
     } finally {
@@ -49,11 +53,11 @@ export function shutDownHost(host: Host): Promise<void> {
 }
 
 /** `end` is by `clock.elapsed`. */
-async function endVms(host: Host, site: WithSite, end: number): Promise<void> {
+async function endVms(host: Host, site: WithSite, vmware: VmwareStop, end: number): Promise<void> {
   const { policy } = await policyForFailover(host);
   if (policy.failover.hostShutdown === 'migrate' && !site.hasBegun)
     await attempt(host, 'VMs could not be moved off', () => moveOff(host, site.begun));
-  const forced = await stopVms(host, policy, site);
+  const forced = await stopVms(host, policy, site, vmware);
   await showLeaving(host, { tiers: [], running: 0, stage: 'replicas' });
   const replicas = await untilLastPasses(host, {
     isLate: () => host.clock.elapsed() >= end || site.isLateForPasses,
@@ -65,11 +69,11 @@ async function endVms(host: Host, site: WithSite, end: number): Promise<void> {
   await site.withOwnDisk(() => noteAllStopped(host, replicas, site.hasBegun));
 }
 
-function stopVms(host: Host, policy: Policy, site: WithSite): Promise<string[]> {
+function stopVms(host: Host, policy: Policy, site: WithSite, vmware: VmwareStop): Promise<string[]> {
   const end = host.clock.elapsed() + shuttingDownMs;
   return stopInTiers(host, {
     policy,
-    guests: () => kvmGuests(host),
+    guests: async () => [...(await vmware.guests()), ...(await kvmGuests(host))],
     tiersElsewhere: () => site.tiersElsewhere,
     leftMs: () => site.msUntilForced ?? end - host.clock.elapsed(),
     onLook: (tiers, running) => showLeaving(host, { tiers, running, stage: 'vms' }),

@@ -31,6 +31,7 @@ import { fateSeenHere } from '../../cluster/survey/fates.ts';
 import { surveyHost } from '../../cluster/survey/ownSurvey.ts';
 import { storePledge } from '../../cluster/survey/pledges.ts';
 import { withHost } from '../../cluster/vmware-access/reach.ts';
+import { answerSiteStop } from '../../cluster/vmware-access/stopRecord.ts';
 import { mustBeReceivable } from '../../copies/gate.ts';
 import { copiesSeenHere } from '../../copies/locate.ts';
 import { isOrderedHere } from '../../copies/order.ts';
@@ -162,6 +163,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
       ...(await answerKeeperState(host, params)),
       moment: await momentNow(host),
     }),
+    'vmware.siteStop': () => answerSiteStop(host),
     'vmware.life': ({ name }) => withHost(host, name, ({ vmware }) => vmware.signsOfLife()),
     'diskCopy.store': (copy) => storeInMirror(host, copy),
     'diskCopy.file': async ({ home, name }) => ({

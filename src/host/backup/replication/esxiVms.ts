@@ -13,6 +13,7 @@ import { readVmwareStatus } from '../../cluster/run-files/vmwareStatus.ts';
 import { type KeptVm, keptVms } from '../../cluster/vmware-access/keptVms.ts';
 import { reach } from '../../cluster/vmware-access/reach.ts';
 import { readVmwareSettings } from '../../cluster/vmware-access/settings.ts';
+import { readStopPart } from '../../cluster/vmware-access/stopRecord.ts';
 import { clusterHosts, nodeNameOf } from '../../host.ts';
 import { generationIn } from '../../replicas/generation.ts';
 import { isClone, originsIn } from '../../replicas/origins.ts';
@@ -86,12 +87,13 @@ export class EsxiVms implements ReplicatedVms {
     }
     this.#keeperSince ??= host.clock.elapsed();
     const isNewKeeper = host.clock.elapsed() - this.#keeperSince < graceMs;
-    const [esxiVms, settings, copies, cluster, { policy }] = await Promise.all([
+    const [esxiVms, settings, copies, cluster, { policy }, stop] = await Promise.all([
       keptVms(host, origins),
       readVmwareSettings(host),
       knownCopies(host),
       clusterHosts(host),
       policyForFailover(host),
+      readStopPart(host),
     ]);
     const esxiHosts = siteHosts({ settings, keeper });
     const linuxHosts = cluster?.hosts ?? [];
@@ -119,6 +121,9 @@ export class EsxiVms implements ReplicatedVms {
       if (sender !== undefined && !hostNames.some((name) => name === sender.status.peer))
         Object.assign(sender.status, { peer: undefined, at: undefined });
       const generation = generationIn(copies.get(vm.uuid));
+      const lastPassFrom = stop?.lastPassesFrom;
+      const hadLastPass = lastPassFrom !== undefined && (sender?.status.at ?? 0) >= lastPassFrom;
+      const changeMark = String(host.clock.elapsed());
       return {
         vm,
         from: vm.host,
@@ -129,14 +134,14 @@ export class EsxiVms implements ReplicatedVms {
         // Half a round is taken off, so that the pass begins in the round that is nearest to the interval.
         restMs: 1000 * (shortestVmwareIntervalS - shortestIntervalS / 2),
         obstacle:
-          whyWait(vm, { isNewKeeper }) ??
+          whyWait(vm, { isNewKeeper, hadLastPass }) ??
           esxiHosts.find(({ name }) => name === vm.host)?.silent?.error ??
           whyNoReplica(vm, wish, { ...settings, all: esxiHosts, linux: linuxHosts }),
-        // If any of these values changes, the next pass begins at once.
-        run: [vm.vmx, vm.name, generation, wantedPeer, wish.folder].join(),
+        // If any of these values changes, the next pass begins at once. A last pass is due in each round.
+        run: [vm.vmx, vm.name, generation, wantedPeer, wish.folder, lastPassFrom && changeMark].join(),
         // The mark is always new, so the VM never counts as unchanged: ESXi has no write counters, and a VM
         // that is off may have run between two rounds.
-        changeMark: String(host.clock.elapsed()),
+        changeMark,
         choosePeer: (links, { except }) => {
           const answering = candidates.filter(({ name, silent }) => name !== except && silent === undefined);
           const peers = answering.map((peer) => ({
@@ -153,7 +158,11 @@ export class EsxiVms implements ReplicatedVms {
 }
 
 /** Returns why the passes of a VM have to wait, although nothing is wrong. */
-function whyWait(vm: KeptVm, { isNewKeeper }: { isNewKeeper: boolean }): ErrorInfo | undefined {
+function whyWait(
+  vm: KeptVm,
+  { isNewKeeper, hadLastPass }: Record<'isNewKeeper' | 'hadLastPass', boolean>,
+): ErrorInfo | undefined {
+  if (hadLastPass) return { kind: 'busy', message: 'It has had its last pass before the site stops.' };
   if (isNewKeeper) return { kind: 'busy', message: 'Its replication is starting.' };
   if (vm.isSwitching) return { kind: 'busy', message: 'It is being moved to KVM.' };
   return undefined;

@@ -32,6 +32,9 @@ export async function readLastState(disk: DiskKey): Promise<LastState | undefine
   return { state: found.value.state, uuids: uuidsOf(found.value.state, new Map(found.value.uuids)) };
 }
 
+/** The journal lies beside the folders of the VMware hosts, none of which can have this name. */
+export const journalFile = '_failover.json';
+
 export const localCopyFolder = (host: Host): string => join(host.paths.state, 'vmware');
 
 /** This host's copy of the keeper's files. */

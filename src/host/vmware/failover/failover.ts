@@ -2,12 +2,14 @@ import { randomUUID } from 'node:crypto';
 import type { Finding } from '../../../contract/finding.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import type { VmwareHostView } from '../../../contract/host-api/vmwareSection.ts';
+import type { StopRecord } from '../../../contract/host-api/vmwareSiteStop.ts';
 import type { VmwareSettings } from '../../../contract/vmware/vmwareSettings.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
 import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
 import type { DiskKey } from '../../cluster/quorum-disk/signedFile.ts';
 import { activityWriter } from '../../cluster/run-files/activity.ts';
+import { isPaused } from '../../cluster/run-files/pause.ts';
 import { heldAutostarts } from '../../cluster/vmware-access/autostart.ts';
 import { pendingRestarts } from '../../cluster/vmware-access/restarts.ts';
 import { kvmMoves, vmwareSettings } from '../../cluster/vmware-access/settings.ts';
@@ -15,6 +17,7 @@ import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { inheritKeeperState } from '../keeperState.ts';
+import { findSiteStop, isAwaited, noteSiteStop } from './afterSiteStop.ts';
 import { Autostarts } from './autostart.ts';
 import { failoverCommands, obey } from './commands.ts';
 import { isUnread, readMark, readMarkAgain } from './crashes.ts';
@@ -31,7 +34,7 @@ import { ReplicaOutlook } from './replicaOutlook.ts';
 import { Reports } from './reports.ts';
 import { StaleEntries } from './staleEntries.ts';
 import { Starter } from './starter.ts';
-import { isHandled } from './state.ts';
+import { entryOf, isHandled, recordEntryOf } from './state.ts';
 import { Steps } from './steps.ts';
 
 const isFailedTry = ({ failover, phase }: KvmMove): boolean => failover === true && phase === 'failed';
@@ -54,6 +57,8 @@ export class EsxiFailover {
   readonly #began: number;
   /** True until that is reported. Undefined before the first round. */
   #hasLostState: boolean | undefined;
+  /** The stop of the site that has preceded this keeper, until the journal has it. */
+  #siteStop: StopRecord | undefined;
 
   private constructor(host: Host, journal: Journal, ownUuid: string | undefined, wake: () => void) {
     this.#host = host;
@@ -74,17 +79,12 @@ export class EsxiFailover {
 
   static async open(host: Host, disk: DiskKey, wake: () => void): Promise<EsxiFailover> {
     const { hosts } = await vmwareSettings.read(host.engine);
-    return new EsxiFailover(
-      host,
-      await Journal.open(
-        host,
-        disk,
-        hosts.map(({ name }) => name),
-        await inheritKeeperState(host, disk),
-      ),
-      (await host.machine.identity()).dmiUuid,
-      wake,
-    );
+    const names = hosts.map(({ name }) => name);
+    const journal = await Journal.open(host, disk, names, await inheritKeeperState(host, disk));
+    const opened = new EsxiFailover(host, journal, (await host.machine.identity()).dmiUuid, wake);
+    if (hosts.some((known) => known.protected))
+      opened.#siteStop = await findSiteStop(host, { ...journal.failover, stamp: journal.stamp });
+    return opened;
   }
 
   /** Waits for no ESXi host. `views`: called at the moment of the decision. */
@@ -132,9 +132,12 @@ export class EsxiFailover {
       log: host.log,
       busy: this.#steps.busy,
       runningOnKvm: this.kvm.running,
+      isPaused: await isPaused(host),
       newId: randomUUID,
     };
     const byName = new Map(watches.map((watch) => [watch.reached.known.name, watch]));
+    if (this.#siteStop !== undefined) noteSiteStop(failover, observation, this.#siteStop);
+    this.#siteStop = undefined;
     obey(failover, observation, commands);
     observe(failover, observation);
     // A new keeper first hears where the VMs run.
@@ -143,6 +146,9 @@ export class EsxiFailover {
       hasHeard && failover.down.length > 0 ? decide(failover, observation, views()) : {};
     // It is not reported as down before its replica was looked for.
     for (const vm of failover.down) if (this.outlook.isSought(vm.vmx)) verdicts.delete(vm);
+    // A pause waits only for the VMs that have no outcome yet.
+    for (const vm of observation.isPaused === true ? failover.down : [])
+      if (vm.phase !== 'starting' && recordEntryOf(failover, vm).outcome !== 'pending') verdicts.delete(vm);
     this.#starter.reconcile(observation, verdicts, byName);
     const runsOn = [...statuses].find(([, { state }]) =>
       state?.vms.some(({ uuid, power }) => uuid === this.#ownUuid && power === 'on'),
@@ -173,6 +179,12 @@ export class EsxiFailover {
   /** True if the failover is starting this VM, or will remove its entry from that host. */
   handles(host: string, vmx: string): boolean {
     return isHandled(this.#journal.failover, host, vmx);
+  }
+
+  /** True if this host has not answered since a stop of the site, and may still be booting. */
+  awaits(host: string): boolean {
+    const entry = entryOf(this.#journal.failover, host);
+    return entry !== undefined && isAwaited(entry, this.#host.clock.now());
   }
 
   async stop(): Promise<void> {

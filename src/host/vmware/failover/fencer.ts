@@ -3,6 +3,7 @@ import { minuteMs } from '../../../util/units.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { fencingFailedMessage, waitsMessage } from '../../cluster/notify/message.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
+import { isPaused } from '../../cluster/run-files/pause.ts';
 import { withHost } from '../../cluster/vmware-access/reach.ts';
 import { utcTime } from '../../copies/words.ts';
 import type { Host } from '../../host.ts';
@@ -69,6 +70,7 @@ export class Fencer {
     const board = await boardOf(host, name);
     // The last look at it is seconds old. A host that has booted since may already run VMs.
     if (cut && (await showsLife(host, name))) return;
+    if (cut && (await isPaused(host))) return;
     await this.#steps.check(() => this.#statuses.get(name)?.isQuiet === true);
     if (cut) {
       host.log.warn({ host: name }, `fencing ${name}`);

@@ -2,6 +2,7 @@ import { causeText } from '../../../contract/cluster/failover.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { firstOf } from '../../../util/words.ts';
 import { vmxOfCopy } from '../../store/register/entry.ts';
+import { isAwaited, waitsForSite } from './afterSiteStop.ts';
 import { kvmTargetOf } from './fromReplica.ts';
 import type { KvmOutlook } from './kvmOutlook.ts';
 import { hostsRunning, type Observation } from './observation.ts';
@@ -39,7 +40,8 @@ export function failoverFindings(
       `${self} is a VM on ${runsOn}, so it cannot restart the VMs of that host.`,
       'Run a Linux host of the cluster on another machine.',
     );
-  for (const { name: host, wanted } of failover.hosts) {
+  for (const entry of failover.hosts) {
+    const { name: host, wanted } = entry;
     if (statuses.get(host)?.known.stopped !== undefined)
       warn(
         'vmware-stop-planned',
@@ -73,7 +75,9 @@ export function failoverFindings(
           remedy:
             'A Linux host must have its replica or be able to read its repository. If it lacks memory, make room or lower the threshold.',
         });
-    found.push(...unseenVms(observation, host, wanted));
+    if (!isAwaited(entry, observation.now)) found.push(...unseenVms(observation, host, wanted));
+    else if (wanted.length > 0 && statuses.get(host)?.silentSince !== undefined)
+      found.push(waitsForSite(entry));
     const cutOff = wanted.flatMap((vm) => (vm.cutOff === true ? vm.name : []));
     if (cutOff.length > 0) {
       const title = `${host} has lost the storage of ${firstOf(cutOff, 10)}.`;

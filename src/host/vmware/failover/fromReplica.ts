@@ -3,6 +3,7 @@ import { type ReplicaPermit, type VmwareReplica } from '../../../contract/vm/rep
 import { type KvmFallback } from '../../../contract/vmware/vmwareSettings.ts';
 import { datastoreOf } from '../../../contract/vmware/vmwareState.ts';
 import { libvirtPaths } from '../../adapters/linux/libvirt/paths.ts';
+import { lastWriteOf } from './afterSiteStop.ts';
 import type { Observation } from './observation.ts';
 import { setPhase } from './phase.ts';
 import { entryOf, type FailoverState, type PendingVm, recordEntryOf } from './state.ts';
@@ -24,11 +25,13 @@ export function permitFor(
   observation: Observation,
   vm: PendingVm,
 ): ReplicaPermit | undefined {
-  const off = entryOf(failover, vm.from)?.off;
+  const fencedAt = lastWriteOf(entryOf(failover, vm.from));
   const replica = replicaFor(observation, vm);
   // The keeper starts a replica on ESXi itself, by its own clock.
   const leastLossS = replica?.onKvm && replica.lossS;
-  return off && replica && { fencedAt: off.at, leastLossS, allowedS: replica.mostLossS };
+  return fencedAt === undefined
+    ? undefined
+    : replica && { fencedAt, leastLossS, allowedS: replica.mostLossS };
 }
 
 /**

@@ -4,7 +4,7 @@ import { oneAtATime, type Queue } from '../../../util/queue.ts';
 import { pause, withTimeout } from '../../../util/time.ts';
 import { makeFolder } from '../../cluster/quorum-disk/room.ts';
 import { type DiskKey, readSigned, writeSigned } from '../../cluster/quorum-disk/signedFile.ts';
-import { localCopy, localCopyFolder } from '../../cluster/vmware-access/lastState.ts';
+import { journalFile, localCopy, localCopyFolder } from '../../cluster/vmware-access/lastState.ts';
 import type { Host } from '../../host.ts';
 import { commitTo } from '../../store/homeState.ts';
 import { findingOf } from '../../util/findingOf.ts';
@@ -16,9 +16,6 @@ import {
   storedStateSchema,
   toStored,
 } from './state.ts';
-
-/** The journal lies beside the folders of the VMware hosts, none of which can have this name. */
-export const journalFile = '_failover.json';
 
 /**
  * Marks a journal as a copy. A copy is some seconds old, so any of the hosts in `names` may have been told to
@@ -70,6 +67,7 @@ export class Journal {
    * lack them.
    */
   #wanted = new Set<string>();
+  #siteStops: number | undefined;
   #stamp: number | undefined;
   #next: Promise<boolean> | undefined;
   #isClosed = false;
@@ -106,6 +104,10 @@ export class Journal {
     if (inherited !== undefined) journal.#saved = '';
     journal.isNew = stored === undefined;
     return journal;
+  }
+
+  get stamp(): number | undefined {
+    return this.#stamp;
   }
 
   /** Saves the present state. Resolves with false if it was not stored in time, and never rejects. */
@@ -157,7 +159,9 @@ export class Journal {
     // fetched the journal, and nothing else says that this VM should run.
     const wanted = state.hosts.flatMap((host) => host.wanted.map(({ vmx }) => vmx));
     const names = state.hosts.map(({ name }) => name);
-    const hasNews = wanted.some((vmx) => !this.#wanted.has(vmx));
+    // So does the count of the site's stops, by which this host would name the next one.
+    const hasNews = wanted.some((vmx) => !this.#wanted.has(vmx)) || state.siteStops !== this.#siteStops;
+    this.#siteStops = state.siteStops;
     this.#wanted = new Set(wanted);
     if (hasNews && this.#disk.folder !== localCopyFolder(this.#host))
       await pause(this.#host.clock, copyMs, { woken: this.#keepCopy(asCopy(state, names)) });

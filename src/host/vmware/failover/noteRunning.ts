@@ -4,10 +4,10 @@ import { isOutdatedOnVmware } from '../../store/register/entry.ts';
 import { isSameBoot } from '../vmEnd.ts';
 import { isUnread } from './crashes.ts';
 import { type LostVm, openIncident } from './incident.ts';
-import { entryIn, type HostStatus, type Observation, twinsOf } from './observation.ts';
+import { entryIn, type HostStatus, type Observation, runsWell, twinsOf } from './observation.ts';
 import { setPhase } from './phase.ts';
 import { type FailoverState, type HostEntry, isMeant, isStale } from './state.ts';
-import { type HostReport, isFree, isWanted, reportedFacts, verdictOn } from './vmVerdict.ts';
+import { asLost, type HostReport, isFree, isWanted, reportedFacts, verdictOn } from './vmVerdict.ts';
 
 export const isNewBoot = (entry: HostEntry, state: VmwareState): boolean =>
   !isSameBoot(state.bootedAt, entry.bootedAt);
@@ -29,7 +29,9 @@ export function noteRunning(
   const report: HostReport = { status, entry, state, hasBooted, before };
   // ESXi forgets a registration that it had not saved when it lost its power.
   const lost: LostVm[] = hasBooted
-    ? entry.wanted.filter((vm) => entryIn(state, vm.vmx) === undefined && isFree(failover, observation, vm))
+    ? entry.wanted
+        .filter((vm) => entryIn(state, vm.vmx) === undefined && isFree(failover, observation, vm))
+        .map(asLost)
     : [];
   lost.push(...rewriteWanted(failover, observation, report));
   if (hasBooted) {
@@ -38,6 +40,25 @@ export function noteRunning(
   }
   addAutostarts(failover, observation, report, lost);
   openIncident(failover, observation, entry, 'rejoin', lost);
+}
+
+/** Only adds the VMs that run to the run record. During a pause, nothing is concluded from one that does not. */
+export function addRunning(
+  failover: FailoverState,
+  observation: Observation,
+  status: HostStatus,
+  entry: HostEntry,
+  state: VmwareState,
+): void {
+  const report: HostReport = { status, entry, state, hasBooted: false, before: new Map() };
+  for (const vm of state.vms)
+    if (
+      runsWell(state, vm) &&
+      !isProbeVm(vm) &&
+      isFree(failover, observation, vm) &&
+      !isWanted(failover, vm.vmx)
+    )
+      entry.wanted.push(reportedFacts(failover, report, vm));
 }
 
 /** Acts on the verdict on each VM that the host reports. Returns the VMs that the host has lost. */

@@ -47,6 +47,8 @@ export interface Observation {
   busy: ReadonlySet<string>;
   /** By UUID: the Linux host that ran it a short while ago. */
   runningOnKvm: ReadonlyMap<string, string>;
+  /** True while high availability is being paused. Failovers that are in progress still end, but none begins. */
+  isPaused?: boolean;
   newId(): string;
   log: Log;
 }

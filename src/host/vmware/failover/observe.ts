@@ -1,11 +1,12 @@
+import { isAwaited } from './afterSiteStop.ts';
 import { afterEnd } from './crashes.ts';
 import { type LostVm, openIncident } from './incident.ts';
-import { isNewBoot, noteRunning } from './noteRunning.ts';
+import { addRunning, isNewBoot, noteRunning } from './noteRunning.ts';
 import type { HostStatus, Observation } from './observation.ts';
 import { close } from './phase.ts';
 import { settle } from './settle.ts';
 import { entryOf, type FailoverState, type HostEntry, isStale } from './state.ts';
-import { isFree, isWanted } from './vmVerdict.ts';
+import { asLost, isFree, isWanted } from './vmVerdict.ts';
 
 /** Brings the state up to date with what the hosts say, or no longer say. Changes nothing else. */
 export function observe(failover: FailoverState, observation: Observation): void {
@@ -24,7 +25,7 @@ export function observe(failover: FailoverState, observation: Observation): void
   failover.stopping = failover.stopping.filter(({ until }) => until > now);
   for (const vm of failover.down) settle(failover, observation, vm);
   for (const [name, status] of statuses) if (isProtected(name)) follow(failover, observation, status);
-  settleEnded(failover, observation);
+  if (observation.isPaused !== true) settleEnded(failover, observation);
 }
 
 function settleEnded(failover: FailoverState, observation: Observation): void {
@@ -44,6 +45,10 @@ function follow(failover: FailoverState, observation: Observation, status: HostS
   const { known, state, live } = status;
   if (state === undefined) return;
   let entry = entryOf(failover, known.name);
+  if (observation.isPaused === true) {
+    if (entry !== undefined && live !== undefined) addRunning(failover, observation, status, entry, live);
+    return;
+  }
   if (entry === undefined) {
     entry = { name: known.name, bootedAt: state.bootedAt, wanted: [] };
     failover.hosts.push(entry);
@@ -55,14 +60,22 @@ function follow(failover: FailoverState, observation: Observation, status: HostS
   if (live !== undefined) {
     entry.lostAt = undefined;
     entry.restarting = undefined;
+    entry.siteStop = undefined;
     noteRunning(failover, observation, status, entry, live);
-  } else if (status.isQuiet && (known.stopped === undefined || entry.off !== undefined)) {
+  } else if (
+    status.isQuiet &&
+    !isAwaited(entry, observation.now) &&
+    (known.stopped === undefined || entry.off !== undefined)
+  ) {
     entry.lostAt ??= observation.now;
     const restarts = takeRestarts(failover, observation, entry);
     const wanted = entry.wanted
       .splice(0)
       .filter((vm) => isFree(failover, observation, vm) && !restarts.some(({ vmx }) => vmx === vm.vmx));
-    openIncident(failover, observation, entry, 'failover', [...wanted, ...restarts]);
+    // These held no locks, so their start elsewhere is no reason to cut the host's power.
+    if (entry.siteStop?.endedAt !== undefined)
+      entry.restarting = [...(entry.restarting ?? []), ...wanted.map(({ uuid }) => uuid)];
+    openIncident(failover, observation, entry, 'failover', [...wanted.map(asLost), ...restarts]);
   }
 }
 

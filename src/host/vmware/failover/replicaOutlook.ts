@@ -13,6 +13,7 @@ import { type CopyRecord, isOutdatedOnVmware } from '../../store/register/entry.
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import { pollReplicas } from '../../store/voters.ts';
 import { HostWatch } from '../hostWatch.ts';
+import { lastWriteOf } from './afterSiteStop.ts';
 import { entryOf, type FailoverState } from './state.ts';
 
 interface Found {
@@ -84,7 +85,9 @@ export class ReplicaOutlook {
           ...(found && {
             host: found.host,
             at: off && found.moment.at,
-            lossS: step * Math.ceil(lossUntil(found.moment, now, off?.at) / step),
+            lossS:
+              step *
+              Math.ceil(lossUntil(found.moment, now, lastWriteOf(entryOf(failover, known.name))) / step),
             onKvm: !watches.some(({ reached }) => reached.known.name === found.host) || undefined,
           }),
         });

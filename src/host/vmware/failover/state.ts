@@ -23,8 +23,12 @@ export type Facts = z.infer<typeof factsSchema>;
 const hostSchema = z.object({
   name: z.string(),
   bootedAt: z.number(),
-  /** The run record. `cutOff`: it was last seen without its storage. */
-  wanted: z.array(factsSchema.extend({ cutOff: z.literal(true).optional() })),
+  /** The run record. `cutOff`: it was last seen without its storage. `stopped`: a stop of the site has shut it down. */
+  wanted: z.array(
+    factsSchema.extend({ cutOff: z.literal(true).optional(), stopped: z.literal(true).optional() }),
+  ),
+  /** Set from a stop of the site until its API answers. The wait began at `since`. No VM ran after `endedAt`. */
+  siteStop: z.object({ since: z.number(), endedAt: z.number().optional() }).optional(),
   /** When it was given up. Ends when its API answers. */
   lostAt: z.number().optional(),
   /** The proof that it is off. Ends with any sign of life. */
@@ -34,7 +38,7 @@ const hostSchema = z.object({
   startsAtBoot: z.array(z.string()).optional(),
   /** The `at` of the planned stop during which it was silent, or has booted. */
   awayInStop: z.number().optional(),
-  /** The UUIDs of the pending restarts that the failover has taken over since `lostAt`. */
+  /** The UUIDs of the VMs that Minime had shut down, and that the failover has taken over since `lostAt`. */
   restarting: z.array(z.string()).optional(),
 });
 export type HostEntry = z.infer<typeof hostSchema>;
@@ -136,6 +140,8 @@ export const storedStateSchema = z.object({
   format: z.literal(1),
   /** Grows with each write, so that the newest of several copies is known. */
   stamp: z.number().optional(),
+  /** The number of stops of the site whose VMs were entered in the run records. */
+  siteStops: z.number().optional(),
   hosts: z.array(hostSchema),
   down: z.array(pendingSchema),
   ended: z.array(endedSchema).default([]),

@@ -1,4 +1,5 @@
 import { MinimeError } from '../../../contract/errors.ts';
+import { readSiteStop } from '../../cluster/run-files/siteStop.ts';
 import type { Host } from '../../host.ts';
 
 interface Step {
@@ -51,7 +52,8 @@ export class Steps {
   /** Before each change: a keeper that has lost its role, or is about to, changes nothing. */
   async check(stillHolds: () => boolean = () => true): Promise<void> {
     const { quorate } = await this.#host.engine.state();
-    if (!quorate || this.signal.aborted || !stillHolds())
+    const isStopping = (await readSiteStop(this.#host)) !== undefined;
+    if (!quorate || isStopping || this.signal.aborted || !stillHolds())
       throw new MinimeError({
         kind: 'cancelled',
         message: 'This host has no quorum, cannot write its journal, or the situation has changed.',

@@ -38,6 +38,9 @@ type Verdict =
   /** The VM need not run. */
   | { kind: 'not-wanted' };
 
+/** A stop of the site leaves the mark of a clean shutdown, which is not the admin's will then. */
+export const asLost = (vm: Wanted): LostVm => (vm.stopped === true ? { ...vm, ignoresMark: true } : vm);
+
 /** True if the run record of any of these hosts has the VM. */
 export const isWanted = ({ hosts }: Pick<FailoverState, 'hosts'>, vmx: string): boolean =>
   hosts.some(({ wanted }) => wanted.some((vm) => vm.vmx === vmx));
@@ -91,6 +94,7 @@ function verdictOnWanted(
   vm: VmwareVm,
   was: Wanted,
 ): Verdict {
+  if (was.stopped === true) return { kind: 'lost', vm: asLost(was) };
   if (hasBooted) return { kind: 'lost', vm: was };
   if (hasLostLock(vm)) return { kind: 'lost', vm: { ...was, ignoresMark: true } };
   if (!hasStorage(state, vm))

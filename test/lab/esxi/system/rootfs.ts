@@ -8,7 +8,7 @@ const applets =
   timeout touch true uname uniq unzip usleep vi wc which xargs zcat`.split(/\s+/);
 
 /** Carried out by the host's process; see `relay.c`. */
-const relayed = ['vim-cmd', 'vmkfstools', 'esxcli', 'vmware', 'df', 'auto-backup.sh'];
+const relayed = ['vim-cmd', 'vmkfstools', 'esxcli', 'vmware', 'df', 'auto-backup.sh', 'poweroff'];
 
 const sshdConfig = `HostKey /etc/ssh/ssh_host_rsa_key
 HostKey /etc/ssh/ssh_host_ecdsa_key

@@ -22,6 +22,7 @@ import { readResult } from '../../../../src/host/cluster/run-files/selfTest.ts';
 import { readTrials } from '../../../../src/host/cluster/run-files/trials.ts';
 import { readWatchdogTests } from '../../../../src/host/cluster/run-files/watchdogTest.ts';
 import { storedPledge } from '../../../../src/host/cluster/survey/pledges.ts';
+import { readStopRecord } from '../../../../src/host/cluster/vmware-access/stopRecord.ts';
 import { rememberedAutostart } from '../../../../src/host/copies/rememberedAutostart.ts';
 import { type Host } from '../../../../src/host/host.ts';
 import { keptAutostart } from '../../../../src/host/protection/sync/autostart.ts';
@@ -124,6 +125,7 @@ export const hostReaders = {
   },
   trials: whole(({ host }) => readTrials(host)),
   vmList: whole(async ({ host, stem }) => ({ format: 1, ...(await storedVmList(host, stem)) })),
+  vmwareSiteStop: whole(({ host }) => readStopRecord(host)),
   workstationMark: { readBy: 'vmware/workstation.system.test.ts, which needs Python and sshd' },
 
   replicaSettingsCopy: whole(({ host }) => replicaSettings(withoutEngine(host))),

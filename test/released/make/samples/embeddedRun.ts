@@ -20,7 +20,16 @@ const by = 'admin';
 // Virtual time does not wait for a module to load.
 await import('../../../../src/host/backup/worker/replicaWorkers.ts');
 
-export const stories = [failover, rivalCopies, replicas, vmware, singleHost, watchdog, pausedSurvivor];
+export const stories = [
+  failover,
+  rivalCopies,
+  replicas,
+  vmware,
+  singleHost,
+  watchdog,
+  pausedSurvivor,
+  siteStop,
+];
 
 /** Takes embedded hosts through the work and the troubles during which they store something. Time is virtual. */
 export async function recordEmbedded(): Promise<Recording> {
@@ -106,6 +115,18 @@ function pausedSurvivor(recorder: SiteRecorder): Promise<void> {
     await site.wait(40);
     await site.order('n1', 'ha.pause', { minutes: 30, by });
     await site.wait(10);
+  });
+}
+
+function siteStop(recorder: SiteRecorder): Promise<void> {
+  const description = { linux: {}, vms: [{ name: 'web', host: 'e1' }] };
+  return recorder.play('a stop of the site', description, async (site) => {
+    await site.order('n1', 'vmware.protect', { hosts: ['e1', 'e2'] });
+    await site.wait(20);
+    await site.order('n1', 'site.stop', { withinS: 120, by });
+    await site.wait(60);
+    for (const name of site.members) site.cluster.powerOn(name);
+    await site.wait(60);
   });
 }
 

@@ -23,6 +23,7 @@ import { Jobs, vimCmd } from './shell/tools.ts';
 import { setAutostart } from './vms/autostart.ts';
 import { cloneDisk } from './vms/clone.ts';
 import { argument, type Context, order } from './vms/context.ts';
+import { powerOffHost } from './vms/hostPower.ts';
 import { answer, powerOff, shutdown, start } from './vms/power.ts';
 import { enableTracking, register, reload, unregister } from './vms/registry.ts';
 import { removeSnapshot, snapshot } from './vms/snapshots.ts';
@@ -194,6 +195,7 @@ export function esxiHost(address: VmwareAddress, login: VmwareLogin, options: Es
     start: (vm) => start(host, vm),
     shutdown: (vm) => shutdown(host, vm),
     powerOff: (vm) => powerOff(host, vm),
+    powerOffHost: (last, withinS) => powerOffHost(host, last, withinS),
     answer: (vm, question, choice) => answer(host, vm, question, choice),
     setAutostart: (vm, on, entry) => setAutostart(host, vm, on, entry),
     enableTracking: (vm) => afterOtherTask(() => enableTracking(host, vm)),

@@ -18,6 +18,7 @@ export const plainCalls = [
   'start',
   'shutdown',
   'powerOff',
+  'powerOffHost',
   'answer',
   'setAutostart',
   'enableTracking',

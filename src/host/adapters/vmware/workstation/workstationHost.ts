@@ -123,6 +123,7 @@ export function workstationHost(
     answer: lacks('questions that Minime can answer'),
     // Its registrations are files on a disk.
     saveSettings: () => Promise.resolve(),
+    powerOffHost: lacks('power that Minime can switch off'),
     setAutostart: lacks('autostart that Minime can set'),
     enableTracking: lacks('changed block tracking'),
     changedAreas: lacks('changed block tracking'),

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer, type Server, type Socket } from 'node:net';
 import { checkPassword } from '../accounts.ts';
 import { at, note, product, saveToBootBank, switches } from '../host.ts';
+import { vms } from '../vms/inventory.ts';
 import { type Call, Failure, table, unknown } from './command.ts';
 import { datastoreRows, esxcli } from './esxcli.ts';
 import { vimCmd } from './vimCmd.ts';
@@ -33,6 +34,15 @@ const programs: Record<string, (args: string[], call: Call) => Promise<void> | v
     if (switches.failsToSave) throw new Failure('Bootbank cannot be found at path /bootbank');
     saveToBootBank();
     call.print('Saving current state in /bootbank\n');
+  },
+  // It only signals process 1, so it returns before the host goes down.
+  poweroff: (args) => {
+    if (args.length > 0) throw unknown('poweroff: options are not simulated');
+    setTimeout(() => {
+      for (const vm of vms.values()) if (vm.isOn) vm.stop('hard');
+      if (!switches.failsToSave) saveToBootBank();
+      process.exit();
+    }, 2000);
   },
   'check-password': ([password = '']) => {
     if (!checkPassword('root', password)) throw new Failure('');

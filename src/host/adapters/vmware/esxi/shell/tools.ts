@@ -6,7 +6,7 @@ import { cannot, type Outcome } from './output.ts';
 type Verb =
   | 'solo/registervm'
   | 'hostsvc/datastore/refresh'
-  | `vmsvc/${'unregister' | 'reload' | 'message' | 'power.on' | 'power.off' | 'power.shutdown'}`
+  | `vmsvc/${'unregister' | 'reload' | 'message' | 'power.on' | 'power.off' | 'power.shutdown' | 'power.getstate'}`
   | `vmsvc/snapshot.${'create' | 'remove'}`
   | `vimsvc/auth/${'role_add' | 'role_remove' | 'entity_permission_add' | 'entity_permission_remove'}`
   | `hostsvc/autostartmanager/${'update_autostartentry' | 'enable_autostart'}`;
