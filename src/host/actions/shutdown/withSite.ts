@@ -40,13 +40,15 @@ export class WithSite {
   #begin = (): void => undefined;
   #fellows: Fellows | undefined;
   #order: SiteStop | undefined;
+  /** The deadlines of the order by `clock.elapsed`, since the time of day may be set while the site stops. */
+  #due = { forced: Number.POSITIVE_INFINITY, off: Number.POSITIVE_INFINITY };
   /** Set once this host pauses. It resolves when Pacemaker has stopped, if that has to. Never rejects. */
   #disarming: Promise<void> | undefined;
 
   constructor(host: Host, times: UsualTimes) {
     this.#host = host;
     this.#times = times;
-    this.#since = host.clock.now();
+    this.#since = host.clock.elapsed();
     this.begun = new Promise((resolve) => {
       this.#begin = resolve;
     });
@@ -57,15 +59,20 @@ export class WithSite {
   }
 
   get msUntilForced(): number | undefined {
-    return this.#order && this.#order.forcedAt - this.#host.clock.now();
+    return this.#order && this.#due.forced - this.#host.clock.elapsed();
   }
 
   get isLateForPasses(): boolean {
-    return this.#order !== undefined && this.#host.clock.now() >= this.#order.offAt - recordingMs;
+    return this.hasBegun && this.#msUntilOff <= recordingMs;
   }
 
   get tiersElsewhere(): number[] {
     return this.hasBegun ? this.#reports.flatMap(({ leaving }) => leaving?.tiers ?? []) : [];
+  }
+
+  /** Zero unless the site stops. */
+  get #msUntilOff(): number {
+    return this.hasBegun ? Math.max(0, this.#due.off - this.#host.clock.elapsed()) : 0;
   }
 
   get #reports(): PauseReport[] {
@@ -126,7 +133,7 @@ export class WithSite {
     if (!this.hasBegun) return;
     const host = this.#host;
     const self = await nodeNameOf(host);
-    const seconds = Math.round((host.clock.now() - this.#since) / 1000);
+    const seconds = Math.round((host.clock.elapsed() - this.#since) / 1000);
     await noteEvent(host, {
       kind: 'site-stop',
       severity: forced.length > 0 ? 'warning' : 'info',
@@ -144,29 +151,41 @@ export class WithSite {
     await showLeaving(this.#host, { tiers: [], running: 0, stage: 'done' });
     const isAwaited = ({ leaving }: PauseReport): boolean =>
       leaving !== undefined && leaving.stage !== 'done';
-    await this.#waitFor(async () => !this.#reports.some(isAwaited));
+    // A host that has not heard this one say so would wait for it until its last report has expired.
+    const heardAt = this.#host.clock.elapsed() + (this.#reports.length > 0 ? 1.5 * lookEveryMs : 0);
+    await this.#waitFor(async () => this.#host.clock.elapsed() >= heardAt && !this.#reports.some(isAwaited));
   }
 
   async #look(): Promise<void> {
     const host = this.#host;
     if ((await readSiteStop(host)) === undefined && (await this.areAllLeaving())) {
       const { stoppingMs, wholeMs } = this.#times;
-      const offAt = this.#since + wholeMs;
+      const offAt = host.clock.now() + this.#since + wholeMs - host.clock.elapsed();
       await addSiteStop(host, { forcedAt: host.clock.now() + stoppingMs, offAt, isOrdered: false });
     }
-    this.#order = await readSiteStop(host);
-    if (this.#order === undefined) return;
-    this.#begin();
-    this.#disarming ??= this.#disarm(this.#order).catch((error: unknown) =>
+    const order = await readSiteStop(host);
+    if (order === undefined) return;
+    this.#take(order);
+    this.#disarming ??= this.#disarm(order).catch((error: unknown) =>
       host.log.error({ error }, 'cannot pause high availability for the stop of the site'),
     );
-    if (this.#order.isOrdered) this.#passOn(this.#order);
+    if (order.isOrdered) this.#passOn(order);
+  }
+
+  #take(order: SiteStop): void {
+    const { clock } = this.#host;
+    const toElapsed = clock.elapsed() - clock.now();
+    if (order.forcedAt !== this.#order?.forcedAt)
+      this.#due.forced = Math.min(this.#due.forced, order.forcedAt + toElapsed);
+    if (order.offAt !== this.#order?.offAt) this.#due.off = Math.min(this.#due.off, order.offAt + toElapsed);
+    this.#order = order;
+    this.#begin();
   }
 
   /** The host that got the order first may have failed before it had told all others. */
-  #passOn({ offAt, by }: SiteStop): void {
-    const { peers, clock, log } = this.#host;
-    const withinS = Math.max(siteStopLimitsS.least, Math.floor((offAt - clock.now()) / 1000));
+  #passOn({ by }: SiteStop): void {
+    const { peers, log } = this.#host;
+    const withinS = Math.max(siteStopLimitsS.least, Math.floor(this.#msUntilOff / 1000));
     for (const [name, { leaving }] of this.#fellows?.reports ?? [])
       if (leaving?.forcedAt === undefined)
         peers
@@ -175,7 +194,7 @@ export class WithSite {
   }
 
   /** Pauses this host. Corosync stops later, in the background, since that has to wait for the others. */
-  async #disarm({ isOrdered, offAt, by }: SiteStop): Promise<void> {
+  async #disarm({ isOrdered, by }: SiteStop): Promise<void> {
     const host = this.#host;
     const config = await host.config();
     if (config === undefined || isAlone(config)) return;
@@ -189,7 +208,7 @@ export class WithSite {
     // An admin's pause ends with the next boot only if it does on all hosts. Otherwise those that boot could
     // fence one that is still paused.
     if (before !== undefined && isLasting(before) && !(isOrdered && haveAllHeard)) return;
-    const minutes = Math.max(1, Math.ceil((offAt - host.clock.now()) / minuteMs));
+    const minutes = Math.max(1, Math.ceil(this.#msUntilOff / minuteMs));
     await beginPause(host, { reason: 'shutdown', minutes, by, without });
     // In a shutdown by systemd only Pacemaker can be stopped. With a poison-pill disk that would do harm: SBD
     // survives the loss of its disk only while Pacemaker runs.
@@ -233,14 +252,13 @@ export class WithSite {
   async #waitFor(isReached: () => Promise<boolean>): Promise<boolean> {
     const { clock } = this.#host;
     while (!(await isReached())) {
-      if (this.#end.signal.aborted || clock.now() >= (this.#order?.offAt ?? 0)) return false;
+      if (this.#end.signal.aborted || this.#msUntilOff === 0) return false;
       await clock.sleep(lookEveryMs / 4);
     }
     return true;
   }
 
   async #untilTimeIsUp(work: Promise<void> | undefined): Promise<void> {
-    const leftMs = (this.#order?.offAt ?? 0) - this.#host.clock.now();
-    if (work !== undefined) await pause(this.#host.clock, Math.max(0, leftMs), { woken: work });
+    if (work !== undefined) await pause(this.#host.clock, this.#msUntilOff, { woken: work });
   }
 }
