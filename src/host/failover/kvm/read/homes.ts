@@ -184,6 +184,8 @@ export class HomeWatch {
     const obstacle =
       obstacleToFailover(home, fate, record, policy) ??
       lateAfterSiteStop(home, fate, this.#msSinceMount(watched));
+    // A host that is late, and ran no VM, is no reason for an alarm.
+    if (obstacle?.id === 'failover-waits-for-site' && record?.vms.length === 0) return { kind: 'too-early' };
     if (obstacle !== undefined) {
       this.#noteIfAlive(home, watched, obstacle);
       return waitWith(obstacle);
