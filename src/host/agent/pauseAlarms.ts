@@ -5,6 +5,7 @@ import { pauseProblems, silentInPause } from '../actions/pause/problems.ts';
 import { hasFlag } from '../cluster/run-files/flags.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
+import { missingVms } from '../wanted/vmLists.ts';
 
 /** What the admins must hear of during a pause. Of the hosts that answer, the first speaks for all. */
 export async function pauseAlarms(host: Host, pause: Pause, { engine }: EngineState): Promise<Finding[]> {
@@ -16,6 +17,7 @@ export async function pauseAlarms(host: Host, pause: Pause, { engine }: EngineSt
     leaving: undefined,
     engine,
     hasRejoined,
+    missing: await missingVms(host),
     now: host.clock.now(),
   }).filter(({ severity }) => severity === 'error');
   const { reports, silent } = await askForReports(host, await pausedHosts(host, pause));

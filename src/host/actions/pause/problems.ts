@@ -1,7 +1,7 @@
 import type { Leaving, Pause } from '../../../contract/cluster/pause.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { minuteMs } from '../../../util/units.ts';
-import { count } from '../../../util/words.ts';
+import { count, firstOf } from '../../../util/words.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
 
 /* The problems of a host whose high availability is paused. They replace all that concern its engine. Pure. */
@@ -15,18 +15,24 @@ export interface PausedHost {
   engine: EngineState['engine'];
   /** False if this host has booted, and has not started its VMs since. */
   hasRejoined: boolean;
+  /** The VMs that should run, and do not run here or on a host with a heartbeat. `host` is their home. */
+  missing: readonly { name: string; host: string }[];
   /** Unix milliseconds. */
   now: number;
 }
 
 export function pauseProblems(paused: PausedHost): Finding[] {
-  const { self, pause, leaving, engine, hasRejoined, now } = paused;
+  const { self, pause, leaving, engine, hasRejoined, missing, now } = paused;
   if (leaving?.forcedAt !== undefined) return [siteStopping(self, leaving)];
   const isComplete = pause.phase === 'paused' && engine !== 'running';
   return [
     now > pause.until ? overdue(pause) : inForce(pause),
     ...(isComplete ? [] : [incomplete(self, pause)]),
     ...(hasRejoined ? [] : [vmsWait(self)]),
+    // Each host that takes part knows best what runs there.
+    ...[...(hasRejoined && leaving === undefined ? [self] : []), ...pause.without].flatMap((home) =>
+      vmsDown(home, missing),
+    ),
   ];
 }
 
@@ -69,6 +75,21 @@ const vmsWait = (host: string): Finding => ({
   title: `${host} has booted, and starts its VMs only when high availability is resumed.`,
   remedy: resumeIt,
 });
+
+function vmsDown(host: string, missing: PausedHost['missing']): Finding[] {
+  const names = missing.flatMap((vm) => (vm.host === host ? vm.name : [])).sort();
+  if (names.length === 0) return [];
+  return [
+    {
+      id: 'ha-pause-vms-down',
+      severity: 'error',
+      host,
+      title: `VMs of ${host} are down, and nothing restarts them while high availability is paused.`,
+      cause: `This affects ${firstOf(names, 20)}.`,
+      remedy: resumeIt,
+    },
+  ];
+}
 
 /** Without the engine, nothing else notices that a host has died. */
 export const silentInPause = (host: string): Finding => ({

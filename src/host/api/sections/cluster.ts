@@ -51,6 +51,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
             leaving,
             engine: state.engine,
             hasRejoined: await hasFlag(host, 'rejoined'),
+            missing: await missingVms(host),
             now: host.clock.now(),
           })),
       ...membershipProblems(config),
