@@ -13,6 +13,7 @@ import { protection } from './protection.ts';
 import { recordOfCopies } from './recordOfCopies.ts';
 import { replicaStates } from './replicaStates.ts';
 import { replicas } from './replicas.ts';
+import { routine } from './routine.ts';
 import { starts } from './starts.ts';
 import { stores } from './stores.ts';
 import { verification } from './verification.ts';
@@ -36,6 +37,7 @@ const changes: Mutation[] = [
   ...verification,
   ...locks,
   ...allIsWell,
+  ...routine,
 ];
 
 export const mutations: Mutation[] = [...changes, ...onlyJudged, ...judgedOrders, ...judgedToo(changes)];
