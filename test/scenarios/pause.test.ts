@@ -119,6 +119,21 @@ it('nothing is paused if a member cannot take part', () =>
     expect((await problemIds(site, 'n2')).filter((id) => id.includes('ha-'))).toEqual([]);
   }));
 
+it('a pause that is cut off by the network fences no host', () =>
+  withSite('three with shared storage', async (site) => {
+    const pausing = site.call('n1', 'ha.pause', { minutes: 5 });
+    pausing.catch(() => undefined);
+    await site.wait(60, () => site.cluster.host('n3').boot.isPacemakerStopped);
+    partition(site.cluster, ['n3']);
+    await expect(site.outcome(pausing)).rejects.toThrow();
+    await site.wait(120);
+    expect(harm(site)).toEqual([]);
+    healNetwork(site.cluster);
+    await resume(site);
+    await site.wait(60);
+    expect([places(site), await errors(site)]).toEqual([atHome, []]);
+  }));
+
 it('a VM that is shut down during a pause stays off', () =>
   withSite('witness', async (site) => {
     await pause(site);

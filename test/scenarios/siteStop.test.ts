@@ -153,6 +153,39 @@ it("a stop during an admin's pause ends that pause, so that the VMs start at the
     expect(places(site)).toEqual(atHome);
   }));
 
+it('a stop during a pause is recorded as clean, so that a replica starts without a loss', () =>
+  withSite('witness', async (site) => {
+    await site.order('n1', 'ha.pause', { minutes: 30 });
+    await stop(site);
+    await site.wait(3600);
+    await powerReturns(site, ['n1']);
+    await site.order('n1', 'fence.confirm', { target: 'n2' });
+    await site.wait(60);
+    expect(places(site)).toEqual({ db: 'n1', web: 'n1' });
+  }));
+
+it('an engine that is held without a pause is started again', () =>
+  withSite('witness', async (site) => {
+    for (const name of site.members) {
+      site.cluster.kill(name);
+      site.cluster.host(name).engineHeld = 'lasting';
+    }
+    await powerReturns(site);
+    expect(places(site)).toEqual(atHome);
+  }));
+
+it.each([0, 0.3, 0.8, 1.5, 4])(
+  'the host that stays is not reset by two that shut down %f s apart',
+  (apartS) =>
+    withSite('three without shared storage', async (site) => {
+      void site.cluster.shutDown('n3');
+      await site.wait(apartS);
+      void site.cluster.shutDown('n2');
+      await site.wait(120);
+      expect([stillOn(site), harm(site), places(site).db]).toEqual([['n1'], [], 'n1']);
+    }),
+);
+
 it.each(allKinds.flatMap((kind) => ['restart-elsewhere', 'migrate'].map((policy) => [kind, policy])))(
   'a plain poweroff of all hosts together resets none, and records no failover: %s, %s',
   (kind, hostShutdown) =>

@@ -247,7 +247,12 @@ export class Agent {
       });
       await shutDownHost(host);
       await host.machine.powerOff();
-    })().catch((error: unknown) => host.log.error({ error }, 'cannot power off with the site'));
+    })().catch(async (error: unknown) => {
+      host.log.error({ error }, 'cannot power off with the site; retrying');
+      await host.clock.sleep(leavingMs);
+      this.#stoppingWithSite = undefined;
+      if (!this.#ending) await this.stopWithSite();
+    });
   }
 
   /**

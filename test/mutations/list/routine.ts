@@ -160,8 +160,8 @@ export const routine: Mutation[] = [
     name: 'last-vote-of-three',
     promise: 'A host that shuts down with the last vote resets no other.',
     file: 'src/host/actions/shutdown/lastVote.ts',
-    from: "await onAll(host, callable, 'disarm');",
-    to: '',
+    from: 'staying.length === 0 ||',
+    to: 'true ||',
     caughtBy: {
       rule: 'needless-fencing',
       sequence: 'replica local shares-nothing; 1s shut-down-host n2; 70s shut-down-host n1',

@@ -149,7 +149,7 @@ async function pauseStep(
 }
 
 const resumeStep = (leader: Node, options: ChangeOptions): Step =>
-  haStep(leader, 'Resume high availability on all hosts', ['resume'], options);
+  haStep(leader, 'Resume high availability on all hosts', ['resume', '--for-change'], options);
 
 const haStep = (
   leader: Node,

@@ -263,7 +263,9 @@ const deleteSteps = (node: Node, files: readonly string[]): Step[] => [
 export function leaveEngineSteps(node: Node, manifest: Manifest, kept: readonly { path: string }[]): Step[] {
   const stay = [...NEEDED_TO_REPEAT, hostPaths.clusterKey, ...kept.map(({ path }) => path)];
   const files = [...manifest.files.map(({ path }) => path), CIB_FILE].filter((path) => !stay.includes(path));
-  const folders = [hostPaths.dispatch, '/run/minime/homes', '/run/minime/heartbeats'];
+  const ofPause = [`${hostPaths.state}/pause.json`, hostPaths.engineHeld];
+  const ofRun = ['/run/minime/homes', '/run/minime/heartbeats'];
+  const folders = [hostPaths.dispatch, ...ofRun, ...ofPause, `${hostPaths.state}/survivor.json`];
   return [
     ...deleteSteps(node, files),
     commandStep(node, 'clean', 'state', 'Delete what the host knew of the others', {

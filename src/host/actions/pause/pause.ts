@@ -99,12 +99,13 @@ async function whatToWaitFor(
 
 /** Half a pause protects nothing. If it cannot be undone either, the hosts show it as a problem. */
 async function undo(host: Host, names: readonly string[], { onProgress }: Progress): Promise<void> {
-  onProgress?.('The pause was not completed. Resuming high availability.');
+  onProgress?.('The pause was not completed. Undoing it where that is safe.');
   try {
     const { reports, silent } = await askForReports(host, names);
     const hasStoppedAny = [...reports.values()].some(({ isArmed }) => !isArmed);
-    if (hasStoppedAny) await resume(host, { without: [...silent.keys()] }, { onProgress });
-    else await onAll(host, [...reports.keys()], 'end');
+    if (!hasStoppedAny) await onAll(host, [...reports.keys()], 'end');
+    // Hosts that start Pacemaker without a silent one would fence it, although nobody has said that it is off.
+    else if (silent.size === 0) await resume(host, { isForChange: true }, { onProgress });
   } catch (error) {
     host.log.error({ error }, 'cannot undo a pause that was not completed');
   }

@@ -1,4 +1,5 @@
 import type { PauseReport } from '../../../contract/cluster/pause.ts';
+import { withTimeout } from '../../../util/time.ts';
 import { readActivity } from '../../cluster/run-files/activity.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
 import { readPause } from '../../cluster/run-files/pause.ts';
@@ -7,16 +8,24 @@ import { isStartingVms } from '../../cluster/run-files/starting.ts';
 import { runningWatchdogTest } from '../../cluster/run-files/watchdogTest.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 
+const engineMs = { usual: 3000, leaving: 1000 };
+
 /** What this host tells another that pauses, resumes or stops the site. */
 export async function pauseReport(host: Host): Promise<PauseReport> {
-  const [self, state, pause, leaving, busyWith] = await Promise.all([
+  const [self, pause, leaving, busyWith] = await Promise.all([
     nodeNameOf(host),
-    // A shutdown asks every second, and must get its answer even if the engine hangs.
-    host.engine.state().catch(() => undefined),
     readPause(host),
     readLeaving(host),
     runningWork(host),
   ]);
+  // Hosts that shut down take one that does not answer soon to be off, so a slow engine must not delay this.
+  const state = await withTimeout(
+    host.engine.state(),
+    leaving === undefined ? engineMs.usual : engineMs.leaving,
+    {
+      clock: host.clock,
+    },
+  ).catch(() => undefined);
   const { members = [], quorate = false, witness, fencing } = state ?? {};
   return {
     pause,

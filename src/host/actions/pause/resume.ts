@@ -20,6 +20,8 @@ interface ResumeRequest {
   /** Hosts that will not answer, and `theWitness` if that will not vote. */
   without?: readonly string[] | undefined;
   by?: string | undefined;
+  /** Set if no change of the cluster has left the hosts with different configurations. */
+  isForChange?: boolean | undefined;
 }
 
 /**
@@ -28,13 +30,19 @@ interface ResumeRequest {
  */
 export async function resume(
   host: Host,
-  { without = [], by }: ResumeRequest,
+  { without = [], by, isForChange }: ResumeRequest,
   progress: Progress = {},
 ): Promise<boolean> {
   const { reports, silent } = await askForReports(host, await hostsToPause(host, without));
   const pauses = [...reports.values()].flatMap(({ pause }) => pause ?? []);
   const [first] = pauses;
   if (first === undefined) return false;
+  const change = (await host.config())?.unfinishedChange;
+  if (isForChange !== true && change !== undefined && pauses.some(({ reason }) => reason === 'change'))
+    throw notSafe({
+      cause: `The change “${change}” has not ended, so the hosts may have different configurations.`,
+      remedy: 'Choose “Finish the change” on the Overview. That resumes high availability too.',
+    });
   for (const [name, { message }] of silent)
     if (!without.includes(name) && !pauses.every((pause) => pause.without.includes(name)))
       throw notSafe({
@@ -50,7 +58,8 @@ export async function resume(
     await untilSafe(host, names, without, progress.signal);
   } catch (error) {
     // Hosts whose Pacemaker runs need the votes of the others.
-    if ([...reports.values()].every(({ isArmed }) => !isArmed)) await pauseAgain(host, paused, first);
+    if ([...reports.values()].every(({ pause }) => pause?.phase === 'paused' || pause?.phase === 'disarmed'))
+      await pauseAgain(host, paused, first);
     throw error;
   }
   progress.onProgress?.('Starting Pacemaker on all hosts.');

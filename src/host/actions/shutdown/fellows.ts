@@ -48,12 +48,6 @@ export class Fellows {
     return new Map(recent.map(([name, { report }]) => [name, report]));
   }
 
-  /** True if that host is known not to shut down, or has a release that cannot tell. */
-  stays(name: string): boolean {
-    const report = this.reports.get(name);
-    return report === undefined ? this.#older.has(name) : report.leaving === undefined;
-  }
-
   /** True if no other host stays up. `members` may run VMs even if they cannot be called. */
   areAllLeaving(members: readonly string[]): boolean {
     const { reports } = this;

@@ -6,7 +6,6 @@ import { onlineMembers } from '../../cluster/survey/members.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { askForReports, onAll } from '../pause/allHosts.ts';
 import { takeStep } from '../pause/steps.ts';
-import type { Fellows } from './fellows.ts';
 
 /*
  * A host that shuts down takes its vote with it. This file keeps that from resetting the hosts that stay.
@@ -19,9 +18,10 @@ import type { Fellows } from './fellows.ts';
 
 /** The pause lasts until the host is off. This only says when it counts as overdue. */
 const pauseMinutes = 30;
+const answerMs = 5000;
 
 /** Call this last in a shutdown, when no VM runs here any more. */
-export async function spareTheOthers(host: Host, fellows: Fellows): Promise<void> {
+export async function spareTheOthers(host: Host): Promise<void> {
   const self = await nodeNameOf(host);
   const { quorate, members, witness, votes, fencing } = await host.engine.state({ fresh: true });
   const others = members.filter(({ name, online }) => online && name !== self).map(({ name }) => name);
@@ -31,14 +31,24 @@ export async function spareTheOthers(host: Host, fellows: Fellows): Promise<void
     await host.peers.call(partner, 'votes.take', {}, { timeoutMs: 20_000 });
     return;
   }
-  const staying = others.filter((name) => fellows.stays(name));
-  if (fencing.method !== 'sbd-watchdog' || staying.length === 0 || staying.length >= (votes?.needed ?? 0))
-    return;
-  const callable = [self, ...others.filter((name) => fellows.reports.has(name))];
+  if (fencing.method !== 'sbd-watchdog') return;
+  // Each host says that it is done before it asks. So of two that end together, at least one sees that.
+  const { reports, silent } = await askForReports(host, others, answerMs);
+  const stays = (name: string): boolean =>
+    reports.has(name) ? reports.get(name)?.leaving === undefined : silent.get(name)?.kind === 'unsupported';
+  const staying = others.filter(stays);
+  // A host that still moves or stops its VMs needs the engine for that, and comes here itself afterwards.
+  const busy = [...reports.values()].filter(
+    ({ leaving }) => leaving !== undefined && leaving.stage !== 'done',
+  );
+  if (staying.length === 0 || staying.length + busy.length >= (votes?.needed ?? 0)) return;
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
   const without = hosts.filter((name) => name !== self && !others.includes(name));
-  await onAll(host, callable, { reason: 'shutdown', minutes: pauseMinutes, without });
-  await onAll(host, callable, 'disarm');
+  // A host that has left meanwhile must not keep the others from being disarmed.
+  for (const what of [{ reason: 'shutdown', minutes: pauseMinutes, without } as const, 'disarm' as const])
+    await onAll(host, [self, ...reports.keys()], what).catch((error: unknown) =>
+      host.log.warn({ error }, 'cannot disarm a host that loses its quorum'),
+    );
   const { told } = await noteEvent(host, {
     kind: 'pause',
     severity: 'warning',
@@ -49,8 +59,23 @@ export async function spareTheOthers(host: Host, fellows: Fellows): Promise<void
 
 /** Ends the pause that `spareTheOthers` has begun on this host, once no member is shutting down any more. */
 export async function endPauseForShutdown(host: Host): Promise<void> {
-  if ((await readPause(host))?.reason !== 'shutdown' || (await readLeaving(host)) !== undefined) return;
+  const pause = await readPause(host);
+  if ((await readLeaving(host)) !== undefined) return;
+  if (pause === undefined) return await releaseLeftoverHold(host);
+  if (pause.reason !== 'shutdown') return;
   const { reports, silent } = await askForReports(host, await onlineMembers(host.engine));
   if (silent.size > 0 || [...reports.values()].some(({ leaving }) => leaving !== undefined)) return;
   for (const step of ['release', 'arm', 'end'] as const) await takeStep(host, step);
+}
+
+/** The power may have failed after a stop of the site had ended an admin's pause, but not yet its hold. */
+async function releaseLeftoverHold(host: Host): Promise<void> {
+  if ((await host.engine.state()).isHeld !== true) return;
+  await host.exclusively('pause', async () => {
+    if ((await readPause(host)) !== undefined || (await host.engine.state({ fresh: true })).isHeld !== true)
+      return;
+    host.log.warn({}, 'starting the cluster engine, which was held without a pause');
+    await host.engine.release();
+    await host.engine.startParts('all');
+  });
 }

@@ -40,8 +40,8 @@ export function shutDownHost(host: Host): Promise<void> {
       await attempt(host, 'VMs on VMware could not be shut down', () => vmware.finish());
       await attempt(host, 'the stop of the site was not completed', () => site.finish());
       await vmware.powerOff();
-      if (!(await site.areAllLeaving()))
-        await attempt(host, 'the other hosts may lose their quorum', () => spareTheOthers(host, fellows));
+      if (!site.hasBegun || !(await site.areAllLeaving()))
+        await attempt(host, 'the other hosts may lose their quorum', () => spareTheOthers(host));
     } finally {
       site.stop();
       fellows.stop();

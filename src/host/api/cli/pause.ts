@@ -74,10 +74,14 @@ export function addPauseCommands(program: Command, { host, terminal, finish }: C
     .option('--without <hosts...>', 'hosts that do not answer; they are fenced, and their VMs fail over')
     .option('--without-witness', 'although the witness does not vote')
     .addOption(new Option('--by <admin>', 'who does it; given by the console').hideHelp())
-    .action(async ({ without = [], withoutWitness, by }: PauseFlags) => {
+    .addOption(
+      new Option('--for-change', 'at the end of a change of the cluster; given by the console').hideHelp(),
+    )
+    .action(async ({ without = [], withoutWitness, by, forChange }: PauseFlags) => {
       const request = {
         without: withoutWitness === true ? [...without, theWitness] : without,
         by: by ?? (await adminHere(host)),
+        isForChange: forChange,
       };
       const wasPaused = await untilStopped((signal) => resume(host, request, { signal, onProgress }));
       onProgress(wasPaused ? 'High availability is resumed.' : 'High availability is not paused.');

@@ -31,7 +31,8 @@ export async function doWithoutWitness(
 export async function retryWitness(runner: Pick<Runner, 'run' | 'must'>): Promise<void> {
   const unit = 'corosync-qdevice.service';
   if ((await runner.run(['systemctl', 'is-failed', unit])).code !== 0) return;
-  await runner.must(['systemctl', 'reset-failed', unit]);
+  // If this is denied, systemd still accepts a start once its interval for restarts has passed.
+  await runner.run(['systemctl', 'reset-failed', unit]);
   // Corosync may be stopping just now, and must not be started again.
   await runner.must(['systemctl', 'start', '--no-block', '--job-mode=ignore-requirements', unit]);
 }

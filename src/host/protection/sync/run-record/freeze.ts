@@ -14,6 +14,7 @@ import { ownDisk } from '../../../cluster/quorum-disk/ownDisk.ts';
 import { type RunRecord, trustedRunRecord, writeRunRecord } from '../../../cluster/quorum-disk/runRecord.ts';
 import type { DiskKey } from '../../../cluster/quorum-disk/signedFile.ts';
 import { hasFlag, setFlag } from '../../../cluster/run-files/flags.ts';
+import { isPaused } from '../../../cluster/run-files/pause.ts';
 import type { Host } from '../../../host.ts';
 import { commitTo } from '../../../store/homeState.ts';
 import { presentRecord } from './noteRunning.ts';
@@ -85,10 +86,12 @@ export async function noteAllStopped(
   await host.exclusively('sync', async () => {
     const disk = await ownDisk(host);
     const record = disk === undefined ? undefined : await trustedRunRecord(disk);
-    if (disk === undefined || record?.shutdown === undefined) return;
+    // During a pause the disk was not mounted when the record should have been frozen.
+    const shutdown = record?.shutdown ?? ((await isPaused(host)) ? { begunAt: host.clock.now() } : undefined);
+    if (disk === undefined || record === undefined || shutdown === undefined) return;
     await commitRecord(host, disk, {
       ...record,
-      shutdown: { ...record.shutdown, stoppedAt: host.clock.now(), replicas, ...(withSite && { withSite }) },
+      shutdown: { ...shutdown, stoppedAt: host.clock.now(), replicas, ...(withSite && { withSite }) },
     }).catch((error: unknown) => rethrowUnlessUnmounted(host, error));
   });
 }
