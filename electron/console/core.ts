@@ -31,6 +31,7 @@ import { followRecords } from './failover/records.ts';
 import { createVirtualIpCalls } from './failover/virtualIpCalls.ts';
 import { createGlanceCalls } from './glance/glanceCalls.ts';
 import { createHostPowerCalls } from './host-power/hostPowerCalls.ts';
+import { createSiteCalls } from './host-power/siteCalls.ts';
 import { rememberHosts } from './inventory/lastKnown.ts';
 import { createOperations } from './operations/operations.ts';
 import { createOperationsLog } from './operations/operationsLog.ts';
@@ -199,6 +200,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     }),
     ...createDrillCalls({ sessions, operations, records, editor }),
     ...createHostPowerCalls({ sessions, operations, editor, embedded }),
+    ...createSiteCalls({ sessions, operations, editor }),
     ...createEmbeddedCalls(embedded, holder),
     ...createGlanceCalls(sessions),
     ...createHostCalls({ inventory, sessions, operations, events, members, links }),

@@ -97,7 +97,7 @@ export type FindingId =
   | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-unfit'
   | 'ha-paused' | 'ha-pause-overdue' | 'ha-pause-incomplete' | 'ha-pause-host-silent' | 'ha-pause-vms-wait'
   | 'ha-pause-vms-down'
-  | 'site-stopping' | 'failover-waits-for-site' | 'hosts-left-out'
+  | 'site-stopping' | 'site-stop-too-long' | 'failover-waits-for-site' | 'hosts-left-out'
   | 'witness-delay' | 'witness-not-cleaned' | 'witness-version'
   | 'change-unfinished' | 'host-taken-as-off' | 'watchdog-awaits-third'
   | 'replica-untidy' | 'vm-disk-failed'

@@ -47,6 +47,7 @@ export type ExclusiveWork =
   | 'autostart'
   | 'events'
   | 'outbox'
+  | 'stop-times'
   | `sending-${string}`
   | 'history'
   | 'trial'

@@ -58,8 +58,6 @@ describe('two hosts that share nothing', { concurrent: false }, () => {
       'the console knows',
       async () => !(await site.console.view('n1')).sections.cluster.witness.votes,
     );
-    const order = { clusterId: site.clusterId, node: 'n1', action: 'shut-down', withVms: false };
-    await expect(site.console.call('host.power', order)).rejects.toThrow('n1 stays up');
     await lab.boot('n3');
     for (const host of site.hosts)
       await site.console.until(

@@ -14,7 +14,7 @@ const exemptOnHosts = {
   'it only changes what admins are shown':
     'problems.acknowledge problems.accept problems.withdraw notifications.set notifications.test',
   'it touches no VM and no copy of one': `virtualIp.add virtualIp.move virtualIp.remove backup.look backup.trust
-    backup.keep vmware.networks vault.set vault.remove vault.disks`,
+    backup.keep site.setUps vmware.networks vault.set vault.remove vault.disks`,
   'it resets a host that runs no VM, which the fault "reset" draws': 'watchdog.test',
   'the agent does the same every minute': 'backup.due',
   'it chooses among hosts, not among copies; test/scenarios draws policies': 'policy.set',

@@ -1,4 +1,6 @@
 import { quickWorkMs } from '../../../src/contract/backups/backupWork.ts';
+import type { ClusterSection } from '../../../src/contract/cluster/clusterState.ts';
+import { refusedInPause } from '../../../src/contract/cluster/pause.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import type {
   HostCallName,
@@ -37,18 +39,31 @@ export function onlineMembers(sessions: Sessions, cluster: KnownCluster): Member
 
 const isReadOnly = ({ session }: MemberSession): boolean => session.view().entry.readOnly === true;
 
+export const clusterSeenBy = ({ session }: MemberSession): ClusterSection | undefined =>
+  session.view().sections.cluster;
+
+/** The connected hosts, with or without quorum. Those that this console may change come first. */
+export const changeableFirst = (sessions: Sessions, cluster: KnownCluster): MemberSession[] =>
+  onlineMembers(sessions, cluster).toSorted((a, b) => Number(isReadOnly(a)) - Number(isReadOnly(b)));
+
+/** Throws `conflict` if high availability is paused, unless some hosts have resumed it without the others. */
+export function mustNotBePaused(views: readonly (ClusterSection | undefined)[]): void {
+  const failsOver = views.some((view) => view?.quorate === true && view.pause === undefined);
+  if (!failsOver && views.some((view) => view?.pause !== undefined)) throw new MinimeError(refusedInPause);
+}
+
 /**
  * A connected host that has quorum, so that its actions apply to the whole cluster. If possible, one that this console
- * may change. Throws `unreachable` if there is none.
+ * may change. Throws `unreachable` if there is none, and `conflict` during a pause.
  */
 export function quorateMember(
   sessions: Sessions,
   cluster: KnownCluster,
   isSuitable: (name: string) => boolean = () => true,
 ): MemberSession {
-  const members = onlineMembers(sessions, cluster);
-  const changeableFirst = members.toSorted((a, b) => Number(isReadOnly(a)) - Number(isReadOnly(b)));
-  const found = changeableFirst.find(({ name, session }) => {
+  const members = changeableFirst(sessions, cluster);
+  mustNotBePaused(members.map(clusterSeenBy));
+  const found = members.find(({ name, session }) => {
     const section = session.view().sections.cluster;
     return section?.engine === 'running' && section.quorate && isSuitable(name);
   });

@@ -1,7 +1,16 @@
+import { mayGoOnAlone } from '../../../src/contract/cluster/lastVote.ts';
 import type { Policy } from '../../../src/contract/cluster/policy.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { policyProblems } from '../../../src/planner/rules/policyProblems.ts';
-import { ask, askMember, onlineMembers, quorateMember } from '../clusters/ask.ts';
+import {
+  ask,
+  askMember,
+  changeableFirst,
+  clusterSeenBy,
+  type MemberSession,
+  onlineMembers,
+  quorateMember,
+} from '../clusters/ask.ts';
 import { findCluster, requireConfirmation, requireMember } from '../clusters/clusterRef.ts';
 import { keeperMember, vmwareOf } from '../clusters/keeper.ts';
 import { vmNames } from '../clusters/vmNames.ts';
@@ -41,9 +50,7 @@ export function createFailoverCalls({ sessions, records, editor }: FailoverCalls
       requireMember(cluster, target);
       requireConfirmation(confirm, target);
       requireSilent(sessions, clusterId, target);
-      const waiting = onlineMembers(sessions, cluster).find(
-        ({ session }) => session.view().sections.cluster?.waitsFor === target,
-      );
+      const waiting = waitingForWord(changeableFirst(sessions, cluster), target);
       const { session } = waiting ?? quorateMember(sessions, cluster, (name) => name !== target);
       await ask(session, 'fence.confirm', { target, by: editor });
       return {};
@@ -86,6 +93,23 @@ export function createFailoverCalls({ sessions, records, editor }: FailoverCalls
     },
     'moves.cancel': ({ clusterId, node }) => askMember(sessions, clusterId, node, 'moves.cancel', {}),
   };
+}
+
+/**
+ * The host without quorum that must hear that `target` is off. Each host counts only the confirmations that it
+ * got itself, so all go to the one that has most of them, or else to the first.
+ */
+function waitingForWord(members: readonly MemberSession[], target: string): MemberSession | undefined {
+  const waiting = members.find((member) => clusterSeenBy(member)?.waitsFor === target);
+  if (waiting !== undefined || members.some((member) => clusterSeenBy(member)?.quorate === true))
+    return waiting;
+  const confirmed = (member: MemberSession): number => clusterSeenBy(member)?.confirmedOff?.length ?? 0;
+  return members
+    .filter((member) => {
+      const view = clusterSeenBy(member);
+      return view !== undefined && mayGoOnAlone(view);
+    })
+    .sort((a, b) => confirmed(b) - confirmed(a))[0];
 }
 
 /** Throws `invalid-input` with all contradictions in `cause`. */

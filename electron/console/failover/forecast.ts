@@ -8,6 +8,8 @@ import { fromSurveys } from '../../../src/planner/fromSurveys.ts';
 import { plan } from '../../../src/planner/plan.ts';
 import { predictTimes } from '../../../src/planner/predictTimes.ts';
 import { vmwarePlanInput } from '../../../src/planner/vmware/planInput.ts';
+import { mustNotBePaused } from '../clusters/ask.ts';
+import { isOnline } from '../clusters/clusterRef.ts';
 import { readClusterState } from '../clusters/clusterState.ts';
 import { isEsxiHost, vmwareOf } from '../clusters/keeper.ts';
 import { esxiFigures, timeFigures } from './figures.ts';
@@ -22,10 +24,13 @@ export interface ForecastQuestion {
 
 /**
  * What would happen under a policy if these hosts failed now. Throws `not-found` if a host is not in the
- * cluster, and `unreachable` if it is unknown which VMs run on it.
+ * cluster, `unreachable` if it is unknown which VMs run on it, and `conflict` during a pause.
  */
 export function forecast(views: readonly HostView[], question: ForecastQuestion): Forecast {
   const { clusterId, policy, failed, records } = question;
+  mustNotBePaused(
+    views.filter(isOnline).flatMap(({ sections: { cluster } }) => (cluster?.id === clusterId ? cluster : [])),
+  );
   if (failed.some((name) => isEsxiHost(views, clusterId, name))) return esxiForecast(views, question);
   const state = readClusterState(views, clusterId);
   const { surveys, silent } = surveysOf(state, failed);

@@ -43,3 +43,25 @@ it('a host is not rebooted if another console has begun to change it while its V
   expect(remote.commands.filter((command) => command.startsWith('systemctl'))).toEqual([]);
   expect(findings).toEqual(['host-left-in-maintenance']);
 });
+
+it('takes the last vote away only from hosts whose program keeps them from being reset', () => {
+  const shutDown = (sparesOthers: (name: string) => true | undefined) => {
+    const views = ['n1', 'n2'].map((name) => hostView(name));
+    for (const { sections } of views) {
+      const { cluster, system } = sections;
+      cluster.members = ['n1', 'n2', 'n3'].map((name) => ({ name, nodeId: 1, online: name !== 'n3' }));
+      cluster.votes = { expected: 3, total: 2, needed: 2 };
+      cluster.fencing = { ...cluster.fencing, method: 'sbd-watchdog' };
+      cluster.sparesOthers = sparesOthers(system.nodeName);
+      sections.vms = { vms: [{ state: 'running' }] };
+    }
+    const get = (id) => ({ view: () => views.find(({ entry }) => entry.id === id), vmcl: () => ({}) });
+    const calls = createHostPowerCalls({
+      sessions: { views: () => views, get },
+      operations: { start: () => 'o1' },
+    });
+    return calls['host.power']({ clusterId: CLUSTER, node: 'n1', action: 'shut-down', withVms: false });
+  };
+  expect(shutDown(() => true)).toEqual({ operationId: 'o1' });
+  expect(() => shutDown((name) => name === 'n1' || undefined)).toThrow('n1 stays up');
+});

@@ -1,9 +1,10 @@
+import type { ClusterSection } from '../../../src/contract/cluster/clusterState.ts';
 import { mustSpareTheOthers } from '../../../src/contract/cluster/lastVote.ts';
 import type { HostPowerAction } from '../../../src/contract/console-api/calls/clusterCalls.ts';
 import { type HostView } from '../../../src/contract/console-api/consoleApi.ts';
 import { isActive } from '../../../src/contract/vm/vm.ts';
-import { memberSession, onlineMembers } from '../clusters/ask.ts';
-import { findCluster, knownCluster } from '../clusters/clusterRef.ts';
+import { clusterSeenBy, memberSession, mustNotBePaused, onlineMembers } from '../clusters/ask.ts';
+import { findCluster, type KnownCluster, knownCluster } from '../clusters/clusterRef.ts';
 import { requireUnlocked } from '../deploy/index.ts';
 import type { CallHandlers } from '../dispatch.ts';
 import type { EmbeddedCluster } from '../embedded/embeddedCluster.ts';
@@ -38,9 +39,10 @@ export const createHostPowerCalls = ({
         sections.cluster?.id === clusterId && sections.vms?.vms.some(({ state }) => isActive(state)) === true;
       const seen = session.view().sections.cluster;
       const connected = sessions.views().filter(({ connection }) => connection.state === 'online');
-      if (seen !== undefined && !seen.alone && (others.length === 0 || connected.some(runsVms)))
-        mustSpareTheOthers(node, seen);
+      if (seen === undefined || seen.alone || handlesLastVote(sessions, cluster, seen)) return;
+      if (others.length === 0 || connected.some(runsVms)) mustSpareTheOthers(node, seen);
     };
+    mustNotBePaused(onlineMembers(sessions, cluster).map(clusterSeenBy));
     mustSpareVms();
     const { entry } = session.view();
     const turn = entry.embedded === true ? switchEmbedded(embedded) : switchHost;
@@ -79,6 +81,12 @@ export const createHostPowerCalls = ({
     };
   },
 });
+
+/** True if all members are known to run a program with which the loss of the last vote resets none of them. */
+function handlesLastVote(sessions: Sessions, cluster: KnownCluster, { members }: ClusterSection): boolean {
+  const able = onlineMembers(sessions, cluster).filter((one) => clusterSeenBy(one)?.sparesOthers === true);
+  return members.every(({ name, online }) => !online || able.some((one) => one.name === name));
+}
 
 /**
  * True if the other hosts no longer count this one as a member. `others`: those that were up when it was told to

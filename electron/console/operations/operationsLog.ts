@@ -64,6 +64,9 @@ const remedies: Partial<Record<OperationKind, string>> = {
     'The host may still be in maintenance, where it takes no VMs. Look at its page, and end the maintenance there once it is back.',
   drill:
     'The others start the VMs without Minime. See the history: running this again fences the host again.',
+  'ha-pause': 'See on the Overview whether high availability is paused, and pause or resume it again.',
+  'ha-resume': 'See on the Overview whether high availability is still paused, and resume it again.',
+  'site-stop': 'The hosts that were told have gone on without Minime. See which are off.',
   'vm-power': lookAtVms,
   'vm-migration': lookAtVms,
   'vm-snapshot': lookAtVms,

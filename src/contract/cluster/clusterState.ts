@@ -185,6 +185,10 @@ export const clusterSectionSchema = z.object({
   pause: pauseSchema.optional(),
   /** Set while this host shuts down. */
   leaving: leavingSchema.optional(),
+  /** Set if this host's program keeps the others from being reset when it shuts down with the last vote. */
+  sparesOthers: z.literal(true).optional(),
+  /** Without quorum: the missing hosts that an admin has confirmed on this host to be off. */
+  confirmedOff: z.array(z.string()).optional(),
   /** Set if the hosts have no shared folder, and so no heartbeat on one. */
   sharesNothing: z.literal(true).optional(),
   /** All hosts of the cluster, also those that are down. */

@@ -32,6 +32,10 @@ export function mustSpareTheOthers(
 export const returnOneByOne =
   'Switch the missing hosts on one at a time, each with its heartbeat links connected. Together and cut off from this host, they would be a majority that starts old copies of its VMs.';
 
+/** True if this side has no quorum, but would get it once all missing hosts are confirmed to be off. */
+export const mayGoOnAlone = ({ engine, quorate, pause, members }: ClusterSection): boolean =>
+  engine === 'running' && !quorate && pause === undefined && members.length > 2;
+
 /** What an admin must know before a minority of three or more hosts goes on alone. */
 export const goingOnAlone = `Once all missing hosts are confirmed to be off, the rest goes on without their votes. It lacks whatever they did after it last saw them. ${returnOneByOne}`;
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { ErrorInfo } from '../errors.ts';
 
 /** The longest time for which an admin can announce a pause. It may last longer, but is an error then. */
 export const longestPauseMinutes = 7 * 24 * 60;
@@ -97,3 +98,17 @@ export const siteStopRequestSchema = z.object({
   by: pauseSchema.shape.by,
 });
 export type SiteStopRequest = z.infer<typeof siteStopRequestSchema>;
+
+/** The refusal of whatever needs the cluster engine during a pause. */
+export const refusedInPause: ErrorInfo = {
+  kind: 'conflict',
+  message: 'This is not possible while high availability is paused.',
+  cause: 'It needs the cluster engine, which the pause has stopped.',
+  remedy: 'Resume it on the Overview, or with "vmcl ha resume". Then try again.',
+};
+
+export const notStartedInPause = (vm: string): ErrorInfo => ({
+  ...refusedInPause,
+  message: `${vm} was not started, because high availability is paused.`,
+  cause: 'Without the cluster engine, a host cannot make sure that no other host runs it.',
+});

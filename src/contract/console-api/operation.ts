@@ -24,6 +24,9 @@ export const operationKinds = [
   'vm-migration',
   'vm-snapshot',
   'host-power',
+  'ha-pause',
+  'ha-resume',
+  'site-stop',
 ] as const;
 
 export const operationStepSchema = z.object({

@@ -6,6 +6,7 @@ import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { beatSchema } from '../cluster/heartbeats.ts';
 import { pauseReportSchema, pauseSteps, pauseWishSchema, siteStopRequestSchema } from '../cluster/pause.ts';
+import { stopTimesSchema } from '../cluster/stopTimes.ts';
 import { nodeNameSchema } from '../deployment/deployment.ts';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
@@ -341,6 +342,8 @@ export const dispatchCalls = {
   'pause.step': { params: z.object({ step: z.enum(pauseSteps) }), result: nothing },
   /** Has this host stop with the whole site. Returns at once. The earliest of several deadlines counts. */
   'site.stop': { params: siteStopRequestSchema, result: nothing },
+  /** How long VMs took to shut down on the calling host. The newest time of each VM counts. */
+  'stopTimes.note': { params: stopTimesSchema.pick({ vms: true }), result: nothing },
   /** The calling host is one of two with a witness, and leaves. This host takes its vote, and goes on alone. */
   'votes.take': { params: nothing, result: nothing },
   'replica.list': { params: nothing, result: replicasSectionSchema },

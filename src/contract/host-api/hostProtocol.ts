@@ -12,6 +12,7 @@ import { failoverRecordSchema } from '../cluster/failover.ts';
 import { deliveriesSchema, notificationSettingsSchema } from '../cluster/notifications.ts';
 import { pauseRequestSchema, resumeRequestSchema, siteStopRequestSchema } from '../cluster/pause.ts';
 import { policySchema } from '../cluster/policy.ts';
+import { upsSchema } from '../cluster/stopTimes.ts';
 import { virtualIpNameSchema, virtualIpSpecSchema } from '../cluster/virtualIp.ts';
 import { findingSchema } from '../finding.ts';
 import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../vm/copies.ts';
@@ -133,6 +134,8 @@ export const hostCalls = {
   'ha.resume': { params: resumeRequestSchema, result: empty },
   /** Has all hosts stop their VMs and power off. Returns once they know. `untold`: those that do not answer. */
   'site.stop': { params: siteStopRequestSchema, result: z.object({ untold: z.array(z.string()) }) },
+  /** Sets the time that the UPS allows for a stop of the site. Without `seconds`, removes it. */
+  'site.setUps': { params: upsSchema.extend({ by }), result: empty },
   /** Queries every fence device through this host. Takes as long as the slowest device. Changes nothing. */
   'fence.devices': { params: empty, result: fenceDevicesSchema },
   /**

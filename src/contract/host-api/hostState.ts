@@ -6,6 +6,7 @@ import { clusterEventSchema } from '../cluster/events.ts';
 import { failoverDetailsSchema, failoverSummarySchema } from '../cluster/failover.ts';
 import { notificationViewSchema } from '../cluster/notifications.ts';
 import { policySchema } from '../cluster/policy.ts';
+import { stopTimesSchema, upsSchema } from '../cluster/stopTimes.ts';
 import { findingSchema } from '../finding.ts';
 import { copyLabelSchema } from '../vm/copies.ts';
 import { replicasSectionSchema } from '../vm/replicas.ts';
@@ -289,6 +290,10 @@ export const policySectionSchema = z.object({
   acknowledged: z.array(acknowledgementSchema).optional(),
   /** How hosts notify admins. Absent from hosts with an older version that does not support this. */
   notifications: notificationViewSchema.optional(),
+  /** The time that the UPS allows for a stop of the site. */
+  ups: upsSchema.optional(),
+  /** How long shutdowns took. Absent from hosts with an older version. */
+  stopTimes: stopTimesSchema.optional(),
   /** Problems of the policy document: it cannot be read, contradicts itself … */
   problems: z.array(findingSchema),
 });

@@ -49,6 +49,7 @@ export const storedFormats = {
   outbox: 'state/outbox.json',
   outdatedCopy: 'state/outdated-copies/**',
   pause: 'state/pause.json',
+  stopTimes: 'state/stop-times.json',
   survivor: 'state/survivor.json',
   pledge: 'state/pledges/*/*.json',
   policyCopy: 'state/policy.json',
@@ -99,6 +100,7 @@ export const storedFormats = {
   vmwareRestarts: 'cib/restarts-on-vmware-*',
   sentSummary: 'cib/summary-*',
   unsentRunRecords: 'cib/unsent-run-records-*',
+  ups: 'cib/ups-*',
   vaultSettings: 'cib/vaults-*',
   vmwareSettings: 'cib/vmware-*',
 

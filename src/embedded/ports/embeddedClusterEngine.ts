@@ -1,4 +1,5 @@
 import type { HeartbeatLink, Member, QuorumDiskPlacement } from '../../contract/cluster/clusterState.ts';
+import { refusedInPause } from '../../contract/cluster/pause.ts';
 import { type VirtualIpSpec, virtualIpSpecSchema } from '../../contract/cluster/virtualIp.ts';
 import { MinimeError } from '../../contract/errors.ts';
 import type { FenceDevices } from '../../contract/host-api/hostProtocol.ts';
@@ -299,7 +300,9 @@ export class EmbeddedClusterEngine implements ClusterEngine {
 
   /** Waits as long as a change takes, then returns the documents to change. */
   async #changed(documents: SharedDocuments): Promise<Map<string, string>> {
-    const { clock, timing, boot } = this.#options;
+    const { clock, timing, boot, engine, machine } = this.#options;
+    if (machine.engineHeld !== undefined && !engine.hasPacemaker(boot))
+      throw new MinimeError({ ...refusedInPause, kind: 'unreachable' });
     this.#mustRun();
     await sleepOn(clock, timing.documentMs);
     // A host that died meanwhile must not change anything.

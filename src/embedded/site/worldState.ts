@@ -19,6 +19,8 @@ export const worldStateSchema = z.object({
       fencing: z.enum(['works', 'fails']),
       hypervisorAnswers: z.boolean(),
       hasBridge: z.boolean(),
+      /** Set during a pause that outlasts a boot. */
+      isEngineHeld: z.literal(true).optional(),
       startFaults: z.record(z.string(), startFaultSchema),
       domains: z.array(z.object({ xml: z.string(), autostart: z.boolean() })),
     }),
@@ -51,6 +53,7 @@ export function captureWorld(cluster: EmbeddedCluster, begun: boolean): WorldSta
           fencing: host.fencing,
           hypervisorAnswers: host.hypervisorAnswers,
           hasBridge: host.hasBridge,
+          ...(host.engineHeld === 'lasting' && { isEngineHeld: true as const }),
           startFaults: Object.fromEntries(
             [...host.startFaults].map(([vm, { kind, times }]) => [
               vm,
@@ -86,6 +89,7 @@ export function restoreWorld(cluster: EmbeddedCluster, state: WorldState): void 
     host.fencing = kept.fencing;
     host.hypervisorAnswers = kept.hypervisorAnswers;
     host.hasBridge = kept.hasBridge;
+    host.engineHeld = kept.isEngineHeld === true ? 'lasting' : undefined;
     host.plugged = kept.on;
     for (const [vm, { kind, times }] of Object.entries(kept.startFaults)) {
       host.startFaults.set(vm, { kind, ...(times === undefined ? {} : { times }) });

@@ -24,7 +24,7 @@ export const kvmVm = memoizeByObject((row: VmRow): InventoryVm => {
     copy: shown.vm.copy,
     isRunning: live && state !== 'unknown' ? state === 'running' : undefined,
     isWanted: state === 'running' || state === 'crashed' || (vm.pause !== undefined && isStuck(vm.pause)),
-    isProtected: isActive(state) ? row.protected && !isUntried(row) : undefined,
+    isProtected: isActive(state) ? row.protected && !isUntried(row) && !row.isHaPaused : undefined,
     isReplicated: shown.vm.protection.replicated === true,
     ability: (action) => abilityOf(row, action),
     hasScreens: true,

@@ -33,7 +33,8 @@ function liveViews(cluster: Cluster) {
 function membershipFindings(cluster: Cluster): Finding[] {
   const sides = new Map<string, { seenBy: string[]; members: string[]; quorate: boolean }>();
   for (const { host, view } of liveViews(cluster)) {
-    if (view.engine !== 'running') continue;
+    // Hosts leave and join one after another at the beginning and the end of a pause.
+    if (view.engine !== 'running' || view.pause !== undefined) continue;
     const members = view.members.filter((member) => member.online).map((member) => member.name);
     const key = [...members].sort().join('\n');
     const side = sides.get(key) ?? { seenBy: [], members, quorate: false };

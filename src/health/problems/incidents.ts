@@ -1,6 +1,6 @@
 import type { FailedOverVm, Why } from '../../contract/cluster/failover.ts';
 import { isActive } from '../../contract/vm/vm.ts';
-import { type Cluster, selectClusters } from '../site/clusters.ts';
+import { type Cluster, isPaused, selectClusters } from '../site/clusters.ts';
 import { selectEvents } from '../site/events.ts';
 import {
   awaitsFailover,
@@ -78,7 +78,7 @@ export const selectIncidents = memoize(
     Object.fromEntries(
       clusters.map((cluster) => {
         const { key } = cluster;
-        if (cluster.viewFrom.freshness !== 'live') return [key, []];
+        if (cluster.viewFrom.freshness !== 'live' || isPaused(cluster)) return [key, []];
         const returns = (events[key] ?? []).filter(
           ({ kind }) => kind === 'host-returned' || kind === 'rejoined',
         );

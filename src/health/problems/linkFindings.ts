@@ -17,6 +17,7 @@ type Pair = [string, string];
  * is gone, one finding says that it has no link left.
  */
 export function linkFindings(cluster: Cluster): Finding[] {
+  if (cluster.view.pause !== undefined) return [];
   const online = new Set(cluster.view.members.filter((member) => member.online).map(({ name }) => name));
   const links = linkSummaries(cluster).map((link) => ({ ...link, pairs: pairsOf(link.down, online) }));
   const [first] = links;

@@ -1,5 +1,6 @@
 import type { BackupsSection } from '../../contract/backups/backupStatus.ts';
 import { type Finding, severityRank } from '../../contract/finding.ts';
+import { isOfFamily } from '../../contract/findingIds.ts';
 import type {
   FailoverSection,
   PolicySection,
@@ -13,6 +14,7 @@ import type { HostIdentity } from '../site/hosts.ts';
 import { selectMembershipDoubts } from '../site/membership.ts';
 import { memoize, memoizeByObject } from '../site/memoize.ts';
 import type { SiteState } from '../site/state.ts';
+import { stopFacts } from '../site/stopEstimate.ts';
 import type { PausedOnHost } from '../site/vmProblem.ts';
 import { vmStorageRows } from '../site/vmStorage.ts';
 import { selectVmRows, vmRowsOf } from '../site/vms.ts';
@@ -20,6 +22,7 @@ import { connectionProblem } from './connectionProblem.ts';
 import { findDisagreements } from './disagreements.ts';
 import { LINK_DOWN, linkFindings } from './linkFindings.ts';
 import { vmsOnHostsInMaintenance } from './maintenanceProblems.ts';
+import { powerProblems } from './powerProblems.ts';
 import { readinessProblems } from './readinessProblems.ts';
 import { RUNNING_TWICE, vmProblems } from './vmProblems.ts';
 import { selectVmwareProblems } from './vmwareProblems.ts';
@@ -73,10 +76,12 @@ const selectHostProblems = memoize(
     doubts,
   ): ProblemSink => {
     const sink = new ProblemSink();
-    const addHost = (host: HostIdentity, key: string | null) => {
+    const addHost = (host: HostIdentity, key: string | null, isResuming = false) => {
       sink.add(connectionProblem(host, key !== null), key, host);
       sink.add(unreadable[host.id], key, host);
       for (const finding of host.connection.problems ?? []) {
+        // Between the end of a pause and the start of Pacemaker, a host cannot read the settings.
+        if (isResuming && isOfFamily(finding.id, 'section-policy', 'section-backups')) continue;
         sink.addFromHost({ ...finding, host: host.name }, key, host);
       }
       for (const finding of system[host.id]?.problems ?? []) sink.addFromHost(finding, key, host);
@@ -84,7 +89,8 @@ const selectHostProblems = memoize(
     for (const cluster of clusters) {
       for (const { finding } of doubts[cluster.key] ?? []) sink.add(finding, cluster.key, null);
       for (const finding of findDisagreements(cluster, quorumDisks)) sink.add(finding, cluster.key, null);
-      for (const { host } of cluster.hosts) if (host !== null) addHost(host, cluster.key);
+      for (const { host, view } of cluster.hosts)
+        if (host !== null) addHost(host, cluster.key, view?.pause?.phase === 'resuming');
       for (const finding of linkFindingsOf(cluster)) sink.add(finding, cluster.key, null);
       for (const finding of watchdogFindings(cluster)) sink.add(finding, cluster.key, null);
       addClusterFindings(sink, cluster, { quorumDisks, failovers, policies, backups });
@@ -109,8 +115,9 @@ export const selectProblems = memoize(
     selectRisks,
     (state: SiteState) => state.sections.policy,
     (state: SiteState) => state.watchedVaults,
+    stopFacts,
   ] as const,
-  (ofHosts, clusters, rows, sections, failovers, ofVmware, risks, policies, watched): Problem[] => {
+  (ofHosts, clusters, rows, sections, failovers, ofVmware, risks, policies, watched, toStop): Problem[] => {
     const sink = new ProblemSink(ofHosts);
     // Once its cluster is gone, nobody extends the locks of a vault.
     for (const { clusterId, problems } of watched ?? [])
@@ -133,6 +140,7 @@ export const selectProblems = memoize(
         failover: failovers,
       }))
         sink.add(finding, key, null);
+      for (const finding of powerProblems(cluster, toStop)) sink.add(finding, key, null);
       for (const finding of openAlarms(cluster, policies, sink)) sink.add(finding, key, null);
     }
     for (const { finding, host } of vmProblems(vmRowsOf(rows, null))) {

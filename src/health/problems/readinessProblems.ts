@@ -3,7 +3,7 @@ import type { ClusterReadiness } from '../../contract/console-api/consoleApi.ts'
 import type { Finding } from '../../contract/finding.ts';
 import { listed } from '../../contract/listed.ts';
 import { firstOf } from '../../util/words.ts';
-import type { Cluster } from '../site/clusters.ts';
+import { type Cluster, isPaused } from '../site/clusters.ts';
 
 /** Number of VMs that a sentence names before "and n more". */
 const NAMED = 5;
@@ -11,7 +11,9 @@ const NAMED = 5;
 /** What would go wrong if a host failed now, except what the policy intends. */
 export function readinessProblems(cluster: Cluster, readiness: Record<string, ClusterReadiness>): Finding[] {
   const now = readiness[cluster.id ?? ''];
-  return now === undefined || cluster.viewFrom.freshness !== 'live' ? [] : outOfRoom(now);
+  return now === undefined || cluster.viewFrom.freshness !== 'live' || isPaused(cluster)
+    ? []
+    : outOfRoom(now);
 }
 
 /**

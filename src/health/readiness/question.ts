@@ -29,7 +29,10 @@ export const readinessQuestion = (
   state: StateToPlan,
   site: VmwareSection | undefined,
   more: readonly Finding[] = [],
-): Question => withEsxi(state.cluster?.alone ? noQuestion : questionOf(state, more), site, state);
+): Question =>
+  state.cluster?.pause !== undefined
+    ? noQuestion
+    : withEsxi(state.cluster?.alone ? noQuestion : questionOf(state, more), site, state);
 
 function questionOf(state: StateToPlan, more: readonly Finding[]): Question {
   const { surveys, silent, problems } = surveysOf(state);

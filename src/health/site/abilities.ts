@@ -4,6 +4,9 @@ import type { ClusterSection } from '../../contract/cluster/clusterState.ts';
 
 export type SiteAction =
   | 'verify'
+  | 'pause'
+  | 'resume'
+  | 'stopSite'
   | 'addHost'
   | 'replaceHost'
   | 'removeHost'
@@ -35,6 +38,8 @@ const cluster: SiteAbilities = {
   failsOver: true,
   actions: [
     'verify',
+    'pause',
+    'resume',
     'addHost',
     'replaceHost',
     'removeHost',
@@ -43,6 +48,7 @@ const cluster: SiteAbilities = {
     'changeFencing',
     'testFencing',
     'testWatchdog',
+    'stopSite',
     'shrink',
     'remove',
   ],
@@ -53,7 +59,7 @@ const singleHost: SiteAbilities = {
   noun: 'singleHost',
   hasQuorum: false,
   failsOver: false,
-  actions: ['grow', 'remove'],
+  actions: ['grow', 'stopSite', 'remove'],
   hostActions: [],
 };
 

@@ -9,7 +9,7 @@ export interface ClusterHost {
   name: string;
   /** Null for a member that is not in the console's inventory. */
   host: HostIdentity | null;
-  /** As in the chosen view. Null if that view does not contain this host. */
+  /** As in the chosen view. Null if that view does not contain this host, and during a pause. */
   member: Member | null;
   /** This host's own view of the cluster, live or not. */
   view: ClusterSection | null;
@@ -76,14 +76,16 @@ export const selectIsCurrent = (state: SiteState): boolean =>
 const freshnessRank = { live: 2, stale: 1, none: 0 } as const;
 
 /**
- * How far to trust a host's view: live before stale, a running engine before a stopped one, quorate before
- * inquorate, then the most recent. Greater is better.
+ * How far to trust a host's view: live before stale, then a host that fails over, one that is paused, and one
+ * whose engine at least runs, then the most recent. Greater is better. So a cluster counts as paused although
+ * a host has booted that knows nothing of it, but not because one has returned that missed the end.
  */
 function trust(view: ClusterSection, host: HostIdentity): number[] {
   return [
     freshnessRank[host.freshness],
+    view.quorate && view.pause === undefined ? 1 : 0,
+    view.pause === undefined ? 0 : 1,
     view.engine === 'running' ? 1 : 0,
-    view.quorate ? 1 : 0,
     host.staleSince ?? Number.MAX_SAFE_INTEGER,
   ];
 }
@@ -107,7 +109,12 @@ function assemble(key: string, told: Told[], hosts: Record<string, HostIdentity>
 
   const rows = new Map<string, ClusterHost>();
   for (const member of best.view.members) {
-    rows.set(member.name, { name: member.name, member, host: null, view: null });
+    rows.set(member.name, {
+      name: member.name,
+      member: isPaused(best) ? null : member,
+      host: null,
+      view: null,
+    });
   }
   for (const { view, host } of told) {
     const member = rows.get(host.name)?.member ?? null;
@@ -120,10 +127,24 @@ function assemble(key: string, told: Told[], hosts: Record<string, HostIdentity>
     id: best.view.id ?? null,
     name: best.view.name ?? best.name ?? 'unnamed cluster',
     hosts: [...rows.values()].sort((a, b) => compareNames(a.name, b.name)),
-    view: best.view,
+    view: isPaused(best) ? pausedView(best.view, rows) : best.view,
     viewFrom: best.host,
   };
 }
+
+/** A stopped engine sees no member. During a pause, the hosts that answer count as online. */
+const pausedView = (view: ClusterSection, rows: ReadonlyMap<string, ClusterHost>): ClusterSection => ({
+  ...view,
+  quorate: false,
+  members: view.members.map(({ name, nodeId }) => ({
+    name,
+    nodeId,
+    online: rows.get(name)?.host?.freshness === 'live',
+  })),
+});
+
+/** True while high availability is paused, also for a stop of the site. Nothing fails over then. */
+export const isPaused = ({ view }: Pick<Cluster, 'view'>): boolean => view.pause !== undefined;
 
 /** Replaces the view of a cluster if no host has reported one since the console started. */
 export function emptyView(id: string, name: string | undefined): ClusterSection {

@@ -108,7 +108,7 @@ export const selectUnfenced = memoize(
 );
 
 function unfencedHosts({ view, viewFrom, hosts }: Cluster, failovers: Failovers): UnfencedHost[] {
-  if (viewFrom.freshness !== 'live') return [];
+  if (viewFrom.freshness !== 'live' || view.pause !== undefined) return [];
   const waits = hosts.flatMap(({ host }) =>
     host?.freshness === 'live' ? (failovers[host.id]?.problems ?? []) : [],
   );

@@ -7,7 +7,7 @@ import type {
 } from '../../contract/host-api/hostState.ts';
 import { isOutdated } from '../../contract/vm/copies.ts';
 import { isActive, type VmState } from '../../contract/vm/vm.ts';
-import { clusterKey } from './clusters.ts';
+import { clusterKey, isPaused, selectClusters } from './clusters.ts';
 import { selectFailedStarts } from './failedStarts.ts';
 import { type MovedVm, selectMovedVms } from './failovers.ts';
 import { type HostIdentity, selectHosts } from './hosts.ts';
@@ -66,6 +66,8 @@ export interface VmRow {
   untried: string[];
   /** True if its host is the only one of its cluster that is online. */
   isOnLastHost: boolean;
+  /** True while high availability is paused in its cluster. No failover starts it then, whatever `protected` says. */
+  isHaPaused: boolean;
   /** Set if it is down together with its host: only the quorum disk of that host has it. */
   left: StrandedVm | null;
   /** Set if it should run and does not, although its host is up. */
@@ -125,8 +127,9 @@ export const selectListedVmRows = memoize(
     selectStrandedVms,
     (state: SiteState) => state.sections.policy,
     selectFailedStarts,
+    selectClusters,
   ] as const,
-  (hosts, vmSections, clusters, stored, moved, trials, left, policies, failedStarts): VmRow[] => {
+  (hosts, vmSections, clusters, stored, moved, trials, left, policies, failedStarts, sites): VmRow[] => {
     const told = new Map<string, [HostIdentity, readonly Vm[]]>();
     for (const host of Object.values(hosts)) told.set(host.id, [host, vmSections[host.id]?.vms ?? []]);
     const members = new Map<string | null, string[]>();
@@ -150,6 +153,7 @@ export const selectListedVmRows = memoize(
     for (const [hostId, instances] of instancesOf(told)) {
       const key = clusterKey(clusters[hostId]);
       const isLast = lastHosts.has(key);
+      const isHaPaused = sites.some((site) => site.key === key && isPaused(site));
       for (const instance of instances) {
         const { uuid } = instance.vm;
         const id = `${key ?? hostId}/${uuid}`;
@@ -171,6 +175,7 @@ export const selectListedVmRows = memoize(
             resting.get(key),
             failedStarts.get(id),
             isLast,
+            isHaPaused,
           ]);
         } else group[1].push(instance);
       }
@@ -296,6 +301,7 @@ function mergeVm(
   inMaintenance: readonly string[] = [],
   whyDown?: string,
   isOnLastHost = false,
+  isHaPaused = false,
 ): VmRow | null {
   const { instances, alone } = countedCopies(copies, stranded);
   const living = instances.filter(({ host }) => host.freshness === 'live');
@@ -352,6 +358,7 @@ function mergeVm(
     tried,
     untried,
     isOnLastHost,
+    isHaPaused,
     left,
     whyDown: living.length > 0 && running.length === 0 ? whyDown : undefined,
   };

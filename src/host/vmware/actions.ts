@@ -9,6 +9,7 @@ import type { VmResult } from '../../contract/vm/vmPower.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { editVmx } from '../../vmware/vmx.ts';
 import { noteEvent } from '../cluster/history/note.ts';
+import { noteVmStops, stopOf } from '../cluster/run-files/stopTimes.ts';
 import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { keptVms } from '../cluster/vmware-access/keptVms.ts';
 import { lockOf } from '../cluster/vmware-access/ownThings.ts';
@@ -119,8 +120,12 @@ async function protectAgain(
 
 async function shutDown(reached: Reached, vm: VmwareVm, ifLate: string): Promise<void> {
   if (vm.power === 'off') return;
+  const { host } = reached;
+  const askedAt = host.clock.elapsed();
   await reached.vmware.shutdown(vm.id);
-  if (await becomesOff(reached, vm, shutdownMs)) return;
+  const isOff = await becomesOff(reached, vm, shutdownMs);
+  await noteVmStops(host, [stopOf(host, vm.uuid, askedAt, isOff ? 'off' : 'late')]);
+  if (isOff) return;
   throw new MinimeError({
     kind: 'timeout',
     message: `${vm.name} has not shut down within five minutes. It may still do so, and ${ifLate}.`,

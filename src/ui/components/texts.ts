@@ -47,6 +47,7 @@ export const texts = {
   windowTitle: (screen: string) => `${screen} – Minime`,
   cancel: 'Cancel',
   close: 'Close',
+  wholeNumber: (least: number, most: number) => `Enter a whole number from ${least} to ${most}.`,
   confirmByTyping: (what: string, expected: string) => `To confirm, type ${what}: ${expected}`,
   copy: 'Copy details',
   copyCommand: 'Copy command',

@@ -5,6 +5,7 @@ import { deployShots } from './deploy.ts';
 import { failoversShots } from './failovers.ts';
 import { hostsShots } from './hosts.ts';
 import { overviewShots } from './overview.ts';
+import { powerShots } from './power.ts';
 import { prioritiesShots } from './priorities.ts';
 import type { Shot } from './shot.ts';
 import { vmsShots } from './vms.ts';
@@ -15,6 +16,7 @@ export const shots: readonly Shot[] = [
   ...consoleShots,
   ...deployShots,
   ...overviewShots,
+  ...powerShots,
   ...hostsShots,
   ...vmsShots,
   ...copiesShots,

@@ -3,8 +3,10 @@ import { newAcknowledgementSchema } from '../../cluster/acknowledgement.ts';
 import { rehearsalSchema } from '../../cluster/drill.ts';
 import { failoverRecordSchema } from '../../cluster/failover.ts';
 import { deliveriesSchema, notificationSettingsSchema } from '../../cluster/notifications.ts';
+import { pauseRequestSchema, resumeRequestSchema, siteStopRequestSchema } from '../../cluster/pause.ts';
 import { planSchema } from '../../cluster/plan.ts';
 import { policySchema } from '../../cluster/policy.ts';
+import { upsSchema } from '../../cluster/stopTimes.ts';
 import { virtualIpNameSchema, virtualIpSpecSchema } from '../../cluster/virtualIp.ts';
 import { errorInfoSchema } from '../../errors.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
@@ -111,6 +113,21 @@ export const clusterCalls = {
     input: ofNode.extend({ action: z.enum(hostPowerActions), withVms: z.boolean() }),
     output: operationStarted,
   },
+  /** Pauses high availability. Like the next two calls, it needs neither quorum nor a running engine. */
+  'ha.pause': {
+    input: clusterId.extend(pauseRequestSchema.omit({ by: true }).shape),
+    output: operationStarted,
+  },
+  'ha.resume': {
+    input: clusterId.extend(resumeRequestSchema.omit({ by: true }).shape),
+    output: operationStarted,
+  },
+  /** Shuts all VMs down and powers all hosts off. `confirm`: the name of the site, as typed by the admin. */
+  'site.stop': {
+    input: clusterId.extend({ withinS: siteStopRequestSchema.shape.withinS, confirm: z.string() }),
+    output: operationStarted,
+  },
+  'site.setUps': { input: clusterId.extend(upsSchema.shape), output: nothing },
   /** Migrates VMs that ran on `node` before its failure back to it, live. */
   'failback.start': {
     input: clusterId.extend({ node: z.string(), uuids: z.array(vmUuidSchema).min(1) }),

@@ -16,6 +16,14 @@ const validMs = 60 * minuteMs;
 /** When each host was confirmed to be off, by its name. */
 const confirmedSchema = z.record(z.string(), z.number());
 
+const pathOf = ({ paths }: Host): string => join(paths.run, 'confirmed-off.json');
+
+/** The confirmations that still count while this host waits for those of other hosts. */
+export async function confirmedOff(host: Host): Promise<Record<string, number>> {
+  const all = Object.entries((await readJsonIfExists(pathOf(host), confirmedSchema)) ?? {});
+  return Object.fromEntries(all.filter(([, at]) => Math.abs(host.clock.now() - at) <= validMs));
+}
+
 /**
  * Records an admin's confirmation that a host is off. Rejects like `confirmFenced`. `stillMissing` are the
  * hosts that must be confirmed too before this side gets quorum.
@@ -54,11 +62,10 @@ const logFailedDoubt =
 async function leaveOutOfCount(host: Host, target: string, by: string | undefined): Promise<string[]> {
   const { quorate, members } = await host.engine.state({ fresh: true });
   if (quorate || members.length < 3) return [];
-  const path = join(host.paths.run, 'confirmed-off.json');
-  const now = host.clock.now();
-  const confirmed = { ...(await readJsonIfExists(path, confirmedSchema)), [target]: now };
+  const path = pathOf(host);
+  const confirmed = { ...(await confirmedOff(host)), [target]: host.clock.now() };
   const absent = members.filter(({ online }) => !online).map(({ name }) => name);
-  const unconfirmed = absent.filter((name) => Math.abs(now - (confirmed[name] ?? 0)) > validMs);
+  const unconfirmed = absent.filter((name) => !Object.hasOwn(confirmed, name));
   if (unconfirmed.length > 0) {
     await writeUntilReboot(path, JSON.stringify(confirmed));
     return unconfirmed;

@@ -3,6 +3,7 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import type { Guest } from './stopInTiers.ts';
+import { Stopwatch } from './stopwatch.ts';
 
 const lookEveryMs = 1000;
 /** On a host that migrates many VMs, libvirt or the cluster engine may fail to answer in time. */
@@ -38,7 +39,8 @@ async function activeVms(host: Host): Promise<VmRecord[]> {
 
 /**
  * Resolves when none of these VMs runs, when the remaining ones cannot react, or at `until`
- * (`clock.elapsed`). Returns those that still run and can react.
+ * (`clock.elapsed`). Returns those that still run and can react. They must just have been asked to shut
+ * down, because the time that each takes is kept.
  */
 export async function waitUntilStopped(
   host: Host,
@@ -47,9 +49,16 @@ export async function waitUntilStopped(
   signal?: AbortSignal,
 ): Promise<VmRecord[]> {
   const uuids = new Set(vms.map(({ uuid }) => uuid));
+  const stopwatch = new Stopwatch(host);
+  stopwatch.asked(vms.filter(canReact));
   for (;;) {
-    const left = (await activeVms(host)).filter((vm) => uuids.has(vm.uuid) && canReact(vm));
-    if (left.length === 0 || host.clock.elapsed() >= until) return left;
+    const active = await activeVms(host);
+    stopwatch.stillRunning(active);
+    const left = active.filter((vm) => uuids.has(vm.uuid) && canReact(vm));
+    if (left.length === 0 || host.clock.elapsed() >= until) {
+      await stopwatch.end('late');
+      return left;
+    }
     await host.clock.sleep(lookEveryMs, signal);
   }
 }

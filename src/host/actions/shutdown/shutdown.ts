@@ -4,6 +4,7 @@ import { minuteMs } from '../../../util/units.ts';
 import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
 import { addRequest } from '../../cluster/run-files/moveRequests.ts';
 import { readLeaving, showLeaving } from '../../cluster/run-files/siteStop.ts';
+import { noteTimeAfterVms } from '../../cluster/run-files/stopTimes.ts';
 import type { Host } from '../../host.ts';
 import { freezeRunRecord, noteAllStopped } from '../../protection/sync/run-record/freeze.ts';
 import { runMoves } from '../migration/mover.ts';
@@ -58,12 +59,14 @@ async function endVms(host: Host, site: WithSite, vmware: VmwareStop, end: numbe
   if (policy.failover.hostShutdown === 'migrate' && !site.hasBegun)
     await attempt(host, 'VMs could not be moved off', () => moveOff(host, site.begun));
   const forced = await stopVms(host, policy, site, vmware);
+  const vmsOffAt = host.clock.elapsed();
   await showLeaving(host, { tiers: [], running: 0, stage: 'replicas' });
   const replicas = await untilLastPasses(host, {
     isLate: () => host.clock.elapsed() >= end || site.isLateForPasses,
     receivers: () => site.hostsThatAreUp(),
   });
   await site.noteStop(forced);
+  if (site.hasBegun) await noteTimeAfterVms(host, vmsOffAt);
   // This allows other hosts to start the VMs, so nothing may be running here any more.
   if ((await host.hypervisor.processes()).length > 0) return;
   await site.withOwnDisk(() => noteAllStopped(host, replicas, site.hasBegun));

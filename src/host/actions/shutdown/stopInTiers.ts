@@ -1,6 +1,7 @@
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import { restartOrder } from '../../../planner/restartOrder.ts';
 import type { Host } from '../../host.ts';
+import { Stopwatch } from './stopwatch.ts';
 
 /** A guest that is still booting ignores the request, so those that still run are asked again. */
 const askAgainMs = 30_000;
@@ -36,14 +37,17 @@ export interface TieredStop {
 export async function stopInTiers(host: Host, stop: TieredStop): Promise<string[]> {
   const { clock } = host;
   const askedAt = new Map<string, number>();
+  const stopwatch = new Stopwatch(host);
   let turn = { tier: Number.POSITIVE_INFINITY, since: clock.elapsed() };
   for (; ; await clock.sleep(lookEveryMs)) {
     const guests = await stop.guests();
+    stopwatch.stillRunning(guests);
     const awaited = restartOrder(stop.policy, guests).filter(({ vm }) => vm.canReact);
     const ownTiers = [...new Set(awaited.map(({ tier }) => tier))];
     await stop.onLook(ownTiers, guests.length);
     const leftMs = stop.leftMs();
-    if (awaited.length === 0 || leftMs <= 0) return await forceOff(host, guests);
+    if (awaited.length === 0 || leftMs <= 0)
+      return await forceOff(host, guests).finally(() => stopwatch.end('forced'));
     // A host that has not looked at its VMs yet claims a tier beyond all others.
     const elsewhere = stop.tiersElsewhere().map((tier) => Math.min(tier, stop.policy.tiers.length - 1));
     const now = clock.elapsed();
@@ -53,6 +57,7 @@ export async function stopInTiers(host: Host, stop: TieredStop): Promise<string[
       .filter((each) => each.tier >= tier)
       .filter(({ vm }) => now - (askedAt.get(vm.uuid) ?? Number.NEGATIVE_INFINITY) >= askAgainMs);
     for (const { vm } of due) askedAt.set(vm.uuid, now);
+    stopwatch.asked(due.map(({ vm }) => vm));
     await Promise.all(
       due.map(({ vm }) =>
         vm

@@ -4,6 +4,7 @@ import { ownDisk } from '../../cluster/quorum-disk/ownDisk.ts';
 import { readAnnounced } from '../../cluster/run-files/announced.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
+import { isPaused } from '../../cluster/run-files/pause.ts';
 import { onlineMembers } from '../../cluster/survey/members.ts';
 import { survey } from '../../cluster/survey/survey.ts';
 import { surveyThroughEngine } from '../../cluster/survey/throughEngine.ts';
@@ -59,5 +60,12 @@ async function startCircumstances(
     ),
   ]);
   const canRejoin = rejoined || (await host.engine.state()).quorate;
-  return { elsewhere, inDoubt, rejoined, canRejoin, maintenance: maintenance[self] !== undefined };
+  return {
+    elsewhere,
+    inDoubt,
+    rejoined,
+    canRejoin,
+    isPaused: await isPaused(host),
+    maintenance: maintenance[self] !== undefined,
+  };
 }

@@ -1,3 +1,4 @@
+import { refusedInPause } from '../../../contract/cluster/pause.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
@@ -36,6 +37,7 @@ export async function migrateVm(
   const vm = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
   if (vm === undefined || !isActive(vm.state)) throw notRunning(vm?.name ?? uuid, self);
   if (vm.incoming === true || leaving.has(uuid)) throw new MinimeError(beingMigrated(vm, self));
+  if ((await host.engine.state()).isHeld === true) throw new MinimeError(refusedInPause);
   await mustHaveNoOrder(host, vm);
   const at = Math.floor(host.clock.now());
   const request: VmRequest = { kind: 'vm', uuid, to, reason: 'migration', at };

@@ -1,3 +1,4 @@
+import { refusedInPause } from '../../../contract/cluster/pause.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
 import { actionsFor, type PowerAction } from '../../../contract/vm/vmPower.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
@@ -21,6 +22,8 @@ export interface StartCircumstances {
   rejoined: boolean;
   /** False if this host has not rejoined, and cannot do so for lack of quorum. */
   canRejoin: boolean;
+  /** True while high availability is paused. */
+  isPaused: boolean;
   maintenance: boolean;
 }
 
@@ -79,7 +82,7 @@ export function notOurs(
   { uuid, name }: VmRecord,
   done: string,
   self: string,
-  { elsewhere, inDoubt, rejoined, canRejoin }: StartCircumstances,
+  { elsewhere, inDoubt, rejoined, canRejoin, isPaused }: StartCircumstances,
 ): ErrorInfo | undefined {
   const there = elsewhere.get(uuid);
   if (there !== undefined) {
@@ -100,6 +103,7 @@ export function notOurs(
   }
   if (rejoined) return undefined;
   const message = `${self} has booted and does not know yet which of its VMs run elsewhere.`;
+  if (isPaused) return { ...refusedInPause, kind: 'busy', message, cause: 'High availability is paused.' };
   if (!canRejoin)
     return {
       kind: 'busy',

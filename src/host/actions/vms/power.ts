@@ -7,6 +7,7 @@ import { noteEvent } from '../../cluster/history/note.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
 import { movedOrNone } from '../../cluster/quorum-disk/movedVms.ts';
 import { ownDisk } from '../../cluster/quorum-disk/ownDisk.ts';
+import { isPaused } from '../../cluster/run-files/pause.ts';
 import { resumeOnKvm } from '../../copies/gate.ts';
 import { dropStartWish } from '../../copies/order.ts';
 import { configOf, type Host, nodeNameOf } from '../../host.ts';
@@ -178,6 +179,10 @@ async function keepOff(host: Host, vms: readonly VmRecord[]): Promise<ErrorInfo 
     message: `${self} has stopped ${namesOf(vms)}, but cannot save that ${vms.length === 1 ? 'it is' : 'they are'} to stay off.`,
     cause,
     remedy: `Check the storage and the network of ${self}. Until they work, a failover or a boot may undo the stop.`,
+    ...((await isPaused(host)) && {
+      cause: 'High availability is paused, so its quorum disk is not mounted.',
+      remedy: 'Look at the VM again after you have resumed: a boot or a failover may undo the stop.',
+    }),
   };
 }
 

@@ -1,6 +1,8 @@
+import { notStartedInPause } from '../../../contract/cluster/pause.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { policyOf, readPolicy } from '../../cluster/policy/policy.ts';
 import { encodeDefinition } from '../../cluster/quorum-disk/format.ts';
+import { isPaused } from '../../cluster/run-files/pause.ts';
 import { mayRunVms } from '../../cluster/survey/fates.ts';
 import { mustBeStartable } from '../../copies/gate.ts';
 import { mustHaveNoOrder } from '../../copies/order.ts';
@@ -49,6 +51,7 @@ async function mustNotHaveFailedOver(host: Host, { uuid, name, spec }: VmRecord)
   const absent = members.flatMap((member) => (member.online || member.name === nodeName ? [] : member.name));
   const unknown = await mayRunVms(host, absent);
   if (unknown.length === 0) return;
+  if (await isPaused(host)) throw new MinimeError(notStartedInPause(name));
   throw new MinimeError({
     kind: 'conflict',
     message: `${name} was not started on ${nodeName}, because it may be running on ${unknown.join(' or ')}.`,

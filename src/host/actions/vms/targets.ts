@@ -1,3 +1,5 @@
+import { refusedInPause } from '../../../contract/cluster/pause.ts';
+import { MinimeError } from '../../../contract/errors.ts';
 import type { MigrationTarget } from '../../../contract/vm/vmMigration.ts';
 import type { Host } from '../../host.ts';
 import { decideMoves } from '../migration/decide.ts';
@@ -5,6 +7,7 @@ import { moveContextOf } from '../migration/surroundings.ts';
 
 /** For each other host of the cluster: which of these VMs cannot be migrated there now, and why. */
 export async function migrationTargets(host: Host, uuids: readonly string[]): Promise<MigrationTarget[]> {
+  if ((await host.engine.state()).isHeld === true) throw new MinimeError(refusedInPause);
   const [around, { members }] = await Promise.all([moveContextOf(host), host.engine.state()]);
   const candidates = around.vms
     .filter(({ uuid }) => uuids.includes(uuid))

@@ -12,14 +12,21 @@ import {
 } from '../../../contract/cluster/pause.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { listed } from '../../../contract/listed.ts';
+import { stateOf } from '../../../health/judge.ts';
+import { selectClusters } from '../../../health/site/clusters.ts';
+import { stopEstimateOf, stopFacts, withinOnBattery } from '../../../health/site/stopEstimate.ts';
+import { estimateNotes, secondsText, tierText, upsText } from '../../../health/site/stopWords.ts';
 import { pause } from '../../actions/pause/pause.ts';
 import { stageInWords } from '../../actions/pause/problems.ts';
 import { resume } from '../../actions/pause/resume.ts';
 import { takeStep } from '../../actions/pause/steps.ts';
 import { stopSite } from '../../actions/shutdown/stopSite.ts';
+import { readHealth } from '../../agent/health/readHealth.ts';
 import { allTold } from '../../cluster/history/note.ts';
+import { setUps } from '../../cluster/policy/ups.ts';
 import { readLeaving } from '../../cluster/run-files/siteStop.ts';
-import type { Host } from '../../host.ts';
+import { configOf, type Host } from '../../host.ts';
+import { statusReader } from '../healthStatus.ts';
 import { adminHere } from './admin.ts';
 import type { Terminal } from './context.ts';
 import { exitCodes } from './exitCodes.ts';
@@ -99,9 +106,27 @@ export function addPauseCommands(program: Command, { host, terminal, finish }: C
 
 export function addSiteCommands(program: Command, { host, terminal, finish }: Context): void {
   const print = (text: string): void => void terminal.output.write(`${text}\n`);
-  program
-    .command('site')
-    .description('the whole site')
+  const site = program.command('site').description('the whole site');
+  site
+    .command('estimate')
+    .description('say how long the site takes to stop, from the last shutdown of each VM that runs')
+    .action(async () => {
+      print((await estimateLines(host)).join('\n'));
+      finish(exitCodes.done);
+    });
+  site
+    .command('ups')
+    .description('set the time that the UPS allows; it is a warning if the site takes longer to stop')
+    .argument('<seconds>', 'from the order to stop until the power is cut, or "none"', (text) =>
+      text === 'none' ? text : wholeNumber(siteStopLimitsS.least, siteStopLimitsS.most)(text),
+    )
+    .action(async (seconds: number | 'none') => {
+      await setUps(host, seconds === 'none' ? undefined : seconds, await adminHere(host));
+      print(seconds === 'none' ? 'The time of the UPS is removed.' : `The UPS allows ${seconds} s.`);
+      await allTold(host);
+      finish(exitCodes.done);
+    });
+  site
     .command('stop')
     .description(
       'shut all VMs down by their tiers, then power all hosts off; what ran starts at the next power-on',
@@ -122,6 +147,26 @@ export function addSiteCommands(program: Command, { host, terminal, finish }: Co
       await untilDone(host, (leaving) => print(stageInWords(leaving)));
       finish(untold.length > 0 ? exitCodes.partly : exitCodes.done);
     });
+}
+
+async function estimateLines(host: Host): Promise<string[]> {
+  const { clusterId: id, clusterName: name } = await configOf(host);
+  const { reports } = await readHealth(host, { read: statusReader(host), withRoom: false });
+  const state = stateOf(reports, { id, name });
+  return selectClusters(state).flatMap((cluster) => {
+    const estimate = stopEstimateOf(cluster, stopFacts(state));
+    return [
+      `The site takes about ${secondsText(estimate.totalS)} to stop.`,
+      ...estimate.tiers.map((tier) => `  ${secondsText(tier.seconds).padStart(11)}  ${tierText(tier)}`),
+      `  ${secondsText(estimate.hostsS).padStart(11)}  Last writes to replicas, and power-off`,
+      ...estimateNotes(estimate),
+      upsText(estimate),
+      `To give all VMs their time, with a margin: vmcl site stop --within ${estimate.withinS}`,
+      ...(estimate.upsS === undefined
+        ? []
+        : [`To be off before the UPS is: vmcl site stop --within ${withinOnBattery(estimate)}`]),
+    ];
+  });
 }
 
 /** A UPS gives the order without a terminal, and cannot be asked. */

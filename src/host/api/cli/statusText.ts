@@ -24,6 +24,7 @@ function engineText(cluster: ClusterSection | undefined): string {
   if (cluster === undefined || cluster.engine === 'none') return 'no cluster';
   if (cluster.alone) return 'single host';
   const { name = '?', engine, quorate, members } = cluster;
+  if (cluster.pause !== undefined) return `cluster ${name}: high availability is paused`;
   const online = members.filter((member) => member.online).length;
   return `cluster ${name}: engine ${engine}, ${quorate ? 'quorate' : 'not quorate'}, ${online} of ${members.length} hosts`;
 }

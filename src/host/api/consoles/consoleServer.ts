@@ -45,6 +45,7 @@ import { sendTest } from '../../cluster/notify/send.ts';
 import { setNotifications } from '../../cluster/notify/settings.ts';
 import { acknowledge, withdrawAcknowledgement } from '../../cluster/policy/acknowledged.ts';
 import { setPolicy } from '../../cluster/policy/policy.ts';
+import { setUps } from '../../cluster/policy/ups.ts';
 import { askToCancel } from '../../cluster/run-files/selfTest.ts';
 import { addVirtualIp, moveVirtualIp, removeVirtualIp } from '../../cluster/virtual-ips/virtualIps.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
@@ -116,6 +117,7 @@ export function consoleHandlers(
       done(pause(host, { ...wish, reason: 'admin', without }, context)),
     'ha.resume': (request, context) => resume(host, request, context).then(() => ({})),
     'site.stop': (request) => stopSite(host, request),
+    'site.setUps': ({ seconds, by }) => done(setUps(host, seconds, by)),
     'fence.devices': () => host.engine.fenceDevices(),
     'manifest.verify': async () => verifyManifest(host.paths.manifest, await nodeNameOf(host)),
     'policy.set': async ({ policy, editedBy, changes }) => ({

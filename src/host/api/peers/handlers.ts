@@ -27,6 +27,7 @@ import { keepEvents, readJournal } from '../../cluster/history/journal.ts';
 import { getRecord, listRecords, storeRecord, versionOf } from '../../cluster/history/store.ts';
 import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { expectVm } from '../../cluster/run-files/expectedVms.ts';
+import { keepVmStops } from '../../cluster/run-files/stopTimes.ts';
 import { fateSeenHere } from '../../cluster/survey/fates.ts';
 import { surveyHost } from '../../cluster/survey/ownSurvey.ts';
 import { storePledge } from '../../cluster/survey/pledges.ts';
@@ -177,6 +178,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'pause.begin': (wish) => beginPause(host, wish).then(() => ({})),
     'pause.step': ({ step }) => takeStep(host, step).then(() => ({})),
     'site.stop': (request) => joinSiteStop(host, request).then(() => ({})),
+    'stopTimes.note': ({ vms }) => keepVmStops(host, vms).then(() => ({})),
     'votes.take': () => takeVoteOf(host, asker).then(() => ({})),
     'replica.list': () => readReplicasSection(host),
     'replica.receive': (vm) => receiveWithReplica(host, asker, vm).then(() => ({})),

@@ -3,6 +3,7 @@ import { type Heard, heartbeatSchema } from '../../../contract/cluster/heartbeat
 import type { Finding } from '../../../contract/finding.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { firstOf } from '../../../util/words.ts';
+import { confirmedOff } from '../../actions/drill/confirmOff.ts';
 import { pauseProblems } from '../../actions/pause/problems.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { readFolderLocks } from '../../cluster/run-files/folderLocks.ts';
@@ -67,6 +68,8 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     witness: state.witness,
     pause,
     leaving,
+    sparesOthers: true,
+    confirmedOff: state.quorate ? undefined : Object.keys(await confirmedOff(host)),
     sharesNothing: (config?.sharedFolders?.length === 0 && !isAlone(config)) || undefined,
     timing: state.timing,
   };

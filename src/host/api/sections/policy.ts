@@ -10,6 +10,8 @@ import { fencingNeverTestedWarning } from '../../cluster/policy/fencingWarning.t
 import { fencedSince, readFenceTested, readMaintenance } from '../../cluster/policy/notes.ts';
 import { readPolicyInForce } from '../../cluster/policy/policy.ts';
 import { timeoutProblems } from '../../cluster/policy/timeouts.ts';
+import { upsSetting } from '../../cluster/policy/ups.ts';
+import { readStopTimes } from '../../cluster/run-files/stopTimes.ts';
 import { vmwareSettings } from '../../cluster/vmware-access/settings.ts';
 import { alarmedHosts } from '../../failover/shared/alarm.ts';
 import { configIfGood, type Host } from '../../host.ts';
@@ -41,6 +43,9 @@ export async function readPolicySection(
     notifications: notifications.view,
     acknowledged,
     alarms: await readAlarms(host),
+    // The Overview then asks for the time again. The policy must still be shown.
+    ups: await upsSetting.read(host.engine).catch(() => undefined),
+    stopTimes: await readStopTimes(host),
     problems: [
       // Not while it only restarts: a console would show that for minutes.
       ...((await isAgentDown(host, false)) ? await agentProblems(host, 1000) : []),

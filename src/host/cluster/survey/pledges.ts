@@ -1,11 +1,13 @@
 import { join } from 'node:path';
 import { type Beat, beatSchema, type Heard } from '../../../contract/cluster/heartbeats.ts';
+import { notStartedInPause } from '../../../contract/cluster/pause.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { type HostConfig } from '../../../contract/host-api/manifest.ts';
 import { configOf, type Host, nodeNameOf } from '../../host.ts';
 import { mkdir } from '../../util/files.ts';
 import { readIfExists, readJsonIfExists } from '../../util/filesIfThere.ts';
 import { writeStored } from '../../util/storedFile.ts';
+import { isPaused } from '../run-files/pause.ts';
 
 /*
  * A fencing by watchdog is only a wait, and "succeeds" for a host whose SBD does not run. Without a heartbeat on shared
@@ -51,6 +53,7 @@ export async function mustKeepPledge(host: Host, vm: string): Promise<void> {
     (run === (await readIfExists(hadQuorumPath(host))) || (await host.engine.state()).quorate === true)
   )
     return;
+  if (await isPaused(host)) throw new MinimeError({ ...notStartedInPause(vm), kind: 'busy' });
   throw new MinimeError({
     kind: 'busy',
     message: `${vm} was not started: another host could start its replica meanwhile.`,

@@ -1,3 +1,4 @@
+import { goingOnAlone, goingOnWithoutPartner } from '../../../contract/cluster/lastVote.ts';
 import { ConfirmByTyping } from '../../components/dialogs/ConfirmByTyping.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { KvmLosses } from './KvmLosses.tsx';
@@ -10,6 +11,8 @@ interface ConfirmOffDialogProps {
   /** True if no VM of the cluster starts until this host is back or confirmed to be off. */
   blocksAllVms: boolean;
   isEsxi?: boolean;
+  /** Set if the hosts that are left have no quorum: the other hosts that are still to be confirmed. */
+  alsoMissing?: readonly string[];
   close: () => void;
 }
 
@@ -22,15 +25,25 @@ export function ConfirmOffDialog({
   host,
   blocksAllVms: isAwaited,
   isEsxi = false,
+  alsoMissing,
   close,
 }: ConfirmOffDialogProps) {
   const call = useCall();
+  const hasMore = alsoMissing !== undefined && alsoMissing.length > 0;
+  const usually = isEsxi ? words.esxi(host) : isAwaited ? words.allStart(host) : words.elsewhere(host);
+  const effect = hasMore ? words.thenConfirm(alsoMissing) : alsoMissing ? words.lastToConfirm(host) : usually;
   return (
     <ConfirmByTyping
       title={words.title(host)}
       expected={host}
       expectedIs={words.expected}
-      action={isAwaited ? words.startAll(host) : words.startElsewhere(host)}
+      action={
+        hasMore
+          ? words.onlyConfirm(host)
+          : isAwaited || alsoMissing
+            ? words.startAll(host)
+            : words.startElsewhere(host)
+      }
       perform={() =>
         call(isEsxi ? 'vmware.confirmOff' : 'failover.confirmFenced', {
           clusterId,
@@ -41,9 +54,10 @@ export function ConfirmOffDialog({
       close={close}
     >
       <p>
-        {isEsxi ? words.esxi(host) : isAwaited ? words.allStart(host) : words.elsewhere(host)}{' '}
-        <strong>{words.danger(host)}</strong>
+        {effect} <strong>{words.danger(host)}</strong>
       </p>
+      {alsoMissing === undefined ? null : <p>{goingOnAlone}</p>}
+      {isAwaited ? <p>{goingOnWithoutPartner}</p> : null}
       {isEsxi ? <KvmLosses clusterId={clusterId} host={host} /> : null}
       <ReplicaLosses clusterId={clusterId} host={host} />
       <ul className="mm-certain">

@@ -1,9 +1,20 @@
+import { listed } from '../../../contract/listed.ts';
+
 export const confirmOff = {
   open: (host: string) => `Confirm that ${host} is off…`,
   title: (host: string) => `Is ${host} definitely powered off?`,
   expected: 'the name of the host',
   startAll: (host: string) => `${host} is off: start all VMs`,
   startElsewhere: (host: string) => `${host} is off: start its VMs elsewhere`,
+  onlyConfirm: (host: string) => `${host} is off`,
+  thenConfirm: (hosts: readonly string[]) =>
+    `No VM starts until you have confirmed the same for ${listed(hosts)}.`,
+  lastToConfirm: (host: string) =>
+    `${host} is the last host to be confirmed. The rest then starts its own VMs, and those of the missing hosts.`,
+  toConfirm: (left: readonly string[], done: readonly string[]) =>
+    `${done.length === 0 ? '' : `Confirmed to be off: ${listed(done)}. `}Still to be confirmed: ${listed(left)}.`,
+  answering: (hosts: readonly string[]) =>
+    `Minime still reaches ${listed(hosts)}, so it takes no confirmation. Repair the heartbeat network instead.`,
   allStart: (host: string) =>
     `The other host stops waiting for ${host}. It starts its own VMs and those of ${host}.`,
   elsewhere: (host: string) =>

@@ -2,12 +2,14 @@ import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import type { CallOutput } from '../../../contract/console-api/consoleApi.ts';
 import { type SiteAction, siteAbilities } from '../../../health/site/abilities.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
+import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { ActionMenu } from '../../components/ActionMenu.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { navigate } from '../../routes/useRoute.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
+import { PauseDialog, ResumeDialog } from '../pause/PauseDialogs.tsx';
+import { StopSiteDialog } from '../power/StopSiteDialog.tsx';
 import { ChangeDialog } from './change/ChangeDialog.tsx';
 import { isChangeKind } from './change/changeDraft.ts';
 import { RemoveClusterDialog } from './cluster/RemoveClusterDialog.tsx';
@@ -54,8 +56,12 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
   const { actions, noun } = siteAbilities(cluster);
   const inMenu = {
     verify: false,
-    testFencing: true,
-    testWatchdog: cluster.view.fencing.method.startsWith('sbd'),
+    pause: !isPaused(cluster),
+    // One host may still be paused, if it was off when the others resumed.
+    resume: cluster.hosts.some(({ host, view }) => host?.freshness === 'live' && view?.pause !== undefined),
+    stopSite: true,
+    testFencing: !isPaused(cluster),
+    testWatchdog: !isPaused(cluster) && cluster.view.fencing.method.startsWith('sbd'),
     remove: deployed,
     addHost: !embedded,
     replaceHost: !embedded,
@@ -70,7 +76,7 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
     .filter((action) => inMenu[action])
     .map((action) => ({
       label: action === 'remove' ? texts.removal[noun].action : words[action],
-      isDanger: action === 'remove' || action === 'shrink',
+      isDanger: action === 'stopSite' || action === 'remove' || action === 'shrink',
       onClick: () => (action === 'grow' ? navigate({ screen: 'deploy' }) : setDialog(action)),
     }));
   return (
@@ -80,7 +86,7 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
           {words.update}
         </Button>
       ) : null}
-      {actions.includes('verify') && (
+      {actions.includes('verify') && !isPaused(cluster) && (
         <Button variant="secondary" isLoading={verify.pending} onClick={() => void verify.run()}>
           {words.verify}
         </Button>
@@ -93,6 +99,9 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
       {isChangeKind(dialog) ? (
         <ChangeDialog kind={dialog} clusterId={clusterId} close={opened.close} />
       ) : null}
+      {dialog === 'pause' ? <PauseDialog {...opened} /> : null}
+      {dialog === 'resume' ? <ResumeDialog {...opened} /> : null}
+      {dialog === 'stopSite' ? <StopSiteDialog {...opened} /> : null}
       {dialog === 'testFencing' ? <FenceTestDialog {...opened} /> : null}
       {dialog === 'testWatchdog' ? <WatchdogTestDialog {...opened} /> : null}
       {dialog === 'shrink' ? <ShrinkDialog {...opened} /> : null}

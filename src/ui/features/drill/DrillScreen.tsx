@@ -13,6 +13,7 @@ import { Screen } from '../../components/layout/Screen.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { kindOf } from '../../routes/site.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
+import { texts as pauseTexts } from '../pause/texts.ts';
 import { DrillDialog } from './DrillDialog.tsx';
 import { RehearsalResult } from './RehearsalResult.tsx';
 import { texts } from './texts.ts';
@@ -105,6 +106,8 @@ function Drill({ cluster, clusterId }: { cluster: Cluster; clusterId: string }) 
             </p>
           </div>
         </Panel>
+      ) : cluster.view.pause !== undefined ? (
+        <Nothing title={pauseTexts.panel.title}>{pauseTexts.noDrill}</Nothing>
       ) : (
         <Nothing title={texts.noQuorum}>{texts.noQuorumHint}</Nothing>
       )}

@@ -1,4 +1,6 @@
 import { siteAbilities } from '../../../health/site/abilities.ts';
+import { isPaused } from '../../../health/site/clusters.ts';
+import { PausePanel } from '../pause/PausePanel.tsx';
 import { HostButtons } from './actions/HostButtons.tsx';
 import { HostFrame, type HostWithCluster } from './HostFrame.tsx';
 import { MovedAwayPanel } from './moves/MovedAwayPanel.tsx';
@@ -43,8 +45,14 @@ function HostState({ host, cluster, row }: HostWithCluster) {
         </div>
         <div className="mm-column">
           <ConnectionPanel host={host} />
-          {links === undefined ? null : <HostLinksPanel links={links} live={host.freshness === 'live'} />}
-          {hasQuorum ? <HostQuorumDisks host={host} /> : null}
+          {cluster !== null && isPaused(cluster) ? (
+            <PausePanel cluster={cluster} />
+          ) : (
+            <>
+              {links === undefined ? null : <HostLinksPanel links={links} live={host.freshness === 'live'} />}
+              {hasQuorum ? <HostQuorumDisks host={host} /> : null}
+            </>
+          )}
           <SystemPanel host={host} />
           <UpdatesPanel key={host.id} host={host} cluster={cluster} />
         </div>

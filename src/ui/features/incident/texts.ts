@@ -22,7 +22,7 @@ const waiting: Record<UnfencedHost['fencing'] | 'overdue', (host: string) => Wor
   }),
   'no-quorum': (host) => ({
     title: `${host} is out of reach, and the hosts that are left have no quorum. They restart no VM`,
-    body: 'Bring back hosts, or the links to them, until they have more than half of the votes.',
+    body: 'Bring back hosts, or the links to them, until they have more than half of the votes. If they cannot come back, see the problem about the quorum below.',
   }),
   left: (host) => ({
     title: `${host} left the cluster and may still be running. Its VMs need your decision`,

@@ -41,10 +41,10 @@ function Body({ cluster, inForce }: { cluster: Cluster; inForce: PolicyInForce |
   if (view === undefined) {
     return <Nothing title={texts.outdated}>{texts.outdatedHint}</Nothing>;
   }
-  return <NotificationsForm clusterId={cluster.id} view={view} live={inForce.live} />;
+  return <NotificationsForm clusterId={cluster.id} view={view} live={inForce.live || inForce.isPaused} />;
 }
 
-function Edited({ inForce: { section, live, from } }: { inForce: PolicyInForce }) {
+function Edited({ inForce: { section, live, isPaused, from } }: { inForce: PolicyInForce }) {
   const { editedAt, editedBy } = section.notifications ?? {};
   return (
     <span className="mm-dim">
@@ -55,7 +55,7 @@ function Edited({ inForce: { section, live, from } }: { inForce: PolicyInForce }
           {texts.setBy(editedBy ?? '')}, <Age at={editedAt} />
         </>
       )}{' '}
-      {live ? null : <StaleBadge since={from.staleSince} />}
+      {live || isPaused ? null : <StaleBadge since={from.staleSince} />}
     </span>
   );
 }

@@ -13,6 +13,7 @@ import { Age } from '../../components/time/Age.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { routeHref } from '../../routes/routes.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
+import { TryAgain } from '../pause/TryAgain.tsx';
 import { OperationView } from './OperationView.tsx';
 import { isEnded, operationTone } from './progress.ts';
 import { texts } from './texts.ts';
@@ -43,7 +44,7 @@ export function ActivityScreen({ operationId }: { operationId: string | null }) 
       )}
       {chosen === null ? null : (
         <Panel title={chosen.title}>
-          <OperationView operation={chosen} />
+          <OperationView operation={chosen} next={<TryAgain operation={chosen} />} />
         </Panel>
       )}
     </Screen>

@@ -79,7 +79,8 @@ function OperationHead({ operation }: { operation: Operation }) {
             isEnded(operation) ? texts.took(span) : texts.soFar(span),
           ].join(', ')}
         </span>
-        {isEnded(operation) ? null : (
+        {/* The stop of a site cannot be called off. */}
+        {isEnded(operation) || operation.kind === 'site-stop' ? null : (
           <Button
             variant="secondary"
             size="sm"

@@ -2,7 +2,7 @@ import { isOutdated } from '../../../contract/vm/copies.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import { siteAbilities } from '../../../health/site/abilities.ts';
 import { isUpToDate, selectBackups } from '../../../health/site/backups.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
+import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { type LinkSummary, linkSummaries } from '../../../health/site/heartbeat.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
 import { formatPart, formatSpan } from '../../components/format.ts';
@@ -14,6 +14,7 @@ import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { quorumDiskRows } from '../../store/selectors/quorumDisks.ts';
 import { useBackupVms } from '../../store/useBackupVms.ts';
+import { texts as pauseTexts } from '../pause/texts.ts';
 import { useInventory } from '../vms/rows/inventory.ts';
 import { texts } from './texts.ts';
 
@@ -26,7 +27,22 @@ export function ClusterFacts({ cluster }: { cluster: Cluster }) {
   const live = viewFrom.freshness === 'live';
   return (
     <section className="mm-facts" aria-label={words.title}>
-      {hasQuorum && (
+      {isPaused(cluster) && (
+        <>
+          <Fact name={pauseTexts.fact}>
+            {live ? (
+              <Status tone="warning">{pauseTexts.word}</Status>
+            ) : (
+              <StaleBadge since={viewFrom.staleSince} />
+            )}
+            <FactDetail>{pauseTexts.factDetail}</FactDetail>
+          </Fact>
+          <Fact name={words.hosts}>
+            <HostCount cluster={cluster} />
+          </Fact>
+        </>
+      )}
+      {hasQuorum && !isPaused(cluster) && (
         <>
           <Fact name={words.quorum}>
             {live ? <Quorum cluster={cluster} /> : <StaleBadge since={viewFrom.staleSince} />}

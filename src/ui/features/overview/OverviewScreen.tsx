@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import { type ShownIncident, selectConcerns } from '../../../health/problems/concerns.ts';
 import { siteAbilities } from '../../../health/site/abilities.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
+import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { routeHref } from '../../routes/routes.ts';
@@ -12,6 +12,8 @@ import { HostsTable } from '../hosts/list/HostsTable.tsx';
 import { useHosts } from '../hosts/list/inventoryHost.ts';
 import { VmsPanel } from '../hosts/VmsPanel.tsx';
 import { IncidentCard } from '../incident/IncidentCard.tsx';
+import { PausePanel } from '../pause/PausePanel.tsx';
+import { PowerPanel } from '../power/PowerPanel.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
 import { VirtualIpsPanel } from '../virtual-ips/VirtualIpsPanel.tsx';
 import { AllLosses } from '../vms/losses/AllLosses.tsx';
@@ -63,14 +65,21 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
         <div className="mm-column">
           <HostsPanel cluster={cluster} />
           <ReadinessPanel cluster={cluster} />
-          {hasQuorum ? <QuorumDisksPanel cluster={cluster} /> : null}
+          <PowerPanel cluster={cluster} />
+          {hasQuorum && !isPaused(cluster) ? <QuorumDisksPanel cluster={cluster} /> : null}
           <VmStoragePanel cluster={cluster} />
         </div>
         {hasQuorum ? (
           <div className="mm-column">
-            <HeartbeatPanel cluster={cluster} />
-            <FencingPanel cluster={cluster} />
-            <VirtualIpsPanel cluster={cluster} />
+            {isPaused(cluster) ? (
+              <PausePanel cluster={cluster} />
+            ) : (
+              <>
+                <HeartbeatPanel cluster={cluster} />
+                <FencingPanel cluster={cluster} />
+                <VirtualIpsPanel cluster={cluster} />
+              </>
+            )}
           </div>
         ) : (
           <VmsPanel clusterKey={cluster.key} />

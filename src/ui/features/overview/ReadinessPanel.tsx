@@ -4,7 +4,7 @@ import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
 import { refusalText, staysDownText } from '../../../contract/cluster/planText.ts';
 import { isOfFamily } from '../../../contract/findingIds.ts';
 import { siteAbilities } from '../../../health/site/abilities.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
+import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
@@ -12,6 +12,7 @@ import { Bounded } from '../../components/lists/Bounded.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
+import { texts as pauseTexts } from '../pause/texts.ts';
 import { failureOutcome } from './failureOutcome.ts';
 import { texts } from './texts.ts';
 
@@ -25,6 +26,12 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
   const guarded = esxi.filter(({ known }) => known.protected);
   const { failsOver } = siteAbilities(cluster);
   if (cluster.id === null || (!failsOver && guarded.length === 0)) return null;
+  if (live && isPaused(cluster))
+    return (
+      <Panel title={words.title} tour="readiness">
+        <Status tone="warning">{pauseTexts.nothingFailsOver}</Status>
+      </Panel>
+    );
   if (readiness === undefined || !live) {
     return (
       <Panel title={words.title} tour="readiness">

@@ -1,10 +1,13 @@
 import { Tab, Tabs, TabTitleText } from '@patternfly/react-core';
 import { memo, useMemo, useState } from 'react';
 import { siteAbilities } from '../../../health/site/abilities.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
+import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
 import { boundForKvm } from '../../../planner/vmware/planInput.ts';
+import { Panel } from '../../components/layout/Panel.tsx';
+import { Status } from '../../components/status/Status.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
+import { texts as pauseTexts } from '../pause/texts.ts';
 import { PriorityList } from './list/PriorityList.tsx';
 import { placeText } from './list/placeText.ts';
 import type { Carry } from './list/useOrderList.ts';
@@ -47,7 +50,7 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
   const hasRules = tab === 'rules' || policy.rules.groups.length + Object.keys(policy.rules.vms).length > 0;
   const running = useMemo(() => runningByHost(vms.rows), [vms.rows]);
   // As text, so that new load figures do not ask for a new forecast.
-  const failing = failedHosts(state.failed, mayFail, running).join('\n');
+  const failing = isPaused(cluster) ? '' : failedHosts(state.failed, mayFail, running).join('\n');
   const failed = useMemo(() => (failing === '' ? [] : failing.split('\n')), [failing]);
   const vmware = useConsole((now) => selectVmware(now)[cluster.key]);
   const toKvm = boundForKvm(vmware?.hosts ?? [], Object.keys(vmware?.settings.toKvm ?? {}));
@@ -57,7 +60,12 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
     const applied = applyChange(policy, carriedTo);
     return 'policy' in applied ? applied.policy : policy;
   }, [policy, carriedTo]);
-  const whatIf = useForecast(hasFailover ? cluster.id : null, preview, inForce.policy, failed);
+  const whatIf = useForecast(
+    hasFailover && !isPaused(cluster) ? cluster.id : null,
+    preview,
+    inForce.policy,
+    failed,
+  );
   const aboutCarried = () => {
     if (carry === null || carriedTo === null) return null;
     const moved = common.vms(carry.vms, vms.nameOf);
@@ -92,7 +100,12 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
           )}
         </section>
       </div>
-      {hasFailover && (
+      {isPaused(cluster) && (
+        <Panel title={pauseTexts.noForecast}>
+          <Status tone="warning">{pauseTexts.nothingFailsOver}</Status>
+        </Panel>
+      )}
+      {hasFailover && !isPaused(cluster) && (
         <WhatIfPanel
           whatIf={whatIf}
           policy={policy}

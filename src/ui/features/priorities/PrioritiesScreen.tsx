@@ -86,7 +86,7 @@ function Revision({ inForce }: { inForce: PolicyInForce }) {
           )}
         </>
       )}{' '}
-      {live ? null : <StaleBadge since={from.staleSince} />}
+      {live || inForce.isPaused ? null : <StaleBadge since={from.staleSince} />}
     </span>
   );
 }

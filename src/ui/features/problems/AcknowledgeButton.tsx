@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import { problemId, problemTitle } from '../../../contract/cluster/acknowledgement.ts';
 import type { Problem } from '../../../health/problems/problems.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
+import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { Radio, RadioGroup } from '../../components/fields/RadioGroup.tsx';
@@ -23,7 +23,7 @@ export function AcknowledgeButton({ cluster, problem }: { cluster: Cluster; prob
       text={words.open}
       variant="link"
       isInline
-      isOffered={viewFrom.freshness === 'live'}
+      isOffered={viewFrom.freshness === 'live' && !isPaused(cluster)}
       aria-label={words.openOf(problem.finding.title)}
     >
       {(close) => <AcknowledgeDialog clusterId={id} problem={problem} close={close} />}

@@ -9,11 +9,14 @@ import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
+import { ConfirmMissing, ConfirmOffButton } from '../confirm-off/ConfirmMissing.tsx';
 import { CopyRemedy } from '../copies/OtherCopies.tsx';
 import { ChangeButton } from '../deploy/change/ChangeDialog.tsx';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
 import { WatchdogTestDialog } from '../deploy/WatchdogTestDialog.tsx';
+import { PauseDialog, ResumeDialog } from '../pause/PauseDialogs.tsx';
+import { texts as pauseTexts } from '../pause/texts.ts';
 import { StartFromReplica } from '../replicas/StartFromReplica.tsx';
 import { EsxiRemedy } from '../vmware/hosts/EsxiRemedy.tsx';
 import { AcceptRisk } from './AcceptRisk.tsx';
@@ -45,6 +48,9 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
   // A host that is out of touch reports an old state.
   const isDecidable = down.length > 0 && staleSince === null;
   const actions = isDecidable ? [] : actionsOf(problem, cluster);
+  const shown = actions.map((action) => (
+    <Action key={action.kind} cluster={cluster} clusterId={cluster.id ?? ''} action={action} />
+  ));
   return (
     <>
       {down.length === 0 ? null : (
@@ -53,9 +59,7 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
       {actions.length === 0 ? null : (
         <div className="mm-finding-action">
           <EsxiRemedy cluster={cluster} finding={finding} />
-          {actions.map((action) => (
-            <Action key={action.kind} cluster={cluster} clusterId={cluster.id ?? ''} action={action} />
-          ))}
+          {actions[0]?.kind === 'resume-ha' ? <div className="mm-finding-buttons">{shown}</div> : shown}
           {acceptable === undefined ? null : (
             <AcceptRisk clusterId={cluster.id} finding={finding} items={acceptable} />
           )}
@@ -103,6 +107,22 @@ function Action({ cluster, clusterId, action }: ActionProps) {
     case 'changeWitness':
     case 'finishChange':
       return <ChangeButton kind={action.kind} clusterId={clusterId} />;
+    case 'resume-ha':
+      return (
+        <DialogButton text={pauseTexts.resume.button} variant="primary" size="sm">
+          {(close) => <ResumeDialog cluster={cluster} clusterId={clusterId} close={close} />}
+        </DialogButton>
+      );
+    case 'pause-ha':
+      return (
+        <DialogButton text={action.text} size="sm">
+          {(close) => <PauseDialog cluster={cluster} clusterId={clusterId} close={close} />}
+        </DialogButton>
+      );
+    case 'confirm-off':
+      return <ConfirmOffButton clusterId={clusterId} host={action.host} />;
+    case 'confirm-missing':
+      return <ConfirmMissing cluster={cluster} clusterId={clusterId} />;
     case 'fence':
       return (
         <DialogButton text={words.fence(action.host)} variant="danger" size="sm">

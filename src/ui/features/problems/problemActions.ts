@@ -1,7 +1,9 @@
+import { mayGoOnAlone } from '../../../contract/cluster/lastVote.ts';
 import { type FindingFamily, type FindingId, isOfFamily } from '../../../contract/findingIds.ts';
 import type { Problem } from '../../../health/problems/problems.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { type Route, routeHref } from '../../routes/routes.ts';
+import { texts as pauseTexts } from '../pause/texts.ts';
 import { texts } from './texts.ts';
 
 const words = texts.actions;
@@ -11,6 +13,10 @@ export type ProblemAction =
   | { kind: 'test-fencing' }
   | { kind: 'test-watchdog'; host: string | undefined }
   | { kind: 'addHost' | 'addWitness' | 'changeWitness' | 'finishChange' }
+  | { kind: 'resume-ha' }
+  | { kind: 'pause-ha'; text: string }
+  | { kind: 'confirm-off'; host: string }
+  | { kind: 'confirm-missing' }
   | { kind: 'fence'; host: string }
   | { kind: 'sync'; hostId: string; host: string }
   | { kind: 'self-test'; hostId: string }
@@ -46,6 +52,7 @@ const places: readonly {
   tab: Extract<Route, { screen: 'cluster' }>['tab'];
 }[] = [
   { ids: ['host-failed'], text: words.openOverview, tab: 'overview' },
+  { ids: ['site-stop-too-long'], text: words.openPriorities, tab: 'priorities' },
   { ids: ['vms-unprotected', 'vms-untried', 'restore-not-started'], text: words.showVms, tab: 'vms' },
   { ids: ['backup', 'vms-not-backed-up', 'restore'], text: words.openBackups, tab: 'backups' },
   {
@@ -58,7 +65,7 @@ const places: readonly {
     text: words.showVms,
     tab: 'vms',
   },
-  { ids: ['vmware'], text: words.showHosts, tab: 'hosts' },
+  { ids: ['vmware', 'hosts-left-out', 'site-stopping'], text: words.showHosts, tab: 'hosts' },
   { ids: ['notifications'], text: words.openNotifications, tab: 'notifications' },
   { ids: ['policy', 'start-timeout-short'], text: words.openPriorities, tab: 'priorities' },
 ];
@@ -68,6 +75,16 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
   const { id, host: name, command } = finding;
   const actions: ProblemAction[] = [];
   const host = cluster.hosts.find((one) => one.name === name)?.host;
+  if (staleSince === null) actions.push(...ofPause(id, cluster));
+  if (
+    id === 'failover-waits-for-site' &&
+    name !== undefined &&
+    staleSince === null &&
+    host?.freshness !== 'live'
+  )
+    actions.push({ kind: 'confirm-off', host: name });
+  if (id === 'not-quorate' && cluster.viewFrom.freshness === 'live' && mayGoOnAlone(cluster.view))
+    actions.push({ kind: 'confirm-missing' });
   if (id === 'fencing-never-tested') actions.push({ kind: 'test-fencing' });
   if (id === 'watchdog-not-tested' || id === 'watchdog-test-failed')
     actions.push({ kind: 'test-watchdog', host: name });
@@ -95,4 +112,12 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
     });
   if (command !== undefined) actions.push({ kind: 'copy', command });
   return actions;
+}
+
+/** A pause for a change of the cluster is ended by that change, which must be run again. */
+function ofPause(id: FindingId, { view }: Cluster): ProblemAction[] {
+  if (!isOfFamily(id, 'ha-paused', 'ha-pause') || view.pause?.reason === 'change') return [];
+  if (isOfFamily(id, 'ha-pause-host', 'ha-pause-vms')) return [{ kind: 'resume-ha' }];
+  const text = id === 'ha-pause-incomplete' ? pauseTexts.pause.complete : pauseTexts.pause.longer;
+  return [{ kind: 'resume-ha' }, { kind: 'pause-ha', text }];
 }

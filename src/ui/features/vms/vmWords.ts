@@ -83,10 +83,13 @@ function leftStatus({ told }: StrandedVm): VmStatus {
   }
 }
 
+export const inPause: VmStatus = { tone: 'warning', word: texts.inPause };
+
 /** Whether the VM could start on another host. It counts as protected only if a connected host confirms that. */
 export function protectionStatus(row: VmRow): VmStatus {
   if (row.protected && isOnSingleHost(row)) return { tone: 'info', word: texts.alone };
   if (!row.protected) return { tone: 'warning', word: texts.unprotected };
+  if (row.isHaPaused) return inPause;
   if (!row.live) return { tone: 'unknown', word: texts.wasProtected };
   if ([row.sync, row.state].includes('unknown')) return { tone: 'unknown', word: texts.protectionUnknown };
   if (row.isOnLastHost) return { tone: 'warning', word: texts.protectedLater };

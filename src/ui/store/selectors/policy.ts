@@ -1,6 +1,6 @@
 import { initialPolicy, type Policy } from '../../../contract/cluster/policy.ts';
 import type { PolicySection } from '../../../contract/host-api/hostState.ts';
-import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
+import { type Cluster, isPaused, selectClusters } from '../../../health/site/clusters.ts';
 import type { HostIdentity } from '../../../health/site/hosts.ts';
 import { memoize } from '../../../health/site/memoize.ts';
 import type { ConsoleState } from '../state.ts';
@@ -14,6 +14,8 @@ export interface PolicyInForce {
   from: HostIdentity;
   /** False if no online, quorate host of the cluster reports it: it may have changed since. */
   live: boolean;
+  /** True if a connected host reports it, but a pause of high availability keeps it from being changed. */
+  isPaused: boolean;
 }
 
 /** By cluster key. Clusters without a reported policy are absent. */
@@ -63,7 +65,8 @@ function mostTrusted(
     initial: best.section.policy === null,
     section: best.section,
     from: best.host,
-    live: best.live,
+    live: best.live && !isPaused(cluster),
+    isPaused: isPaused(cluster) && best.host.freshness === 'live',
   };
 }
 

@@ -1,3 +1,4 @@
+import * as power from '../fixtures/power.ts';
 import { withVaults } from '../fixtures/vaults.ts';
 import '@patternfly/react-core/dist/styles/base.css';
 import { StrictMode } from 'react';
@@ -28,6 +29,11 @@ import '../../shell/app.css';
 const known: Record<string, () => Snapshot> = {
   healthy: scenarios.healthy,
   atWork,
+  shortUps: () => power.shortUps(),
+  paused: power.paused,
+  resumeRefused: power.resumeRefused,
+  siteStopping: power.siteStopping,
+  lastOfThree: () => power.lastOfThree(),
   restarted,
   outdatedCopies,
   deadDisk,

@@ -7,6 +7,7 @@ import { readChannels } from '../../../../src/host/cluster/notify/settings.ts';
 import { readAcknowledged } from '../../../../src/host/cluster/policy/acknowledged.ts';
 import { readFenceTested, readMaintenance } from '../../../../src/host/cluster/policy/notes.ts';
 import { readPolicy } from '../../../../src/host/cluster/policy/policy.ts';
+import { upsSetting } from '../../../../src/host/cluster/policy/ups.ts';
 import { readDiskNote } from '../../../../src/host/cluster/quorum-disk/diskNote.ts';
 import { questionSchema } from '../../../../src/host/cluster/survey/throughEngine.ts';
 import { heldAutostarts } from '../../../../src/host/cluster/vmware-access/autostart.ts';
@@ -64,6 +65,7 @@ export const documentReaders = {
     await readChannels(aloneIn(sample)),
     await decrypted(sample.host, sample.text),
   ],
+  ups: shared(upsSetting),
   policy: whole((sample) => readPolicy(aloneIn(sample))),
   question: whole(({ names, json }) =>
     (names[1]?.includes('.') ? hostSurveySchema : questionSchema).parse(json),

@@ -19,6 +19,7 @@ import { readChannels } from '../../../../src/host/cluster/notify/settings.ts';
 import { policyForFailover } from '../../../../src/host/cluster/policy/policyInForce.ts';
 import { readPause } from '../../../../src/host/cluster/run-files/pause.ts';
 import { readResult } from '../../../../src/host/cluster/run-files/selfTest.ts';
+import { readStopTimes } from '../../../../src/host/cluster/run-files/stopTimes.ts';
 import { readTrials } from '../../../../src/host/cluster/run-files/trials.ts';
 import { readWatchdogTests } from '../../../../src/host/cluster/run-files/watchdogTest.ts';
 import { storedPledge } from '../../../../src/host/cluster/survey/pledges.ts';
@@ -112,6 +113,7 @@ export const hostReaders = {
   ],
   outbox: whole(({ host }) => readOutbox(host)),
   pause: whole(({ host }) => readPause(host)),
+  stopTimes: whole(({ host }) => readStopTimes(host)),
   survivor: whole(({ host }) => readSurvival(host)),
   pledge: whole(({ host, stem }) => storedPledge(host, stem)),
   policyCopy: whole(async ({ host }) => (await policyForFailover(withoutEngine(host))).policy),

@@ -123,6 +123,7 @@ function siteStop(recorder: SiteRecorder): Promise<void> {
   return recorder.play('a stop of the site', description, async (site) => {
     await site.order('n1', 'vmware.protect', { hosts: ['e1', 'e2'] });
     await site.wait(20);
+    await site.order('n1', 'site.setUps', { seconds: 300, by });
     await site.order('n1', 'site.stop', { withinS: 120, by });
     await site.wait(60);
     for (const name of site.members) site.cluster.powerOn(name);

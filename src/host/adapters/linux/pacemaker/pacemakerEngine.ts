@@ -1,6 +1,8 @@
 import type { BackupDiskSpec } from '../../../../contract/backups/backupDisk.ts';
 import type { Fencing } from '../../../../contract/cluster/clusterState.ts';
+import { refusedInPause } from '../../../../contract/cluster/pause.ts';
 import type { VirtualIpSpec } from '../../../../contract/cluster/virtualIp.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
 import type { FenceDevices } from '../../../../contract/host-api/hostProtocol.ts';
 import type { HostLoss } from '../../../../contract/host-api/survey.ts';
 import type {
@@ -223,15 +225,15 @@ export class PacemakerEngine implements ClusterEngine {
   }
 
   createDocument(name: string, text: string): Promise<boolean> {
-    return this.#changing(this.#documents.create(name, text));
+    return this.#changing(this.#documents.create(name, text)).catch(blameThePause);
   }
 
   removeDocument(name: string, text?: string): Promise<void> {
-    return this.#changing(this.#documents.remove(name, text));
+    return this.#changing(this.#documents.remove(name, text)).catch(blameThePause);
   }
 
   removeDocuments(prefix: string): Promise<void> {
-    return this.#changing(this.#documents.removeAll(prefix));
+    return this.#changing(this.#documents.removeAll(prefix)).catch(blameThePause);
   }
 
   addVirtualIp(spec: VirtualIpSpec): Promise<void> {
@@ -352,4 +354,12 @@ export class PacemakerEngine implements ClusterEngine {
       this.#parts.outdateCib();
     }
   }
+}
+
+/** Pacemaker's tools only say that they cannot connect, which would send an admin looking for a fault. */
+async function blameThePause(error: unknown): Promise<never> {
+  const isDown = error instanceof MinimeError && error.kind === 'unreachable';
+  throw isDown && (await services.isHeld())
+    ? new MinimeError({ ...refusedInPause, kind: 'unreachable' })
+    : error;
 }

@@ -1,4 +1,5 @@
 import { useState } from 'react';
+import { needsEveryVote } from '../../../../contract/cluster/lastVote.ts';
 import type { HostPowerAction } from '../../../../contract/console-api/calls/clusterCalls.ts';
 import { isTied } from '../../../../contract/host-api/protection.ts';
 import { isActive } from '../../../../contract/vm/vm.ts';
@@ -33,7 +34,10 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
     (row) => isActive(row.state) && row.runningOn.some((one) => one.id === host.id),
   );
   const outdated = useOutdatedCopies(clusterKey).filter((copy) => copy.host === name && copy.isOn);
-  const members = useConsole(selectClusters).find(({ key }) => key === clusterKey)?.hosts ?? [];
+  const cluster = useConsole(selectClusters).find(({ key }) => key === clusterKey);
+  const members = cluster?.hosts ?? [];
+  // One of two hosts hands its vote to its partner, so only larger clusters lose their quorum.
+  const costsQuorum = cluster !== undefined && members.length > 2 && needsEveryVote(cluster.view);
   const migrates = members.length > 1;
   const tied = [...here.filter((row) => isTied(row.shown.vm.protection)), ...outdated];
   const stuck = (migrates ? tied : here.filter(({ shown }) => cannotRestart(shown.vm))).map(
@@ -70,7 +74,7 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
       {inWorkstation.length === 0 ? null : <strong>{words.workstation(inWorkstation)}</strong>}
       {absent.length === 0 ? null : (
         <p>
-          <strong>{words.absent(absent)}</strong> {words.quorum(name)}
+          <strong>{words.absent(absent)}</strong> {costsQuorum ? words.lastVote(name) : words.quorum(name)}
         </p>
       )}
       {here.length === 0 ? null : (

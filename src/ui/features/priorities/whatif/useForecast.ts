@@ -77,7 +77,7 @@ export function useForecast(
     return () => asker.cancel();
   }, [asker, question, possible]);
 
-  const { forecast = null, present = null } = answer?.value ?? {};
+  const { forecast = null, present = null } = (clusterId === null ? null : answer?.value) ?? {};
   const outcomes = useMemo(() => outcomesOf(forecast, present), [forecast, present]);
   return {
     forecast,

@@ -7,7 +7,7 @@ import {
   yieldedTexts,
 } from '../../../../contract/cluster/planText.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
-import { type Cluster } from '../../../../health/site/clusters.ts';
+import { type Cluster, isPaused } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { formatForecast } from '../../../components/format.ts';
@@ -16,6 +16,7 @@ import { useAnswer } from '../../../components/useAnswer.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectPolicies } from '../../../store/selectors/policy.ts';
+import { texts as pauseTexts } from '../../pause/texts.ts';
 import { StartFromReplica } from '../../replicas/StartFromReplica.tsx';
 import { ProtectDialog } from '../../vmware/failover/ProtectDialog.tsx';
 import { offeredActions } from '../actions/targets.ts';
@@ -70,6 +71,7 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: ShownVm })
         {fromReplica}
       </>
     );
+  if (isPaused(cluster)) return <Status tone="warning">{pauseTexts.nothingFailsOver}</Status>;
   const waits = awaitsAdmin(row, cluster) && planned?.outcome !== 'stays-down';
   const remedies = offeredActions([row], new Map()).filter(
     ({ action }) => action === 'replicate' || action === 'kvm-fallback',

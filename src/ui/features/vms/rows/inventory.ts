@@ -4,14 +4,14 @@ import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
 import { type InventoryVm, isTwin } from '../../../../health/inventory/inventoryVm.ts';
 import { selectVmwareVms } from '../../../../health/inventory/vmwareVms.ts';
 import { selectEsxiIncidents } from '../../../../health/problems/esxiIncidents.ts';
-import { selectClusters } from '../../../../health/site/clusters.ts';
+import { isPaused, selectClusters } from '../../../../health/site/clusters.ts';
 import { memoize, memoizeByObject, memoizeEach } from '../../../../health/site/memoize.ts';
 import { selectListedVmRows } from '../../../../health/site/vms.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { type Route } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/states.ts';
-import { type VmStatus } from '../vmWords.ts';
+import { inPause, type VmStatus } from '../vmWords.ts';
 import { kvmRow } from './kvmRow.ts';
 import { type ShownVm } from './shownVm.ts';
 import { vmwareRows } from './vmwareRows.ts';
@@ -28,7 +28,14 @@ const selectOnVmware = memoize(
       const machines = hosts.map(({ name, host }) => `${name} ${host?.address}`);
       return [key, [vms.get(key), sites[key], incidents[key] ?? [], online, machines]];
     });
-    return [...rowsOfEach(new Map(inputs)).values()].flat();
+    const paused = new Set(clusters.filter(isPaused).map(({ key }) => key));
+    return [...rowsOfEach(new Map(inputs)).values()]
+      .flat()
+      .map((row) =>
+        paused.has(row.clusterKey) && !row.views.unprotected
+          ? { ...row, protection: inPause, failsOver: false }
+          : row,
+      );
   },
 );
 

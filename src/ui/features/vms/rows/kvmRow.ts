@@ -17,7 +17,7 @@ export function kvmRow(row: VmRow): ShownVm {
     runningOn: runningOn.map(({ id, name }) => ({ name, href: routeHref({ screen: 'host', hostId: id }) })),
     status: rowStatus(row),
     protection: { ...protectionStatus(row), ...(!row.protected && { because: firstReason(row) }) },
-    failsOver: hasPeers && live && state !== 'unknown' && row.protected && !isUntried(row),
+    failsOver: hasPeers && live && state !== 'unknown' && row.protected && !isUntried(row) && !row.isHaPaused,
     views: {
       running: live && isRunning(state) && !isOutdated(row.shown.vm),
       down: isMissed(left) || isWaiting(left) || row.whyDown !== undefined,
@@ -26,7 +26,7 @@ export function kvmRow(row: VmRow): ShownVm {
       away: awaySince !== null || (runningOn.length === 1 && runningOn[0]?.name !== home),
       // What a VM that is down needs is a host, not protection.
       unprotected: !row.protected && !isMissed(left) && row.whyDown === undefined,
-      'not-current': hasPeers && sync !== 'current',
+      'not-current': hasPeers && sync !== 'current' && !row.isHaPaused,
     },
   };
 }

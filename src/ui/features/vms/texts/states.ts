@@ -69,6 +69,7 @@ export const texts = {
   unprotected: 'unprotected',
   protected: 'protected',
   alone: 'Restarts if the VM crashes',
+  inPause: 'protection paused',
   protectedLater: 'no other host is up',
   wasProtected: 'was protected',
   protectionUnknown: 'unknown',
