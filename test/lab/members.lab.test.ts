@@ -94,7 +94,7 @@ describe('a cluster that changes while it runs', { concurrent: false }, () => {
         const { steps, error } = operations.find(({ id }) => id === operationId);
         expect(error).toBeUndefined();
         return steps.some(
-          ({ id, state }) => id === 'configure/n4/files/etc/minime/host.json' && state === 'done',
+          ({ id, state }) => id === 'configure/n4/files/etc/minime/manifest.json' && state === 'done',
         );
       });
       await admin.call('operations.cancel', { operationId });

@@ -145,7 +145,10 @@ export async function catchUpWith(host: Host, others: readonly string[]): Promis
   const homes = (await hasMirrors(host)) ? ((await clusterHosts(host))?.hosts ?? []) : [];
   for (const other of others) {
     const digest = digestOf((await ownRecord(host, { fresh: true })).entries);
-    await fetchEntriesOf(host, other, digest, { timeoutMs: minuteMs });
+    await fetchEntriesOf(host, other, digest, { timeoutMs: minuteMs }).catch((error: unknown) => {
+      // A release that does not know the call has no record of copies.
+      if (toErrorInfo(error).kind !== 'unsupported') throw error;
+    });
     for (const home of homes) await fetchMirror(host, other, home);
   }
   return mustHaveSavedAll(host);

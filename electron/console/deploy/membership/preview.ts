@@ -64,7 +64,7 @@ function stepsOf(situation: Situation, erased: readonly string[]): string[] {
       `“${begun.title}” has not ended. ${supersedes ? 'This change includes what is left of it' : 'What is done already stays'}.`,
     (pauses || joining.length > 0) && 'The hosts are checked, and get the packages that they lack.',
     pauses &&
-      'High availability is paused. VMs keep running, but nothing fails over until the change has ended.',
+      'High availability is paused. VMs keep running. Until it is resumed, nothing fails over, and virtual IPs and backup disks are down.',
     ...leaving.map(leaveLine),
     erased.length > 0 &&
       `${listed(erased)} ${erased.length === 1 ? 'is' : 'are'} erased, unless data is found there.`,

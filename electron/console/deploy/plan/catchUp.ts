@@ -2,7 +2,7 @@ import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { listed } from '../../../../src/contract/listed.ts';
 import type { Node } from '../context.ts';
 import { type Design, isJoining } from './design.ts';
-import type { Inspection } from './inspection.ts';
+import { dispatchRestartStep } from './program.ts';
 import { commandStep, type Step } from './step.ts';
 
 /** Each quorum disk may hold up to 1 GiB. */
@@ -23,14 +23,17 @@ export function catchUpSteps(node: Node, sources: readonly string[]): Step[] {
 }
 
 /** A new or reinstalled host votes as soon as its engine runs, so it must know by then what the members know. */
-export function newcomerSteps(plan: Design, host: Inspection): Step[] {
-  const isNew = ({ node, existing }: Inspection): boolean =>
-    !existing.configuredResources || isJoining(plan, node);
-  if (!isNew(host)) return [];
-  // A member that answers no calls has never worked, or the removal of its cluster was interrupted.
-  const members = plan.hosts.filter((one) => !isNew(one) && one.existing.answersPeers === true);
-  return catchUpSteps(
-    host.node,
-    members.map(({ node }) => node.name),
+export function newcomerSteps(plan: Design): Step[] {
+  const newcomers = plan.hosts.filter(
+    ({ node, existing }) => !existing.configuredResources || isJoining(plan, node),
   );
+  // A member that answers no calls has never worked, or the removal of its cluster was interrupted.
+  const members = plan.hosts.filter((one) => !newcomers.includes(one) && one.existing.answersPeers === true);
+  if (newcomers.length === 0) return [];
+  const sources = members.map(({ node }) => node.name);
+  return [
+    // For a host in FIPS mode, the members have just got another kind of key.
+    ...members.map(({ node }) => dispatchRestartStep(node, 'format')),
+    ...newcomers.flatMap(({ node }) => catchUpSteps(node, sources)),
+  ];
 }

@@ -7,7 +7,7 @@ import type { Probe } from '../facts/probe.ts';
 import { AGENT_UNIT, DISPATCH_UNIT, HOST_UNITS, UNIT_FOLDER } from '../hostFiles.ts';
 import { SSHD_CONFIG } from './dispatch.ts';
 import type { Inspection } from './inspection.ts';
-import { allAre, commandStep, type Step } from './step.ts';
+import { allAre, commandStep, type Stage, type Step } from './step.ts';
 
 /**
  * Before it stops, the old process brings its work to a point where the new one can continue. That may take
@@ -62,24 +62,25 @@ export function joiningSteps({ node, existing }: Inspection): Step[] {
 }
 
 export function programSteps({ node }: Inspection): Step[] {
-  return [
-    ...agentSteps(node, HOST_UNITS),
-    commandStep(
-      node,
-      'program',
-      'dispatch',
-      `Restart ${DISPATCH_UNIT} if it has not read its configuration`,
-      {
-        argv: ['systemctl', 'try-restart', DISPATCH_UNIT],
-        done: async (probe) =>
-          !(await startedBefore(probe, DISPATCH_UNIT, SSHD_CONFIG)) &&
-          !(await startedBefore(probe, DISPATCH_UNIT, `${UNIT_FOLDER}/${DISPATCH_UNIT}`)) &&
-          !(await startedBefore(probe, DISPATCH_UNIT, dispatchKeyPaths.host)) &&
-          !(await startedBefore(probe, DISPATCH_UNIT, ecdsaKeyPaths.host)),
-        verify: false,
-      },
-    ),
-  ];
+  return [...agentSteps(node, HOST_UNITS), dispatchRestartStep(node, 'program')];
+}
+
+export function dispatchRestartStep(node: Node, stage: Stage): Step {
+  return commandStep(
+    node,
+    stage,
+    'dispatch',
+    `Restart ${DISPATCH_UNIT} if it has not read its configuration`,
+    {
+      argv: ['systemctl', 'try-restart', DISPATCH_UNIT],
+      done: async (probe) =>
+        !(await startedBefore(probe, DISPATCH_UNIT, SSHD_CONFIG)) &&
+        !(await startedBefore(probe, DISPATCH_UNIT, `${UNIT_FOLDER}/${DISPATCH_UNIT}`)) &&
+        !(await startedBefore(probe, DISPATCH_UNIT, dispatchKeyPaths.host)) &&
+        !(await startedBefore(probe, DISPATCH_UNIT, ecdsaKeyPaths.host)),
+      verify: false,
+    },
+  );
 }
 
 /**

@@ -47,7 +47,6 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
         ...poisonPill.sightSteps(plan, host.node, signal),
         ...quorumDisks.sightSteps(plan, host.node),
         ...quorumDisks.privacySteps(plan, host.node),
-        ...newcomerSteps(plan, host),
         ...engineSteps(plan, host, signal),
         ...voterSteps(plan.spec, plan.witness, host.node),
         ...retiredUnitSteps(host.node, retired),
@@ -60,6 +59,7 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
     ...longerWaitSteps(plan),
     ...poisonPill.createSteps(plan),
     ...quorumDisks.formatSteps(plan),
+    ...newcomerSteps(plan),
     ...membershipSteps(plan),
     ...configurationSteps(plan),
   ];
