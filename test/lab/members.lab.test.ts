@@ -192,3 +192,68 @@ describe('a cluster that changes while it runs', { concurrent: false }, () => {
     });
   });
 });
+
+describe('a cluster with shared disks that changes while it runs', { concurrent: false }, () => {
+  let lab, admin, clusterId, guestPid, boot;
+
+  const sh = async (host, ...argv) => (await lab.exec(host, argv)).trim();
+  /** Each change ends with a verification, except for a removal while the engine runs. */
+  const change = async (wanted, fencing) => {
+    await changeCluster(admin, clusterId, wanted);
+    await admin.until(
+      `${fencing} fences`,
+      async () => (await admin.view('n1')).sections.cluster?.fencing.method === fencing,
+    );
+    expect(await sh('n1', 'cat', '/run/libvirt/qemu/web.pid', '/proc/sys/kernel/random/boot_id')).toBe(
+      `${guestPid}${boot}`,
+    );
+  };
+  const untilMember = (machine) =>
+    admin.until(
+      `${machine} is a member`,
+      async () => (await admin.view(machine)).sections.cluster?.quorate === true,
+    );
+
+  beforeAll(async () => {
+    buildProduct();
+    lab = await Lab.fresh({ name: 'members', hosts: 3 });
+    admin = await LabConsole.open(lab);
+    await admin.addHosts();
+    await admin.deploy(admin.spec(['n1', 'n2']));
+    await Promise.all(['n1', 'n2'].map(untilMember));
+    clusterId = (await admin.view('n1')).sections.cluster.id;
+    await lab.addVm('n1', { name: 'web', memoryMiB: 32 });
+    await lab.startVm('n1', 'web');
+    guestPid = await lab.exec('n1', ['cat', '/run/libvirt/qemu/web.pid']);
+    boot = await sh('n1', 'cat', '/proc/sys/kernel/random/boot_id');
+  });
+  afterEach(async ({ task }) => {
+    if (task.result?.state === 'fail') console.log(await hostLogs(lab, task.result.startTime ?? 0));
+  });
+  afterAll(async () => {
+    await admin?.close();
+    await lab?.down();
+  });
+
+  test('a host that works hands its name and its device to a successor', async () => {
+    await change({ remove: ['n2'], add: newHost(admin, 'n3', 'n2') }, 'sbd-disk');
+    await untilMember('n3');
+    await admin.until('n2 is bare', async () => (await admin.view('n2')).connection.state === 'bare');
+  });
+
+  test('a host joins while the engine runs, and the watchdogs take over', async () => {
+    const corosync = await sh('n1', 'pidof', 'corosync');
+    await change(
+      { add: { ...newHost(admin, 'n2', 'third'), quorumDiskDevice: lab.devices.quorum.n3 } },
+      'sbd-disk',
+    );
+    expect(await sh('n1', 'pidof', 'corosync')).toBe(corosync);
+    await untilMember('n2');
+    await change({ fencing: { method: 'sbd-watchdog', watchdog: 'none' } }, 'sbd-watchdog');
+  });
+
+  test('a host leaves, and a new poison-pill disk fences the other two', async () => {
+    const fencing = { method: 'sbd-disk', devices: [lab.devices.spare], watchdog: 'none' };
+    await change({ remove: ['third'], fencing }, 'sbd-disk');
+  });
+});

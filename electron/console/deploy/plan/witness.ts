@@ -126,10 +126,12 @@ export function voterSteps(
     }),
     commandStep(node, 'membership', 'witness', 'Connect to the witness', {
       argv: ['systemctl', 'restart', 'corosync-qdevice.service'],
+      // That fails until a survivor has given its second vote back. Its agent then starts the client.
+      mayFail: true,
       done: async (probe) =>
         /^State:\s+Connected/m.test((await probe.exec('corosync-qdevice-tool', '-s')).stdout),
       wait: {
-        timeoutMs: 30_000,
+        timeoutMs: 60_000,
         pending: async () =>
           `${node.name} gets no vote from ${witness.address}. Open TCP port ${WITNESS_PORT} there, and check that no other cluster of that witness is called ${clusterName}.`,
       },

@@ -13,8 +13,10 @@ import { reloadSteps, runsPackageExample } from './reload.ts';
 export function engineSteps(plan: Design, host: Inspection, signal: AbortSignal): Step[] {
   const { node } = host;
   const units = engineUnits(plan);
+  // The client of the witness has its own step: it cannot start while a survivor still casts two votes.
+  const needed = units.filter((unit) => unit !== 'corosync-qdevice.service');
   // SBD starts and stops together with Corosync, so it is not listed.
-  const started = units.filter((unit) => unit !== 'sbd.service');
+  const started = needed.filter((unit) => unit !== 'sbd.service');
   return [
     ...reloadSteps(plan, host, signal),
     commandStep(node, 'engine', 'enable', 'Start the engine at every boot', {
@@ -27,7 +29,7 @@ export function engineSteps(plan: Design, host: Inspection, signal: AbortSignal)
       // A Corosync that runs with the package's example configuration must be restarted.
       argv: ['systemctl', runsPackageExample(plan, host) ? 'restart' : 'start', ...started],
       done: async (probe) =>
-        (await allAre(probe, 'is-active', units, 'active')) &&
+        (await allAre(probe, 'is-active', needed, 'active')) &&
         (await runsCluster(probe, plan.spec.clusterName)),
       timeoutMs: 120_000,
       wait: {
