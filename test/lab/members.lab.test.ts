@@ -198,7 +198,7 @@ describe('a cluster with shared disks that changes while it runs', { concurrent:
 
   const sh = async (host, ...argv) => (await lab.exec(host, argv)).trim();
   /** Each change ends with a verification, except for a removal while the engine runs. */
-  const change = async (wanted, fencing) => {
+  const expectChanged = async (wanted, fencing) => {
     await changeCluster(admin, clusterId, wanted);
     await admin.until(
       `${fencing} fences`,
@@ -236,24 +236,24 @@ describe('a cluster with shared disks that changes while it runs', { concurrent:
   });
 
   test('a host that works hands its name and its device to a successor', async () => {
-    await change({ remove: ['n2'], add: newHost(admin, 'n3', 'n2') }, 'sbd-disk');
+    await expectChanged({ remove: ['n2'], add: newHost(admin, 'n3', 'n2') }, 'sbd-disk');
     await untilMember('n3');
     await admin.until('n2 is bare', async () => (await admin.view('n2')).connection.state === 'bare');
   });
 
   test('a host joins while the engine runs, and the watchdogs take over', async () => {
     const corosync = await sh('n1', 'pidof', 'corosync');
-    await change(
+    await expectChanged(
       { add: { ...newHost(admin, 'n2', 'third'), quorumDiskDevice: lab.devices.quorum.n3 } },
       'sbd-disk',
     );
     expect(await sh('n1', 'pidof', 'corosync')).toBe(corosync);
     await untilMember('n2');
-    await change({ fencing: { method: 'sbd-watchdog', watchdog: 'none' } }, 'sbd-watchdog');
+    await expectChanged({ fencing: { method: 'sbd-watchdog', watchdog: 'none' } }, 'sbd-watchdog');
   });
 
   test('a host leaves, and a new poison-pill disk fences the other two', async () => {
     const fencing = { method: 'sbd-disk', devices: [lab.devices.spare], watchdog: 'none' };
-    await change({ remove: ['third'], fencing }, 'sbd-disk');
+    await expectChanged({ remove: ['third'], fencing }, 'sbd-disk');
   });
 });

@@ -66,9 +66,7 @@ export class Membership {
     this.#quorate(remaining);
     installations.setCluster(remaining);
     engine.setHosts(remaining);
-    const own = Object.values(hostDocuments).map((nameOf) => nameOf(name));
-    engine.documents.forget((document) => own.includes(document) || isDiskNote(name, document));
-    engine.notifyWatchers();
+    this.#forgetDocuments(name);
     for (const host of remaining.filter((each) => hasCopiedDisks(installations.of(each)?.config)))
       await this.#vmcl(host, 'forget-disk', name, ...(isReached ? [] : ['--keep-files']));
     if (isReached) {
@@ -76,6 +74,54 @@ export class Membership {
       await this.#clean(name);
     }
     cluster.tell(name, 'is removed from the cluster');
+  }
+
+  /** `successor` takes the place of a host while high availability is paused. No VM stops. */
+  async replace(name: string, successor: string): Promise<void> {
+    const cluster = this.#cluster;
+    const { engine, installations, agents } = cluster;
+    const remaining = engine.hosts.filter((host) => host !== name && host !== successor);
+    const hosts = [...remaining, successor];
+    const [leader] = hosts.map((host) => bootOf(cluster, host));
+    if (leader === undefined || remaining.length === 0) throw refusal('There is no cluster.');
+    const pause = (...without: string[]): Promise<string> => {
+      const known = without.filter((host) => installations.knownTo(leader.host).includes(host));
+      return this.#vmcl(
+        leader.host,
+        'ha',
+        'pause',
+        '--for-change',
+        ...known.flatMap((host) => ['--without', host]),
+      );
+    };
+    if (engine.hosts.includes(name)) {
+      const isReached = isUp(cluster, name) && installations.of(name) !== undefined;
+      if (!isReached && leader.engineUp && ['member', 'unfenced'].includes(engine.lossOf(leader, name).state))
+        throw refusal(`${name} cannot be reached, but the cluster does not know it to be down.`);
+      await this.#vmcl(leader.host, 'keep-vmware-state').catch(() => undefined);
+      await pause(name, successor);
+      const sources = isReached && installations.servesCluster(name) ? [...remaining, name] : remaining;
+      for (const host of remaining) await this.#catchUp(host, sources);
+      if (isReached) await this.#stopUnits(name);
+      installations.setCluster(hosts);
+      for (const host of remaining.filter((each) => hasCopiedDisks(installations.of(each)?.config)))
+        await this.#vmcl(host, 'forget-disk', name, ...(isReached ? [] : ['--keep-files']));
+      if (isReached) {
+        await cluster.folders.format(diskOf(cluster, name));
+        await this.#clean(name);
+      }
+      engine.setHosts(hosts);
+      this.#forgetDocuments(name);
+    }
+    await this.#catchUp(successor, remaining);
+    agents.start(bootOf(cluster, successor));
+    await pause();
+    engine.groups.add(successor);
+    await this.#vmcl(leader.host, 'ha', 'resume');
+    await this.#until('all quorum disks are mounted', () =>
+      hosts.every((host) => engine.groups.placement(host)?.state === 'started'),
+    );
+    cluster.tell(name, `is replaced with ${successor}`);
   }
 
   async add(name: string): Promise<void> {
@@ -165,7 +211,7 @@ export class Membership {
     installations.setCluster(hosts);
     for (const name of newcomers) installations.disable(name, 'hasEngine');
     try {
-      for (const name of newcomers) await this.#vmcl(name, 'catch-up', ...members);
+      for (const name of newcomers) await this.#catchUp(name, members);
     } catch (error) {
       installations.setCluster(engine.hosts);
       for (const name of newcomers)
@@ -173,6 +219,18 @@ export class Membership {
       throw error;
     }
     installations.setCluster(hosts);
+  }
+
+  async #catchUp(name: string, sources: readonly string[]): Promise<void> {
+    const others = sources.filter((source) => source !== name);
+    if (others.length > 0) await this.#vmcl(name, 'catch-up', ...others);
+  }
+
+  #forgetDocuments(name: string): void {
+    const { engine } = this.#cluster;
+    const own = Object.values(hostDocuments).map((nameOf) => nameOf(name));
+    engine.documents.forget((document) => own.includes(document) || isDiskNote(name, document));
+    engine.notifyWatchers();
   }
 
   #quorate(hosts: readonly string[]): Boot[] {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it, vi } from 'vitest';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
+import { compareNames } from '../../../../src/util/words.ts';
 import { element } from '../../../../src/util/xml.ts';
 import { carryOut } from '../deploy.ts';
 import { withNewSecrets } from '../plan/design.ts';
@@ -95,7 +96,7 @@ function expectCluster(site, { machines, fencing, witness }) {
   expect(site.engine.harms).toEqual([]);
   const running = site.machines.filter(({ isOn, active }) => isOn && active.has(PACEMAKER));
   expect(running.map(({ id }) => id)).toEqual(machines);
-  const names = running.map((machine) => configOf(machine).nodeName).toSorted();
+  const names = running.map((machine) => configOf(machine).nodeName).toSorted(compareNames);
   for (const machine of running) {
     const { spec, change } = JSON.parse(textOf(machine, recordPath));
     expect([spec.fencing.method, spec.witness?.address]).toEqual([fencing, witness && `${witness}.lan`]);
@@ -107,7 +108,9 @@ function expectCluster(site, { machines, fencing, witness }) {
     const cib = textOf(machine, PACEMAKER_CIB);
     expect(cib).toContain('minime-document-policy');
     expect(cib).not.toContain('target-role');
-    expect([...cib.matchAll(/<group id="vmcl-(\w+)"/g)].map(([, name]) => name).toSorted()).toEqual(names);
+    expect(
+      [...cib.matchAll(/<group id="vmcl-(\w+)"/g)].map(([, name]) => name).toSorted(compareNames),
+    ).toEqual(names);
     expect(
       [/stonith-watchdog-timeout/, /fence-by-admin/, /fence_ipmilan/].map((sign) => sign.test(cib)),
     ).toEqual(['sbd-watchdog', 'manual', 'agent'].map((method) => method === fencing));
@@ -201,7 +204,8 @@ async function* cutOff(first, request) {
     const error = await consoleOf(site, 'a')
       .change(request)
       .catch((thrown) => thrown);
-    if (site.effectsLeft > 0) return expect(error).toBeUndefined();
+    if (site.effectsLeft > 0 && error !== undefined) throw error;
+    if (site.effectsLeft > 0) return;
     site.effectsLeft = Number.POSITIVE_INFINITY;
     yield site;
   }
@@ -232,11 +236,11 @@ describe.each(changes)(
       for await (const site of cutOff(await opened(), request)) {
         cuts++;
         // What has begun is reported, and another console finishes it without being told what it was.
-        if (hasIntent(site)) expect(isReported(site)).toBe(true);
+        expect(isReported(site) || !hasIntent(site)).toBe(true);
         if (isReported(site)) await consoleOf(site, 'b').change({});
         if (!isResult(site, result)) await consoleOf(site, 'a').change(request);
         expectCluster(site, result);
-        if (cleaned) expect(pathsBelow(machineOf(site, cleaned), hostPaths.config)).toEqual([]);
+        expect(cleaned ? pathsBelow(machineOf(site, cleaned), hostPaths.config) : []).toEqual([]);
       }
       expect(cuts).toBeGreaterThan(20);
     });

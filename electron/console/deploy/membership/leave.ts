@@ -23,12 +23,17 @@ type Entry = Intent['leaving'][number];
 
 const isStop = (step: Step): boolean => ['stop-resources', 'stop-engine', 'unmount'].includes(step.stage);
 
+export interface LeaverSteps {
+  stop: Step[];
+  clean: Step[];
+}
+
 /** The steps on the hosts that leave. Rejects if one of them still needs Minime. */
 export async function leaverSteps(
   { clusterId, leaving }: Situation,
   context: DeployContext,
   options: RemoveOptions,
-): Promise<{ stop: Step[]; clean: Step[] }> {
+): Promise<LeaverSteps> {
   const members = leaving.flatMap(({ nodeName, installed }) =>
     installed === undefined ? [] : { nodeName, hostId: installed.node.hostId },
   );

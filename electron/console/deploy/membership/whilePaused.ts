@@ -1,3 +1,4 @@
+import type { Finding } from '../../../../src/contract/finding.ts';
 import { hostPaths } from '../../../../src/contract/hostPaths.ts';
 import type { DeployContext, Node } from '../context.ts';
 import { execute } from '../execute/execute.ts';
@@ -14,7 +15,7 @@ import { proveOpenedPorts } from '../preflight/network.ts';
 import type { Intent } from '../record.ts';
 import { keepVmwareState } from '../removal/keepVmwareState.ts';
 import type { ChangeOptions } from './changeOptions.ts';
-import { diskSteps, leaverSteps, reportLeavers } from './leave.ts';
+import { diskSteps, type LeaverSteps, leaverSteps, reportLeavers } from './leave.ts';
 import { mustReachWitness, preparationSteps } from './preparation.ts';
 import { inPart, recordIntent } from './recordIntent.ts';
 import { nodesIn, type Situation } from './situation.ts';
@@ -41,40 +42,57 @@ export async function changeWhilePaused(
   context: DeployContext,
   options: ChangeOptions,
 ): Promise<void> {
-  const { after, remaining, leaving, isPaused } = situation;
-  const [nodes, leader] = [nodesIn(remaining), remaining[0].node];
-  let { intent } = situation;
+  const { after, remaining, intent, isPaused } = situation;
   if (intent.isConfigured !== true || isPaused) {
     await prepareHosts(situation, context);
     const own = await leaverSteps(situation, context, options);
-    intent = await recordIntent(nodes, intent, 'Record the change', context);
-    if (leaving.length > 0) await keepVmwareState(leader, context);
-    await execute(inPart('pause', [await pauseStep(leader, intent, context, options)]), context);
-    if (leaving.length > 0) {
-      await letLeave(situation, own, context);
-      await options.onLeft?.();
-      const left = intent.leaving.map((one) => ({ ...one, hasLeft: true as const }));
-      intent = await recordIntent(nodes, { ...intent, leaving: left }, 'Record who has left', context);
-      reportLeavers(situation, context);
-    }
-    await configure(withNewSecrets(await prepare(after, context, intent)), leader, context, options);
-    intent = await recordIntent(
-      nodes,
-      { ...intent, isConfigured: true },
-      'Record that all is configured',
-      context,
+    const recorded = await recordIntent(nodesIn(remaining), intent, 'Record the change', context);
+    await pauseAndChange({ ...situation, intent: recorded }, own, context, options).catch(
+      (error: unknown) => {
+        context.reporter.finding(leftPaused);
+        throw error;
+      },
     );
-    await execute([resumeStep(leader, options)], context);
   }
-  const plan = withNewSecrets(await prepare(after, context, intent));
-  const steps = deploymentSteps(plan, context.signal);
-  await execute(
-    inPart(
-      'settle',
-      steps.filter(({ stage }) => ['engine', 'membership', 'configuration'].includes(stage)),
-    ),
+  const steps = deploymentSteps(await prepare(after, context, intent), context.signal);
+  const settling = steps.filter(({ stage }) => ['engine', 'membership', 'configuration'].includes(stage));
+  await execute(inPart('settle', settling), context);
+}
+
+const leftPaused: Finding = {
+  id: 'change-unfinished',
+  severity: 'error',
+  title: 'The change has not ended, and high availability may still be paused.',
+  cause: 'VMs keep running, but nothing fails over while it is.',
+  remedy: 'Fix the cause, then choose “Finish the change” on the Overview.',
+};
+
+async function pauseAndChange(
+  situation: Situation,
+  own: LeaverSteps,
+  context: DeployContext,
+  options: ChangeOptions,
+): Promise<void> {
+  const { after, remaining, leaving } = situation;
+  const [nodes, leader] = [nodesIn(remaining), remaining[0].node];
+  let { intent } = situation;
+  if (leaving.length > 0) await keepVmwareState(leader, context);
+  await execute(inPart('pause', [await pauseStep(leader, intent, context, options)]), context);
+  if (leaving.length > 0) {
+    await letLeave(situation, own, context);
+    await options.onLeft?.();
+    const left = intent.leaving.map((one) => ({ ...one, hasLeft: true as const }));
+    intent = await recordIntent(nodes, { ...intent, leaving: left }, 'Record who has left', context);
+    reportLeavers(situation, context);
+  }
+  await configure(
+    { ...withNewSecrets(await prepare(after, context, intent)), intent },
+    leader,
     context,
+    options,
   );
+  await recordIntent(nodes, { ...intent, isConfigured: true }, 'Record that all is configured', context);
+  await execute([resumeStep(leader, options)], context);
 }
 
 async function prepareHosts({ after, intent, leaving }: Situation, context: DeployContext): Promise<void> {
@@ -89,11 +107,7 @@ async function prepareHosts({ after, intent, leaving }: Situation, context: Depl
   await mustReachWitness(plan, context);
 }
 
-async function letLeave(
-  situation: Situation,
-  own: { stop: Step[]; clean: Step[] },
-  context: DeployContext,
-): Promise<void> {
+async function letLeave(situation: Situation, own: LeaverSteps, context: DeployContext): Promise<void> {
   const { remaining, leaving } = situation;
   // The majority that has stored a change may include a host that leaves.
   const answering = leaving.flatMap(({ installed }) => (installed?.existing.answersPeers ? installed : []));
@@ -105,7 +119,7 @@ async function letLeave(
 
 /** Gives all hosts the files of the target. Starts no engine. */
 async function configure(
-  plan: Design,
+  plan: Design & { intent: Intent },
   leader: Node,
   context: DeployContext,
   options: ChangeOptions,
@@ -118,7 +132,6 @@ async function configure(
     ...(plan.spec.witness === undefined ? plan.hosts.map(({ node }) => dropWitnessKeysStep(node)) : []),
   ];
   await execute(inPart('configure', steps), context);
-  if (intent === undefined) throw new RangeError('A change has an intent.');
   // A resumption starts only hosts that take part in the pause.
   if (intent.joining.length > 0)
     await execute(

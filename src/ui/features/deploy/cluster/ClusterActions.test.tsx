@@ -2,11 +2,8 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { PlanStep } from '../../../../contract/deployment/deployment.ts';
-import { selectClusters } from '../../../../health/site/clusters.ts';
-import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { CLUSTER_ID, clusterSection } from '../../../testing/fixtures/cluster.ts';
-import { facts } from '../../../testing/fixtures/facts.ts';
-import { bare, healthy, NAMES, watchdogsOnly } from '../../../testing/fixtures/scenarios.ts';
+import { healthy, NAMES, watchdogsOnly } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { ClusterActions } from '../ClusterActions.tsx';
 
