@@ -10,15 +10,15 @@ export const routine: Mutation[] = [
     to: '',
     caughtBy: {
       rule: 'needless-fencing',
-      sequence: 'replica local shares-nothing; 1s pause n1; done split-all',
+      sequence: 'replica local shares-nothing; 1s kill-agent n1; 3s pause n1; done split-all',
     },
   },
   {
     name: 'pause-awaits-fencing',
     promise: 'A pause waits for the failover of a host that has just died.',
     file: 'src/host/actions/pause/pause.ts',
-    from: 'return `the fencing of ${name}`;',
-    to: 'continue;',
+    from: 'calmLooks > (found.silent.size > 0 ? 2 : 0)',
+    to: 'true',
     caughtBy: {
       file: 'test/scenarios/pause.test.ts',
       name: 'a pause waits for the failover of a host that has just died: three with shared storage',
@@ -47,14 +47,14 @@ export const routine: Mutation[] = [
     },
   },
   {
-    name: 'pause-starts-no-failover',
-    promise: 'Nothing fails over while all hosts shut down.',
+    name: 'late-host-has-not-failed',
+    promise: 'No failover is recorded for a host that is only late after a poweroff of all hosts.',
     file: 'src/host/failover/kvm/read/homes.ts',
-    from: 'await this.#world.isPaused()',
+    from: 'record?.shutdown?.withSite === true',
     to: 'false',
     caughtBy: {
       rule: 'false-alarm',
-      sequence: 'db tiers; 1s shut-down-all 40s; 100s power-returns',
+      sequence: 'plain; 1s shut-down-all 2s; 45s boot n1; 3s boot n3; 120s boot n2',
     },
   },
   {

@@ -22,14 +22,18 @@ export function noticeShutdown(judge: Judge, host: string): void {
   if (boot === undefined || scene.shuttingDown.has(host)) return;
   scene.disturbCleanly(host);
   judge.guestsEnd(host);
-  if (!boot.mounts.has(host) || !scene.hasQuorum(host)) scene.leftNoWord.add(host);
+  // A host that stops with a calm site notes that, although the stop takes its quorum away.
+  const wasWithSite = judge.stop.isStopping(boot) && judge.routine.isUndisturbed;
+  if (!wasWithSite && (!boot.mounts.has(host) || !scene.hasQuorum(host))) scene.leftNoWord.add(host);
   const unfit = unfitForPasses(scene);
   scene.shuttingDown.add(host);
   // A guest whose start has begun ends too, and the host may have left its cluster by then.
   boot.life.onEnd(() => {
     scene.shuttingDown.delete(host);
     // Hosts that stop with the site wait for each other's last passes.
-    const unfitNow = judge.stop.isUnderWay && judge.routine.isUndisturbed ? [] : unfitForPasses(scene);
+    const unfitNow = wasWithSite && judge.routine.isUndisturbed ? [] : unfitForPasses(scene);
+    if (wasWithSite && judge.routine.isUndisturbed) scene.stoppedWithSiteAt.set(host, scene.now);
+    else if (wasWithSite) scene.leftNoWord.add(host);
     scene.missedShutdownOf.set(host, scene.lacksDataDisk(host) ? scene.members : [...unfit, ...unfitNow]);
     scene.disturbCleanly(host);
     judge.guestsEnd(host);

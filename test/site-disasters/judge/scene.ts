@@ -32,6 +32,8 @@ export class Scene {
   readonly shuttingDown = new Set<string>();
   /** For each Linux host that is off after a clean shutdown, the hosts that could take no last pass from it. */
   readonly missedShutdownOf = new Map<string, string[]>();
+  /** When each host that is off since an undisturbed stop of the site went off. */
+  readonly stoppedWithSiteAt = new Map<string, number>();
   /** A cluster is being made or removed, and protects nothing meanwhile. */
   isHalfDeployed = false;
   /** The hosts that went on without quorum, on an admin's word, until they have met all others. */
@@ -170,6 +172,8 @@ export class Scene {
 
   /** When a dead host was proved to be off, or should have been. A replica's loss counts until then. */
   fencedAt(host: string): number {
+    const stoppedAt = this.stoppedWithSiteAt.get(host);
+    if (stoppedAt !== undefined) return stoppedAt;
     const { events } = this.site;
     const last = events.findLast(({ host: on, text }) =>
       isEsxi(host)
@@ -256,6 +260,7 @@ export class Scene {
     this.declaredOff.delete(host);
     this.leftNoWord.delete(host);
     this.missedShutdownOf.delete(host);
+    this.stoppedWithSiteAt.delete(host);
     if (isEsxi(host)) this.site.esxi.powerOn(host, 30_000);
     else this.site.cluster.powerOn(host);
   }

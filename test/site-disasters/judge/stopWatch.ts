@@ -40,6 +40,10 @@ export class StopWatch {
     return this.#boots.size > 0;
   }
 
+  isStopping(boot: Boot): boolean {
+    return this.#boots.has(boot);
+  }
+
   /** These hosts begin to stop. Guests take `guestS` to shut down until all hosts are off. */
   begin(boots: readonly Boot[], times: Record<'forcedS' | 'offS' | 'guestS', number>): void {
     const { clock, cluster } = this.#scene.site;
