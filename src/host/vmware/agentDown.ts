@@ -39,6 +39,13 @@ export async function agentDown(host: Host, self: string): Promise<Finding> {
   };
 }
 
+export const unwatchedInPause = async (host: Host): Promise<Finding> => ({
+  id: 'ha-pause-vmware-unwatched',
+  severity: 'warning',
+  title: 'During the pause, Minime does not notice if a VM on VMware goes down.',
+  remedy: `Resume high availability when you are done. ${await whatToWatch(host)}`,
+});
+
 export async function whatToWatch(host: Host): Promise<string> {
   const vms = await lastWantedVms(host).catch(() => []);
   return `Until then, watch ${firstOf(vms, 100) || 'these VMs'} in VMware.`;

@@ -13,7 +13,7 @@ import type { Host } from '../host.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
 import { noteClockOf } from '../replicas/otherClocks.ts';
 import { rm } from '../util/files.ts';
-import { agentDown, notePoll, whatToWatch } from './agentDown.ts';
+import { agentDown, notePoll, unwatchedInPause, whatToWatch } from './agentDown.ts';
 import { keepLocalCopy, mergeSeen } from './keeperState.ts';
 
 /** A missing keeper is reported after this time, by which Pacemaker has replaced one whose host failed. */
@@ -85,10 +85,10 @@ export class KeeperStandby {
       this.#gap = undefined;
       return await this.#status.show({ problems: [] });
     }
-    // A pause has no keeper, and is a problem of its own. The time for the next keeper counts from its end.
+    // A pause has no keeper, which is no error. The time for the next keeper counts from its end.
     if (await isPaused(host)) {
       this.#gap &&= { ...this.#gap, since: host.clock.elapsed(), movableSince: undefined };
-      return await this.#status.show({ problems: [] });
+      return await this.#status.show({ problems: [await unwatchedInPause(host)] });
     }
     const [state, home = ''] = await Promise.all([host.engine.state(), keeperHome(host, settings)]);
     const names = firstOf(

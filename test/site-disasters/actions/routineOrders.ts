@@ -113,6 +113,11 @@ async function stopSite(
   scene.disturbCleanly(host);
   const forcedS = withinS - Math.min(60, withinS / 5);
   stop.begin(boots, { forcedS, offS: withinS, guestS: Number.parseInt(guest, 10) });
+  if (isCalm)
+    stop.expectOff(
+      [...scene.protectedHosts].filter((each) => scene.isUp(each)),
+      withinS,
+    );
   // The order takes a moment to arrive, in which its host or the network may fail.
   clock.after(100, () => {
     for (const boot of boots)
@@ -134,8 +139,6 @@ async function stopSite(
   const missed = untold.filter((each) => boots.some((boot) => boot.host === each));
   if (missed.length > 0) throw refusal(`The order has not reached ${missed.join(', ')}.`);
 }
-
-const mayStop = (judge: Judge): boolean => !isDeploying(judge) && !judge.scene.traits.has('esxi');
 
 export const routineOrders: Actions = {
   pause: {
@@ -174,7 +177,7 @@ export const routineOrders: Actions = {
   'site-stop': {
     weight: 2,
     calls: ['site.stop'],
-    choices: (judge) => (mayStop(judge) ? cross(judge.scene.online, ['60s', '300s'], guestTimes) : []),
+    choices: (judge) => (isDeploying(judge) ? [] : cross(judge.scene.online, ['60s', '300s'], guestTimes)),
     despite: () => ['pause'],
     isSafe: () => true,
     run: stopSite,
@@ -196,7 +199,7 @@ export const routineOrders: Actions = {
   },
   'power-returns': {
     weight: ({ stop }) => (stop.offWithSite.size > 1 ? 60 : 0),
-    choices: ({ scene }) => (offMembers(scene).length > 0 ? [[]] : []),
+    choices: ({ scene }) => (scene.machines.some((host) => scene.isOff(host)) ? [[]] : []),
     run: ({ scene }) => {
       for (const host of scene.machines) if (scene.isOff(host)) scene.powerOn(host);
     },

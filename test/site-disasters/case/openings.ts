@@ -86,8 +86,18 @@ const routinesWithWitness: Record<string, string> = {
   'the witness is lost in a pause': 'witness; 1s pause n1; done lose-witness w; 3s split n3',
 };
 
+const routinesWithEsxi: Record<string, string> = {
+  'an ESXi host is late after a stop': `protected; ${stopped}; 70s boot n1; 0s boot n2; 0s boot e2; 120s boot e1`,
+  'an ESXi host stays off after a stop': `protected; ${stopped}; 70s boot e2; 0s boot n2; 0s boot n1`,
+  'an ESXi host dies in a pause': 'protected; 1s pause n1; done kill e1; 45s resume n2 all',
+};
+
 export function drawOpening(dice: Dice, kind: string): Sequence {
-  const ofRoutine = { ...routines, ...(kind === 'replica' && routinesWithWitness) };
+  const ofRoutine = {
+    ...routines,
+    ...(kind === 'replica' && routinesWithWitness),
+    ...(kind.startsWith('esxi') && routinesWithEsxi),
+  };
   const share = dice.fraction();
   if (share >= 0.45) return parseSequence('plain');
   return parseSequence(dice.pick(Object.values(share < 0.3 ? (openingsByKind[kind] ?? {}) : ofRoutine)));

@@ -76,7 +76,14 @@ export class Judge {
     if (vm !== undefined && !hasStartedByItself(scene, vm.name, host))
       routine.noticeStart(vm.name, vm.home, host);
     vm?.beginsStart(host);
-    if (text === (isEsxi(host) ? 'loses its power' : 'is reset')) this.noticeFencing(host);
+    const started = isEsxi(host) ? this.vms.find(({ name }) => text === `${name} runs`) : undefined;
+    if (started !== undefined && !hasStartedByItself(scene, started.name, host))
+      routine.noticeStart(started.name, started.last.host, host);
+    if (text === 'shuts down') scene.disturbCleanly(host);
+    const isFenced = isEsxi(host)
+      ? text === 'loses its power' && !this.stop.offWithSite.has(host)
+      : text === 'is reset';
+    if (isFenced) this.noticeFencing(host);
   }
 
   /** Must be called whenever time has passed. */

@@ -55,11 +55,12 @@ export class Routine {
 
   /** From now on nothing fails over. `isCalm`: nothing that came before can cause a failover after the shelter. */
   begin(how: string, isCalm: boolean): void {
-    const { online, site } = this.#scene;
+    const { online, protectedHosts, site } = this.#scene;
+    const hosts = [...online, ...[...protectedHosts].filter((host) => this.#scene.isUp(host))];
     this.#isSpoiled = !isCalm || (this.#open !== undefined && this.#isSpoiled);
     if (this.#open === undefined) this.touched.clear();
     this.end();
-    this.#spans.push({ how, hosts: online, from: site.clock.now() });
+    this.#spans.push({ how, hosts, from: site.clock.now() });
   }
 
   /** From now on no fault ends the routine, or resets a host. */

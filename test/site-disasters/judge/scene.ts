@@ -145,6 +145,7 @@ export class Scene {
   /** True if the other hosts can know that this one runs no VM, or can switch it off. */
   isProvedOff(host: string): boolean {
     if (this.declaredOff.has(host)) return true;
+    if (this.stoppedWithSiteAt.has(host)) return !this.has(`fencing-fails ${host}`);
     if (isEsxi(host))
       return (
         (this.isOff(host) || this.isUnpluggedAndEmpty(host)) &&

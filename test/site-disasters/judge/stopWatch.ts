@@ -29,6 +29,7 @@ export class StopWatch {
   #deadlines: Deadlines | undefined;
   #usualGuestMs = 0;
   #awaitsPower = false;
+  #webOffOnEsxiAt = 0;
 
   constructor(scene: Scene, verdict: Verdict, routine: Routine) {
     this.#scene = scene;
@@ -75,8 +76,8 @@ export class StopWatch {
 
   /** Must be called with each event of the world. */
   notice(host: string, text: string): void {
-    if (isEsxi(host)) return;
     if (text === 'is switched on') this.#noticePower(host);
+    if (isEsxi(host)) return this.#noticeOnEsxi(host, text);
     const vm = /^(\w+) is off$/.exec(text)?.[1];
     const deadlines = this.#deadlines;
     if (vm === undefined || deadlines === undefined || !this.#routine.isUndisturbed) return;
@@ -90,10 +91,37 @@ export class StopWatch {
     if (vm === 'db' && this.#scene.traits.has('tiers')) this.#checkTiers(askedToStopAt, deadlines);
   }
 
+  /** These ESXi hosts must be off when the time is up, if nothing disturbs the stop. */
+  expectOff(hosts: readonly string[], offS: number): void {
+    const { clock, esxi } = this.#scene.site;
+    const lives = hosts.map((host) => esxi.host(host).life);
+    clock.after(1000 * offS + esxi.timing.hostShutdownMs + slackMs, () => {
+      const late = hosts.find((host, index) => esxi.host(host).life === lives[index]);
+      if (late !== undefined && this.#routine.isUndisturbed)
+        this.#fail('late on esxi', `${late} is still on when its time is up.`);
+    });
+  }
+
+  #noticeOnEsxi(host: string, text: string): void {
+    const { site, traits } = this.#scene;
+    const now = site.clock.now();
+    if (text === 'shuts down') this.offWithSite.add(host);
+    const [, vm, how] = /^(\w+) (has shut down|is powered off)$/.exec(text) ?? [];
+    if (vm === 'web') this.#webOffOnEsxiAt = now;
+    const hasTools = vm !== 'web' || !traits.has('no-tools');
+    const forcedAt = this.#deadlines?.forcedAt ?? 0;
+    if (how === 'is powered off' && hasTools && now < forcedAt && this.#routine.isUndisturbed)
+      this.#fail('forced off early on esxi', `${vm} had ${(forcedAt - now) / 1000} s left.`);
+  }
+
   /** The VM web is in the later tier, and has half of the time for itself. */
   #checkTiers(askedAt: number, { since, forcedAt }: Deadlines): void {
-    const { to = Number.POSITIVE_INFINITY } = this.#lastRunOf('web') ?? { to: 0 };
-    if (askedAt < to && askedAt < (since + forcedAt) / 2 - slackMs)
+    const { site, protectedHosts, traits } = this.#scene;
+    const onKvm = this.#lastRunOf('web');
+    const runs = site.runsOn('web').some((host) => !isEsxi(host) || protectedHosts.has(host));
+    const offAt = runs ? Number.POSITIVE_INFINITY : Math.max(onKvm?.to ?? 0, this.#webOffOnEsxiAt);
+    // A guest that cannot be asked goes last.
+    if (!traits.has('no-tools') && askedAt < offAt && askedAt < (since + forcedAt) / 2 - slackMs)
       this.#fail('out of order', 'db was asked to shut down while web still ran.');
   }
 
@@ -111,7 +139,10 @@ export class StopWatch {
       this.release(boot);
     });
     const check = (): void => {
-      if (this.#boots.has(boot)) this.#fail('late', `${boot.host} is still on when its time is up.`);
+      if (!this.#boots.has(boot)) return;
+      const hangs = [...boot.mounts].some((home) => scene.has(`stall-disk ${home}`));
+      if (hangs && boot.instances.size === 0) this.#verdict.excused.add('storage-delays-poweroff');
+      else this.#fail('late', `${boot.host} is still on when its time is up.`);
     };
     // Without libvirt, nothing can force a guest off.
     const isHeldUp = (): boolean => scene.has(`libvirt-dies ${boot.host}`) && boot.instances.size > 0;

@@ -93,6 +93,8 @@ export const excuses = {
   'old-disks-were-announced': 0.002,
   /** Hosts that were confirmed off have come back apart from those that went on, against a warning, with old data. */
   'returned-apart': 0.002,
+  /** A host has stopped its guests in time, but storage that hangs keeps it from powering off with the site. */
+  'storage-delays-poweroff': 0.002,
   /** A guest is left in the memory of an ESXi host without storage, where it cannot write. */
   'in-memory-only': 0.002,
   /** A guest crashed on an unplugged ESXi host. Its lock ended as if that host had lost its storage, so it was fenced. */

@@ -12,6 +12,7 @@ import { announcer } from '../../cluster/run-files/announced.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { isPaused } from '../../cluster/run-files/pause.ts';
 import { pendingRetries, takeRetries } from '../../cluster/run-files/retries.ts';
+import { readSiteStop } from '../../cluster/run-files/siteStop.ts';
 import { fatesOf } from '../../cluster/survey/fates.ts';
 import { surveyThroughEngine } from '../../cluster/survey/throughEngine.ts';
 import { configOf, type Host } from '../../host.ts';
@@ -64,7 +65,9 @@ export async function worldOf(
     awayDisks: async () => (await mounted()).filter(({ home }) => home !== nodeName),
     ownDisk: async () => (await mounted()).find(({ home }) => home === nodeName),
     isMounted: async (disk) => (await mounted()).includes(disk),
-    isPaused: () => isPaused(host),
+    // A stop of the site pauses only after it has recorded which VMs run, which a slow disk delays.
+    isPaused: async () =>
+      (await isPaused(host)) || (await readSiteStop(host).catch(() => undefined)) !== undefined,
     noteDisk: async ({ home }) => {
       try {
         await updateNoteAfterFailover(host, home);
