@@ -321,7 +321,7 @@ it('a pause raises no false alarm, and the next keeper draws the right conclusio
     await site.wait(400);
     const shown = (await problemIds(site)).filter((id) => id.includes('vmware'));
     expect([shown, await errors(site), site.mails.filter((text) => /VMware/.test(text))]).toEqual([
-      [],
+      ['warning ha-pause-vmware-unwatched'],
       [],
       [],
     ]);

@@ -1,6 +1,8 @@
 import { hostDocuments } from '../../contract/cluster/documents.ts';
+import type { Pause } from '../../contract/cluster/pause.ts';
 import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
+import { endPauseForShutdown } from '../actions/shutdown/lastVote.ts';
 import type { Message } from '../cluster/notify/message.ts';
 import { notifyInBackground } from '../cluster/notify/send.ts';
 import { cacheChannels } from '../cluster/notify/settings.ts';
@@ -24,6 +26,8 @@ const longerMs = 90_000;
 const standInMs = 30_000;
 /** A failed fencing is notified of once, within three minutes, by a host that may itself fail in that time. */
 const unfencedMs = 225_000;
+/** A pause stops the engine unless it is cut off, so a host whose engine runs looks for one only this often. */
+const pauseLookMs = 60_000;
 
 /**
  * Looks after what no failover or rejoin can, since these need a quorum disk: starts a cluster engine again that has failed
@@ -38,6 +42,9 @@ export class UnattendedNotifier {
   readonly #unfenced: WaitNotifier;
   #lastNotCopied = '';
   #isInService = true;
+  #hasRejoined = false;
+  /** When this host was last found without a pause, by `clock.elapsed`. */
+  #unpausedAt = Number.NEGATIVE_INFINITY;
   /** Set if the admins were notified while the cluster could not note that: the VMs that were named, by UUID. */
   #toldAlone: Map<string, NamedVm> | undefined;
 
@@ -114,9 +121,10 @@ export class UnattendedNotifier {
 
   async #problems(state: EngineState, hasEngine: boolean): Promise<Finding[]> {
     const host = this.#host;
-    const pause = await readPause(host).catch(() => undefined);
+    const pause = await this.#lookForPause(hasEngine);
     if (pause !== undefined) return await pauseAlarms(host, pause, state);
-    const hasRejoined = await hasFlag(host, 'rejoined');
+    this.#hasRejoined ||= await hasFlag(host, 'rejoined');
+    const hasRejoined = this.#hasRejoined;
     // Later, a service that has failed may be one that an admin is working on.
     if (hasEngine ? !state.quorate && state.witness !== undefined : !hasRejoined) await this.#retry();
     const hasOwnDisk = (await host.quorumDisks.mounted()).some(({ home }) => home === this.#self);
@@ -125,6 +133,20 @@ export class UnattendedNotifier {
       ...whatVmsWaitFor(state, { self: this.#self, hasEngine, waitsForDisk, now: host.clock.now() }),
       ...(this.#isInService ? await this.#stuck(hasRejoined && hasOwnDisk) : []),
     ];
+  }
+
+  /** Also ends the pause for another host's shutdown, once that is over. */
+  async #lookForPause(hasEngine: boolean): Promise<Pause | undefined> {
+    const host = this.#host;
+    const now = host.clock.elapsed();
+    if (hasEngine && now - this.#unpausedAt < pauseLookMs) return undefined;
+    const pause = await readPause(host).catch(() => undefined);
+    if (pause === undefined) this.#unpausedAt = now;
+    if (pause?.reason === 'shutdown')
+      await endPauseForShutdown(host).catch((error: unknown) =>
+        host.log.warn({ error }, "cannot end the pause for another host's shutdown"),
+      );
+    return pause;
   }
 
   /** Quorum disks that are mounted here, and whose VMs stay down all the same. `syncs`: only a sync would find own VMs down. */

@@ -1,7 +1,6 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import { shareMaintenance } from '../actions/migration/calls.ts';
 import type { SelfTestSchedule } from '../actions/self-test/schedule.ts';
-import { endPauseForShutdown } from '../actions/shutdown/lastVote.ts';
 import { deliverWaiting } from '../cluster/notify/deliver.ts';
 import { forgetStarted } from '../cluster/run-files/failedStarts.ts';
 import type { Host } from '../host.ts';
@@ -92,7 +91,6 @@ export function beginWatches(
   return [
     votes,
     host.engine.watch((what) => what === 'state' && votes.request()),
-    every(10_000, "end the pause for another host's shutdown", () => endPauseForShutdown(host)),
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
