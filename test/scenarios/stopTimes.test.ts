@@ -88,3 +88,15 @@ it('counts the VMs of ESXi hosts once those are protected', () =>
     await site.wait(30);
     expect((await lastStops(site)).erp).toMatchObject({ outcome: 'off' });
   }));
+
+it('a single host measures its VMs when it stops as a site, and warns too', () =>
+  VmwareSite.run(
+    { hosts: [], linux: { single: true, vms: [{ name: 'db', host: 'n1', local: true, autostart: true }] } },
+    async (site) => {
+      await site.order('n1', 'site.setUps', { seconds: 60 });
+      expect(await problemIds(site)).toContain('warning site-stop-too-long');
+      await stopAndReturn(site, 300);
+      expect((await lastStops(site)).db).toMatchObject({ outcome: 'off' });
+      expect(await problemIds(site)).not.toContain('warning site-stop-too-long');
+    },
+  ));
