@@ -46,8 +46,11 @@ export async function stopInTiers(host: Host, stop: TieredStop): Promise<string[
     const ownTiers = [...new Set(awaited.map(({ tier }) => tier))];
     await stop.onLook(ownTiers, guests.length);
     const leftMs = stop.leftMs();
-    if (awaited.length === 0 || leftMs <= 0)
-      return await forceOff(host, guests).finally(() => stopwatch.end('forced'));
+    if (awaited.length === 0 || leftMs <= 0) {
+      const forced = await forceOff(host, guests);
+      await stopwatch.end('forced');
+      return forced;
+    }
     // A host that has not looked at its VMs yet claims a tier beyond all others.
     const elsewhere = stop.tiersElsewhere().map((tier) => Math.min(tier, stop.policy.tiers.length - 1));
     const now = clock.elapsed();
