@@ -82,6 +82,18 @@ describe('the test of a watchdog', () => {
     },
   );
 
+  it('is reported by the check on other hosts if it has failed', async () => {
+    site.cluster.host('n3').watchdog = { resetsAfterMs: Infinity };
+    await test();
+    await pass(60);
+    const output = new PassThrough();
+    const said = text(output);
+    const terminal = { input: Readable.from([]), output, error: output };
+    await site.outcome(runVmcl(site.host('n1'), ['check', '--verbose'], terminal, () => undefined));
+    output.end();
+    expect(await said).toMatch(/CRITICAL.*The watchdog of n3 \(Embedded watchdog\) did not reset it/s);
+  });
+
   it('does not take a lost connection for the reset', async () => {
     site.cluster.host('n3').watchdog = { resetsAfterMs: Infinity };
     const result = begin();
