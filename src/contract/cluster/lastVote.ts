@@ -42,7 +42,3 @@ export const goingOnAlone = `Once all missing hosts are confirmed to be off, the
 /** The same for one of two hosts. The other may have noted that it is the survivor, and goes on at its next boot. */
 export const goingOnWithoutPartner =
   'Later, switch the missing host on only while this one runs, with its heartbeat links connected. Alone, it may start old copies of the VMs.';
-
-/** What an admin must know before one of two hosts with a witness goes on, without having met the other. */
-export const goingOnWithWitness = (missing: string): string =>
-  `Switch ${missing} on again only while this host is up, with the heartbeat links connected. If it was the last to run, it could otherwise go on with the witness, and start old copies of the VMs.`;

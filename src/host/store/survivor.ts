@@ -16,8 +16,8 @@ import { isUnchecked } from './voters.ts';
  * the witness. After a boot they and the witness's vote are all three, which ends Corosync's wait for all.
  *
  * The witness's client ends if it starts, or sees the expected votes change, while a host has another number
- * of votes than one (`check_vqinfo_validity` in corosync-qdevice). That happens on both hosts when the partner
- * returns, so each starts its client again once the votes are as usual.
+ * of votes than one (`check_vqinfo_validity` in corosync-qdevice). That happens on both hosts when the
+ * partner returns, so each starts its client again once the votes are as usual.
  *
  * The mark must be gone before the partner decides anything. A partner that returns first compares its record
  * of copies, and pledges, so both calls remove the mark even if the agent here does not run.

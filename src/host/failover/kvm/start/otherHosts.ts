@@ -3,7 +3,7 @@ import { restartOrder } from '../../../../planner/restartOrder.ts';
 import { minuteMs } from '../../../../util/units.ts';
 import { onlineMembers } from '../../../cluster/survey/members.ts';
 import { type Host, nodeNameOf } from '../../../host.ts';
-import { readVmList } from '../../../wanted/vmLists.ts';
+import { lastSeenVms } from '../../../wanted/vmLists.ts';
 import type { TierMember } from '../../shared/tiers.ts';
 
 const lookEveryMs = 1000;
@@ -59,11 +59,11 @@ export class VmsOfOtherHosts {
 
   async #ask(other: string): Promise<TierMember[]> {
     const { peers, clock } = this.#host;
-    const [listed, survey] = await Promise.all([
-      readVmList(this.#host, other),
+    const [seen, survey] = await Promise.all([
+      lastSeenVms(this.#host),
       peers.call(other, 'survey', {}, calling),
     ]);
-    const wanted = listed.filter((vm) => vm.wanted);
+    const wanted = [...seen.values()].filter((vm) => vm.wanted && vm.host === other);
     const memberOf = async ({
       vm: { uuid },
       tier,
