@@ -91,6 +91,8 @@ export class Fencer {
   #ends(target: string, actor: Boot): void {
     if (this.#underWay.get(target) !== actor || actor.life.over) return;
     this.#underWay.delete(target);
+    // No fencing outlasts the Pacemaker that has asked for it.
+    if (actor.isPacemakerStopped) return this.fenceLost();
     if (this.#options.standings.of(target)?.state === 'fenced') return;
     if (this.attempt(target, 'pacemaker-controld')) return;
     const { clock, timing } = this.#options;

@@ -29,6 +29,8 @@ export class StopWatch {
   #deadlines: Deadlines | undefined;
   #usualGuestMs = 0;
   #awaitsPower = false;
+  /** The ESXi hosts that stop too. A plain poweroff leaves them alone. */
+  #esxiHosts: readonly string[] = [];
   #webOffOnEsxiAt = 0;
 
   constructor(scene: Scene, verdict: Verdict, routine: Routine) {
@@ -71,6 +73,7 @@ export class StopWatch {
     this.#boots.delete(boot);
     if (this.isUnderWay || this.#deadlines === undefined) return;
     this.#deadlines = undefined;
+    this.#esxiHosts = [];
     this.#scene.site.cluster.options.timing.guestShutdownMs = this.#usualGuestMs;
   }
 
@@ -94,6 +97,7 @@ export class StopWatch {
   /** These ESXi hosts must be off when the time is up, if nothing disturbs the stop. */
   expectOff(hosts: readonly string[], offS: number): void {
     const { clock, esxi } = this.#scene.site;
+    this.#esxiHosts = hosts;
     const lives = hosts.map((host) => esxi.host(host).life);
     clock.after(1000 * offS + esxi.timing.hostShutdownMs + slackMs, () => {
       const late = hosts.find((host, index) => esxi.host(host).life === lives[index]);
@@ -116,9 +120,9 @@ export class StopWatch {
 
   /** The VM web is in the later tier, and has half of the time for itself. */
   #checkTiers(askedAt: number, { since, forcedAt }: Deadlines): void {
-    const { site, protectedHosts, traits } = this.#scene;
+    const { site, traits } = this.#scene;
     const onKvm = this.#lastRunOf('web');
-    const runs = site.runsOn('web').some((host) => !isEsxi(host) || protectedHosts.has(host));
+    const runs = site.runsOn('web').some((host) => !isEsxi(host) || this.#esxiHosts.includes(host));
     const offAt = runs ? Number.POSITIVE_INFINITY : Math.max(onKvm?.to ?? 0, this.#webOffOnEsxiAt);
     // A guest that cannot be asked goes last.
     if (!traits.has('no-tools') && askedAt < offAt && askedAt < (since + forcedAt) / 2 - slackMs)
