@@ -51,6 +51,8 @@ it('the site stops, and what ran starts again: at home, or from a replica with i
     ['vmsvc/power.shutdown', 'vmsvc/power.shutdown', 'poweroff'],
   ]);
 
+  // The network namespace of a simulated host outlasts its shutdown, and would answer pings.
+  await e1.isolate();
   await Promise.all([lab.boot(linux), e2.boot()]);
   await site.runsOn(e2, 'web');
   await site.until('e1 is waited for', ({ problems }) =>
