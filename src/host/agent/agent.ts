@@ -9,6 +9,7 @@ import { BackupScheduler } from '../backup/schedule/scheduler.ts';
 import { LoadLog } from '../cluster/load/loadLog.ts';
 import { bringDocuments } from '../cluster/policy/keptDocuments.ts';
 import { forgetAnnounced } from '../cluster/run-files/announced.ts';
+import { setFlag } from '../cluster/run-files/flags.ts';
 import { dropRequest, readRequests } from '../cluster/run-files/moveRequests.ts';
 import { readSiteStop } from '../cluster/run-files/siteStop.ts';
 import { isStartingVms } from '../cluster/run-files/starting.ts';
@@ -241,11 +242,9 @@ export class Agent {
       const sending = this.#replicas
         .look()
         .catch((error: unknown) => host.log.warn({ error }, 'cannot look after the replicas'));
+      const woken = Promise.all([sending, this.leave()]).then(() => undefined);
       // A backup that is slow to end must not use up the time of the guests.
-      await pause(host.clock, leavingMs, {
-        woken: Promise.all([sending, this.leave()]).then(() => undefined),
-      });
-      await shutDownHost(host);
+      await shutDownHost(host, () => pause(host.clock, leavingMs, { woken }));
       await host.machine.powerOff();
     })().catch(async (error: unknown) => {
       host.log.error({ error }, 'cannot power off with the site; retrying');
@@ -266,6 +265,10 @@ export class Agent {
     this.#trials?.loop.stop();
     // Backups stop too: a VM that is being backed up cannot be moved.
     await Promise.all([
+      // That takes a while, in which the other hosts must already know that this one does not stay.
+      setFlag(this.#options.host, 'leaving').catch((error: unknown) =>
+        this.#options.host.log.warn({ error }, 'cannot show that this host shuts down'),
+      ),
       this.#moves.stop(),
       this.#backups?.scheduler.stop(),
       this.#trials?.scheduler.stop(),

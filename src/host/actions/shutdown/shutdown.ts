@@ -25,32 +25,43 @@ const shuttingDownMs = 5 * minuteMs;
  * Takes care of the VMs of a host that shuts down cleanly, alone or with the whole site. VMs that it stops
  * still count as wanted: depending on the policy, other hosts start them, or this host does when it is back.
  * It can be repeated, and continues where another process has ended. Never rejects, and nothing here may
- * prevent the shutdown.
+ * prevent the shutdown. `prepare` runs first, once the time of a stop of the site counts.
  */
-export function shutDownHost(host: Host): Promise<void> {
+export function shutDownHost(host: Host, prepare?: () => Promise<void>): Promise<void> {
   const shutDown = async (): Promise<void> => {
     if ((await readLeaving(host))?.stage === 'done') return;
-    const end = host.clock.elapsed() + wholeMs;
     const site = new WithSite(host, { stoppingMs: shuttingDownMs, wholeMs });
-    const vmware = new VmwareStop(host, site);
-    await attempt(host, 'the run record could not be frozen', () => freezeRunRecord(host));
-    const fellows = await Fellows.watch(host);
-    try {
-      await site.follow(fellows);
-      await attempt(host, 'VMs could not be shut down', () => endVms(host, site, vmware, end));
-      await attempt(host, 'VMs on VMware could not be shut down', () => vmware.finish());
-      await attempt(host, 'the stop of the site was not completed', () => site.finish());
-      await vmware.powerOff();
-      if (!site.hasBegun || !(await site.areAllLeaving()))
-        await attempt(host, 'the other hosts may lose their quorum', () => spareTheOthers(host));
-    } finally {
-      site.stop();
-      fellows.stop();
-    }
+    await site.readOrder();
+    await prepare?.();
+    const steps = attempt(host, 'the shutdown has failed', () => takeSteps(host, site));
+    const isInTime = await site.endsInTime(steps).finally(() => site.stop());
+    if (isInTime) return;
+    host.log.warn({}, 'the time of the stop is up; leaving the rest undone');
+    // Otherwise the shutdown by systemd goes through the steps again, and forces the VMs off.
+    if ((await host.hypervisor.processes()).length === 0)
+      await showLeaving(host, { tiers: [], running: 0, stage: 'done' });
   };
   return attempt(host, 'the shutdown has failed', () =>
     host.exclusively('shutdown', shutDown, wholeMs / 1000),
   );
+}
+
+async function takeSteps(host: Host, site: WithSite): Promise<void> {
+  const end = host.clock.elapsed() + wholeMs;
+  const vmware = new VmwareStop(host, site);
+  await attempt(host, 'the run record could not be frozen', () => freezeRunRecord(host));
+  const fellows = await Fellows.watch(host);
+  try {
+    await site.follow(fellows);
+    await attempt(host, 'VMs could not be shut down', () => endVms(host, site, vmware, end));
+    await attempt(host, 'VMs on VMware could not be shut down', () => vmware.finish());
+    await attempt(host, 'the stop of the site was not completed', () => site.finish());
+    await vmware.powerOff();
+    if (!site.hasBegun || !(await site.areAllLeaving()))
+      await attempt(host, 'the other hosts may lose their quorum', () => spareTheOthers(host));
+  } finally {
+    fellows.stop();
+  }
 }
 
 /** `end` is by `clock.elapsed`. */
@@ -65,11 +76,17 @@ async function endVms(host: Host, site: WithSite, vmware: VmwareStop, end: numbe
     isLate: () => host.clock.elapsed() >= end || site.isLateForPasses,
     receivers: () => site.hostsThatAreUp(),
   });
-  await site.noteStop(forced);
-  if (site.hasBegun) await noteTimeAfterVms(host, vmsOffAt);
-  // This allows other hosts to start the VMs, so nothing may be running here any more.
-  if ((await host.hypervisor.processes()).length > 0) return;
-  await site.withOwnDisk(() => noteAllStopped(host, replicas, site.hasBegun));
+  const tell = async (): Promise<void> => {
+    await site.noteStop(forced);
+    if (site.hasBegun) await noteTimeAfterVms(host, vmsOffAt);
+  };
+  const record = async (): Promise<void> => {
+    // This allows other hosts to start the VMs, so nothing may be running here any more.
+    if ((await host.hypervisor.processes()).length > 0) return;
+    await site.withOwnDisk(() => noteAllStopped(host, replicas, site.hasBegun));
+  };
+  // To tell a host that has died takes seconds, which the record may not have.
+  await Promise.all([attempt(host, 'the time of the stop could not be noted', tell), record()]);
 }
 
 function stopVms(host: Host, policy: Policy, site: WithSite, vmware: VmwareStop): Promise<string[]> {

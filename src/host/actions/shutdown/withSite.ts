@@ -23,6 +23,8 @@ const lookEveryMs = 1000;
 /** The last passes end this long before the power goes off, which leaves time to record the stop. */
 const recordingMs = 5000;
 const mountMs = 30_000;
+/** Even a shutdown that begins after its time gets this long, to record the VMs and force them off. */
+const leastMs = 3000;
 
 /** The time that a shutdown has without an order: for its VMs, and in all. */
 interface UsualTimes {
@@ -77,6 +79,25 @@ export class WithSite {
 
   get #reports(): PauseReport[] {
     return [...(this.#fellows?.reports.values() ?? [])];
+  }
+
+  /** Begins to count the time, if the stop was ordered. */
+  async readOrder(): Promise<void> {
+    const order = await readSiteStop(this.#host).catch(() => undefined);
+    if (order !== undefined) this.#take(order);
+  }
+
+  /** Waits for `work`. False if the time of the stop is up first, since a dead host or disk holds it up. */
+  async endsInTime(work: Promise<void>): Promise<boolean> {
+    const { clock } = this.#host;
+    const earliest = clock.elapsed() + leastMs;
+    let hasEnded = false;
+    const woken = work.then(() => void (hasEnded = true));
+    for (;;) {
+      const leftMs = Math.max(earliest, this.#due.off + lookEveryMs) - clock.elapsed();
+      if (hasEnded || leftMs <= 0) return hasEnded;
+      await pause(clock, Math.min(leftMs, lookEveryMs), { woken });
+    }
   }
 
   /** Looks whether the site stops, now and then every second until `stop`. */

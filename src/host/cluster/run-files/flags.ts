@@ -13,6 +13,8 @@ export type BootFlag =
   | 'rejoined'
   /** The host is shutting down cleanly, and VMs that stop now still count as wanted. */
   | 'shutting-down'
+  /** The agent ends its work for a shutdown, which comes before `shutting-down`. */
+  | 'leaving'
   /** The host has missed no new entry in the record of copies. */
   | 'copies-current'
   /** The host is one of two, and has not compared records and copied quorum disks with the other yet. */

@@ -42,7 +42,8 @@ export const addSiteStop = (host: Host, order: SiteStop): Promise<void> =>
 /** Undefined unless this host shuts down. Until it has looked at its VMs, it claims to run the last tier. */
 export async function readLeaving(host: Host): Promise<Leaving | undefined> {
   const order = await readSiteStop(host);
-  if (order === undefined && !(await hasFlag(host, 'shutting-down'))) return undefined;
+  if (order === undefined && !(await hasFlag(host, 'leaving')) && !(await hasFlag(host, 'shutting-down')))
+    return undefined;
   const progress = await readJsonIfExists(progressPath(host), leavingSchema);
   return {
     tiers: [Number.MAX_SAFE_INTEGER],

@@ -191,6 +191,8 @@ export class HomeWatch {
       return waitWith(obstacle);
     }
     if (isOld) return waitWith(problems.waitingForDisk(home));
+    // To ask a host that is off takes seconds, in which a stop of the site may have begun.
+    if (await this.#world.isPaused()) return { kind: 'too-early' };
     return { kind: 'ready', loss: { ...fate.loss, seen: heartbeatSentences(watched, fate) } };
   }
 
