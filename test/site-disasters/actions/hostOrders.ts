@@ -82,10 +82,14 @@ const growOrShrink = (judge: Judge, change: () => Promise<unknown>): Promise<voi
   });
 
 /** Hosts without quorum must get it once all others are confirmed off on one of them. */
-async function confirmLinuxHost({ admin, scene, verdict, votes }: Judge, target: string): Promise<void> {
+async function confirmLinuxHost(
+  { admin, scene, routine, verdict, votes }: Judge,
+  target: string,
+): Promise<void> {
   const at = otherThan(scene, target);
   const hadQuorum = at === undefined || scene.hasQuorum(at);
   await admin.call(at, 'fence.confirm', { target });
+  routine.end();
   const { boot } = scene.site.cluster.host(at ?? target);
   if (hadQuorum || boot === undefined) return;
   const side = scene.site.cluster.engine.membersSeenBy(boot);

@@ -299,13 +299,20 @@ export class Judge {
     const reason = whyDown(scene, vm);
     if (reason === 'unprotected') return reason;
     if (scene.has('pause') && scene.online.some((host) => routine.mayBePaused.has(host))) return 'paused';
+    if (this.#isKnownOnlyToStoppedHost(vm)) return 'stopped-without-the-keeper';
     if (reason !== 'no-quorum') return reason;
     if (this.votes.isQuorumOwed) return undefined;
     return stop.offWithSite.size > 0 ? 'site-is-off' : reason;
   }
 
+  #isKnownOnlyToStoppedHost({ last }: VmWatch): boolean {
+    const { offWithSite, hasMissedHost } = this.stop;
+    return isEsxi(last.host) && hasMissedHost && [...offWithSite].some((host) => !isEsxi(host));
+  }
+
   #excuseForSilence(vm: VmWatch, reason: Reason, isRepaired: boolean): Excuse | undefined {
     const { scene, admin } = this;
+    if (reason === 'stopped-without-the-keeper') return reason;
     if (scene.online.length === 0 && this.stop.offWithSite.size > 0) return 'site-is-off';
     if (scene.online.length === 0)
       return reason === 'unprotected' ? 'unprotected-and-nobody-to-report' : 'nobody-to-report';

@@ -231,6 +231,9 @@ export class Scene {
   /** Must be called whenever time has passed. */
   noticeWhoIsInSight(): void {
     const { canHaveKeeper } = this;
+    // An admin's word is forgotten with the last engine that has heard it.
+    if (this.declaredOff.size > 0 && this.online.length > 0)
+      for (const host of this.#unwitnessed) this.declaredOff.delete(host);
     for (const host of [...this.site.cluster.hosts.keys(), ...this.site.esxi.hosts.keys()]) {
       const isInSight = isEsxi(host)
         ? canHaveKeeper && !this.has(`unplug ${host}`, `hostd-hangs ${host}`, `lose-storage ${host}`)

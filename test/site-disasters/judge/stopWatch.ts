@@ -20,7 +20,8 @@ interface Deadlines {
 export class StopWatch {
   /** The hosts that went down with the site, and have not been switched on since. */
   readonly offWithSite = new Set<string>();
-  hasEverStopped = false;
+  /** True if a Linux host has stayed on when the last stop ended. */
+  hasMissedHost = false;
   readonly #scene: Scene;
   readonly #verdict: Verdict;
   readonly #routine: Routine;
@@ -63,7 +64,6 @@ export class StopWatch {
       forcedAt: Math.min(before.forcedAt, given.forcedAt),
       offAt: Math.min(before.offAt, given.offAt),
     };
-    this.hasEverStopped = true;
     this.#awaitsPower = true;
     for (const boot of boots) this.#follow(boot, given.offAt);
   }
@@ -74,6 +74,7 @@ export class StopWatch {
     if (this.isUnderWay || this.#deadlines === undefined) return;
     this.#deadlines = undefined;
     this.#esxiHosts = [];
+    this.hasMissedHost = this.#scene.online.some((host) => host !== boot.host);
     this.#scene.site.cluster.options.timing.guestShutdownMs = this.#usualGuestMs;
   }
 

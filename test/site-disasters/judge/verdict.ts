@@ -33,6 +33,8 @@ const reasons = {
   paused: 0.03,
   /** An admin has switched the site off, and too few hosts are on again for a quorum. If none is, nobody can report. */
   'site-is-off': 0.05,
+  /** A stop of the site has missed a Linux host, which took the ESXi VM for shut down. Those that know better are off. */
+  'stopped-without-the-keeper': 0.003,
   /** No Linux host can mount the quorum disk that the keeper of the ESXi hosts needs. */
   'no-keeper': 0.003,
   /** A change of the cluster was cut off, and waits for the admin to repeat it. */
