@@ -142,7 +142,7 @@ export class UnattendedNotifier {
     if (hasEngine && now - this.#unpausedAt < pauseLookMs) return undefined;
     const pause = await readPause(host).catch(() => undefined);
     if (pause === undefined) this.#unpausedAt = now;
-    if (pause?.reason === 'shutdown')
+    if (!hasEngine || pause?.reason === 'shutdown')
       await endPauseForShutdown(host).catch((error: unknown) =>
         host.log.warn({ error }, "cannot end the pause for another host's shutdown"),
       );

@@ -9,6 +9,7 @@ import type { VmResult } from '../../contract/vm/vmPower.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { editVmx } from '../../vmware/vmx.ts';
 import { noteEvent } from '../cluster/history/note.ts';
+import { readSiteStop } from '../cluster/run-files/siteStop.ts';
 import { noteVmStops, stopOf } from '../cluster/run-files/stopTimes.ts';
 import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { keptVms } from '../cluster/vmware-access/keptVms.ts';
@@ -42,6 +43,13 @@ export async function actOnVmware(
   const done: string[] = [];
   const stops = action === 'shut-down' || action === 'force-off';
   const { protected: isProtected } = knownHost(await vmwareSettings.read(host.engine), name);
+  // The keeper could no longer save that the VM should run.
+  if (action === 'start' && (await readSiteStop(host))?.isOrdered === true)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: 'The site is shutting down, so no VM is started.',
+      remedy: 'Start it when the site is on again.',
+    });
   // Wishes go by UUID, and to stop an outdated copy says nothing about the VM.
   const views = (await readVmwareStatus(host)).keeper?.hosts ?? [];
   const listed = views.find((each) => each.name === name)?.state?.vms ?? [];

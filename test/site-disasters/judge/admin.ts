@@ -128,7 +128,9 @@ export class Admin {
       ({ text }) => text.includes(`\n${vm} is down.`) || text.includes(` ${vm} (${home})`),
     );
     if (alarm === undefined) return undefined;
-    const [, failed, reporter] = /The failover of (\w+)|(\w+) has no quorum/.exec(alarm.subject) ?? [];
+    const [, first, reporter] = /The failover of (\w+)|(\w+) has no quorum/.exec(alarm.subject) ?? [];
+    // One failover may be for two hosts.
+    const failed = alarm.subject.includes(`of ${first} and ${home} `) ? home : first;
     const hosts = [failed ?? reporter, ...(isOwed ? [home] : [])];
     /** The hosts that have raised an alarm of their own since, in which the VM was not named. */
     const laterAlarms = new Set<string | undefined>();

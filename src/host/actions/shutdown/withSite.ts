@@ -93,6 +93,7 @@ export class WithSite {
     const earliest = clock.elapsed() + leastMs;
     let hasEnded = false;
     const woken = work.then(() => void (hasEnded = true));
+    await Promise.race([woken, this.begun]);
     for (;;) {
       const leftMs = Math.max(earliest, this.#due.off + lookEveryMs) - clock.elapsed();
       if (hasEnded || leftMs <= 0) return hasEnded;
@@ -124,7 +125,11 @@ export class WithSite {
   }
 
   async areAllLeaving(): Promise<boolean> {
-    return this.#fellows?.areAllLeaving(await this.#otherMembers()) === true;
+    const self = await nodeNameOf(this.#host);
+    // An engine that fails to answer once does not show that there is no other member.
+    const members = await onlineMembers(this.#host.engine).catch(() => undefined);
+    if (members === undefined && this.#reports.length === 0) return false;
+    return this.#fellows?.areAllLeaving(members?.filter((name) => name !== self) ?? []) === true;
   }
 
   /** The other hosts that could take a last pass. */
