@@ -69,7 +69,9 @@ export class Members {
   votesOf(boot: Boot): Tally & { byMember: Record<string, number>; witness: 0 | 1 | undefined } {
     const side = this.#sideOf(boot);
     const byMember = Object.fromEntries(side.map((member) => [member.host, this.#voter(member).votes]));
-    return { ...this.#tally(side), byMember, witness: this.#witnessVote(side) };
+    // Corosync shows the witness's vote only where the client casts it.
+    const witness = this.#voter(boot).hasLostClient === true ? 0 : this.#witnessVote(side);
+    return { ...this.#tally(side), byMember, witness };
   }
 
   /** Like `corosync-quorumtool`. False, and without effect, if the side would not have the votes it needs. */
