@@ -1,6 +1,7 @@
 import type { PauseReport } from '../../../contract/cluster/pause.ts';
 import { withTimeout } from '../../../util/time.ts';
 import { readActivity } from '../../cluster/run-files/activity.ts';
+import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
 import { readPause } from '../../cluster/run-files/pause.ts';
 import { readLeaving } from '../../cluster/run-files/siteStop.ts';
@@ -41,18 +42,21 @@ export async function pauseReport(host: Host): Promise<PauseReport> {
 
 /** The work that a stop of the engine would cut off, and that would leave VMs down or half moved. */
 async function runningWork(host: Host): Promise<string[]> {
-  const [failover, rejoin, vmware, moves, isStarting, watchdogTest] = await Promise.all([
+  const [failover, rejoin, vmware, moves, isStarting, watchdogTest, backups] = await Promise.all([
     readActivity(host, 'failover'),
     readActivity(host, 'rejoin'),
     readActivity(host, 'vmware'),
     readMoves(host),
     isStartingVms(host),
     runningWatchdogTest(host),
+    readBackupStatus(host),
   ]);
+  const isRestoring = backups?.tasks.some(({ kind, state }) => kind === 'restore' && state === 'running');
   return [
     ...(failover.running.length + vmware.running.length > 0 ? ['a failover'] : []),
     ...(rejoin.running.length > 0 || isStarting ? ['the start of VMs'] : []),
     ...(moves !== undefined && moves.endedAt === undefined ? ['a migration'] : []),
+    ...(isRestoring === true ? ['a restore'] : []),
     ...(watchdogTest === undefined ? [] : ['a test of the watchdog']),
   ];
 }
