@@ -10,6 +10,8 @@ export class Votes {
   survivor: string | undefined;
   readonly #scene: Scene;
   readonly #confirmed = new Map<Boot, Set<string>>();
+  /** One of two hosts that has lost its quorum with its partner, although nothing was wrong with the witness. */
+  #wronged: Boot | undefined;
   /** False if the survivor had no room to note what it is. */
   #outlastsBoot = false;
 
@@ -22,7 +24,7 @@ export class Votes {
     const { troubles, online, members } = this.#scene;
     if (troubles.size > 0 || this.#scene.shuttingDown.size > 0) return false;
     const isSurvivorUp = this.#outlastsBoot && online.some((host) => host === this.survivor);
-    return isSurvivorUp || 2 * online.length > members.length;
+    return isSurvivorUp || this.#wronged?.life.over === false || 2 * online.length > members.length;
   }
 
   /** Notes that the admin has confirmed a host off on this one. Returns all that he has, in its present boot. */
@@ -60,6 +62,13 @@ export class Votes {
     const scene = this.#scene;
     const side = scene.members.filter((host) => text.includes(` ${host}`));
     if (side.length > 1) this.survivor = undefined;
+    const [host = ''] = side;
+    const hasWitness = scene.traits.has('witness') && scene.members.length === 2 && scene.troubles.size === 0;
+    // The engine tells of the members before it takes the quorum away.
+    const losesQuorum = hasWitness && text.includes('no quorum') && scene.hasQuorum(host);
+    const isWronged = losesQuorum && scene.shuttingDown.size === 0 && !scene.wasDisturbed(host, 30_000);
+    if (isWronged || side.length > 1)
+      this.#wronged = isWronged ? scene.site.cluster.host(host).boot : undefined;
     if (scene.wentOnAlone.length === 0) return;
     const returned = side.filter((host) => !scene.wentOnAlone.includes(host));
     if (returned.length > 0 && returned.length < side.length)
