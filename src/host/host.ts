@@ -55,7 +55,6 @@ export type ExclusiveWork =
   | 'import'
   | 'pause'
   | 'shutdown'
-  | 'votes'
   | `order-${string}`
   | `power-on-${string}`
   | 'test-boot'

@@ -102,16 +102,13 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
     expect(await failovers()).toEqual([]);
   });
 
-  test('the survivor goes on without the witness, and with it after a boot', async () => {
+  test('the survivor goes on after a boot, and all votes are as usual when its partner returns', async () => {
     await site.untilReplicated('n1', 'quick');
     await site.lab.kill('n1');
     await untilRunning(site, { n2: 'quick slow' });
-    await untilVotes('n2', /Total votes: +3/);
-    const boots = await bootIds(site, ['n2']);
-    await site.lab.cutLink('n3', 0);
-    await sleep(resetMs);
-    await site.lab.mendLink('n3', 0);
-    expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
+    await waitUntil('n2 has noted that it is the survivor', async () =>
+      (await tell('n2', 'cat /var/lib/minime/survivor.json')).includes('n1'),
+    );
     await switchOn(site, ['n2']);
     await untilRunning(site, { n2: 'quick slow' });
     await site.lab.boot('n1');
@@ -124,14 +121,17 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
     ]);
   });
 
-  test('a host that shuts down hands its vote over, even if the witness is gone', async () => {
+  test('a host that shuts down while the witness is gone does not reset the other', async () => {
     const boots = await bootIds(site, ['n2']);
     await site.lab.kill('n3');
+    await untilVotes('n1', /Total votes: +2/);
     await tell('n1', 'systemctl poweroff').catch(() => '');
     await untilOff(site, ['n1']);
     await sleep(resetMs);
     expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
-    expect(await tell('n2', 'corosync-quorumtool -s')).toMatch(/Quorate: +Yes/);
+    await switchOn(site, ['n1', 'n3']);
+    await site.untilHealthy();
+    expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
   });
 });
 

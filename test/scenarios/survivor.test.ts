@@ -15,12 +15,16 @@ async function boot(site, ...hosts) {
   await site.wait(120);
 }
 
-it('the survivor of two goes on without the witness', () =>
+it('the survivor of two that loses the witness runs its VMs again by itself, once that is back', () =>
   withSite('witness', async (site) => {
     await lose(site, 'n1');
+    expect(await problemIds(site, 'n2')).toContain('warning witness-needed');
     setWitness(site, false);
-    await site.wait(300);
-    expect([happened(site, /is reset/), places(site)]).toEqual([[], bothOn('n2')]);
+    await site.wait(30);
+    expect(happened(site, /is reset/)).toHaveLength(1);
+    setWitness(site, true);
+    await site.wait(120);
+    expect(places(site)).toEqual(bothOn('n2'));
   }));
 
 it('after a boot, the survivor waits for the witness, and then goes on without its partner', () =>

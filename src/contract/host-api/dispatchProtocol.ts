@@ -344,8 +344,6 @@ export const dispatchCalls = {
   'site.stop': { params: siteStopRequestSchema, result: nothing },
   /** How long VMs took to shut down on the calling host. The newest time of each VM counts. */
   'stopTimes.note': { params: stopTimesSchema.pick({ vms: true }), result: nothing },
-  /** The calling host is one of two with a witness, and leaves. This host takes its vote, and goes on alone. */
-  'votes.take': { params: nothing, result: nothing },
   'replica.list': { params: nothing, result: replicasSectionSchema },
   /** Prepares the replica of this `pass` for a live migration from the calling host. Returns when the VM runs here, or rejects. */
   'replica.receive': { params: uuid.extend({ pass: z.uuid(), resumes: z.boolean() }), result: nothing },

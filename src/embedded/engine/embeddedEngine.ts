@@ -208,18 +208,14 @@ export class EmbeddedEngine {
     return this.#members.votesOf(boot);
   }
 
-  setVotes(asker: Boot, byMember: Record<string, number>, expected: number): void {
-    if (!this.#members.setVotes(asker, byMember, expected))
+  expectVotes(asker: Boot, expected: number): void {
+    if (!this.#members.expectVotes(asker, expected))
       throw new MinimeError({
         kind: 'tool-failed',
         message: 'Corosync refuses these votes.',
         host: asker.host,
       });
     this.#look();
-  }
-
-  retryWitness(boot: Boot): void {
-    if (this.#members.retryWitness(boot)) this.#look();
   }
 
   stopWaiting(boot: Boot): void {

@@ -66,45 +66,24 @@ export class Members {
   }
 
   /** The votes as this host counts them. `witness` is undefined if the cluster has none. */
-  votesOf(boot: Boot): Tally & { byMember: Record<string, number>; witness: 0 | 1 | undefined } {
+  votesOf(boot: Boot): Tally & { witness: 0 | 1 | undefined } {
     const side = this.#sideOf(boot);
-    const byMember = Object.fromEntries(side.map((member) => [member.host, this.#voter(member).votes]));
-    // Corosync shows the witness's vote only where the client casts it.
-    const witness = this.#voter(boot).hasLostClient === true ? 0 : this.#witnessVote(side);
-    return { ...this.#tally(side), byMember, witness };
+    return { ...this.#tally(side), witness: this.#witnessVote(side) };
   }
 
-  /** Like `corosync-quorumtool`. False, and without effect, if the side would not have the votes it needs. */
-  setVotes(boot: Boot, byMember: Record<string, number>, expected: number): boolean {
+  /** Like `corosync-quorumtool -e`. False, and without effect, if the side would not have the votes it needs. */
+  expectVotes(boot: Boot, expected: number): boolean {
     const side = this.#sideOf(boot);
-    const changed = side.map((member) => {
-      const voter = this.#voter(member);
-      return { ...voter, expected, votes: byMember[member.host] ?? voter.votes };
-    });
+    const changed = side.map((member) => ({ ...this.#voter(member), expected }));
     const { total, needed } = tally(changed, this.#options.hosts.length, this.#witnessVote(side));
     if (total > expected || total < needed) return false;
-    const wasExpected = this.#tally(side).expected;
-    for (const [index, member] of side.entries()) Object.assign(this.#voter(member), changed[index]);
-    if (expected !== wasExpected) this.#checkClients(side);
+    for (const member of side) this.#voter(member).expected = expected;
     return true;
-  }
-
-  /** Starts the client of the witness on this host again. False if it had not ended. */
-  retryWitness(boot: Boot): boolean {
-    if (this.#voter(boot).hasLostClient !== true) return false;
-    this.#voter(boot).hasLostClient = this.#sideOf(boot).some((member) => this.#voter(member).votes !== 1);
-    return true;
-  }
-
-  /** The clients of the witness end unless each host has exactly one vote. */
-  #checkClients(side: readonly Boot[]): void {
-    if (side.some((member) => this.#voter(member).votes !== 1))
-      for (const member of side) this.#voter(member).hasLostClient = true;
   }
 
   /** A reload of the configuration ends what was set at run time. */
   reload(): void {
-    for (const boot of this.up) Object.assign(this.#voter(boot), { votes: 1, expected: undefined });
+    for (const boot of this.up) this.#voter(boot).expected = undefined;
   }
 
   /**
@@ -127,8 +106,6 @@ export class Members {
       return silent === 'no' || (silent === 'for-a-moment' && this.#views.get(a)?.includes(b) === true);
     });
     this.#electWithWitness(sides);
-    for (const side of sides)
-      if (side.some((boot) => this.#sideOf(boot).length < side.length)) this.#checkClients(side);
     const quorate = sides.filter((side) => this.#count(side));
     for (const side of sides) {
       const names = side.map(({ host }) => host).join(' ');
@@ -178,10 +155,7 @@ export class Members {
     const { hosts, reachesWitness } = this.#options;
     if (reachesWitness === undefined || hosts.length !== 2) return undefined;
     const hasVote = side.some(
-      (boot) =>
-        this.#voter(boot).hasLostClient !== true &&
-        reachesWitness(boot.host) &&
-        (side.length > 1 || boot === this.#votedFor),
+      (boot) => reachesWitness(boot.host) && (side.length > 1 || boot === this.#votedFor),
     );
     return hasVote ? 1 : 0;
   }

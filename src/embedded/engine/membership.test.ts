@@ -23,8 +23,6 @@ describe('membership', () => {
     ['one without the witness', [seasoned], 2, 0, false],
     ['one with the witness that has lost quorum before', [voter()], 2, 1, false],
     ['two without the witness that have just started', [voter(), voter()], 2, 0, false],
-    ['one with two votes and the witness that has just started', [voter({ votes: 2 })], 2, 1, true],
-    ['one with two votes that has just started', [voter({ votes: 2 })], 2, 0, false],
   ])('%s has quorum or not', (_what, side, hosts, witness, isQuorate) => {
     expect(tally(side, hosts, witness).isQuorate).toBe(isQuorate);
   });

@@ -19,17 +19,14 @@ export function sidesOf<T extends object>(all: readonly T[], connected: (a: T, b
 
 /** What Corosync's votequorum keeps on one host. */
 export interface Voter {
-  votes: number;
   /** Undefined while it is what the configuration says. */
   expected: number | undefined;
   /** `wait_for_all` is armed. Corosync arms it at its start, and again at every loss of quorum. */
   waits: boolean;
   isQuorate: boolean;
-  /** Set once its client of the witness has ended, because a host had another number of votes than one. */
-  hasLostClient?: boolean;
 }
 
-export const newVoter = (): Voter => ({ votes: 1, expected: undefined, waits: true, isQuorate: false });
+export const newVoter = (): Voter => ({ expected: undefined, waits: true, isQuorate: false });
 
 export interface Tally {
   expected: number;
@@ -43,7 +40,7 @@ export interface Tally {
  * cluster has none. Two hosts use `wait_for_all`, and without a witness `two_node`, with which one vote is enough.
  */
 export function tally(side: readonly Voter[], hosts: number, witness: 0 | 1 | undefined): Tally {
-  const total = side.reduce<number>((sum, { votes }) => sum + votes, witness ?? 0);
+  const total = side.length + (witness ?? 0);
   // Hosts that join a side with quorum take over what that side expects.
   const quorate = side.filter(({ isQuorate }) => isQuorate);
   const configured = hosts + (witness === undefined ? 0 : 1);

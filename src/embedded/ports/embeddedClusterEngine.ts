@@ -70,7 +70,7 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     const decides = quorate && hasPacemaker;
     const slots = hosts.map((host) => ({ host, message: 'clear' }));
     const { isDiskless, machine } = this.#options;
-    const { expected, total, needed, byMember, witness } = engine.votesOf(boot);
+    const { expected, total, needed, witness } = engine.votesOf(boot);
     // A host that was removed while it was off still counts the hosts that it knew.
     const isListed = engine.hosts.includes(boot.host);
     const state: EngineState = {
@@ -102,10 +102,8 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     };
     if (this.#options.isAlone) state.alone = true;
     if (waitsFor !== undefined) state.waitsFor = waitsFor;
-    if (witness !== undefined && boot.engineUp) {
+    if (witness !== undefined && boot.engineUp)
       state.witness = { address: witnessAddress, votes: witness === 1 };
-      state.memberVotes = byMember;
-    }
     if (!hasPacemaker && machine.engineHeld !== undefined) state.isHeld = true;
     if (isDiskless && hasPacemaker) state.timing = { stonithWatchdogTimeoutS: 2 * watchdogTimeoutS };
     if (inMaintenance()) state.inMaintenance = true;
@@ -174,8 +172,8 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     return ['sbd.service'];
   }
 
-  async retryWitness(): Promise<void> {
-    this.#options.engine.retryWitness(this.#options.boot);
+  async stopWaiting(): Promise<void> {
+    this.#options.engine.stopWaiting(this.#options.boot);
   }
 
   async hold(parts: 'pacemaker' | 'all', { isLasting }: { isLasting: boolean }): Promise<void> {
@@ -195,8 +193,8 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     this.#tellThisHost();
   }
 
-  async setVotes(byMember: Record<string, number>, expected: number): Promise<void> {
-    this.#options.engine.setVotes(this.#options.boot, byMember, expected);
+  async expectVotes(expected: number): Promise<void> {
+    this.#options.engine.expectVotes(this.#options.boot, expected);
   }
 
   async documents(prefix: string): Promise<Map<string, string>> {

@@ -1,12 +1,12 @@
 import type { Host } from '../host.ts';
 import { doubtReplicatedVms } from '../replicas/generation.ts';
-import { isSurvivor, tendVotes } from '../store/survivor.ts';
+import { isSurvivor, tendSurvival } from '../store/survivor.ts';
 import { goOnUnchecked, isUnchecked } from '../store/voters.ts';
 
 /** Lets the survivor of two hosts go on, also after a boot, when it could not ask its partner. */
 export async function lookAfterSurvivor(host: Host): Promise<void> {
   if ((await host.engine.state()).members.length > 2) return;
-  await tendVotes(host);
+  await tendSurvival(host);
   if (!(await isUnchecked(host)) || !(await isSurvivor(host))) return;
   // An admin may have confirmed that this host is off while it was, and let the partner go on alone.
   await doubtReplicatedVms(host);

@@ -35,8 +35,6 @@ export interface EngineState {
   /** The only host that has not been seen since the engine started, if quorum depends on it. */
   waitsFor?: string;
   witness?: { address: string; votes: boolean };
-  /** Only with a witness: the votes of each member that is online. That is one, until `setVotes`. */
-  memberVotes?: Record<string, number>;
   /** Set while `hold` keeps the engine from starting. */
   isHeld?: true;
   members: Member[];
@@ -124,8 +122,8 @@ export interface ClusterEngine {
    * services. Leaves an engine alone that an admin has stopped.
    */
   retryStartup(): Promise<string[]>;
-  /** Starts the client of the witness again if it has failed, without waiting for it. */
-  retryWitness(): Promise<void>;
+  /** Ends Corosync's wait for all votes, until the next loss of quorum. A majority is still needed. */
+  stopWaiting(): Promise<void>;
   /**
    * Stops Pacemaker cleanly, after which SBD no longer resets this host for a loss of quorum. With `all`, also
    * stops Corosync and SBD, unless the host is shutting down. They stay stopped until `release`, or until the
@@ -137,10 +135,10 @@ export interface ClusterEngine {
   /** Starts Corosync with SBD, and with `all` Pacemaker too. Does nothing for parts that run. */
   startParts(parts: 'membership' | 'all'): Promise<void>;
   /**
-   * Changes the votes of these members and the number that is expected, until Corosync restarts. Corosync
-   * refuses what would cost the quorum, and this then rejects with `tool-failed`.
+   * Changes how many votes Corosync expects, until it restarts or more are present. Corosync refuses fewer
+   * than are present, and this then rejects with `tool-failed`.
    */
-  setVotes(byMember: Record<string, number>, expected: number): Promise<void>;
+  expectVotes(expected: number): Promise<void>;
   /**
    * Small texts by name, shared by all hosts of the cluster. Returns those whose names begin with `prefix`.
    * Rejects with `unreachable` while the engine is not running, unless it is held: then this returns what it

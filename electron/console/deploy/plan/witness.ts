@@ -126,8 +126,6 @@ export function voterSteps(
     }),
     commandStep(node, 'membership', 'witness', 'Connect to the witness', {
       argv: ['systemctl', 'restart', 'corosync-qdevice.service'],
-      // That fails until a survivor has given its second vote back. Its agent then starts the client.
-      mayFail: true,
       done: async (probe) =>
         /^State:\s+Connected/m.test((await probe.exec('corosync-qdevice-tool', '-s')).stdout),
       wait: {

@@ -72,7 +72,7 @@ async function leaveOutOfCount(host: Host, target: string, by: string | undefine
   }
   // The absent hosts were a majority, and may have started this host's VMs from their replicas.
   await doubtOwnGenerations(host).catch(logFailedDoubt(host));
-  await host.engine.setVotes({}, members.length - absent.length);
+  await host.engine.expectVotes(members.length - absent.length);
   await rm(path, { force: true });
   await noteEvent(host, {
     kind: 'fence-confirmed',

@@ -10,10 +10,8 @@ import { takeStep } from '../pause/steps.ts';
 /*
  * A host that shuts down takes its vote with it. This file keeps that from resetting the hosts that stay.
  *
- * One of two hosts with a witness hands its vote to its partner. In a larger cluster that would not be safe,
- * because the hosts that are off could return and form a majority of their own. There, the hosts that stay
- * stop Pacemaker, and start it again once the vote is gone. SBD spares a host whose Pacemaker has never had
- * quorum, so they wait for the next quorum with their VMs running.
+ * If they would lose quorum, they stop Pacemaker, and start it again once the vote is gone. SBD spares a host
+ * whose Pacemaker has never had quorum, so they wait for the next quorum with their VMs running.
  */
 
 /** The pause lasts until the host is off. This only says when it counts as overdue. */
@@ -25,13 +23,7 @@ export async function spareTheOthers(host: Host): Promise<void> {
   const self = await nodeNameOf(host);
   const { quorate, members, witness, votes, fencing } = await host.engine.state({ fresh: true });
   const others = members.filter(({ name, online }) => online && name !== self).map(({ name }) => name);
-  const [partner] = others;
-  if (!quorate || partner === undefined) return;
-  if (witness !== undefined) {
-    await host.peers.call(partner, 'votes.take', {}, { timeoutMs: 20_000 });
-    return;
-  }
-  if (fencing.method !== 'sbd-watchdog') return;
+  if (!quorate || others.length === 0 || fencing.method !== 'sbd-watchdog') return;
   // Each host says that it is done before it asks. So of two that end together, at least one sees that.
   const { reports, silent } = await askForReports(host, others, answerMs);
   const stays = (name: string): boolean =>
@@ -41,7 +33,8 @@ export async function spareTheOthers(host: Host): Promise<void> {
   const busy = [...reports.values()].filter(
     ({ leaving }) => leaving !== undefined && leaving.stage !== 'done',
   );
-  if (staying.length === 0 || staying.length + busy.length >= (votes?.needed ?? 0)) return;
+  const remaining = staying.length + busy.length + (witness?.votes === true ? 1 : 0);
+  if (staying.length === 0 || remaining >= (votes?.needed ?? 0)) return;
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
   const without = hosts.filter((name) => name !== self && !others.includes(name));
   // A host that has left meanwhile must not keep the others from being disarmed.

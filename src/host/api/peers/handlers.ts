@@ -53,7 +53,7 @@ import { judgeReplicas, momentNow } from '../../replicas/loss.ts';
 import { readReplicasSection } from '../../replicas/status.ts';
 import { storedDiskFile, storeInMirror } from '../../store/mirrors/mirrorFiles.ts';
 import { answerList, answerRead, answerWrite } from '../../store/register/entryFiles.ts';
-import { endSurvival, takeVoteOf } from '../../store/survivor.ts';
+import { endSurvival } from '../../store/survivor.ts';
 import { stateOfOrphan } from '../../vmware/acceptLoss.ts';
 import { answerKeeperState } from '../../vmware/keeperState.ts';
 import { receiveVmLists } from '../../wanted/vmLists.ts';
@@ -179,7 +179,6 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'pause.step': ({ step }) => takeStep(host, step).then(() => ({})),
     'site.stop': (request) => joinSiteStop(host, request).then(() => ({})),
     'stopTimes.note': ({ vms }) => keepVmStops(host, vms).then(() => ({})),
-    'votes.take': () => takeVoteOf(host, asker).then(() => ({})),
     'replica.list': () => readReplicasSection(host),
     'replica.receive': (vm) => receiveWithReplica(host, asker, vm).then(() => ({})),
     'replica.handOver': (asked) => handOver(host, asked),

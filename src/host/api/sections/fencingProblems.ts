@@ -6,7 +6,7 @@ import { type EngineState, pacemakerAnswers } from '../../ports/clusterEngine.ts
 
 /** What keeps the cluster from fencing a failed host, and so from starting its VMs elsewhere. Pure. */
 export function judgeFencing(
-  { fencing, members, inMaintenance, witness, quorate, memberVotes }: EngineState,
+  { fencing, members, inMaintenance, witness, quorate }: EngineState,
   self: string,
 ): Finding[] {
   const problems: Finding[] = inMaintenance === true ? [maintenanceMode] : [];
@@ -27,8 +27,6 @@ export function judgeFencing(
       remedy: 'Deploy again with a fence method.',
     });
   }
-  // The survivor of two hosts casts its partner's vote too.
-  const isSurvivor = memberVotes?.[self] === 2;
   if (witness?.votes === false && quorate)
     problems.push({
       id: 'witness-lost',
@@ -36,13 +34,11 @@ export function judgeFencing(
       host: self,
       subject: witness.address,
       title: `${self} has no vote from the witness ${witness.address}.`,
-      cause: isSurvivor
-        ? 'It goes on alone, but would start no VM after a boot.'
-        : 'If either host now fails, the other loses quorum, and may reset itself.',
+      cause: 'If either host now fails, the other loses quorum, and may reset itself.',
       remedy:
         'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on this host. If the witness is gone for good, use “Change the witness”.',
     });
-  else if (witness !== undefined && quorate && !isSurvivor && members.some(({ online }) => !online))
+  else if (witness !== undefined && quorate && members.some(({ online }) => !online))
     problems.push({
       id: 'witness-needed',
       severity: 'warning',

@@ -13,7 +13,7 @@ import { reloadSteps, runsPackageExample } from './reload.ts';
 export function engineSteps(plan: Design, host: Inspection, signal: AbortSignal): Step[] {
   const { node } = host;
   const units = engineUnits(plan);
-  // The client of the witness has its own step: it cannot start while a survivor still casts two votes.
+  // The client of the witness has its own step, which explains why it gets no vote.
   const needed = units.filter((unit) => unit !== 'corosync-qdevice.service');
   // SBD starts and stops together with Corosync, so it is not listed.
   const started = needed.filter((unit) => unit !== 'sbd.service');

@@ -44,10 +44,6 @@ export function composeState(answers: Answers): EngineState {
     joined: false,
     addresses: node.addresses,
   }));
-  const memberVotes = nodes
-    .filter(({ joined }) => joined)
-    .map(({ name, nodeId }) => [name, answers.quorum?.byNodeId?.get(nodeId) ?? 1] as const);
-  const votesOfHosts = memberVotes.reduce((sum, [, votes]) => sum + votes, 0);
   return {
     engine: cmap === undefined ? 'stopped' : 'running',
     quorate: answers.quorum?.quorate ?? false,
@@ -66,8 +62,10 @@ export function composeState(answers: Answers): EngineState {
     ...(answers.quorum?.votes === undefined ? {} : { votes: answers.quorum.votes }),
     ...waitOf(nodes, answers),
     ...(address !== undefined && {
-      witness: { address, votes: (answers.quorum?.votes?.total ?? 0) > votesOfHosts },
-      memberVotes: Object.fromEntries(memberVotes),
+      witness: {
+        address,
+        votes: (answers.quorum?.votes?.total ?? 0) > nodes.filter(({ joined }) => joined).length,
+      },
     }),
     ...(pacemaker?.inMaintenance === true ? { inMaintenance: true } : {}),
   };

@@ -19,7 +19,6 @@ import type { CachedValue } from '../../../util/cachedValue.ts';
 import { answer, hasAnswer, optional, parseConf } from './answers.ts';
 import { composeState, noEngine } from './compose.ts';
 import { type Configuration, factsAttribute, parseConfiguration } from './configuration.ts';
-import { setVotes } from './corosync/votes.ts';
 import { Documents } from './documents.ts';
 import { EngineTools } from './engineTools.ts';
 import { watchEngine } from './engineWatch.ts';
@@ -33,7 +32,7 @@ import { askFenceDevices } from './resources/fenceDevices.ts';
 import { Resources } from './resources/resources.ts';
 import { VirtualIps } from './resources/virtualIps.ts';
 import * as services from './services.ts';
-import { doWithoutWitness, retryStartup, retryWitness } from './startup.ts';
+import { doWithoutWitness, retryStartup, stopWaiting } from './startup.ts';
 
 export interface PacemakerEngineOptions {
   runner: Runner;
@@ -159,9 +158,7 @@ export class PacemakerEngine implements ClusterEngine {
     await this.#runner.must(['stonith_admin', '--confirm', target], { timeoutMs: 30_000 });
     // Same order as `pcs quorum unblock`: otherwise Pacemaker would first fence the host that it has never
     // seen.
-    if (state.waitsFor === target) {
-      await this.#runner.must(['corosync-cmapctl', '-s', 'quorum.cancel_wait_for_all', 'u8', '1']);
-    }
+    if (state.waitsFor === target) await stopWaiting(this.#runner);
     this.#parts.outdateAll();
   }
 
@@ -181,8 +178,8 @@ export class PacemakerEngine implements ClusterEngine {
     return await retryStartup(this.#runner);
   }
 
-  retryWitness(): Promise<void> {
-    return retryWitness(this.#runner);
+  stopWaiting(): Promise<void> {
+    return this.#changingAll(stopWaiting(this.#runner));
   }
 
   hold(parts: 'pacemaker' | 'all', { isLasting }: { isLasting: boolean }): Promise<void> {
@@ -197,15 +194,8 @@ export class PacemakerEngine implements ClusterEngine {
     return this.#changingAll(services.start(this.#runner, parts));
   }
 
-  async setVotes(byMember: Record<string, number>, expected: number): Promise<void> {
-    const { members, votes: before } = await this.state();
-    const changes = members.flatMap(({ name, nodeId }) => {
-      const votes = byMember[name];
-      return votes === undefined ? [] : [[nodeId, votes] as const];
-    });
-    await this.#changingAll(
-      setVotes(this.#runner, new Map(changes), before?.expected === expected ? undefined : expected),
-    );
+  expectVotes(expected: number): Promise<void> {
+    return this.#changingAll(this.#runner.must(['corosync-quorumtool', '-e', String(expected)]));
   }
 
   async documents(prefix: string): Promise<Map<string, string>> {
@@ -337,7 +327,7 @@ export class PacemakerEngine implements ClusterEngine {
   }
 
   /** No event tells of a change of the votes, or of a start of the engine. */
-  async #changingAll(change: Promise<void>): Promise<void> {
+  async #changingAll(change: Promise<unknown>): Promise<void> {
     try {
       await change;
     } finally {

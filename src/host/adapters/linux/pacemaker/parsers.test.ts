@@ -38,7 +38,6 @@ describe('corosync-quorumtool', () => {
     expect(parseQuorumtool(fixture('quorumtool.txt'))).toEqual({
       quorate: true,
       votes: { expected: 3, total: 3, needed: 2 },
-      byNodeId: new Map([1, 2, 3].map((nodeId) => [nodeId, 1])),
     });
   });
 
@@ -47,10 +46,7 @@ describe('corosync-quorumtool', () => {
       .replace('Quorate:          Yes', 'Quorate:          No')
       .replace('Total votes:      3', 'Total votes:      1')
       .replace('Quorum:           2  ', 'Quorum:           2 Activity blocked');
-    expect(parseQuorumtool(blocked)).toMatchObject({
-      quorate: false,
-      votes: { expected: 3, total: 1, needed: 2 },
-    });
+    expect(parseQuorumtool(blocked)).toEqual({ quorate: false, votes: { expected: 3, total: 1, needed: 2 } });
     expect(parseQuorumtool('Cannot initialize QUORUM service\n')).toEqual({ quorate: false });
   });
 });

@@ -23,16 +23,9 @@ export async function doWithoutWitness(
   runner: Pick<Runner, 'must'>,
   { quorate, witness, members }: EngineState,
 ): Promise<void> {
-  if (!quorate && witness !== undefined && members.every(({ online }) => online))
-    await runner.must(['corosync-cmapctl', '-s', 'quorum.cancel_wait_for_all', 'u8', '1']);
+  if (!quorate && witness !== undefined && members.every(({ online }) => online)) await stopWaiting(runner);
 }
 
-/** systemd restarts the client of the witness only five times. See `ClusterEngine`. */
-export async function retryWitness(runner: Pick<Runner, 'run' | 'must'>): Promise<void> {
-  const unit = 'corosync-qdevice.service';
-  if ((await runner.run(['systemctl', 'is-failed', unit])).code !== 0) return;
-  // If this is denied, systemd still accepts a start once its interval for restarts has passed.
-  await runner.run(['systemctl', 'reset-failed', unit]);
-  // Corosync may be stopping just now, and must not be started again.
-  await runner.must(['systemctl', 'start', '--no-block', '--job-mode=ignore-requirements', unit]);
+export async function stopWaiting(runner: Pick<Runner, 'must'>): Promise<void> {
+  await runner.must(['corosync-cmapctl', '-s', 'quorum.cancel_wait_for_all', 'u8', '1']);
 }

@@ -1,8 +1,6 @@
 export interface Quorum {
   quorate: boolean;
   votes?: { expected: number; total: number; needed: number };
-  /** The votes of each member, by its node ID. The witness has the ID 0, and is left out. */
-  byNodeId?: Map<number, number>;
 }
 
 /** Parses `corosync-quorumtool -s`, which exits with 2 without quorum. */
@@ -15,10 +13,5 @@ export function parseQuorumtool(output: string): Quorum {
   // Without quorum the line reads "2 Activity blocked".
   const needed = /^\d+/.exec(field('Quorum') ?? '')?.[0];
   if (expected === undefined || total === undefined || needed === undefined) return { quorate };
-  const rows = [...output.matchAll(/^ +([1-9]\d*) +(\d+) +\S/gm)];
-  return {
-    quorate,
-    votes: { expected: Number(expected), total: Number(total), needed: Number(needed) },
-    byNodeId: new Map(rows.map(([, nodeId, votes]) => [Number(nodeId), Number(votes)])),
-  };
+  return { quorate, votes: { expected: Number(expected), total: Number(total), needed: Number(needed) } };
 }
