@@ -144,7 +144,7 @@ describe('the test of a watchdog', () => {
       { uuid: uuidOf('web'), to: 'n2' },
       { signal, onProgress: () => undefined },
     );
-    await expect(site.outcome(move)).rejects.toThrow();
+    await expect(site.outcome(move)).rejects.toThrow('web was not migrated to n2');
     expect((await site.outcome(surveyHost(site.host('n2')))).unavailable).toBe('n2 is testing its watchdog.');
     expect((await site.outcome(pauseReport(site.host('n2')))).busyWith).toEqual(['a test of the watchdog']);
     await site.outcome(result);

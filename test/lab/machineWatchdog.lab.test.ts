@@ -57,7 +57,7 @@ async function testWatchdog(target: HostName) {
   };
   const operation = await until(`the test of ${target} has ended`, look, () => steps + machine.console(1));
   say(JSON.stringify([operation.error, operation.findings]));
-  expect(await machine.shell(bootId), JSON.stringify(operation.error)).not.toBe(before);
+  expect(await machine.shell(bootId)).not.toBe(before);
   await site.untilHealthy();
   const result = await site.untilHost(
     target,

@@ -125,7 +125,7 @@ it('a pause that is cut off by the network fences no host', () =>
     pausing.catch(() => undefined);
     await site.wait(60, () => site.cluster.host('n3').boot.isPacemakerStopped);
     partition(site.cluster, ['n3']);
-    await expect(site.outcome(pausing)).rejects.toThrow();
+    await expect(site.outcome(pausing)).rejects.toThrow('n3');
     await site.wait(120);
     expect(harm(site)).toEqual([]);
     healNetwork(site.cluster);

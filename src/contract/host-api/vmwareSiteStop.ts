@@ -13,7 +13,6 @@ const stoppedVmSchema = vmwareVmViewSchema.pick({
   needs: true,
   hasTools: true,
 });
-export type StoppedVm = z.infer<typeof stoppedVmSchema>;
 
 const stoppedHostSchema = z.object({
   name: hostName,

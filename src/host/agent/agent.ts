@@ -88,7 +88,7 @@ export class Agent {
   #vmEvents = 0;
   #ending = false;
   #leaving = false;
-  #stoppingWithSite: Promise<void> | undefined;
+  #isStoppingWithSite = false;
   readonly #look = coalesce(() => this.#lookAtHomes());
   readonly #answer: () => Promise<void>;
 
@@ -237,7 +237,9 @@ export class Agent {
 
   async stopWithSite(): Promise<void> {
     const { host } = this.#options;
-    this.#stoppingWithSite ??= (async () => {
+    if (this.#isStoppingWithSite) return;
+    this.#isStoppingWithSite = true;
+    void (async () => {
       // An agent that has only just begun does not send its replicas yet, and their last passes are due.
       const sending = this.#replicas
         .look()
@@ -249,7 +251,7 @@ export class Agent {
     })().catch(async (error: unknown) => {
       host.log.error({ error }, 'cannot power off with the site; retrying');
       await host.clock.sleep(leavingMs);
-      this.#stoppingWithSite = undefined;
+      this.#isStoppingWithSite = false;
       if (!this.#ending) await this.stopWithSite();
     });
   }

@@ -49,7 +49,9 @@ export const happened = (site, pattern) =>
 export const harm = (site) => happened(site, /is reset|is fenced/);
 
 export const problemIds = async (site, host = 'n1') =>
-  [...new Set((await site.health(host)).problems.map(({ id, severity }) => `${severity} ${id}`))].sort();
+  [...new Set((await site.health(host)).problems.map(({ id, severity }) => `${severity} ${id}`))].sort(
+    (a, b) => a.localeCompare(b),
+  );
 export const errors = async (site, host = 'n1') =>
   (await problemIds(site, host)).filter((id) => id.startsWith('error'));
 

@@ -27,8 +27,10 @@ export class StopLog {
 
   /** Continues an earlier record if no keeper has dealt with it: the power may fail twice in a row. */
   static async open(host: Host, offAt: number): Promise<StopLog> {
-    const unread = (error: unknown): undefined =>
-      void host.log.error({ error }, 'cannot read the state of the VMware hosts');
+    const unread = (error: unknown): undefined => {
+      host.log.error({ error }, 'cannot read the state of the VMware hosts');
+      return undefined;
+    };
     const [age = {}, before] = await Promise.all([
       localJournalAge(host).catch(unread),
       readStopRecord(host).catch(unread),

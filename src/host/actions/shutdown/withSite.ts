@@ -149,7 +149,11 @@ export class WithSite {
     const self = await nodeNameOf(host);
     const mounted = async (): Promise<void> => {
       await host.exclusively(`mount-${self}`, () => host.quorumDisks.mount(self));
-      await work().finally(() => host.quorumDisks.unmount(self));
+      try {
+        await work();
+      } finally {
+        await host.quorumDisks.unmount(self);
+      }
     };
     await withTimeout(mounted(), mountMs, { clock: host.clock });
   }

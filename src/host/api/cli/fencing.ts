@@ -50,11 +50,9 @@ export function addFencing(
         `What replicated VMs would lose is not known: ${toErrorInfo(error).message}`,
       ]);
       for (const line of losses) output.write(`${line}\n`);
-      const {
-        quorate = true,
-        members = [],
-        witness,
-      } = await host.engine.state().catch(() => ({}) as Partial<EngineState>);
+      const { quorate = true, members = [] } = await host.engine
+        .state()
+        .catch(() => ({}) as Partial<EngineState>);
       if (!quorate && members.length > 1)
         output.write(`${members.length > 2 ? goingOnAlone : goingOnWithoutPartner}\n`);
       output.write(
