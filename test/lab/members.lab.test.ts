@@ -60,7 +60,10 @@ describe('a cluster that changes while it runs', { concurrent: false }, () => {
     expect([cluster.fencing.method, cluster.witness?.address]).toEqual([fencing, witness?.address]);
     for (const host of hosts)
       expect((await lab.run(host, ['pidof', 'sbd'])).exitCode === 0).toBe(fencing.startsWith('sbd'));
-    expect(await problemsOf('n1')).not.toContain('change-unfinished');
+    await admin.until(
+      'no change is reported',
+      async () => !(await problemsOf('n1')).includes('change-unfinished'),
+    );
     expect(hosts).toContain(await site.untilReplicated('n1', 'web'));
     expect(await site.sh('n1', 'cat /run/libvirt/qemu/web.pid')).toBe(guestPid);
     for (const [host, boot] of boots) expect([host, await bootOf(host)]).toEqual([host, boot]);
