@@ -273,7 +273,7 @@ export class EmbeddedEngine {
   /** Resolves when the host is fenced. */
   async fence(asker: Boot, target: string): Promise<void> {
     await sleepOn(this.#options.clock, this.#options.timing.fencingMs);
-    if (this.#fencer.attempt(target, 'stonith_admin')) return;
+    if (!asker.isPacemakerStopped && this.#fencer.attempt(target, 'stonith_admin')) return;
     throw new MinimeError({
       kind: 'tool-failed',
       message: `${target} was not fenced.`,

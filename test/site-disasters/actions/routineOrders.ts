@@ -30,10 +30,9 @@ const isStill = (judge: Judge): boolean =>
 /** Notes which hosts still show a pause. One that is off may do so at its next boot. */
 async function lookForPause(judge: Judge): Promise<void> {
   const { admin, scene, routine } = judge;
-  const { orders } = routine;
   for (const host of scene.online) {
     const { cluster } = (await admin.call(host, 'status', {}).catch(() => undefined))?.sections ?? {};
-    if (routine.orders !== orders) return;
+    if (inFlight(judge) > 1) return;
     if (cluster !== undefined && cluster.pause?.reason !== 'admin') routine.mayBePaused.delete(host);
   }
   if (routine.mayBePaused.size === 0 && inFlight(judge) <= 1) scene.troubles.delete('pause');
@@ -66,9 +65,11 @@ async function pause(judge: Judge, host: string): Promise<void> {
   } finally {
     await lookForPause(judge);
   }
-  // Hosts that take no part could form a majority when they boot.
+  // Hosts that take no part could get quorum when they boot.
   const paused = scene.online.filter((each) => routine.mayBePaused.has(each));
-  if (routine.orders !== orders || !isAlone || 2 * paused.length < scene.members.length) return;
+  const isSurvivorLeftOut = ![undefined, ...paused].includes(judge.votes.survivor);
+  if (2 * paused.length < scene.members.length || isSurvivorLeftOut) return;
+  if (routine.orders !== orders || !isAlone) return;
   const isDisturbed = ![...judge.orders].some(({ isSafe }) => isSafe) && !routine.isUndisturbed;
   routine.begin('in a pause', isCalm && !isDisturbed);
   routine.shelter();

@@ -31,6 +31,8 @@ export class Routine {
   readonly #spans: Span[] = [];
   #shelter: string | undefined;
   #isSpoiled = false;
+  /** True once the site was told to stop, which may reach a paused host at any later time. */
+  #mayStop = false;
   /** Set while a resume is under way that the network forbids, until anything else happens. */
   #endsWithNextStep = false;
 
@@ -89,6 +91,7 @@ export class Routine {
   /** Must be called before each step. */
   noticeStep(words: string): void {
     if (this.#endsWithNextStep) this.endShelter();
+    this.#mayStop ||= words.startsWith('site-stop');
     this.touched.add(words.split(' ')[1] ?? '');
     if (harmless.test(words) || (this.#shelter === 'in a pause' && ofNetwork.test(words))) return;
     this.#isSpoiled = true;
@@ -104,7 +107,7 @@ export class Routine {
       this.#verdict.fail('needless-fencing', how, `${fenced ?? host} is fenced.`);
     const stopped = /^(\w+) is off$/.exec(text)?.[1];
     if (stopped === undefined || how !== 'in a pause' || this.touched.has(stopped)) return;
-    if (!this.#scene.shuttingDown.has(host))
+    if (!this.#mayStop && !this.#scene.shuttingDown.has(host))
       this.#verdict.fail('down-although-it-could-run', how, `${host} stops ${stopped}.`);
   }
 
