@@ -2,6 +2,8 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { CopyEntry } from '../../../contract/vm/copies.ts';
 import { lossInWords, notAcceptedWords } from '../../../contract/vm/replicas.ts';
 import { withCopyMark } from '../../adapters/linux/libvirt/definitions/copyMark.ts';
+import { hasFlag } from '../../cluster/run-files/flags.ts';
+import { isPaused } from '../../cluster/run-files/pause.ts';
 import { withOrder } from '../../copies/order.ts';
 import { saveOutdatedHere } from '../../copies/saveDefinition.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
@@ -47,7 +49,8 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
   const isHere = current?.copy.host === self;
   if (isHere) await host.backupWork.do('check-state', { vm: uuid, id: state.oldDisks });
   // The order gives the new copy its `mark`. `switchTo` calls `make`, and records that this copy is the VM.
-  await withOrder(host, { uuid, name, generation: current?.id }, state.cause, async ({ mark, switchTo }) => {
+  await withOrder(host, { uuid, name, generation: current?.id }, state.cause, async (order) => {
+    const { mark, switchTo } = order;
     const make = async (): Promise<void> => {
       if (isHere) {
         // The present copy is here and has the same paths, so its disks must be set aside first. They are
@@ -66,6 +69,8 @@ export async function switchToState(host: Host, entry: CopyEntry, state: LocalSt
     };
     await switchTo({ to: { id: kvmCopyId(mark), host: self }, toStart: true, lostS: state.lossS, make });
     await wantHere(host, definition);
+    // No run record is written in a shutdown or a pause, so the order must keep the wish that the VM starts.
+    if ((await hasFlag(host, 'shutting-down')) || (await isPaused(host))) order.leaveToAgent();
   });
 }
 
