@@ -106,8 +106,8 @@ export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Pro
   judge(await readLossInputs(host, [held]), held, fate);
 
 /**
- * Judges all replicas that this host stores, without asking another host. Never rejects: a survey must not
- * fail because the system disk is broken.
+ * Judges all replicas that this host stores. Another host is asked only about one that seems to lose too much.
+ * Never rejects: a survey must not fail because the system disk is broken.
  */
 export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
   try {
@@ -119,8 +119,22 @@ export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
     const sources = [...new Set(replicas.filter(isOnKvm).map(({ from }) => from))];
     const fates = await Promise.all(sources.map((source) => fateIfOffline(host, source)));
     const inputs = await readLossInputs(host, replicas);
-    return replicas.map((held) =>
-      judge(inputs, held, isOnKvm(held) ? fates[sources.indexOf(held.from)] : undefined),
+    const judgeAll = (known: readonly (HostFate | undefined)[]): HeldReplica[] =>
+      replicas.map((held) =>
+        judge(inputs, held, isOnKvm(held) ? known[sources.indexOf(held.from)] : undefined),
+      );
+    const judged = judgeAll(fates);
+    const losesTooMuch = (source: string): boolean =>
+      judged.some(
+        ({ from, lossS, obstacle }) => from === source && lossS !== undefined && obstacle !== undefined,
+      );
+    if (!sources.some(losesTooMuch)) return judged;
+    return judgeAll(
+      await Promise.all(
+        sources.map(async (source, index) =>
+          losesTooMuch(source) ? await withRecord(host, source, fates[index]) : fates[index],
+        ),
+      ),
     );
   } catch (error) {
     host.log.warn({ error }, 'cannot read the records of replicas; none is offered');
@@ -139,6 +153,27 @@ function fateIfOffline(host: Host, source: string): Promise<HostFate | undefined
   const readFate = async (): Promise<HostFate | undefined> =>
     (await onlineMembers(host.engine)).includes(source) ? undefined : await fateSeenHere(host, source);
   return withTimeout(readFate(), fateTimeoutMs, { clock: host.clock }).catch(() => undefined);
+}
+
+/**
+ * Adds the run record of `source` from the host that has its quorum disk. Only that record shows that nothing
+ * was written since a clean shutdown, which may be hours ago after a stop of the site. Never rejects.
+ */
+async function withRecord(
+  host: Host,
+  source: string,
+  fate: HostFate | undefined,
+): Promise<HostFate | undefined> {
+  if (fate === undefined || fate.record !== undefined) return fate;
+  try {
+    const holder = (await host.engine.state()).quorumDisks.find(({ home }) => home === source)?.mountedOn;
+    if (typeof holder !== 'string') return fate;
+    const { record } = await host.peers.call(holder, 'host.fate', { host: source }, { timeoutMs: 1000 });
+    return { ...fate, record };
+  } catch (error) {
+    host.log.info({ error }, `cannot ask for the run record of ${source}`);
+    return fate;
+  }
 }
 
 interface LossInputs {
