@@ -24,6 +24,8 @@ export async function finishOrder(host: Host, entry: CopyEntry, order: CopyOrder
   const isOwn = order.host === (await nodeNameOf(host));
   // The order's host may have joined since this poll began. It then finishes the order itself, with its wish.
   if (!isOwn && (await onlineMembers(host.engine)).includes(order.host)) return;
+  // Without quorum, as just after a power-on, nothing shows that the host with the wish is off.
+  if (!isOwn && order.startWishedAt !== undefined && !(await host.engine.state()).quorate) return;
   if (
     order.interruptedAt !== undefined &&
     now - order.interruptedAt > interruptionShownMs &&

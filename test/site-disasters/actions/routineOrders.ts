@@ -85,7 +85,16 @@ async function resume(judge: Judge, host: string, without: string[]): Promise<vo
   try {
     await admin.call(host, 'ha.resume', { without });
   } catch (error) {
-    if (wasSheltered && routine.orders === orders && toErrorInfo(error).message.includes('stays paused')) {
+    // A host that was off when the pause began has never taken part.
+    const areAllPaused = !bootsOf(scene, scene.online).some((boot) =>
+      scene.site.cluster.engine.hasPacemaker(boot),
+    );
+    if (
+      wasSheltered &&
+      areAllPaused &&
+      routine.orders === orders &&
+      toErrorInfo(error).message.includes('stays paused')
+    ) {
       routine.begin('in a pause', routine.isUndisturbed);
       routine.shelter();
     }
