@@ -187,7 +187,7 @@ export const clusterSectionSchema = z.object({
   leaving: leavingSchema.optional(),
   /** Set if this host's program keeps the others from being reset when it shuts down with the last vote. */
   sparesOthers: z.literal(true).optional(),
-  /** Without quorum: the missing hosts that an admin has confirmed on this host to be off. */
+  /** The missing hosts that an admin has confirmed off here. Set only while this host has no quorum. */
   confirmedOff: z.array(z.string()).optional(),
   /** Set if the hosts have no shared folder, and so no heartbeat on one. */
   sharesNothing: z.literal(true).optional(),

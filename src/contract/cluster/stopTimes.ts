@@ -19,7 +19,7 @@ export type VmStop = z.infer<typeof vmStopSchema>;
 
 /** What a host knows of how long shutdowns take. */
 export const stopTimesSchema = z.object({
-  /** For VMs of all hosts, newest first. */
+  /** The measured shutdowns of the VMs of all hosts, newest first. */
   vms: z.array(vmStopSchema).max(mostStopTimes),
   /** Seconds that this host needed after its VMs in the last stop of the site, mostly for replicas. */
   afterVmsS: z.number().nonnegative().optional(),

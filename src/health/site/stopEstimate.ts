@@ -37,7 +37,7 @@ export interface SiteToStop {
   /** The VMs that a stop waits for. */
   vms: readonly { uuid: string; name: string }[];
   stops: readonly VmStop[];
-  /** For each host, what it needed after its VMs in the last stop of the site, if it took part in one. */
+  /** The seconds that each host needed after its VMs in the last stop. Undefined if it took part in none. */
   afterVmsS: readonly (number | undefined)[];
   /** Hosts of which it is not known what they run. */
   unseen: string[];

@@ -82,7 +82,7 @@ const connect = withProgram({
   python: 'import socket, sys; socket.create_connection((sys.argv[1], int(sys.argv[2])), 5)',
 });
 
-/** Without the vote of the witness, high availability could not be resumed. */
+/** Rejects if the witness is out of reach, since the pause can end only with its vote. */
 export async function mustReachWitness({ spec }: Design, context: DeployContext): Promise<void> {
   const address = spec.witness?.address;
   if (address === undefined) return;

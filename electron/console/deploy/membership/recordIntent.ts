@@ -59,7 +59,7 @@ export async function clearIntent(plan: Design, context: DeployContext): Promise
   await execute(inPart('end', steps), context);
 }
 
-/** For a title that is left without an intent: the change was cut off before it began, or after its end. */
+/** Ends the report of an unfinished change that was cut off before it began, or after its end. */
 export async function dropTitles(hosts: readonly Installed[], context: DeployContext): Promise<void> {
   const steps = hosts.flatMap(({ node, existing: { hostConfig } }) =>
     hostConfig?.unfinishedChange === undefined ? [] : titleStep(node, hostConfig, undefined),

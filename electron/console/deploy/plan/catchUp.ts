@@ -32,7 +32,7 @@ export function newcomerSteps(plan: Design): Step[] {
   if (newcomers.length === 0) return [];
   const sources = members.map(({ node }) => node.name);
   return [
-    // For a host in FIPS mode, the members have just got another kind of key.
+    // The members restart their SSH service, since a new host in FIPS mode gives them another kind of key.
     ...members.map(({ node }) => dispatchRestartStep(node, 'format')),
     ...newcomers.flatMap(({ node }) => catchUpSteps(node, sources)),
   ];

@@ -33,7 +33,7 @@ import { vmWork } from '../../protection/trials/urgentWork.ts';
  * apart. So the host stores that it has outlived the limit, and no lost connection can then pass for a reset.
  */
 
-/** For the checks, and for writing out the system disk. */
+/** The host has this long to run its checks, and to flush its system disk. */
 const prepareMs = 180_000;
 /** A start that had just passed the gate shows in the hypervisor after this time. */
 const settleMs = 2000;

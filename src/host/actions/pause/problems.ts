@@ -91,7 +91,7 @@ function vmsDown(host: string, missing: PausedHost['missing']): Finding[] {
   ];
 }
 
-/** Without the engine, nothing else notices that a host has died. */
+/** In a pause the engine is stopped, so only this problem tells that a host may have died. */
 export const silentInPause = (host: string): Finding => ({
   id: 'ha-pause-host-silent',
   severity: 'error',

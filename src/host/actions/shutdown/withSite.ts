@@ -265,7 +265,7 @@ export class WithSite {
     const phase = (await readPause(host))?.phase;
     if (!(await hasFlag(host, 'rejoined')) || (phase !== 'disarmed' && phase !== 'paused')) return false;
     const { hosts = [] } = (await clusterHosts(host)) ?? {};
-    // Without quorum, a copied disk needs a true majority of its mirrors.
+    // This host has no quorum now, so it can mount a copied disk only if most mirrors answer.
     if (hasCopiedDisks(await host.config()) && 2 * (this.#reports.length + 1) <= hosts.length) return false;
     const end = host.clock.elapsed() + mountMs;
     await this.#waitFor(async () => host.clock.elapsed() > end || (await this.#areOthersDisarmed()));

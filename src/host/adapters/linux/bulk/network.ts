@@ -9,7 +9,7 @@ import type { Card } from './rule.ts';
 
 /** What the rule needs to know of this host's network. Neither call rejects: the rule is careful without an answer. */
 export interface Network {
-  /** For each host, the links to it that are up. Empty if Corosync does not tell. */
+  /** Returns the links that are up, for each host. The list is empty if Corosync does not tell. */
   connectedLinks(): Promise<number[][]>;
   /** The cards through which this address or name is reached. Undefined if that cannot be found out. */
   cardsTo(machine: string): Promise<Card[] | undefined>;

@@ -36,8 +36,7 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
   const outdated = useOutdatedCopies(clusterKey).filter((copy) => copy.host === name && copy.isOn);
   const cluster = useConsole(selectClusters).find(({ key }) => key === clusterKey);
   const members = cluster?.hosts ?? [];
-  // One of two hosts hands its vote to its partner, so only larger clusters lose their quorum.
-  const costsQuorum = cluster !== undefined && members.length > 2 && needsEveryVote(cluster.view);
+  const costsQuorum = cluster !== undefined && needsEveryVote(cluster.view);
   const migrates = members.length > 1;
   const tied = [...here.filter((row) => isTied(row.shown.vm.protection)), ...outdated];
   const stuck = (migrates ? tied : here.filter(({ shown }) => cannotRestart(shown.vm))).map(
