@@ -245,6 +245,8 @@ describe('a cluster with shared disks that changes while it runs', { concurrent:
   });
 
   test('a host joins while the engine runs, and the watchdogs take over', async () => {
+    // Its old host name now stands for its successor.
+    await sh('n2', 'hostname', 'third');
     const corosync = await sh('n1', 'pidof', 'corosync');
     await expectChanged(
       { add: { ...newHost(admin, 'n2', 'third'), quorumDiskDevice: lab.devices.quorum.n3 } },

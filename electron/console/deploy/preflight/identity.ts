@@ -29,8 +29,29 @@ export function checkIdentity(hosts: readonly Inspection[]): Finding[] {
         },
       ),
     ),
+    ...hosts.flatMap((host) => checkOwnName(host, hosts)),
   ];
   return findings.length > 0
     ? findings
     : [good('identity', 'All hosts have names and machine ids of their own.')];
+}
+
+/** Corosync first looks for its host name in the list of nodes, and only then for its addresses. */
+function checkOwnName({ node, hostname }: Inspection, hosts: readonly Inspection[]): Finding[] {
+  const [short] = hostname.split('.');
+  const other = hosts.find((host) => host.node.name === short && host.node.name !== node.name);
+  // Two machines of one host name are reported as such.
+  if (other === undefined || other.hostname === hostname) return [];
+  return [
+    bad(
+      'duplicate-name',
+      `${node.name} calls itself ${hostname}, which is the name of another host in the cluster.`,
+      {
+        host: node.name,
+        subject: hostname,
+        cause: `Corosync would take it for ${other.node.name}.`,
+        remedy: `Rename it: hostnamectl set-hostname ${node.name}`,
+      },
+    ),
+  ];
 }
