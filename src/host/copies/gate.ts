@@ -6,6 +6,7 @@ import { pause } from '../../util/time.ts';
 import { readMaintenance } from '../cluster/policy/notes.ts';
 import { isDoubted } from '../cluster/run-files/doubtedGenerations.ts';
 import { hasFlag } from '../cluster/run-files/flags.ts';
+import { readSiteStop } from '../cluster/run-files/siteStop.ts';
 import { mustNotTestWatchdog } from '../cluster/run-files/watchdogTest.ts';
 import { mustKeepPledge } from '../cluster/survey/pledges.ts';
 import type { Reached } from '../cluster/vmware-access/reach.ts';
@@ -191,6 +192,13 @@ export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal):
   const entry = await mustBeStartable(host, vm);
   if (entry !== undefined) await claimIfDoubted(host, entry);
   await mustNotTestWatchdog(host, vm.name);
+  // A restore that ends after the guests were stopped would keep this host on beyond the time of the stop.
+  if ((await readSiteStop(host))?.isOrdered === true)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${vm.name} was not started, because the site is shutting down.`,
+      remedy: 'If it does not start when the site is on again, start it then.',
+    });
   signal?.throwIfAborted();
   await host.hypervisor.start(vm.uuid, signal);
   // An order on another host must learn of this start, or it would discard what the VM writes here. We wait

@@ -101,6 +101,8 @@ export class Routine {
   /** Must be called with each event of the world. */
   notice(host: string, text: string): void {
     const how = this.#shelter;
+    // Pacemaker may still fence a host that has come just too late after a cold start, which is then a real failure.
+    if (how === undefined && text === 'is reset') this.end();
     if (how === undefined || isEsxi(host)) return;
     const fenced = /^(\w+) is fenced: fence/.exec(text)?.[1];
     if (text === 'is reset' || (fenced !== undefined && this.#scene.isUp(fenced)))
