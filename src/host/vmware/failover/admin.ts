@@ -4,6 +4,7 @@ import type { HostCallParams, HostCallResult } from '../../../contract/host-api/
 import type { Board } from '../../../contract/vmware/board.ts';
 import type { KnownVmwareHost } from '../../../contract/vmware/vmwareSettings.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
+import { readSiteStop } from '../../cluster/run-files/siteStop.ts';
 import { readVmwareStatus } from '../../cluster/run-files/vmwareStatus.ts';
 import { forgetAutostart, hasAutostart } from '../../cluster/vmware-access/autostart.ts';
 import { keptVms } from '../../cluster/vmware-access/keptVms.ts';
@@ -65,6 +66,13 @@ export async function protect(
   host: Host,
   { hosts, boards = {}, by }: HostCallParams<'vmware.protect'>,
 ): Promise<void> {
+  // The stop shuts down the VMs of the hosts that were protected, and only these hosts get them started again.
+  if ((await readSiteStop(host))?.isOrdered === true)
+    throw new MinimeError({
+      kind: 'conflict',
+      message: 'The site is shutting down, so the protection of its hosts stays as it is.',
+      remedy: 'Change it when the site is on again.',
+    });
   const settings = await vmwareSettings.read(host.engine);
   for (const name of [...hosts, ...Object.keys(boards)]) knownHost(settings, name);
   const changes = new Map(Object.entries(boards));
