@@ -32,9 +32,9 @@ const reasons = {
   /** An admin has paused high availability, and has not resumed it on all hosts that are up. */
   paused: 0.03,
   /** An admin has switched the site off, and too few hosts are on again for a quorum. If none is, nobody can report. */
-  'site-is-off': 0.05,
+  'site-is-off': 0.07,
   /** A stop of the site has missed a Linux host, which took the ESXi VM for shut down. Those that know better are off. */
-  'stopped-without-the-keeper': 0.003,
+  'stopped-without-the-keeper': 0.007,
   /** No Linux host can mount the quorum disk that the keeper of the ESXi hosts needs. */
   'no-keeper': 0.003,
   /** A change of the cluster was cut off, and waits for the admin to repeat it. */
@@ -96,7 +96,7 @@ export const excuses = {
   /** Hosts that were confirmed off have come back apart from those that went on, against a warning, with old data. */
   'returned-apart': 0.002,
   /** A host has stopped its guests in time, but storage that hangs keeps it from powering off with the site. */
-  'storage-delays-poweroff': 0.002,
+  'storage-delays-poweroff': 0.004,
   /** A guest is left in the memory of an ESXi host without storage, where it cannot write. */
   'in-memory-only': 0.002,
   /** A guest crashed on an unplugged ESXi host. Its lock ended as if that host had lost its storage, so it was fenced. */
