@@ -59,6 +59,8 @@ export class EsxiFailover {
   #hasLostState: boolean | undefined;
   /** The stop of the site that has preceded this keeper, until the journal has it. */
   #siteStop: StopRecord | undefined;
+  /** When the Linux hosts were last asked for such a stop, by `clock.elapsed`. */
+  #askedForStopAt: number;
 
   private constructor(host: Host, journal: Journal, ownUuid: string | undefined, wake: () => void) {
     this.#host = host;
@@ -74,7 +76,7 @@ export class EsxiFailover {
     this.#autostarts = new Autostarts(host, journal.failover, this.#steps, ownUuid);
     this.#reports = new Reports(host);
     this.#show = activityWriter(host, 'vmware');
-    this.#began = host.clock.elapsed();
+    this.#began = this.#askedForStopAt = host.clock.elapsed();
   }
 
   static async open(host: Host, disk: DiskKey, wake: () => void): Promise<EsxiFailover> {
@@ -85,6 +87,17 @@ export class EsxiFailover {
     if (hosts.some((known) => known.protected))
       opened.#siteStop = await findSiteStop(host, { ...journal.failover, stamp: journal.stamp });
     return opened;
+  }
+
+  /** A Linux host that was cut off may have stopped the ESXi hosts without this keeper, and tells when it is back. */
+  #askForStopAgain(): void {
+    const [host, journal] = [this.#host, this.#journal];
+    if (host.clock.elapsed() - this.#askedForStopAt < 60_000) return;
+    this.#askedForStopAt = host.clock.elapsed();
+    findSiteStop(host, { ...journal.failover, stamp: journal.stamp }).then(
+      (stop) => (this.#siteStop = stop),
+      (error: unknown) => host.log.info({ error }, 'cannot ask for the last stop of the site'),
+    );
   }
 
   /** Waits for no ESXi host. `views`: called at the moment of the decision. */
@@ -138,6 +151,7 @@ export class EsxiFailover {
     const byName = new Map(watches.map((watch) => [watch.reached.known.name, watch]));
     if (this.#siteStop !== undefined) noteSiteStop(failover, observation, this.#siteStop);
     this.#siteStop = undefined;
+    if (settings.hosts.some((known) => known.protected)) this.#askForStopAgain();
     obey(failover, observation, commands);
     observe(failover, observation);
     // A new keeper first hears where the VMs run.
