@@ -52,7 +52,7 @@ it('a host that dies during a pause opens no incident, since nothing fails over'
     ]);
   }));
 
-it('a pause raises no problems about backups and ESXi hosts', () =>
+it('a pause raises no errors about backups and ESXi hosts', () =>
   VmwareSite.run(
     { vms: [{ name: 'erp', host: 'e1' }], linux: { vms: [{ name: 'db', host: 'n1' }] } },
     async (site) => {
@@ -62,6 +62,6 @@ it('a pause raises no problems about backups and ESXi hosts', () =>
       await site.order('n1', 'backup.set', { settings, revision: 1, editedBy: 'admin' });
       await site.wait(200);
       const found = await newProblems(site, () => site.call('n1', 'ha.pause', { minutes: 600 }), 600);
-      expect(found).toEqual(['warning ha-paused']);
+      expect(found).toEqual(['warning ha-pause-vmware-unwatched', 'warning ha-paused']);
     },
   ));

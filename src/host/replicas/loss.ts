@@ -106,8 +106,8 @@ export const judgeReplica = async (host: Host, held: Held, fate?: HostFate): Pro
   judge(await readLossInputs(host, [held]), held, fate);
 
 /**
- * Judges all replicas that this host stores. Another host is asked only about one that seems to lose too much.
- * Never rejects: a survey must not fail because the system disk is broken.
+ * Judges all replicas that this host stores. Another host is asked only about one that seems to lose too
+ * much. Never rejects: a survey must not fail because the system disk is broken.
  */
 export async function judgeReplicas(host: Host): Promise<HeldReplica[]> {
   try {

@@ -63,12 +63,14 @@ function want(failover: FailoverState, entry: HostEntry, vm: HostEntry['wanted']
   entry.wanted.push({ ...factsOf(vm), needs: vm.needs && { ...vm.needs, unlocked }, stopped: true });
 }
 
+/** A clock that is set back must neither end the wait for a host, nor prolong it by hours. */
+export function followClock({ hosts }: FailoverState, now: number): void {
+  for (const { siteStop } of hosts) if (siteStop !== undefined && siteStop.since > now) siteStop.since = now;
+}
+
 /** True while a host that has not answered since the stop may still be booting. Pure. */
 export const isAwaited = ({ siteStop, off, lostAt }: HostEntry, now: number): boolean =>
-  siteStop !== undefined &&
-  off === undefined &&
-  lostAt === undefined &&
-  Math.abs(now - siteStop.since) < bootingMs;
+  siteStop !== undefined && off === undefined && lostAt === undefined && now - siteStop.since < bootingMs;
 
 /** Returns the time until which the VMs of a host can have written, if the host is proved to be off. Pure. */
 export const lastWriteOf = (entry: HostEntry | undefined): number | undefined =>

@@ -17,7 +17,7 @@ import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { knownCopies } from '../../store/register/entryFiles.ts';
 import type { HostWatch } from '../hostWatch.ts';
 import { inheritKeeperState } from '../keeperState.ts';
-import { findSiteStop, isAwaited, noteSiteStop } from './afterSiteStop.ts';
+import { findSiteStop, followClock, isAwaited, noteSiteStop } from './afterSiteStop.ts';
 import { Autostarts } from './autostart.ts';
 import { failoverCommands, obey } from './commands.ts';
 import { isUnread, readMark, readMarkAgain } from './crashes.ts';
@@ -91,7 +91,8 @@ export class EsxiFailover {
 
   /** A Linux host that was cut off may have stopped the ESXi hosts without this keeper, and tells when it is back. */
   #askForStopAgain(): void {
-    const [host, journal] = [this.#host, this.#journal];
+    const host = this.#host;
+    const journal = this.#journal;
     if (host.clock.elapsed() - this.#askedForStopAt < 60_000) return;
     this.#askedForStopAt = host.clock.elapsed();
     findSiteStop(host, { ...journal.failover, stamp: journal.stamp }).then(
@@ -151,6 +152,7 @@ export class EsxiFailover {
     const byName = new Map(watches.map((watch) => [watch.reached.known.name, watch]));
     if (this.#siteStop !== undefined) noteSiteStop(failover, observation, this.#siteStop);
     this.#siteStop = undefined;
+    followClock(failover, observation.now);
     if (settings.hosts.some((known) => known.protected)) this.#askForStopAgain();
     obey(failover, observation, commands);
     observe(failover, observation);

@@ -156,14 +156,21 @@ describe('breaking it', () => {
       cleanup();
       return names;
     };
-    expect(await items(embedded())).toEqual(['Test fencing', 'Test the watchdog']);
+    expect(await items(embedded())).toEqual([
+      'Pause high availability',
+      'Test fencing',
+      'Test the watchdog',
+      'Shut the site down',
+    ]);
     expect(await items(healthy())).toEqual([
+      'Pause high availability',
       'Add a host',
       'Replace a host',
       'Remove a host',
       'Change the fencing',
       'Test fencing',
       'Test the watchdog',
+      'Shut the site down',
       'Shrink to one host',
       'Remove cluster',
     ]);
