@@ -7,7 +7,6 @@ export const lengthyTests: readonly string[] = [
   '{src,electron,scripts,test}/**/*.linux.test.ts',
   'src/host/api/cli/backup/remoteCommands.test.ts',
   // Each of these takes more than five seconds of processor time.
-  'electron/console/deploy/membership/change.test.ts',
   'src/embedded/esxi/failover.test.ts',
   'src/embedded/esxi/failoverCommands.test.ts',
   'src/embedded/startOn.test.ts',

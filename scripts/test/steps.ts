@@ -17,7 +17,15 @@ export const quickSteps: readonly Suite[] = [
 /** The further steps of `npm run test:all` that keep the processor busy. */
 export const busySteps: readonly Suite[] = [
   { name: 'lint', needs: [], runs: [npx('oxlint', '--type-aware', '--deny-warnings'), npx('knip'), build] },
-  { name: 'lengthy', needs: [], runs: [{ project: 'unit', env: { TEST_PART: 'lengthy' } }] },
+  {
+    name: 'lengthy',
+    needs: [],
+    runs: [
+      { project: 'unit', env: { TEST_PART: 'lengthy' } },
+      // It replaces modules, which the files of the project `unit` share.
+      { project: 'slow', files: ['electron/console/deploy/membership/change.slow.test.ts'] },
+    ],
+  },
   {
     name: 'disasters',
     needs: [],

@@ -242,15 +242,19 @@ it('moves no VM while its restore is being planned, which holds no lock yet', as
   await show('running');
   const moved = [];
   onTheWay = async (name) => void moved.push(name);
-  const evacuated = evacuate();
-  await vi.waitFor(async () =>
-    expect((await readMoves(host)).vms.find(({ name }) => name === 'web').reason).toContain(
-      'is being restored',
-    ),
-  );
-  expect(moved).not.toContain('web');
-  await show('done');
-  expect(await evacuated).toEqual({ web: 'moved n2', db: 'moved n2' });
+  // The clock of this test runs as fast as it can, so it stands still while the restore ends.
+  const sleep = host.clock.sleep.bind(host.clock);
+  let movedBefore;
+  host.clock.sleep = async (ms, signal) => {
+    const { reason = '' } = (await readMoves(host)).vms.find(({ name }) => name === 'web') ?? {};
+    if (movedBefore === undefined && reason.includes('is being restored')) {
+      movedBefore = [...moved];
+      await show('done');
+    }
+    await sleep(ms, signal);
+  };
+  expect(await evacuate()).toEqual({ web: 'moved n2', db: 'moved n2' });
+  expect(movedBefore.filter((name) => name === 'web')).toEqual([]);
 });
 
 it.each(['while it moves it itself', 'while it waits for its turn'])(
