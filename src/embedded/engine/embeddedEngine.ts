@@ -54,6 +54,7 @@ export class EmbeddedEngine {
    * was created.
    */
   #graceUntil = 0;
+  readonly #hadQuorum = new WeakSet<Boot>();
   readonly #leaving = new Set<Boot>();
   /** Hosts that left the cluster cleanly and have not returned. */
   readonly #left = new Set<string>();
@@ -219,6 +220,8 @@ export class EmbeddedEngine {
   }
 
   stopWaiting(boot: Boot): void {
+    // A host that has been alone since its boot knows nothing of the other, whose engine may run all the same.
+    if (!this.#hadQuorum.has(boot) && this.#members.seenBy(boot).length === 1) this.#standings.forgetAll();
     this.#members.stopWaiting(boot);
     this.#look();
   }
@@ -322,6 +325,7 @@ export class EmbeddedEngine {
     for (const boot of this.#active)
       if (!active.includes(boot) && this.hasPacemaker(boot)) this.#starve(boot);
     this.#active = active;
+    for (const boot of active) this.#hadQuorum.add(boot);
     for (const boot of up) {
       for (const shared of [this.documents, this.published]) {
         if (active.includes(boot)) shared.bringBack(boot);
