@@ -269,6 +269,13 @@ describe('power', () => {
     expect(await reaches('n1', lab.host('n2').address)).toBe(true);
   });
 
+  test('a command that still runs when its host powers off ends, and lets the host go off', async () => {
+    const { exitCode } = await lab.run('n2', ['sh', '-c', 'systemctl poweroff; exec sleep 600']);
+    expect(exitCode).toBeGreaterThan(128);
+    await waitUntil('n2 is off', async () => !(await lab.isPowered('n2')));
+    await Lab.up({ name, hosts: 3 });
+  });
+
   test('a poison pill reboots its host', async () => {
     const device = lab.devices.poisonPill;
     const startOfInit = ['stat', '--format=%Y', '/proc/1'];

@@ -149,6 +149,13 @@ async function innerId(pid: number): Promise<string | undefined> {
   return /^NSpid:\s+(.*)$/m.exec(status)?.[1]?.split(/\s+/)[1];
 }
 
+/**
+ * At the end of a shutdown, systemd stops all processes for a moment. If `nsenter` had forked, it would stop with its
+ * child, and nothing in the host could continue it. The subshell is the first process inside the host, and `exec`
+ * keeps `kill` and the like from running as built-ins.
+ */
+const forkedByShell = ['--no-fork', '/bin/sh', '-c', '(exec "$@"); exit', 'sh'];
+
 /** Runs a program inside a host as root. Works without SSH and without the host's network. */
 export async function execIn(
   lab: string,
@@ -166,7 +173,8 @@ export async function execIn(
     });
   }
   const environment = { PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', HOME: '/root' };
-  return await run([...withoutSysTime, 'nsenter', `--target=${init}`, '--all', ...argv], {
+  const enter = ['nsenter', `--target=${init}`, '--all', ...forkedByShell];
+  return await run([...withoutSysTime, ...enter, ...argv], {
     env: { ...environment, LANG: 'C.UTF-8', ...options.env },
     host,
     ...options,
