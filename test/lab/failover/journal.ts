@@ -20,8 +20,10 @@ export async function journaled(
   times = 1,
 ): Promise<string> {
   // One process that looks often: starting a new one each time would take a tenth of this machine.
+  // When its time is up, it prints the steps that the journal has.
   const watch = `
     my ($path, $step, $times) = @ARGV;
+    $SIG{TERM} = sub { exec 'sh', '-c', 'grep -o "event.*hmac" "$1" >&2', 'sh', $path };
     for (;;) {
       if (open(my $journal, '<', $path)) {
         exit system('sync') if $times <= grep { /"$step"/ } <$journal>;

@@ -165,6 +165,8 @@ export function oneHostTests(site: () => Site): void {
       await site().failBack();
       await lab.startVm('n1', 'mail');
       wanted.add('mail');
+      // The next test cuts the power of n1, which notes a start by `virsh` only after a second or more.
+      await site().poll('n1 noted that mail runs', () => runsByRecord(site(), 'mail'));
       expect(await site().expectExactlyOnce()).toMatchObject({ db: 'n1', web: 'n1', mail: 'n1' });
       const boots = new Set((await lab.guests.records('db')).map(({ boot }) => boot));
       // Its first start and the one of the failover. The migration home was live, so it did not boot again.
