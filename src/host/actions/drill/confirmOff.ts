@@ -73,6 +73,8 @@ async function leaveOutOfCount(host: Host, target: string, by: string | undefine
   // The absent hosts were a majority, and may have started this host's VMs from their replicas.
   await doubtOwnGenerations(host).catch(logFailedDoubt(host));
   await host.engine.expectVotes(members.length - absent.length);
+  // A fencing counts only if it ends after the loss is noticed, which takes quorum. Otherwise no replica starts.
+  for (const name of absent) await host.engine.confirmFenced(name);
   await rm(path, { force: true });
   await noteEvent(host, {
     kind: 'fence-confirmed',
