@@ -94,7 +94,7 @@ export type FindingId =
   | 'autostart-taken-over'
   | 'virtual-ip-away' | 'virtual-ip-down' | 'vm-acceleration-missing' | 'vm-adapted' | 'vm-autostart'
   | 'vm-base-image-local' | 'vm-bridge-missing' | 'vm-brings-hosts-down' | 'vm-card-missing'
-  | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-unfit'
+  | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-rule-outdated' | 'witness-unfit'
   | 'ha-paused' | 'ha-pause-overdue' | 'ha-pause-incomplete' | 'ha-pause-host-silent' | 'ha-pause-vms-wait'
   | 'ha-pause-vms-down' | 'ha-pause-vmware-unwatched'
   | 'site-stopping' | 'site-stop-too-long' | 'failover-waits-for-site' | 'hosts-left-out'

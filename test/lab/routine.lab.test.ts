@@ -43,6 +43,11 @@ const untilVotes = (host, pattern) =>
   waitUntil(`the votes of ${host} match ${pattern}`, async () =>
     pattern.test(await tell(host, 'corosync-quorumtool -s')),
   );
+const untilWitness = (host, state) =>
+  waitUntil(
+    `the witness of ${host} is in the state "${state}"`,
+    async () => (await errors(host)).includes('error witness-lost') === (state === 'lost'),
+  );
 
 describe('the routine of two hosts and a witness', { concurrent: false }, () => {
   const atHome = { n1: 'quick', n2: 'slow' };
@@ -102,13 +107,24 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
     expect(await failovers()).toEqual([]);
   });
 
-  test('the survivor goes on after a boot, and all votes are as usual when its partner returns', async () => {
+  test('the survivor goes on without the witness, and with it after a boot', async () => {
     await site.untilReplicated('n1', 'quick');
     await site.lab.kill('n1');
     await untilRunning(site, { n2: 'quick slow' });
     await waitUntil('n2 has noted that it is the survivor', async () =>
       (await tell('n2', 'cat /var/lib/minime/survivor.json')).includes('n1'),
     );
+    const boots = await bootIds(site, ['n2']);
+    for (const silenceMs of [5000, resetMs]) {
+      await site.lab.cutLink('n3', 0);
+      await sleep(silenceMs);
+      if (silenceMs === resetMs) expect(await errors('n2')).toContain('error witness-lost');
+      await site.lab.mendLink('n3', 0);
+      await untilWitness('n2', 'votes');
+    }
+    await switchOn(site, ['n3']);
+    await sleep(resetMs);
+    expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
     await switchOn(site, ['n2']);
     await untilRunning(site, { n2: 'quick slow' });
     await site.lab.boot('n1');
@@ -124,12 +140,26 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
   test('a host that shuts down while the witness is gone does not reset the other', async () => {
     const boots = await bootIds(site, ['n2']);
     await site.lab.kill('n3');
-    await untilVotes('n1', /Total votes: +2/);
+    await untilWitness('n1', 'lost');
     await tell('n1', 'systemctl poweroff').catch(() => '');
     await untilOff(site, ['n1']);
     await sleep(resetMs);
     expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
     await switchOn(site, ['n1', 'n3']);
+    await site.untilHealthy();
+    expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
+  });
+
+  test('the partner returns to a survivor whose witness is silent, and no host is reset', async () => {
+    const boots = await bootIds(site, ['n2']);
+    await tell('n1', 'systemctl poweroff').catch(() => '');
+    await untilOff(site, ['n1']);
+    await site.lab.cutLink('n3', 0);
+    await untilWitness('n2', 'lost');
+    await site.lab.boot('n1');
+    await untilVotes('n1', /Nodes: +2[^]*Quorate: +Yes/);
+    await sleep(resetMs);
+    await site.lab.mendLink('n3', 0);
     await site.untilHealthy();
     expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
   });

@@ -213,9 +213,7 @@ it.each(allKinds.flatMap((kind) => [3, 25, 100].map((apartS) => [kind, apartS]))
         for (const name of site.members) {
           void site.cluster.shutDown(name);
           await site.wait(apartS / 2);
-          // A host whose partner is off already has quorum only with the witness.
-          if (site.members.every((each) => stillOn(site).includes(each)) || name === site.members.at(-1))
-            setWitness(site, false);
+          setWitness(site, false);
           await site.wait(apartS / 2);
         }
         await site.wait(400);

@@ -15,16 +15,27 @@ async function boot(site, ...hosts) {
   await site.wait(120);
 }
 
-it('the survivor of two that loses the witness runs its VMs again by itself, once that is back', () =>
+it.each([300, 305])(
+  'the survivor of two goes on without the witness, and takes its partner back after %i s',
+  (awayS) =>
+    withSite('witness', async (site) => {
+      await lose(site, 'n1');
+      setWitness(site, false);
+      await site.wait(awayS);
+      expect([happened(site, /is reset/), places(site)]).toEqual([[], bothOn('n2')]);
+      expect(await problemIds(site, 'n2')).toContain('error witness-lost');
+      await boot(site, 'n1');
+      expect([happened(site, /is reset/), places(site)]).toEqual([[], bothOn('n2')]);
+      expect(site.cluster.engine.hasQuorum(site.cluster.host('n1').boot)).toBe(true);
+    }),
+);
+
+it('a host that loses its partner while the witness is silent does not keep the vote', () =>
   withSite('witness', async (site) => {
-    await lose(site, 'n1');
-    expect(await problemIds(site, 'n2')).toContain('warning witness-needed');
     setWitness(site, false);
     await site.wait(30);
-    expect(happened(site, /is reset/)).toHaveLength(1);
-    setWitness(site, true);
-    await site.wait(120);
-    expect(places(site)).toEqual(bothOn('n2'));
+    await lose(site, 'n1');
+    expect(happened(site, /is reset/)).toEqual(['n2 is reset']);
   }));
 
 it('after a boot, the survivor waits for the witness, and then goes on without its partner', () =>
@@ -85,7 +96,12 @@ it.each([
     });
     await site.wait(30);
     expect(places(site)).toEqual(bothOn(''));
+    site.events.length = 0;
     await site.order('n1', 'fence.confirm', { target: others[1] });
+    // On real hosts, only a fencing that comes after the quorum counts.
+    expect(happened(site, /is fenced/).slice(1)).toEqual(
+      ['n2', 'n3'].map((name) => `${name} is fenced: confirmed by hand`),
+    );
     await site.wait(30);
     await site.order('n1', 'replica.start', { uuid: uuidOf('web'), acceptedS: 9999 });
     expect(places(site)).toEqual(bothOn('n1'));

@@ -177,8 +177,10 @@ export const clusterSectionSchema = z.object({
     .object({
       /** Its name or address. */
       address: z.string(),
-      /** Whether this host has its vote now. */
+      /** Whether it answers this host now, and gives it its vote. */
       votes: z.boolean(),
+      /** Set if a host that is alone loses quorum as soon as the witness is silent, as deployed up to release 0.4.1. */
+      dropsVote: z.literal(true).optional(),
     })
     .optional(),
   /** Set while high availability is paused on this host. */

@@ -23,6 +23,8 @@ export class Members {
   readonly #views = new Map<Boot, readonly Boot[]>();
   #votedFor: Boot | undefined;
   readonly #voters = new WeakMap<Boot, Voter>();
+  /** The side in which a host has quorum with the witness's vote. */
+  readonly #keepsVoteIn = new WeakMap<Voter, readonly Boot[]>();
   readonly #silence = new LostContacts();
 
   constructor(options: MembersOptions) {
@@ -65,10 +67,12 @@ export class Members {
     for (const member of this.#sideOf(boot)) this.#voter(member).waits = false;
   }
 
-  /** The votes as this host counts them. `witness` is undefined if the cluster has none. */
+  /** The votes as this host counts them. `witness` is undefined if the cluster has none, and 0 if it is silent. */
   votesOf(boot: Boot): Tally & { witness: 0 | 1 | undefined } {
     const side = this.#sideOf(boot);
-    return { ...this.#tally(side), witness: this.#witnessVote(side) };
+    const vote = this.#witnessVote(side);
+    const isSilent = this.#options.reachesWitness?.(boot.host) === false;
+    return { ...this.#tally(side), witness: vote === 1 && isSilent ? 0 : vote };
   }
 
   /** Like `corosync-quorumtool -e`. False, and without effect, if the side would not have the votes it needs. */
@@ -130,19 +134,18 @@ export class Members {
 
   /** Counts the votes of a side, and lets its hosts remember the result. True if it has quorum. */
   #count(side: readonly Boot[]): boolean {
+    for (const boot of side) this.#dropKeptVote(boot, side);
     const { expected, isQuorate } = this.#tally(side);
-    const isAsConfigured =
-      expected === this.#options.hosts.length + (this.#witnessVote(side) === undefined ? 0 : 1);
-    for (const boot of side)
-      Object.assign(this.#voter(boot), {
-        expected: isAsConfigured ? undefined : expected,
-        isQuorate,
-        waits: !isQuorate,
-      });
+    const vote = this.#witnessVote(side);
+    const isAsConfigured = expected === this.#options.hosts.length + (vote === undefined ? 0 : 1);
+    for (const voter of side.map((boot) => this.#voter(boot))) {
+      Object.assign(voter, { expected: isAsConfigured ? undefined : expected, isQuorate, waits: !isQuorate });
+      this.#keepsVoteIn.set(voter, isQuorate && vote === 1 ? side : []);
+    }
     return isQuorate;
   }
 
-  /** `ffsplit`: of two halves that reach the witness, the one that has its vote keeps it. Else the first gets it. */
+  /** `lms`: of two halves that reach the witness, the one that has its vote keeps it. Else the first gets it. */
   #electWithWitness(sides: readonly (readonly Boot[])[]): void {
     const asking = sides
       .flatMap((side) => (side.length === 1 ? side : []))
@@ -154,10 +157,23 @@ export class Members {
   #witnessVote(side: readonly Boot[]): 0 | 1 | undefined {
     const { hosts, reachesWitness } = this.#options;
     if (reachesWitness === undefined || hosts.length !== 2) return undefined;
-    const hasVote = side.some(
-      (boot) => reachesWitness(boot.host) && (side.length > 1 || boot === this.#votedFor),
-    );
-    return hasVote ? 1 : 0;
+    const hasVote = (boot: Boot): boolean =>
+      reachesWitness(boot.host) ? side.length > 1 || boot === this.#votedFor : this.#keepsVote(boot, side);
+    return side.some(hasVote) ? 1 : 0;
+  }
+
+  /** `lms`: a host with quorum keeps the vote of a silent witness until the members change. */
+  #keepsVote(boot: Boot, side: readonly Boot[]): boolean {
+    const before = this.#keepsVoteIn.get(this.#voter(boot)) ?? [];
+    return before.length === side.length && before.every((member) => side.includes(member));
+  }
+
+  /** When the partner joins, a kept vote may be gone before the partner's is counted. That arms `wait_for_all`. */
+  #dropKeptVote(boot: Boot, side: readonly Boot[]): void {
+    const voter = this.#voter(boot);
+    const wasAlone = this.#keepsVoteIn.get(voter)?.length === 1;
+    if (wasAlone && side.length > 1 && this.#options.reachesWitness?.(boot.host) === false)
+      Object.assign(voter, { isQuorate: false, waits: true });
   }
 
   #tally(side: readonly Boot[]): Tally {

@@ -34,7 +34,8 @@ export interface EngineState {
   votes?: { expected: number; total: number; needed: number };
   /** The only host that has not been seen since the engine started, if quorum depends on it. */
   waitsFor?: string;
-  witness?: { address: string; votes: boolean };
+  /** See `ClusterSection`. */
+  witness?: { address: string; votes: boolean; dropsVote?: true };
   /** Set while `hold` keeps the engine from starting. */
   isHeld?: true;
   members: Member[];

@@ -11,12 +11,11 @@ import { isUnchecked } from './voters.ts';
 /*
  * One of two hosts with a witness is the survivor while its partner is fenced or has left, and has not been
  * seen since. The partner cannot get quorum without meeting it (`wait_for_all`), so the survivor has the
- * newest data. It stores that fact, and after a boot ends Corosync's wait for all. It still needs the
- * witness's vote.
+ * newest data. It stores that fact, and after a boot ends Corosync's wait for all. It needs the
+ * witness's vote for that. Until its next boot, the witness's client keeps that vote without asking again.
  *
- * It must not cast a second vote instead. When the partner returns, Corosync would expect four votes, and the
- * witness's client would end on both hosts, since `ffsplit` demands one vote each. Corosync then refuses to
- * take the second vote back, because that would cost the quorum.
+ * It must not cast a second vote instead. When the partner returns, Corosync would expect four votes, and
+ * then refuse to take the second one back, because that would cost the quorum.
  *
  * The mark must be gone before the partner decides anything. A partner that returns first compares its record
  * of copies, and pledges, so both calls remove the mark even if the agent here does not run.

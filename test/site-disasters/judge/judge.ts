@@ -125,9 +125,8 @@ export class Judge {
         : /^(split|stop-engine)/.test(trouble),
     );
     const suspects = isEsxi(host) ? [host] : scene.members;
-    const lacksWitness = this.votes.hasLostItsWitness(host);
-    const isNeeded = hasReason || lacksWitness || suspects.some((each) => scene.wasHarmed(each));
-    if (host === this.votes.survivor && !lacksWitness && !hasReason)
+    const isNeeded = hasReason || suspects.some((each) => scene.wasHarmed(each));
+    if (host === this.votes.survivor && !hasReason)
       this.verdict.fail(
         'needless-fencing',
         'the survivor',

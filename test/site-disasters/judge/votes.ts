@@ -3,8 +3,6 @@ import type { Scene } from './scene.ts';
 
 /** A host needs a moment to note that its partner is gone. */
 const takingMs = 5000;
-/** From the loss of the witness to the reset of a host that needs its vote. */
-const resetMs = 12_000;
 
 /** Follows which hosts go on without a majority: the survivor of two, and hosts whose admin has confirmed the rest off. */
 export class Votes {
@@ -27,15 +25,6 @@ export class Votes {
     if (troubles.size > 0 || this.#scene.shuttingDown.size > 0) return false;
     const isSurvivorUp = this.#outlastsBoot && online.some((host) => host === this.survivor);
     return isSurvivorUp || this.#wronged?.life.over === false || 2 * online.length > members.length;
-  }
-
-  /** One of two hosts has quorum only with the witness while it is alone. A partner that leaves later spares it. */
-  hasLostItsWitness(host: string): boolean {
-    const scene = this.#scene;
-    const lostAt = scene.troubles.get('lose-witness w')?.since;
-    if (host === this.survivor) return lostAt !== undefined || scene.wasDisturbed('w');
-    const isRecent = lostAt === undefined ? scene.wasDisturbed('w', resetMs) : scene.now - lostAt < resetMs;
-    return isRecent && scene.members.every((each) => each === host || !scene.hasQuorum(each));
   }
 
   /** Notes that the admin has confirmed a host off on this one. Returns all that he has, in its present boot. */

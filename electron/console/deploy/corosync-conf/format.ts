@@ -61,6 +61,9 @@ export function formatCorosyncConf(
 /**
  * It stores nothing, so without `wait_for_all` a host with old disks could get quorum alone. That waits for the expected
  * votes, to which Corosync does not add this one.
+ *
+ * With `lms`, a host that has quorum keeps the vote of a silent witness until the members change. So the survivor
+ * of two goes on, while a host that loses both its partner and the witness does not. `ffsplit` drops the vote at once.
  */
 const witnessSection = (address: string): string =>
   section('device', [
@@ -68,7 +71,7 @@ const witnessSection = (address: string): string =>
     'votes: 1',
     `timeout: ${witnessTimes.timeoutMs}`,
     `sync_timeout: ${witnessTimes.syncMs}`,
-    section('net', [`host: ${address}`, 'algorithm: ffsplit', 'tls: required']),
+    section('net', [`host: ${address}`, 'algorithm: lms', 'tls: required']),
   ]);
 
 /** UDP ports that must be open between the hosts, per link. */

@@ -326,3 +326,27 @@ it('refuses to take a member that runs for its own successor', async () => {
   const { preview } = consoleOf(await deployed(3, watchdog), 'a');
   await expect(preview({ remove: ['n3'], add: hostOf('n3') })).rejects.toThrow('is n3 itself');
 });
+
+describe('a cluster whose witness was set up by release 0.4.1', () => {
+  async function deployAgain(isCutOff) {
+    const site = await deployed(2, watchdog, true);
+    const pair = site.machines.slice(0, 2);
+    for (const machine of pair) Object.assign(machine, { dropsVote: true, isCutOff });
+    const { spec } = JSON.parse(textOf(pair[0], recordPath));
+    const { context } = consoleOf(site, 'a');
+    const again = { ...spec, hosts: ['n1', 'n2'].map((id) => hostOf(id).host) };
+    const error = await carryOut(await prepare(again, context), context).catch((thrown) => thrown);
+    return { error: error?.info?.message, dropsVote: pair.map(({ dropsVote }) => dropsVote) };
+  }
+
+  it('keeps the vote of a silent witness once it is deployed again', async () => {
+    expect(await deployAgain(false)).toEqual({ error: undefined, dropsVote: [false, false] });
+  });
+
+  it('does not take the vote from a host that is alone', async () => {
+    expect(await deployAgain(true)).toEqual({
+      error: expect.stringContaining('does not see the other host'),
+      dropsVote: [true, true],
+    });
+  });
+});

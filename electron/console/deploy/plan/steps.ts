@@ -18,7 +18,7 @@ import * as quorumDisks from './quorumDisks.ts';
 import { type Retired, retiredFileSteps, retiredOf, retiredUnitSteps } from './retired.ts';
 import * as poisonPill from './sbd/poisonPill.ts';
 import { commandStep, fileStep, type PlannedFile, type Step } from './step.ts';
-import { voterSteps, witnessSteps } from './witness.ts';
+import { algorithmSteps, voterSteps, witnessSteps } from './witness.ts';
 
 /** What `TMPFILES` creates, or closes to other users. Pacemaker's user may write to no other file here. */
 const PRIVATE_FILES = [
@@ -48,6 +48,7 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
         ...quorumDisks.sightSteps(plan, host.node),
         ...quorumDisks.privacySteps(plan, host.node),
         ...engineSteps(plan, host, signal),
+        ...algorithmSteps(plan.spec, host),
         ...voterSteps(plan.spec, plan.witness, host.node),
         ...retiredUnitSteps(host.node, retired),
         ...programSteps(host),

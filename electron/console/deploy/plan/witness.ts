@@ -1,4 +1,5 @@
 import { type DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
+import { MinimeError } from '../../../../src/contract/errors.ts';
 import { type DeployContext, type Node, unreachable } from '../context.ts';
 import { distribution } from '../distributions/families.ts';
 import { testPath } from '../facts/answers.ts';
@@ -6,7 +7,7 @@ import { describeDistribution } from '../facts/osRelease.ts';
 import { type Probe, probeOf } from '../facts/probe.ts';
 import { firewallsOf } from '../firewall/firewall.ts';
 import { openingSteps, WITNESS_PORT } from './firewall.ts';
-import { type WitnessMachine } from './inspection.ts';
+import { type Inspection, type WitnessMachine } from './inspection.ts';
 import { plainNeed, planPackages } from './packages/packagePlan.ts';
 import { packageSteps } from './packages/packages.ts';
 import { allAre, commandStep, type Step } from './step.ts';
@@ -133,6 +134,33 @@ export function voterSteps(
         pending: async () =>
           `${node.name} gets no vote from ${witness.address}. Open TCP port ${WITNESS_PORT} there, and check that no other cluster of that witness is called ${clusterName}.`,
       },
+    }),
+  ];
+}
+
+/**
+ * The client of the witness reads its algorithm only at its start. The witness refuses a host whose algorithm differs
+ * from its partner's, so both must start theirs anew. Two hosts that see each other have quorum without its vote.
+ */
+export function algorithmSteps({ witness }: DeploymentSpec, { node, existing }: Inspection): Step[] {
+  if (witness === undefined || !existing.corosyncRunning) return [];
+  const script =
+    'corosync-cmapctl -s quorum.device.net.algorithm str lms; systemctl restart corosync-qdevice.service';
+  return [
+    commandStep(node, 'engine', 'witness-algorithm', 'Keep the vote of a witness that falls silent', {
+      argv: ['sh', '-ec', script],
+      guard: async (probe) => {
+        if (/^Nodes:\s+2$/m.test((await probe.exec('corosync-quorumtool', '-s')).stdout)) return;
+        throw new MinimeError({
+          kind: 'conflict',
+          host: node.name,
+          message: `${node.name} does not see the other host as a member.`,
+          cause: 'It has to do without the vote of the witness for a moment, and would lose quorum.',
+          remedy: 'Bring the other host and its heartbeat links up, and deploy again.',
+        });
+      },
+      done: async (probe) =>
+        !/^Algorithm:\s+Fifty/m.test((await probe.exec('corosync-qdevice-tool', '-s')).stdout),
     }),
   ];
 }

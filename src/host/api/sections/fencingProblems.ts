@@ -27,26 +27,7 @@ export function judgeFencing(
       remedy: 'Deploy again with a fence method.',
     });
   }
-  if (witness?.votes === false && quorate)
-    problems.push({
-      id: 'witness-lost',
-      severity: 'error',
-      host: self,
-      subject: witness.address,
-      title: `${self} has no vote from the witness ${witness.address}.`,
-      cause: 'If either host now fails, the other loses quorum, and may reset itself.',
-      remedy:
-        'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on this host. If the witness is gone for good, use “Change the witness”.',
-    });
-  else if (witness !== undefined && quorate && members.some(({ online }) => !online))
-    problems.push({
-      id: 'witness-needed',
-      severity: 'warning',
-      host: self,
-      subject: witness.address,
-      title: `${self} has quorum only with the witness ${witness.address}.`,
-      remedy: 'Do not restart the witness until the other host is back: this host may reset itself.',
-    });
+  if (witness !== undefined && quorate) problems.push(...judgeWitness(witness, members, self));
   const byAdmin = fencing.agents.includes(askAdminAgent);
   const names = new Set(members.map(({ name }) => name));
   for (const { path, readable, slots } of fencing.devices) {
@@ -89,6 +70,48 @@ export function judgeFencing(
     });
   }
   return problems;
+}
+
+function judgeWitness(
+  { address, votes, dropsVote }: NonNullable<EngineState['witness']>,
+  members: EngineState['members'],
+  self: string,
+): Finding[] {
+  const about = { host: self, subject: address };
+  const isAlone = members.some(({ online }) => !online);
+  if (!votes)
+    return [
+      {
+        id: 'witness-lost',
+        severity: 'error',
+        ...about,
+        title: `${self} has no vote from the witness ${address}.`,
+        cause: isAlone
+          ? 'It goes on alone, but would start no VM after a boot.'
+          : 'If either host now fails, the other loses quorum, and may reset itself.',
+        remedy:
+          'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on this host. If the witness is gone for good, use “Change the witness”.',
+      },
+    ];
+  if (dropsVote !== true) return [];
+  return [
+    isAlone
+      ? {
+          id: 'witness-needed',
+          severity: 'warning',
+          ...about,
+          title: `${self} has quorum only with the witness ${address}.`,
+          remedy: 'Do not restart the witness until the other host is back: this host may reset itself.',
+        }
+      : {
+          id: 'witness-rule-outdated',
+          severity: 'warning',
+          ...about,
+          title: `While the other host is away, ${self} would lose quorum if the witness is silent for seconds.`,
+          cause: 'An earlier release has deployed this cluster.',
+          remedy: 'Deploy the cluster again. No VM stops for that.',
+        },
+  ];
 }
 
 const maintenanceMode: Finding = {

@@ -10,6 +10,10 @@ export interface Machine {
   active: Set<string>;
   /** The corosync.conf that its running Corosync has read. */
   loaded: string;
+  /** True while its client of the witness runs with `ffsplit`, as release 0.4.1 has started it. */
+  dropsVote?: boolean;
+  /** True if its Corosync sees no other host, although the console reaches it. */
+  isCutOff?: boolean;
   /** True if it has the record of copies and the quorum disks of the cluster. */
   knowsVms: boolean;
 }

@@ -8,7 +8,7 @@ import { QDEVICE_KEYS, QNETD } from '../../plan/witness.ts';
 import { ScriptedHost } from '../scriptedHost.ts';
 import { without } from './cibModel.ts';
 import { EngineModel, withConfiguration } from './engineModel.ts';
-import { COROSYNC, type Machine, PACEMAKER, pathsBelow, put, textOf } from './machine.ts';
+import { COROSYNC, type Machine, namesIn, PACEMAKER, pathsBelow, put, textOf } from './machine.ts';
 
 /** The output of a command, its exit code, or all of its result. */
 type Answer = string | number | Partial<ExecResult> | undefined;
@@ -102,7 +102,10 @@ export class ModelSite {
           put(machine, `${QNETD}/qnetd-cacert.crt`, textOf(machine, '/etc/machine-id')),
         );
       case 'corosync-qdevice-tool':
-        return machine.active.has('corosync-qdevice.service') ? 'State:  Connected' : 1;
+        if (!machine.active.has('corosync-qdevice.service')) return 1;
+        return `Algorithm:\t\t${machine.dropsVote === true ? 'Fifty-Fifty split' : 'LMS'}\nState:\t\t\tConnected`;
+      case 'corosync-quorumtool':
+        return `Nodes:            ${machine.isCutOff === true ? 1 : namesIn(machine.loaded).length}\n`;
       case hostPaths.command: {
         let failure: string | undefined;
         this.#effect(() => (failure = this.engine.vmcl(machine, args)));
@@ -185,6 +188,7 @@ export class ModelSite {
       put(machine, `${args[0]}.pub`, key);
       return write(args[0] ?? '', key);
     }
+    if (text.includes('algorithm str lms')) return this.#effect(() => (machine.dropsVote = false));
     if (text.includes('witness.crt')) {
       machine.files.delete(`${QDEVICE_KEYS}/qdevice-net-node.p12`);
       return write(`${QDEVICE_KEYS}/witness.crt`);

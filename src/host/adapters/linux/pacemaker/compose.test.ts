@@ -7,6 +7,7 @@ import { type Answers, composeState, noEngine } from './compose.ts';
 import { parseConfiguration } from './configuration.ts';
 import { parseCmap } from './corosync/cmap.ts';
 import { parseQuorumtool } from './corosync/quorumtool.ts';
+import { parseWitnessClient } from './corosync/witnessClient.ts';
 import { parseCrmMon } from './crmMon.ts';
 
 const fixture = (name: string): string => readFileSync(new URL(`fixtures/${name}`, import.meta.url), 'utf8');
@@ -15,6 +16,7 @@ const answers: Answers = {
   cmap: parseCmap(fixture('cmap.txt')),
   stats: parseCmap(fixture('cmap-stats.txt')),
   quorum: parseQuorumtool(fixture('quorumtool.txt')),
+  witnessClient: undefined,
   pacemaker: parseCrmMon(fixture('crm-mon.xml')),
   fenceHistory: [],
   poisonPills: [{ path: '/dev/sbd', readable: true, slots: [{ host: 'n1', message: 'clear' }] }],
@@ -50,6 +52,23 @@ describe('the engine state composed from tool output', () => {
     expect(clusterProblems(waiting(2), 'n1')[0]?.title).toContain('waits for n2');
     expect(waiting(2, 3).waitsFor).toBeUndefined();
     expect(composeState(answers).waitsFor).toBeUndefined();
+  });
+
+  it.each([
+    ['answers', 'LMS', 'Connected', 'lastrcv:2300', []],
+    ['has answered in this millisecond', 'LMS', 'Connected', 'lastsnd:4', []],
+    ['is silent, while TCP keeps trying', 'LMS', 'Connected', 'lastrcv:4900', ['witness-lost']],
+    ['refuses connections', 'LMS', 'Connect failed', '', ['witness-lost']],
+    ['was set up by an earlier release', 'Fifty-Fifty split', 'Connected', '', ['witness-rule-outdated']],
+  ])('judges a witness whose vote is cast, and which %s', (_, algorithm, state, socket, problems) => {
+    const status = `QNetd host:\t\tw:5403\nAlgorithm:\t\t${algorithm}\nState:\t\t\t${state}\n`;
+    const withWitness = composeState({
+      ...answers,
+      cmap: parseCmap(`${fixture('cmap.txt')}\nquorum.device.net.host (str) = w`),
+      quorum: { quorate: true, votes: { expected: 4, total: 4, needed: 3 } },
+      witnessClient: parseWitnessClient(status, socket),
+    });
+    expect(ids(withWitness)).toEqual(problems);
   });
 
   it('names both ends of a link that is down', () => {

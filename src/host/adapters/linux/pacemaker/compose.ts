@@ -11,6 +11,7 @@ import { type Configuration, secondsOf } from './configuration.ts';
 import { linkStats, localNodeId, type RuntimeNode, runtimeNodes } from './corosync/cmap.ts';
 import type { CorosyncConf } from './corosync/corosyncConf.ts';
 import type { Quorum } from './corosync/quorumtool.ts';
+import type { WitnessClient } from './corosync/witnessClient.ts';
 import type { PacemakerState } from './crmMon.ts';
 import type { PoisonPillDisk } from './engineTools.ts';
 
@@ -20,6 +21,7 @@ export interface Answers {
   cmap: ReadonlyMap<string, string> | undefined;
   stats: ReadonlyMap<string, string> | undefined;
   quorum: Quorum | undefined;
+  witnessClient: WitnessClient | undefined;
   pacemaker: PacemakerState | undefined;
   fenceHistory: Fencing['history'];
   poisonPills: readonly PoisonPillDisk[];
@@ -61,13 +63,20 @@ export function composeState(answers: Answers): EngineState {
     ...(local === undefined ? {} : { localNode: local.name }),
     ...(answers.quorum?.votes === undefined ? {} : { votes: answers.quorum.votes }),
     ...waitOf(nodes, answers),
-    ...(address !== undefined && {
-      witness: {
-        address,
-        votes: (answers.quorum?.votes?.total ?? 0) > nodes.filter(({ joined }) => joined).length,
-      },
-    }),
+    ...(address !== undefined && { witness: { address, ...witnessOf(nodes, answers) } }),
     ...(pacemaker?.inMaintenance === true ? { inMaintenance: true } : {}),
+  };
+}
+
+/** A vote that the client only keeps is gone at the next change of the members, so it does not count. */
+function witnessOf(
+  nodes: readonly RuntimeNode[],
+  { quorum, witnessClient }: Answers,
+): { votes: boolean; dropsVote?: true } {
+  const isCast = (quorum?.votes?.total ?? 0) > nodes.filter(({ joined }) => joined).length;
+  return {
+    votes: isCast && witnessClient?.isAnswered !== false,
+    ...(witnessClient?.dropsVote === true && { dropsVote: true }),
   };
 }
 

@@ -6,12 +6,14 @@ import { toolFailed } from '../runner/childRunner.ts';
 import { withUnnamedFile } from '../runner/unnamedFile.ts';
 import { parseCmap } from './corosync/cmap.ts';
 import { parseQuorumtool, type Quorum } from './corosync/quorumtool.ts';
+import { parseWitnessClient, type WitnessClient } from './corosync/witnessClient.ts';
 import { type PacemakerState, parseCrmMon } from './crmMon.ts';
 import { parseSbdConfig, parseSbdList, parseSbdTimes, type SbdConfig } from './sbd/sbd.ts';
 
 const toolTimeoutMs = 5000;
 const sbdConfigFiles = ['/etc/default/sbd', '/etc/sysconfig/sbd'];
 const crmMon = ['crm_mon', '--one-shot', '--output-as=xml', '--include=all'];
+const witnessPort = 5403;
 const corosyncConfPath = '/etc/corosync/corosync.conf';
 
 export type PoisonPillDisk = { path: string; readable: boolean; slots: { host: string; message: string }[] };
@@ -53,6 +55,14 @@ export class EngineTools {
     // The exit code also depends on quorum. Without this line, the tool did not reach Corosync.
     if (!/^Quorate:/m.test(result.stdout)) throw toolFailed(argv, result);
     return parseQuorumtool(result.stdout);
+  }
+
+  async witnessClient(): Promise<WitnessClient> {
+    const [status, socket] = await Promise.all([
+      this.run(['corosync-qdevice-tool', '-s']),
+      this.#tryRun(['ss', '--tcp', '--info', '--numeric', 'state', 'established', `dport = :${witnessPort}`]),
+    ]);
+    return parseWitnessClient(status.stdout, socket?.stdout ?? '');
   }
 
   /**

@@ -10,6 +10,7 @@ import { lineByLine } from '../runner/lineByLine.ts';
  *   while the cluster is idle. Corosync counts a message before the receiving daemon has acted on it, so an
  *   immediate read may return the old state. We read again after a moment without messages.
  * - Corosync logs at once that a link goes down or comes up. Its statistics show it up to 1.5 s later.
+ * - The client of the witness logs every few seconds while it gets no answer, and nothing when it gets one again.
  * - Nothing announces latencies, a poison-pill disk that fails, or a new configuration file, so we read these
  *   at intervals.
  */
@@ -19,16 +20,22 @@ export interface EngineWatcher {
   /** Pacemaker's daemons have exchanged messages. Corosync itself has not changed. */
   onMessages(): void;
   onLinks(): void;
+  onWitness(): void;
   onFigures(): void;
 }
 
 /** The second pause is for a daemon that was too busy to act on the last message during the first. */
 const restPausesMs = [1000, 9000];
 const linksRestPausesMs = [2000, 2000];
+/** The first pause is longer than that between two complaints of the client. */
+const witnessRestPausesMs = [3000, 7000];
 /** A failover causes hundreds of messages, and each read starts several tools while VMs need the processor. */
-const burstMs = { members: 300, messages: 3000 };
+const burstMs = { members: 300, messages: 3000, witness: 5000 };
 /** Pacemaker's daemons communicate through groups of Corosync. */
 const pacemakerMessage = /\bruntime\.services\.cpg\./;
+const loggers = ['corosync', 'corosync-qdevice'];
+/** Each line of Corosync itself begins with the name of a part, such as `[KNET  ]`. */
+const corosyncLine = /^\s*\[/;
 /** Limits the delay if we ever miss a change. Each read starts seven tools. */
 const engineEveryMs = 15 * 60_000;
 /**
@@ -51,10 +58,12 @@ export function watchEngine(runner: Runner, watcher: EngineWatcher): Watch {
     (line !== undefined && pacemakerMessage.test(line) ? messages : members).call(),
   );
   const linksRest = debounce(linksRestPausesMs, () => watcher.onLinks());
+  const witness = throttleAndDebounce(burstMs.witness, () => watcher.onWitness(), witnessRestPausesMs);
   const journal = keepFollowing(
     runner,
-    ['journalctl', '--follow', '--lines=0', '--output=cat', '--identifier=corosync'],
+    ['journalctl', '--follow', '--lines=0', '--output=cat', ...loggers.map((name) => `--identifier=${name}`)],
     (line) => {
+      if (line !== undefined && !corosyncLine.test(line)) witness.call();
       if (line?.includes('[KNET') !== true) return;
       watcher.onLinks();
       linksRest.call();
@@ -63,7 +72,7 @@ export function watchEngine(runner: Runner, watcher: EngineWatcher): Watch {
   return {
     stop: () => {
       for (const timer of timers) clearInterval(timer);
-      for (const each of [members, messages, linksRest]) each.cancel();
+      for (const each of [members, messages, linksRest, witness]) each.cancel();
       runtime.stop();
       journal.stop();
     },
@@ -102,8 +111,8 @@ function keepFollowing(runner: Runner, argv: readonly string[], onLine: (line?: 
 }
 
 /** Acts at once, and again when there have been no calls for a while. */
-function throttleAndDebounce(burst: number, act: () => void): Trigger {
-  const both = [throttle(burst, act), debounce(restPausesMs, act)];
+function throttleAndDebounce(burst: number, act: () => void, pausesMs = restPausesMs): Trigger {
+  const both = [throttle(burst, act), debounce(pausesMs, act)];
   return {
     call: () => {
       for (const each of both) each.call();

@@ -96,9 +96,10 @@ export class PacemakerEngine implements ClusterEngine {
     const running = cmap !== undefined;
     if (!running) parts.forgetSbdTimes();
     const hasPacemaker = running && (await hasAnswer(parts.cib, trouble));
-    const [stats, quorum, pacemaker, fenceHistory, configuration] = await Promise.all([
+    const [stats, quorum, witnessClient, pacemaker, fenceHistory, configuration] = await Promise.all([
       running ? answer(parts.stats, 'corosync', trouble) : Promise.resolve(undefined),
       running ? answer(parts.quorum, 'corosync', trouble) : Promise.resolve(undefined),
+      cmap?.has('quorum.device.model') === true ? optional(parts.witnessClient) : Promise.resolve(undefined),
       hasPacemaker ? answer(parts.pacemaker, 'pacemaker', trouble) : Promise.resolve(undefined),
       hasPacemaker ? answer(parts.fenceHistory, 'pacemaker', trouble) : Promise.resolve(undefined),
       hasPacemaker ? optional(parts.configuration) : Promise.resolve(undefined),
@@ -108,6 +109,7 @@ export class PacemakerEngine implements ClusterEngine {
       cmap,
       stats,
       quorum,
+      witnessClient,
       pacemaker,
       fenceHistory: fenceHistory ?? [],
       configuration,
@@ -319,8 +321,12 @@ export class PacemakerEngine implements ClusterEngine {
         this.#linkLog = undefined;
         tell('links');
       },
+      onWitness: () => {
+        outdated(parts.quorum, parts.witnessClient);
+        tell('state');
+      },
       onFigures: () => {
-        outdated(parts.stats, parts.conf, parts.sbd);
+        outdated(parts.stats, parts.conf, parts.sbd, parts.witnessClient);
         tell('figures');
       },
     });

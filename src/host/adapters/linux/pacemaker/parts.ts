@@ -1,6 +1,7 @@
 import type { Fencing } from '../../../../contract/cluster/clusterState.ts';
 import { CachedValue } from '../../../util/cachedValue.ts';
 import { type Configuration, parseConfiguration } from './configuration.ts';
+import type { WitnessClient } from './corosync/witnessClient.ts';
 import type { PacemakerState } from './crmMon.ts';
 import type { Documents } from './documents.ts';
 import type { EngineTools } from './engineTools.ts';
@@ -34,6 +35,7 @@ export class EngineParts {
   readonly cmap: CachedValue<Map<string, string> | undefined>;
   readonly stats: CachedValue<Map<string, string> | undefined>;
   readonly quorum: CachedValue<Awaited<ReturnType<EngineTools['quorum']>>>;
+  readonly witnessClient: CachedValue<WitnessClient>;
   readonly cib: CachedValue<string>;
   readonly pacemaker: CachedValue<PacemakerState>;
   readonly fenceHistory: CachedValue<Fencing['history'] | undefined>;
@@ -48,6 +50,7 @@ export class EngineParts {
     this.cmap = new CachedValue(() => tools.cmap());
     this.stats = new CachedValue(() => tools.linkStatistics());
     this.quorum = new CachedValue(() => tools.quorum());
+    this.witnessClient = new CachedValue(() => tools.witnessClient());
     this.cib = new CachedValue(() => documents.cib());
     const view = unlessSame((cib) => tools.pacemaker(cib));
     this.pacemaker = new CachedValue(async () => await view(await this.cib.get()));
@@ -83,7 +86,7 @@ export class EngineParts {
   }
 
   outdateAll(): void {
-    for (const part of [this.stats, this.sbd]) part.invalidate();
+    for (const part of [this.stats, this.sbd, this.witnessClient]) part.invalidate();
     this.outdateMembers();
   }
 }
