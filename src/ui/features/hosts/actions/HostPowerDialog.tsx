@@ -43,6 +43,8 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
     (row) => row.name,
   );
   const absent = members.filter(({ member }) => member?.online === false).map((member) => member.name);
+  const witness = costsQuorum ? cluster.view.witness : undefined;
+  const missing = absent.length > 0 ? words.absent(absent) : witness && words.witnessLost(witness.address);
   const inWorkstation = (useConsole(selectVmware)[clusterKey]?.vms ?? []).flatMap((vm) =>
     runsNow(vm) && vm.host.known.address === host.address ? vm.name : [],
   );
@@ -71,9 +73,9 @@ export function HostPowerDialog({ host, clusterKey, clusterId, action, close }: 
       </ol>
       {stuck.length === 0 ? null : <strong>{(migrates ? texts.actions : words).stuck(stuck)}</strong>}
       {inWorkstation.length === 0 ? null : <strong>{words.workstation(inWorkstation)}</strong>}
-      {absent.length === 0 ? null : (
+      {missing === undefined ? null : (
         <p>
-          <strong>{words.absent(absent)}</strong> {costsQuorum ? words.lastVote(name) : words.quorum(name)}
+          <strong>{missing}</strong> {costsQuorum ? words.lastVote(name) : words.quorum(name)}
         </p>
       )}
       {here.length === 0 ? null : (

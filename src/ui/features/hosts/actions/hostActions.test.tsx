@@ -98,3 +98,19 @@ it('keeps an open dialog while the link to the host drops', async () => {
   await act(async () => bridge.setLink(false));
   expect(screen.getByRole('dialog').textContent).toContain('Enter maintenance');
 });
+
+it.each([true, false])(
+  'warns of the last vote before a reboot only if the witness is lost: %s',
+  async (isLost) => {
+    const snapshot = healthy();
+    for (const { sections } of snapshot.hosts)
+      if (sections.cluster) sections.cluster.witness = { address: 'w.lan', votes: !isLost };
+    await act(async () => await renderConsole(<Shown as={HostButtons} />, snapshot));
+    await press('Host');
+    await press('Reboot', 'menuitem');
+    const { textContent } = await screen.findByRole('dialog');
+    expect(
+      /The witness w.lan does not vote. Without kvm2 as well, the cluster has no quorum/.test(textContent),
+    ).toBe(isLost);
+  },
+);

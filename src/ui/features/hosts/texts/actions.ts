@@ -79,6 +79,7 @@ export const power = {
     'They shut down with the host, and start again on another one or when it is back. Otherwise the host stays up.',
   absent: (hosts: readonly string[]) =>
     `${hosts.join(', ')} ${hosts.length === 1 ? 'is' : 'are'} offline already.`,
+  witnessLost: (address: string) => `The witness ${address} does not vote.`,
   lastVote: (host: string) =>
     `Without ${host} as well, the cluster has no quorum. Until a host is back, no VM starts or restarts, and no setting can be changed.`,
   quorum: (host: string) =>
