@@ -6,11 +6,12 @@ import { isOff } from '../../../contract/vm/vm.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { mustBeTheVm } from '../../copies/gate.ts';
 import { nodeNameOf } from '../../host.ts';
+import type { VmRecord } from '../../ports/hypervisor.ts';
 import { localDisksOf, nothingIsShared } from '../../replicas/localDisks.ts';
 import { goingFirst, replicaInUse, replicaLock } from '../../replicas/locks.ts';
 import { momentNow } from '../../replicas/loss.ts';
 import { type Held, heldReplicas, type ReplicaSource, replicaSources } from '../../replicas/records.ts';
-import { standingOf } from '../../store/register/entry.ts';
+import { kvmCopyId, standingOf } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
 import { hasFile, imagePathOf, moveFile, mustReachDiskOf } from '../targets/replica/replicaFiles.ts';
 import { kvmSource, replicaXml, trackingId } from './kvmSource.ts';
@@ -116,17 +117,23 @@ export async function settleDeparture(platform: Replicating, uuid: string): Prom
   // A file on storage that is not mounted must not be mistaken for one that is gone.
   for (const { path } of disks) await mustReachDiskOf(platform, path);
   await replication.commitOverlays(uuid, disks);
-  // The disks stay the VM's own if it has not left, or if it is not off here.
-  if (!hasLeft || (vm !== undefined && !isOff(vm.state))) {
+  // If this was held up, as by a dead disk, a restore may have defined another copy here by now.
+  const present = (await host.hypervisor.vms()).find((each) => each.uuid === uuid);
+  const isLeftover = present !== undefined && kvmCopyId(present.spec.copyMark) === source.copyId;
+  const areInUse = present !== undefined && (isLeftover ? !isOff(present.state) : usesAny(present, disks));
+  if (!hasLeft || areInUse) {
     await replicaSources.write(host, { ...source, move: undefined });
     return;
   }
-  await host.hypervisor.undefine(uuid);
+  if (isLeftover) await host.hypervisor.undefine(uuid);
   await goingFirst(host, replicaLock(uuid), replicaInUse(), async () => {
     await turnDisksIntoReplica(platform, source, move, generation);
     await replicaSources.remove(host, uuid);
   });
 }
+
+const usesAny = ({ spec }: VmRecord, disks: ReplicaSource['disks']): boolean =>
+  spec.disks.some(({ source }) => source?.kind === 'file' && disks.some(({ path }) => path === source.path));
 
 /** Makes the disks that a VM has left behind its replica, whose passes will come from the VM's new host. */
 async function turnDisksIntoReplica(
