@@ -81,6 +81,8 @@ export const sightingSchema = copySchema.extend({
    * has reported a value of a newer release.
    */
   power: z.enum(['on', 'off', 'unknown']).catch('unknown'),
+  /** How long ago Minime last started a copy on KVM, if that was since the boot. Earlier releases omit it. */
+  startedAgoMs: z.number().nonnegative().optional(),
   /** Set if the copy's VMware host starts it at a boot. */
   autostart: z.literal(true).optional(),
   /** Set if the copy's VMware host does not answer, so that this is the last known state. */

@@ -5,7 +5,7 @@ import { isOff } from '../../contract/vm/vm.ts';
 import type { VmwareVm } from '../../contract/vmware/vmwareState.ts';
 import { withTimeout } from '../../util/time.ts';
 import { bringDocuments } from '../cluster/policy/keptDocuments.ts';
-import { startingVms } from '../cluster/run-files/starting.ts';
+import { startedAgoMs, startingVms } from '../cluster/run-files/starting.ts';
 import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { lastStateOf } from '../cluster/vmware-access/lastState.ts';
 import { withHost } from '../cluster/vmware-access/reach.ts';
@@ -98,6 +98,7 @@ export async function copiesSeenHere(host: Host, uuid: string): Promise<Sighting
     id: listedId ?? kvmCopyId(vm?.spec.copyMark),
     host: self,
     power: isOn ? 'on' : 'off',
+    startedAgoMs: await startedAgoMs(host, uuid),
   };
   return [...(isOn || vm !== undefined ? [own] : []), ...ofVmware.filter((each) => each.uuid === uuid)];
 }

@@ -9,6 +9,7 @@ import { lastSeenVms } from '../wanted/vmLists.ts';
 import { type Located, locateCopies } from './locate.ts';
 import { discardedPointNotes, oldHostNotes, replicaNotes } from './notes.ts';
 import { mustNotHaveLeftSince } from './order.ts';
+import { ranMeanwhile } from './words.ts';
 
 /*
  * This file checks that a restore or a move may make another copy the VM: no other copy may be running. It
@@ -68,6 +69,11 @@ export interface Replacing {
    * only makes sure that no copy runs, and returns no notes.
    */
   isMove?: boolean;
+  /**
+   * When the restore began, by `clock.elapsed`. Another copy that has started since has newer data, even if it
+   * is off again. The order does not know of a start that came before it was entered.
+   */
+  since?: number | undefined;
 }
 
 /**
@@ -77,7 +83,7 @@ export interface Replacing {
 export async function mustBeReplaceable(
   host: Host,
   vm: NamedVm,
-  { to, mayRunHere = false, isOfVmware, isMove = false, point, backedUpOn }: Replacing,
+  { to, mayRunHere = false, isOfVmware, isMove = false, point, backedUpOn, since }: Replacing,
 ): Promise<{ notes: string[]; copies: Sighting[]; hadAutostart?: boolean }> {
   const self = await nodeNameOf(host);
   const { hosts: members = [] } = (await clusterHosts(host)) ?? {};
@@ -99,6 +105,9 @@ export async function mustBeReplaceable(
   const existing = currentOthers.find((copy) => copy.silent !== true && involvesVmware(copy));
   if (existing !== undefined && !isMove) throw stillExists(vm.name, existing, to);
   mustAllBeOff(vm, self, found, notReplaced, 'Shut it down first, or restore it as a new VM.');
+  const tookMs = since === undefined ? 0 : host.clock.elapsed() - since;
+  const ran = currentOthers.find(({ startedAgoMs = tookMs }) => startedAgoMs < tookMs);
+  if (ran !== undefined) throw ranMeanwhile(vm.name, { cause: 'restore', ranOn: ran.host });
   if (isMove) return { notes: [], copies: found.copies };
 
   const isDefinedHere = mayRunHere || found.copies.some(isHere);

@@ -57,7 +57,10 @@ export const switchInDoubt = (name: string, { cause }: CopyOrder, why: ErrorInfo
       'Bring the other Linux hosts back. The Overview and "vmcl copies list" then show which copy counts.',
   });
 
-export const ranMeanwhile = (name: string, { cause, ranOn }: CopyOrder): MinimeError =>
+export const ranMeanwhile = (
+  name: string,
+  { cause, ranOn }: Pick<CopyOrder, 'cause' | 'ranOn'>,
+): MinimeError =>
   new MinimeError({
     kind: 'conflict',
     message: `${name} was started on ${ranOn} during its ${cause}, so its disks are not replaced.`,

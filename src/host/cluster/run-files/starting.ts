@@ -55,6 +55,14 @@ export async function gaveUpSince(
   return endedAt > since && endedAt <= host.clock.now() ? gaveUp : undefined;
 }
 
+/** How long ago the last start of this VM here has ended, if it has succeeded. */
+export async function startedAgoMs(host: Host, uuid: string): Promise<number | undefined> {
+  const { endedAt, gaveUp } = (await readNote(pathOf(host, uuid))) ?? {};
+  const now = host.clock.now();
+  // An end in the future is from before the clock was set back.
+  return endedAt === undefined || gaveUp !== undefined || endedAt > now ? undefined : now - endedAt;
+}
+
 /**
  * VMs whose last start here is still in progress or was given up. The hypervisor may show them as shut down
  * on purpose, because a start that hung was destroyed. `running`: VMs that run now, whose notes are removed.

@@ -65,7 +65,8 @@ export async function restoreToVmware(
   const machine = machineOf(parseVmx(vmx));
   const copy = to.name === undefined ? undefined : { name: to.name, uuid: randomUUID() };
   const vm = copy ?? manifest.vm;
-  const replacing = { to: 'vmware', isOfVmware: true, point: summaryOf(point) } as const;
+  const since = host.clock.elapsed();
+  const replacing = { to: 'vmware', isOfVmware: true, point: summaryOf(point), since } as const;
   const others = copy === undefined ? await mustBeReplaceable(host, vm, replacing) : undefined;
   const identityOf = (disk: ManifestDisk): DiskIdentity => restoredIdentity(files, disk, copy !== undefined);
   const notes = [

@@ -60,6 +60,7 @@ export async function checkReplacement(
     mayRunHere: turnOff,
     isOfVmware: isOfVmware(point),
     isMove,
+    since: isMove ? undefined : host.clock.elapsed(),
   };
   // A move is rehearsed while the VM still runs on VMware, and has checked the hosts before it shuts the VM
   // down.
