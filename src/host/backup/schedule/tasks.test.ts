@@ -107,6 +107,21 @@ describe('backup tasks', () => {
     expect(states(tasks)).toEqual(['db cancelled', 'web cancelled']);
   });
 
+  it('keep the error of a restore that was cancelled too late', async () => {
+    const tasks = begin();
+    const error = {
+      kind: 'tool-failed' as const,
+      message: 'web has its restored disks, but does not start.',
+    };
+    const work: TaskWork = (signal) =>
+      new Promise((_resolve, reject) =>
+        signal.addEventListener('abort', () => reject(new MinimeError(error))),
+      );
+    void tasks.add({ ...backup('web'), kind: 'restore' }, work);
+    await tasks.stop();
+    expect(tasks.all()).toMatchObject([{ state: 'cancelled', error }]);
+  });
+
   it('report why they failed, and do not hold up others', async () => {
     const tasks = begin();
     const error = { kind: 'storage' as const, message: 'The repository is full.' };

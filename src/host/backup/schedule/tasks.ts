@@ -209,7 +209,9 @@ export class Tasks {
     } catch (error) {
       const info = toErrorInfo(error);
       const isCancelled = entry.stop.signal.aborted || info.kind === 'cancelled';
-      const why = entry.stop.signal.aborted ? {} : { error: info };
+      // A restore that was cancelled too late has replaced the disks all the same, and its error says so.
+      const isNews = entry.task.kind === 'restore' && !['cancelled', 'internal'].includes(info.kind);
+      const why = entry.stop.signal.aborted && !isNews ? {} : { error: info };
       this.#end(entry, { state: isCancelled ? 'cancelled' : 'failed', ...why });
     }
   }
