@@ -3,6 +3,7 @@ import { MinimeError } from '../../../contract/errors.ts';
 import { policyOf, readPolicy } from '../../cluster/policy/policy.ts';
 import { encodeDefinition } from '../../cluster/quorum-disk/format.ts';
 import { isPaused } from '../../cluster/run-files/pause.ts';
+import { releaseIfHeldBack } from '../../cluster/run-files/retries.ts';
 import { mayRunVms } from '../../cluster/survey/fates.ts';
 import { mustBeStartable } from '../../copies/gate.ts';
 import { mustHaveNoOrder } from '../../copies/order.ts';
@@ -30,7 +31,7 @@ export async function start(host: Host, vms: readonly VmRecord[]): Promise<Probl
     // This request is not sent anywhere, so it cannot arrive late.
     const until = Number.POSITIVE_INFINITY;
     const end = await startVm(host, { home: config.nodeName, definition, timeoutS, until });
-    if (end.outcome === 'running') return;
+    if (end.outcome === 'running') return await releaseIfHeldBack(host, vm.uuid);
     throw new MinimeError({
       kind: 'tool-failed',
       message: `${vm.name} could not be started on ${config.nodeName}.`,

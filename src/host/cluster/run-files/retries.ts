@@ -4,6 +4,7 @@ import type { Host } from '../../host.ts';
 import { writeAtomically } from '../../util/atomicFile.ts';
 import { mkdir, rename, rm } from '../../util/files.ts';
 import { namesIn, readIfExists } from '../../util/filesIfThere.ts';
+import { readActivity } from './activity.ts';
 
 /**
  * VMs that an admin wants to try again now, one file each, for the process of this host that handles their
@@ -18,6 +19,23 @@ export const recheckOnly = 'look-again';
 export async function requestRetry(host: Host, uuid: string, on = ''): Promise<void> {
   await mkdir(folderOf(host), { recursive: true, mode: 0o755 });
   await writeAtomically(join(folderOf(host), uuid), on);
+}
+
+/**
+ * Call this when an admin has started a VM here. If the rejoin holds that VM back, it looks after the VM again.
+ * Otherwise no request is left, since a later failover would take it for the admin's. Never rejects.
+ */
+export async function releaseIfHeldBack(host: Host, uuid: string): Promise<void> {
+  try {
+    const { problems } = await readActivity(host, 'rejoin');
+    const isHeldBack = problems.some(
+      ({ id, down = [] }) =>
+        (id === 'vm-brings-hosts-down' || id === 'vm-ends-again') && down.some((vm) => vm.uuid === uuid),
+    );
+    if (isHeldBack) await requestRetry(host, uuid);
+  } catch (error) {
+    host.log.warn({ error, uuid }, 'cannot tell the rejoin that an admin has started a VM');
+  }
 }
 
 /** Requests that no process has taken yet. */

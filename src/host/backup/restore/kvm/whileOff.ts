@@ -2,6 +2,7 @@ import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
 import { explained } from '../../../adapters/linux/libvirt/explained.ts';
 import { noteFailedStart } from '../../../cluster/run-files/failedStarts.ts';
+import { releaseIfHeldBack } from '../../../cluster/run-files/retries.ts';
 import { mustKeepPledge } from '../../../cluster/survey/pledges.ts';
 import { mustAcceptVms, startOnKvm } from '../../../copies/gate.ts';
 import type { HeldOrder } from '../../../copies/order.ts';
@@ -81,6 +82,7 @@ export const startUnlessOn = (host: Host, vm: Vm): Promise<void> =>
       await noteFailedStart(host, vm, error);
       throw error;
     });
+    await releaseIfHeldBack(host, vm.uuid);
   });
 
 /** Starts a restored VM that did not run on this host before. The host may have entered maintenance meanwhile. */

@@ -4,7 +4,7 @@ import { hasCrashed, nextRestartAt, type PastEnds, recentCrashes } from '../../s
 import { bringsHostsDown, deathsOf, diedOf, type PastStarts } from '../model/deaths.ts';
 import { setPhase } from '../model/phase.ts';
 import { vmBringsHostsDown, vmCrashesRepeatedly } from '../model/problems.ts';
-import { explain, type RoundState, report } from '../model/roundState.ts';
+import { clear, explain, type RoundState, report } from '../model/roundState.ts';
 import type { RoundVm } from '../model/roundVm.ts';
 
 /*
@@ -22,6 +22,7 @@ export async function holdBack(state: RoundState, vms: readonly RoundVm[]): Prom
   const losses = await lossesOf(state, due);
   for (const vm of due) {
     delete vm.heldBack;
+    for (const solved of [vmBringsHostsDown(vm, []), vmCrashesRepeatedly(vm, 0)]) clear(state, solved);
     const finding = (await checkHostDeaths(state, vm, losses)) ?? checkCrashes(state, vm);
     if (finding === undefined) continue;
     report(state, finding);
