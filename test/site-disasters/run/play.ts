@@ -181,6 +181,7 @@ class Game {
     const hasWorked = isSafe ? action.effect?.(judge, given) : undefined;
     const keepsOff = isSafe && action.keepsOff?.(given) === true ? judge.vm(given[0]) : undefined;
     const outcome = action.run(judge, given);
+    scene.noticeWhoIsInSight();
     if (outcome instanceof Promise)
       void judge.follow({ action: name, isSafe, hasWorked, keepsOff }, words, outcome);
   }
