@@ -36,7 +36,8 @@ export function noteSiteStop(failover: FailoverState, observation: Observation, 
   // An admin's shutdown that was in progress may have expired while the site was off.
   const stopping = failover.stopping.filter(({ until }) => until > stop.stamp - 60 * minuteMs);
   for (const { name, bootedAt, vms } of stop.hosts) {
-    if (observation.statuses.get(name)?.known.protected !== true) continue;
+    // If the host has lost its protection since, `observe` reports the VMs that stay off.
+    if (!observation.statuses.has(name)) continue;
     const entry = entryOf(failover, name) ?? { name, bootedAt, wanted: [] };
     if (!failover.hosts.includes(entry)) failover.hosts.push(entry);
     Object.assign(entry, { lostAt: undefined, off: undefined, restarting: undefined });
@@ -47,6 +48,8 @@ export function noteSiteStop(failover: FailoverState, observation: Observation, 
       else want(failover, entry, vm);
     }
   }
+  // A start that was in progress may have ended after the last look, and the host's shutdown leaves a clean mark.
+  for (const vm of failover.down) if (vm.phase === 'starting') vm.ignoresMark = true;
   for (const entry of failover.hosts.filter(({ lostAt }) => lostAt === undefined)) {
     const seen = stop.hosts.find(({ name }) => name === entry.name);
     // A host whose API did not answer may still have been told to power off.

@@ -84,7 +84,7 @@ export class EsxiFailover {
     const names = hosts.map(({ name }) => name);
     const journal = await Journal.open(host, disk, names, await inheritKeeperState(host, disk));
     const opened = new EsxiFailover(host, journal, (await host.machine.identity()).dmiUuid, wake);
-    if (hosts.some((known) => known.protected))
+    if (journal.failover.hosts.length > 0 || hosts.some((known) => known.protected))
       opened.#siteStop = await findSiteStop(host, { ...journal.failover, stamp: journal.stamp });
     return opened;
   }

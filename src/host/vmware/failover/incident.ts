@@ -11,6 +11,7 @@ const causes = {
   failover: { why: 'does not answer', fencing: 'not responding; only VMs guarded by disk locks may start' },
   rejoin: { why: 'is back, and does not run it', fencing: 'it is back' },
   end: { why: 'shows that it has crashed', fencing: undefined },
+  unprotected: { why: 'has lost its protection since the stop of the site', fencing: undefined },
 };
 
 /** Begins a record, and the recovery of these VMs of one host. */

@@ -2,7 +2,7 @@ import { isAwaited } from './afterSiteStop.ts';
 import { afterEnd } from './crashes.ts';
 import { type LostVm, openIncident } from './incident.ts';
 import { addRunning, isNewBoot, noteRunning } from './noteRunning.ts';
-import type { HostStatus, Observation } from './observation.ts';
+import { type HostStatus, hostsRunning, type Observation } from './observation.ts';
 import { close } from './phase.ts';
 import { settle } from './settle.ts';
 import { entryOf, type FailoverState, type HostEntry, isStale } from './state.ts';
@@ -12,6 +12,8 @@ import { asLost, isFree, isWanted } from './vmVerdict.ts';
 export function observe(failover: FailoverState, observation: Observation): void {
   const { statuses, now } = observation;
   const isProtected = (name: string): boolean => statuses.get(name)?.known.protected === true;
+  for (const entry of failover.hosts)
+    if (statuses.has(entry.name) && !isProtected(entry.name)) missStopped(failover, observation, entry);
   for (const vm of failover.down)
     if (!isProtected(vm.from))
       close(failover, observation, vm, 'given-up', {
@@ -26,6 +28,15 @@ export function observe(failover: FailoverState, observation: Observation): void
   for (const vm of failover.down) settle(failover, observation, vm);
   for (const [name, status] of statuses) if (isProtected(name)) follow(failover, observation, status);
   if (observation.isPaused !== true) settleEnded(failover, observation);
+}
+
+/** Minime has shut these VMs down with the site, so it must report that it no longer starts them. */
+function missStopped(failover: FailoverState, observation: Observation, entry: HostEntry): void {
+  const stopped = entry.wanted.filter(
+    (vm) =>
+      vm.stopped === true && isFree(failover, observation, vm) && hostsRunning(observation, vm).length === 0,
+  );
+  openIncident(failover, observation, entry, 'unprotected', stopped);
 }
 
 function settleEnded(failover: FailoverState, observation: Observation): void {
