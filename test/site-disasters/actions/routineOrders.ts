@@ -18,8 +18,11 @@ const offMembers = (scene: Scene): string[] => scene.members.filter((host) => sc
 const bootsOf = ({ site }: Scene, hosts: readonly string[]): Boot[] =>
   hosts.flatMap((host) => site.cluster.host(host).boot ?? []);
 
-const isNetworkWhole = ({ online, site }: Scene): boolean =>
-  online.every((host) => site.cluster.network.connected(host, online[0] ?? host));
+/** A host that was left out of the pause, as one that was fenced before, need not be reached for its end. */
+function canPausedHostsMeet({ scene, routine }: Judge): boolean {
+  const paused = scene.online.filter((host) => routine.mayBePaused.has(host));
+  return paused.every((host) => scene.site.cluster.network.connected(host, paused[0] ?? host));
+}
 
 /** Nothing is under way that could start or stop a VM. */
 const isStill = (judge: Judge): boolean =>
@@ -80,7 +83,7 @@ async function resume(judge: Judge, host: string, without: string[]): Promise<vo
   const { admin, scene, routine } = judge;
   const orders = ++routine.orders;
   const wasSheltered = routine.isSheltered;
-  if (isNetworkWhole(scene)) routine.endShelter();
+  if (canPausedHostsMeet(judge)) routine.endShelter();
   else routine.endShelterWithNextStep();
   try {
     await admin.call(host, 'ha.resume', { without });

@@ -134,7 +134,10 @@ export class Admin {
     const hosts = [failed ?? reporter, ...(isOwed ? [home] : [])];
     /** The hosts that have raised an alarm of their own since, in which the VM was not named. */
     const laterAlarms = new Set<string | undefined>();
-    for (const { subject, text } of letters.slice(letters.indexOf(alarm))) {
+    const outsideAt = this.#scene.outsideAt.get(home) ?? 0;
+    for (const { at, subject, text } of letters.slice(letters.indexOf(alarm))) {
+      // The alarm has ended with the removal of its host. Once that is added again, it has alarms of its own.
+      if (alarm.at < outsideAt && outsideAt < at) return undefined;
       const withoutQuorum = /(\w+) has no quorum/.exec(subject)?.[1];
       if (withoutQuorum !== undefined && !text.includes(` ${vm} (`)) laterAlarms.add(withoutQuorum);
       // This mail has ended the alarm, and has said that the VM does not run.

@@ -43,6 +43,8 @@ export class Scene {
   readonly #switchedOnAt = new Map<string, number>();
   /** When the cluster has last reset each host. */
   readonly resetAt = new Map<string, number>();
+  /** When each Linux host was last seen outside the cluster. */
+  readonly outsideAt = new Map<string, number>();
   readonly #outOfSightAt = new Map<string, number>();
 
   constructor(site: VmwareSite, traits: readonly string[]) {
@@ -235,6 +237,7 @@ export class Scene {
     if (this.declaredOff.size > 0 && this.online.length > 0)
       for (const host of this.#unwitnessed) this.declaredOff.delete(host);
     for (const host of [...this.site.cluster.hosts.keys(), ...this.site.esxi.hosts.keys()]) {
+      if (!isEsxi(host) && !this.belongs(host)) this.outsideAt.set(host, this.now);
       const isInSight = isEsxi(host)
         ? canHaveKeeper && !this.has(`unplug ${host}`, `hostd-hangs ${host}`, `lose-storage ${host}`)
         : this.members.includes(host) && this.hasQuorum(host) && !this.isHalfDeployed;
