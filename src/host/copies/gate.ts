@@ -195,7 +195,7 @@ export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal):
   // A restore that ends after the guests were stopped would keep this host on beyond the time of the stop.
   if ((await readSiteStop(host))?.isOrdered === true)
     throw new MinimeError({
-      kind: 'conflict',
+      kind: 'busy',
       message: `${vm.name} was not started, because the site is shutting down.`,
       remedy: 'If it does not start when the site is on again, start it then.',
     });

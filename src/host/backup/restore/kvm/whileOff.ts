@@ -118,12 +118,17 @@ const leftOff = (name: string, error: unknown, failure: unknown): MinimeError =>
   });
 
 /** `replaced`: files of its former disks. */
-export const notStarted = (name: string, replaced: readonly string[], error: unknown): MinimeError =>
+export const notStarted = (
+  name: string,
+  replaced: readonly string[],
+  error: unknown,
+  isLeftToAgent = false,
+): MinimeError =>
   new MinimeError({
     kind: 'tool-failed',
     message: `${name} has its restored disks, but does not start. It is off.`,
     cause: [error instanceof Error ? error.message : String(error), toErrorInfo(error).cause]
       .join(' ')
       .trim(),
-    remedy: `${toErrorInfo(explained(error)).remedy ?? 'Fix the cause.'} Then start it.${replaced.length === 0 ? '' : ` Its former disks are still there: ${replaced.join(', ')}.`}`,
+    remedy: `${isLeftToAgent ? 'Minime starts it as soon as it can.' : `${toErrorInfo(explained(error)).remedy ?? 'Fix the cause.'} Then start it.`}${replaced.length === 0 ? '' : ` Its former disks are still there: ${replaced.join(', ')}.`}`,
   });

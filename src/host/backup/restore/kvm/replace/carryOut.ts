@@ -45,7 +45,12 @@ export async function carryOut(host: Host, decided: Decided, order: HeldOrder): 
     options.start === true || wasTurnedOff
       ? await (situation.addsRunningVm ? startIfAccepted : startUnlessOn)(host, vm).then(
           () => undefined,
-          (error: unknown) => notStarted(vm.name, result.replaced, error).info,
+          (error: unknown) => {
+            // Such as a stop of the site. The order's wish keeps the VM in the run record.
+            const isLeftToAgent = situation.cause === 'restore' && toErrorInfo(error).kind === 'busy';
+            if (isLeftToAgent) order.leaveToAgent();
+            return notStarted(vm.name, result.replaced, error, isLeftToAgent).info;
+          },
         )
       : undefined;
   const withoutAutostart = hasAutostart ? await giveAutostart(host, situation) : [];
