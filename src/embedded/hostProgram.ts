@@ -206,11 +206,16 @@ async function answer(
   const { boot } = cluster.host(name);
   if (boot === undefined) return new Promise(() => undefined);
   const { host, life } = cluster.program(boot);
-  try {
-    return await callOf(host, asker, call, params);
-  } finally {
-    life.end();
-  }
+  return await new Promise((resolve, reject) => {
+    const cutOff = (): void =>
+      reject(new MinimeError({ kind: 'unreachable', message: `${name} does not answer.`, host: name }));
+    life.onEnd(() => {
+      if (boot.life.over) cluster.options.clock.after(cluster.options.timing.deadPeerMs, cutOff);
+    });
+    callOf(host, asker, call, params)
+      .finally(() => life.end())
+      .then(resolve, reject);
+  });
 }
 
 const callOf = <K extends DispatchCallName>(

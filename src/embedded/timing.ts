@@ -29,6 +29,8 @@ export const labTiming = {
   messageMs: 5,
   /** The SSH client gives up if there is no answer. */
   connectTimeoutMs: 3_000,
+  /** SSH's keepalives end a call to a host that has died. Real ones are quicker, but no code may rely on that. */
+  deadPeerMs: 30_000,
   /** Changing a document that all hosts share. */
   documentMs: 20,
   /** Deployment: the package manager installs the missing packages; Corosync, SBD and Pacemaker start. */

@@ -16,7 +16,7 @@ export interface EmbeddedPeersOptions {
   from: string;
   /** True if a message can reach that host now. */
   reaches: (host: string) => boolean;
-  /** Lets the host answer, with a new program for each call. Never settles if the host dies first. */
+  /** Lets the host answer, with a new program for each call. If the host dies first, it rejects much later. */
   answer: (host: string, name: DispatchCallName, params: unknown) => Promise<unknown>;
   /** Calls from a host to itself are answered by the calling program. */
   answerMyself: (name: DispatchCallName, params: unknown) => Promise<unknown>;
