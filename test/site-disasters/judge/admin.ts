@@ -165,10 +165,11 @@ export class Admin {
     })?.subject;
   }
 
-  /** True if no host has quorum, and a mail has said so. */
+  /** True if no host has quorum, a mail has said so, and the admin has read the problems, which may name VMs. */
   get knowsOfNoQuorum(): boolean {
     return (
       this.keeper === undefined &&
+      this.problems.length > 0 &&
       this.#scene.site.mails.some((subject) => /has no quorum|engine of \w+ does not run/.test(subject))
     );
   }

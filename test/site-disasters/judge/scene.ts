@@ -214,6 +214,23 @@ export class Scene {
     return met !== undefined && parted !== undefined && parted.at - met.at < 15_000;
   }
 
+  /**
+   * True if `host` is one of two, has booted, and has last heard of the other that its SBD had stopped. No fencing
+   * proves anything then, and an admin's word has ended with the boot.
+   */
+  hasPartnerWithoutSbd(host: string): boolean {
+    const [partner, third] = this.members.filter((each) => each !== host);
+    const lastOf = (pattern: RegExp): number =>
+      this.site.events.findLastIndex((event) => pattern.test(`${event.host} ${event.text}`));
+    const stopped = lastOf(new RegExp(`> stop-engine(-unseen)? ${partner}$`));
+    const confirmed = lastOf(new RegExp(` ${partner} is fenced: confirmed by hand`));
+    return (
+      third === undefined &&
+      stopped > lastOf(new RegExp(` members: ${this.members.join(' ')}$`)) &&
+      lastOf(new RegExp(`^${host} is switched on`)) > Math.max(stopped, confirmed)
+    );
+  }
+
   /** The keeper runs where the quorum disk of the first member is mounted. */
   get canHaveKeeper(): boolean {
     const [home] = this.members;

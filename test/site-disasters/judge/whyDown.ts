@@ -62,6 +62,8 @@ function whyDownOnKvm(scene: Scene, vm: VmWatch): Reason | undefined {
   if (sentTo !== undefined && sentTo !== home && isSilent(sentTo)) return 'not-proved-off';
   const isShared = vm.currentCopies.some(({ disk }) => disk.startsWith('/shared'));
   if (!isShared && scene.online.includes(home) && scene.lacksDataDisk(home)) return 'data-disk-has-failed';
+  // The other host may run it from its replica.
+  if (vm.replica !== undefined && scene.hasPartnerWithoutSbd(home)) return 'not-proved-off';
   if (scene.online.includes(home) && scene.hasQuorum(home))
     return canStartVms(scene, home) ? whyNoRoom(scene, vm, [home]) : 'host-is-unfit';
   if (!isShared && vm.replica === undefined) return 'disk-is-away';
