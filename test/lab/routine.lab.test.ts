@@ -43,6 +43,7 @@ const untilVotes = (host, pattern) =>
   waitUntil(`the votes of ${host} match ${pattern}`, async () =>
     pattern.test(await tell(host, 'corosync-quorumtool -s')),
   );
+const witnessService = (verb) => site.sh('n3', `systemctl ${verb} corosync-qnetd`);
 const untilWitness = (host, state) =>
   waitUntil(
     `the witness of ${host} is in the state "${state}"`,
@@ -150,18 +151,35 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
     expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
   });
 
-  test('the partner returns to a survivor whose witness is silent, and no host is reset', async () => {
+  test.each([
+    ['is silent', () => site.lab.cutLink('n3', 0), () => site.lab.mendLink('n3', 0)],
+    ['refuses connections', () => witnessService('stop'), () => witnessService('start')],
+  ])('the partner returns to a survivor whose witness %s, and no host is reset', async (_, lose, mend) => {
     const boots = await bootIds(site, ['n2']);
     await tell('n1', 'systemctl poweroff').catch(() => '');
     await untilOff(site, ['n1']);
-    await site.lab.cutLink('n3', 0);
+    await lose();
     await untilWitness('n2', 'lost');
     await site.lab.boot('n1');
     await untilVotes('n1', /Nodes: +2[^]*Quorate: +Yes/);
     await sleep(resetMs);
-    await site.lab.mendLink('n3', 0);
+    await mend();
     await site.untilHealthy();
     expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
+  });
+
+  test('a cluster that drops the vote, as release 0.4.1 has deployed it, keeps it once it is deployed again', async () => {
+    const boots = await bootIds(site);
+    const isWarned = async () => (await problems('n2')).includes('warning witness-rule-outdated');
+    const asBefore = `sed -i 's/algorithm: lms/algorithm: ffsplit/' /etc/corosync/corosync.conf
+      corosync-cmapctl -s quorum.device.net.algorithm str ffsplit; systemctl restart corosync-qdevice`;
+    for (const host of site.hosts) await site.sh(host, asBefore);
+    await waitUntil('n2 warns', isWarned);
+    await site.deploy('witness');
+    await waitUntil('n2 warns no more', async () => !(await isWarned()));
+    for (const host of site.hosts)
+      expect(await tell(host, 'corosync-qdevice-tool -s')).toMatch(/Algorithm:\s+LMS[^]*State:\s+Connected/);
+    expect(await bootIds(site)).toEqual(boots);
   });
 });
 
