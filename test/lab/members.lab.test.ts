@@ -94,10 +94,10 @@ describe('a cluster that changes while it runs', { concurrent: false }, () => {
     test('it grows from two hosts and a witness, and another console finishes that', async () => {
       const operationId = await startChange(admin, site.clusterId, { add: newHost(admin, 'n4') });
       await admin.until('the hosts are half configured', ({ operations }) => {
-        const { steps, error } = operations.find(({ id }) => id === operationId);
-        expect(error).toBeUndefined();
+        const { steps, error, state: outcome } = operations.find(({ id }) => id === operationId);
+        expect([outcome, error]).toEqual(['running', undefined]);
         return steps.some(
-          ({ id, state }) => id === 'configure/n4/files/etc/minime/manifest.json' && state === 'done',
+          ({ id, state }) => id === 'configure/n4/files/etc/corosync/corosync.conf' && state === 'done',
         );
       });
       await admin.call('operations.cancel', { operationId });
