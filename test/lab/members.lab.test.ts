@@ -113,6 +113,8 @@ describe('a cluster that changes while it runs', { concurrent: false }, () => {
       }
       await admin.call('hosts.connect', { hostId: admin.hostIds.get('n4') });
       await expectProtected(['n1', 'n2', 'n4'], { fencing: 'sbd-watchdog' });
+      // This console has not seen n4 join.
+      await admin.confirmMembers();
       expect(await isWitness('n3')).toBe(false);
     });
 
