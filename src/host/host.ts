@@ -54,6 +54,7 @@ export type ExclusiveWork =
   | 'copies'
   | 'import'
   | 'pause'
+  | 'witness'
   | 'shutdown'
   | `order-${string}`
   | `power-on-${string}`

@@ -19,6 +19,7 @@ const all = ['n1', 'n2', 'n3'];
 /** SBD has reset a host by then if it is going to: the lab's slowest took 14 s from the loss of quorum. */
 const resetMs = 25_000;
 const graceS = 30;
+const allVotes = /Expected votes: +3[^]*Total votes: +3[^]*1 +Qdevice/;
 
 let site;
 let tests = 0;
@@ -130,8 +131,7 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
     await untilRunning(site, { n2: 'quick slow' });
     await site.lab.boot('n1');
     await site.untilHealthy();
-    for (const host of site.hosts)
-      await untilVotes(host, /Expected votes: +3[^]*Total votes: +3[^]*1 +Qdevice/);
+    for (const host of site.hosts) await untilVotes(host, allVotes);
     expect([await running(site), await tell('n2', 'ls /var/lib/minime/survivor.json')]).toEqual([
       ['', 'quick slow'],
       expect.stringContaining('No such file'),
@@ -166,6 +166,39 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
     await mend();
     await site.untilHealthy();
     expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
+  });
+
+  test('a partner that is back, but cut off, does not take the vote when the witness restarts', async () => {
+    const boots = await bootIds(site, ['n2']);
+    await tell('n1', 'systemctl poweroff').catch(() => '');
+    await untilOff(site, ['n1']);
+    for (const link of [1, 2]) await site.lab.cutLink('n1', link);
+    await site.lab.boot('n1');
+    await waitUntil('n1 stands back', async () => (await tell('n1', 'ls /run/minime')).includes('unasked'));
+    await witnessService('restart');
+    await sleep(resetMs);
+    expect(await tell('n1', 'echo n2 | vmcl confirm-off n2')).toContain('n2 is not off');
+    await site.lab.heal();
+    await site.untilHealthy();
+    await untilVotes('n1', allVotes);
+    expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);
+  });
+
+  test('without its partner and the witness, a host goes on when an admin confirms, and all votes return with them', async () => {
+    await site.lab.kill(...all);
+    await site.lab.boot('n2');
+    await waitUntil('Pacemaker runs', async () => /Current DC: n2/.test(await tell('n2', 'crm_mon -1')));
+    const boots = await bootIds(site, ['n2']);
+    await site.sh('n2', 'echo n1 | vmcl confirm-off n1');
+    await untilRunning(site, { n2: 'quick slow' });
+    expect(await problems('n2')).toContain('warning hosts-left-out');
+    await site.lab.boot('n1');
+    await untilVotes('n2', /Nodes: +2[^]*Quorate: +Yes[^]*Expected votes: +3/);
+    await site.lab.boot('n3');
+    await site.untilHealthy();
+    for (const host of site.hosts) await untilVotes(host, allVotes);
+    expect(await tell('n2', 'corosync-cmapctl -g quorum.device.votes')).toContain('= 1');
+    expect([await bootIds(site, ['n2']), await running(site)]).toEqual([boots, ['', 'quick slow']]);
   });
 
   test('a cluster that drops the vote, as release 0.4.1 has deployed it, keeps it once it is deployed again', async () => {

@@ -97,8 +97,12 @@ describe('two hosts that share nothing', { concurrent: false }, () => {
     const quorum = async () => (await lab.run('n1', ['corosync-quorumtool', '-s'])).stdout;
     await Promise.all(site.hosts.map((host) => lab.kill(host)));
     await lab.boot('n1');
+    await untilSaid('n1', /waits for n2/);
+    // Otherwise the agent would stop the client again.
+    await site.sh('n1', 'systemctl stop minime-agent; systemctl start corosync-qdevice');
     await waitUntil('the witness votes for n1', async () => /Total votes: +2/.test(await quorum()));
     expect(await quorum()).toMatch(/Quorate: +No/);
+    await site.sh('n1', 'systemctl start minime-agent');
     await site.sh('n3', 'systemctl stop corosync-qnetd');
     await lab.boot('n2');
     await waitUntil('web runs', async () => (await lab.guests.list('n1', 'running')).includes('web'));

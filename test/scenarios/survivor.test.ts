@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { partition } from '../../src/embedded/breakage.ts';
+import { healNetwork, partition } from '../../src/embedded/breakage.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { errors, happened, places, problemIds, setWitness, withSite } from './run/routineSite.ts';
 
@@ -8,6 +8,12 @@ const bothOn = (host) => ({ db: host, web: host });
 async function lose(site, host) {
   site.cluster.kill(host);
   await site.wait(60);
+}
+
+/** The host still reaches the witness. */
+function cutHeartbeat({ cluster }, host) {
+  cluster.network.keepsGateway.add(host);
+  partition(cluster, [host]);
 }
 
 async function boot(site, ...hosts) {
@@ -113,3 +119,66 @@ it.each([
     expect(Object.values(places(site)).join()).toMatch(/^n[23],n[23]$/);
   }),
 );
+
+it.each([
+  ['n1', 'n2'],
+  ['n2', 'n1'],
+])('%s, which is back but cut off, does not take the vote when the witness restarts', (lost, survivor) =>
+  withSite('witness', async (site) => {
+    await lose(site, lost);
+    cutHeartbeat(site, lost);
+    await boot(site, lost);
+    setWitness(site, false);
+    await site.wait(30);
+    setWitness(site, true);
+    await site.wait(60);
+    expect([happened(site, /is reset/), places(site)]).toEqual([[], bothOn(survivor)]);
+    await expect(site.order(lost, 'fence.confirm', { target: survivor })).rejects.toThrow('is not off');
+    healNetwork(site.cluster);
+    await site.wait(120);
+    expect(await errors(site, lost)).toEqual([]);
+    await lose(site, survivor);
+    expect(places(site)).toEqual(bothOn(lost));
+  }),
+);
+
+it.each([
+  ['the survivor', true],
+  ['a host that has not taken over', false],
+])('without its partner and the witness, %s goes on after a boot on the word of an admin', (_, hasSurvived) =>
+  withSite('witness', async (site) => {
+    site.cluster.kill('n1');
+    if (hasSurvived) await site.wait(60);
+    site.cluster.kill('n2');
+    setWitness(site, false);
+    await boot(site, 'n2');
+    expect(places(site)).toEqual(bothOn(''));
+    expect((await errors(site, 'n2')).includes('error witness-lost')).toBe(hasSurvived);
+    await site.order('n2', 'fence.confirm', { target: 'n1' });
+    await site.wait(30);
+    if (!hasSurvived) await site.order('n2', 'replica.start', { uuid: uuidOf('db'), acceptedS: 9999 });
+    expect(places(site)).toEqual(bothOn('n2'));
+    expect(await problemIds(site, 'n2')).toContain('warning hosts-left-out');
+    setWitness(site, true);
+    await boot(site, 'n1');
+    expect([await errors(site), site.cluster.guests.doubleStarts]).toEqual([[], []]);
+    // The witness counts again, so a split leaves one side with quorum.
+    site.events.length = 0;
+    cutHeartbeat(site, 'n2');
+    await site.wait(90);
+    expect([new Set(happened(site, /is reset/)), places(site)]).toEqual([
+      new Set(['n2 is reset']),
+      bothOn('n1'),
+    ]);
+  }),
+);
+
+it('a survivor does not resume in silence while the witness is lost, since it would get no quorum', () =>
+  withSite('witness', async (site) => {
+    await lose(site, 'n1');
+    await site.order('n2', 'ha.pause', { minutes: 30 });
+    setWitness(site, false);
+    await expect(site.order('n2', 'ha.resume', { without: ['n1'] })).rejects.toMatchObject({
+      info: { cause: 'The witness gives n2 no vote.' },
+    });
+  }));

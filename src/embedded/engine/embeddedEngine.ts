@@ -219,6 +219,12 @@ export class EmbeddedEngine {
     this.#look();
   }
 
+  setWitnessClient(boot: Boot, change: Parameters<Members['setWitnessClient']>[1]): void {
+    if (change.votesAlone === true && !this.#hadQuorum.has(boot)) this.#standings.forgetAll();
+    this.#members.setWitnessClient(boot, change);
+    this.#look();
+  }
+
   stopWaiting(boot: Boot): void {
     // A host that has been alone since its boot knows nothing of the other, whose engine may run all the same.
     if (!this.#hadQuorum.has(boot) && this.#members.seenBy(boot).length === 1) this.#standings.forgetAll();

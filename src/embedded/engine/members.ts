@@ -3,6 +3,7 @@ import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';
 import type { EngineEventLog } from './happenings.ts';
 import { newVoter, sidesOf, type Tally, tally, type Voter } from './membership.ts';
+import { Witness, type WitnessClient } from './witness.ts';
 
 export interface MembersOptions {
   clock: WorldClock;
@@ -21,14 +22,13 @@ export class Members {
   readonly #options: MembersOptions;
   readonly #up = new Map<string, Boot>();
   readonly #views = new Map<Boot, readonly Boot[]>();
-  #votedFor: Boot | undefined;
+  readonly #witnessMachine: Witness | undefined;
   readonly #voters = new WeakMap<Boot, Voter>();
-  /** The side in which a host has quorum with the witness's vote. */
-  readonly #keepsVoteIn = new WeakMap<Voter, readonly Boot[]>();
   readonly #silence = new LostContacts();
 
   constructor(options: MembersOptions) {
     this.#options = options;
+    this.#witnessMachine = options.reachesWitness && new Witness(options.reachesWitness);
   }
 
   /** Hosts with a running engine, in order of preference. */
@@ -41,6 +41,7 @@ export class Members {
     this.#up.set(boot.host, boot);
     this.#views.set(boot, [boot]);
     this.#voters.set(boot, newVoter());
+    this.#witnessMachine?.join(boot);
     boot.life.onEnd(() => this.#silence.noteDead(boot, this.#options.clock.now()));
     this.networkChanged();
   }
@@ -67,19 +68,21 @@ export class Members {
     for (const member of this.#sideOf(boot)) this.#voter(member).waits = false;
   }
 
-  /** The votes as this host counts them. `witness` is undefined if the cluster has none, and 0 if it is silent. */
-  votesOf(boot: Boot): Tally & { witness: 0 | 1 | undefined } {
+  /** The votes as this host counts them. `witness` is undefined if the cluster has none. */
+  votesOf(boot: Boot): Tally & { witness: ReturnType<Witness['stateOf']> | undefined } {
     const side = this.#sideOf(boot);
-    const vote = this.#witnessVote(side);
-    const isSilent = this.#options.reachesWitness?.(boot.host) === false;
-    return { ...this.#tally(side), witness: vote === 1 && isSilent ? 0 : vote };
+    return { ...this.#tally(side), witness: this.#witness?.stateOf(boot, side) };
+  }
+
+  setWitnessClient(boot: Boot, change: Partial<WitnessClient>): void {
+    if (this.#witness !== undefined) Object.assign(this.#witness.clientOf(boot), change);
   }
 
   /** Like `corosync-quorumtool -e`. False, and without effect, if the side would not have the votes it needs. */
   expectVotes(boot: Boot, expected: number): boolean {
     const side = this.#sideOf(boot);
     const changed = side.map((member) => ({ ...this.#voter(member), expected }));
-    const { total, needed } = tally(changed, this.#options.hosts.length, this.#witnessVote(side));
+    const { total, needed } = tally(changed, this.#options.hosts.length, this.#witness?.voteFor(side));
     if (total > expected || total < needed) return false;
     for (const member of side) this.#voter(member).expected = expected;
     return true;
@@ -109,7 +112,7 @@ export class Members {
       // Hosts whose connection broke only a moment ago still consider each other members.
       return silent === 'no' || (silent === 'for-a-moment' && this.#views.get(a)?.includes(b) === true);
     });
-    this.#electWithWitness(sides);
+    this.#witness?.elect(sides, (boot) => this.#voter(boot).isQuorate);
     const quorate = sides.filter((side) => this.#count(side));
     for (const side of sides) {
       const names = side.map(({ host }) => host).join(' ');
@@ -134,51 +137,31 @@ export class Members {
 
   /** Counts the votes of a side, and lets its hosts remember the result. True if it has quorum. */
   #count(side: readonly Boot[]): boolean {
-    for (const boot of side) this.#dropKeptVote(boot, side);
+    const witness = this.#witness;
+    for (const boot of side)
+      if (witness?.dropsVoteAtJoin(boot, side) === true)
+        Object.assign(this.#voter(boot), { isQuorate: false, waits: true });
     const { expected, isQuorate } = this.#tally(side);
-    const vote = this.#witnessVote(side);
-    const isAsConfigured = expected === this.#options.hosts.length + (vote === undefined ? 0 : 1);
-    for (const voter of side.map((boot) => this.#voter(boot))) {
-      Object.assign(voter, { expected: isAsConfigured ? undefined : expected, isQuorate, waits: !isQuorate });
-      this.#keepsVoteIn.set(voter, isQuorate && vote === 1 ? side : []);
+    const vote = witness?.voteFor(side);
+    const isAsConfigured = witness !== undefined || expected === this.#options.hosts.length;
+    for (const boot of side) {
+      const counted = { expected: isAsConfigured ? undefined : expected, isQuorate, waits: !isQuorate };
+      Object.assign(this.#voter(boot), counted);
+      if (witness !== undefined) witness.clientOf(boot).votedIn = isQuorate && vote === 1 ? side : [];
     }
     return isQuorate;
   }
 
-  /** `lms`: of two halves that reach the witness, the one that has its vote keeps it. Else the first gets it. */
-  #electWithWitness(sides: readonly (readonly Boot[])[]): void {
-    const asking = sides
-      .flatMap((side) => (side.length === 1 ? side : []))
-      .filter(({ host }) => this.#options.reachesWitness?.(host));
-    const seasoned = asking.find((boot) => this.#voter(boot).isQuorate);
-    this.#votedFor = asking.find((boot) => boot === this.#votedFor) ?? seasoned ?? asking[0];
-  }
-
-  #witnessVote(side: readonly Boot[]): 0 | 1 | undefined {
-    const { hosts, reachesWitness } = this.#options;
-    if (reachesWitness === undefined || hosts.length !== 2) return undefined;
-    const hasVote = (boot: Boot): boolean =>
-      reachesWitness(boot.host) ? side.length > 1 || boot === this.#votedFor : this.#keepsVote(boot, side);
-    return side.some(hasVote) ? 1 : 0;
-  }
-
-  /** `lms`: a host with quorum keeps the vote of a silent witness until the members change. */
-  #keepsVote(boot: Boot, side: readonly Boot[]): boolean {
-    const before = this.#keepsVoteIn.get(this.#voter(boot)) ?? [];
-    return before.length === side.length && before.every((member) => side.includes(member));
-  }
-
-  /** When the partner joins, a kept vote may be gone before the partner's is counted. That arms `wait_for_all`. */
-  #dropKeptVote(boot: Boot, side: readonly Boot[]): void {
-    const voter = this.#voter(boot);
-    const wasAlone = this.#keepsVoteIn.get(voter)?.length === 1;
-    if (wasAlone && side.length > 1 && this.#options.reachesWitness?.(boot.host) === false)
-      Object.assign(voter, { isQuorate: false, waits: true });
+  /** Undefined unless the cluster has two hosts and a witness. */
+  get #witness(): Witness | undefined {
+    return this.#options.hosts.length === 2 ? this.#witnessMachine : undefined;
   }
 
   #tally(side: readonly Boot[]): Tally {
+    if (side.some((boot) => this.#witness?.clientOf(boot).votesAlone))
+      return { expected: 1, total: 1, needed: 1, isQuorate: true };
     const voters = side.map((boot) => this.#voter(boot));
-    return tally(voters, this.#options.hosts.length, this.#witnessVote(side));
+    return tally(voters, this.#options.hosts.length, this.#witness?.voteFor(side));
   }
 
   #sideOf(boot: Boot): readonly Boot[] {

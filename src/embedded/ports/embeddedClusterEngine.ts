@@ -102,8 +102,7 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     };
     if (this.#options.isAlone) state.alone = true;
     if (waitsFor !== undefined) state.waitsFor = waitsFor;
-    if (witness !== undefined && boot.engineUp)
-      state.witness = { address: witnessAddress, votes: witness === 1 };
+    if (witness !== undefined && boot.engineUp) state.witness = { address: witnessAddress, ...witness };
     if (!hasPacemaker && machine.engineHeld !== undefined) state.isHeld = true;
     if (isDiskless && hasPacemaker) state.timing = { stonithWatchdogTimeoutS: 2 * watchdogTimeoutS };
     if (inMaintenance()) state.inMaintenance = true;
@@ -174,6 +173,14 @@ export class EmbeddedClusterEngine implements ClusterEngine {
 
   async stopWaiting(): Promise<void> {
     this.#options.engine.stopWaiting(this.#options.boot);
+  }
+
+  async askWitness(isAsked: boolean): Promise<void> {
+    this.#options.engine.setWitnessClient(this.#options.boot, { isRunning: isAsked });
+  }
+
+  async countWitness(isCounted: boolean): Promise<void> {
+    this.#options.engine.setWitnessClient(this.#options.boot, { isCounted, votesAlone: !isCounted });
   }
 
   async hold(parts: 'pacemaker' | 'all', { isLasting }: { isLasting: boolean }): Promise<void> {

@@ -21,6 +21,17 @@ export interface ResourceFailure {
   at?: number;
 }
 
+/** See `ClusterSection` for the fields that it has too. */
+export interface WitnessState {
+  address: string;
+  votes: boolean;
+  dropsVote?: true;
+  /** The program that asks the witness. One that is `answered` may still be refused the vote. */
+  client: 'answered' | 'unanswered' | 'stopped';
+  /** Set while `countWitness` has taken its vote out of the count. */
+  isUncounted?: true;
+}
+
 /** Raw state of the cluster engine, before any assessment. */
 export interface EngineState {
   engine: 'none' | 'stopped' | 'running';
@@ -34,8 +45,7 @@ export interface EngineState {
   votes?: { expected: number; total: number; needed: number };
   /** The only host that has not been seen since the engine started, if quorum depends on it. */
   waitsFor?: string;
-  /** See `ClusterSection`. */
-  witness?: { address: string; votes: boolean; dropsVote?: true };
+  witness?: WitnessState;
   /** Set while `hold` keeps the engine from starting. */
   isHeld?: true;
   members: Member[];
@@ -125,6 +135,13 @@ export interface ClusterEngine {
   retryStartup(): Promise<string[]>;
   /** Ends Corosync's wait for all votes, until the next loss of quorum. A majority is still needed. */
   stopWaiting(): Promise<void>;
+  /** Starts or stops the program that asks the witness. This host has its vote only while that runs. */
+  askWitness(isAsked: boolean): Promise<void>;
+  /**
+   * With `false`, one of two hosts has quorum by its own vote, until it meets the other or Corosync restarts. Call it
+   * with `true` only while both are members.
+   */
+  countWitness(isCounted: boolean): Promise<void>;
   /**
    * Stops Pacemaker cleanly, after which SBD no longer resets this host for a loss of quorum. With `all`, also
    * stops Corosync and SBD, unless the host is shutting down. They stay stopped until `release`, or until the

@@ -179,6 +179,28 @@ export const routine: Mutation[] = [
     },
   },
   {
+    name: 'waiting-host-stands-back',
+    promise: 'A host that waits for its partner does not take the vote of the witness from it.',
+    file: 'src/host/store/witnessVote.ts',
+    from: "witness.client === 'stopped' ? undefined : 'stand-back'",
+    to: 'undefined',
+    caughtBy: {
+      file: 'test/scenarios/survivor.test.ts',
+      name: 'n1, which is back but cut off, does not take the vote when the witness restarts',
+    },
+  },
+  {
+    name: 'witness-knows-better',
+    promise: 'A host does not go on without a witness that gives its vote to the other.',
+    file: 'src/host/store/witnessVote.ts',
+    from: "witness?.votes === false && witness.client === 'answered'",
+    to: "witness?.votes === false && witness.address === ''",
+    caughtBy: {
+      file: 'test/scenarios/survivor.test.ts',
+      name: 'n1, which is back but cut off, does not take the vote when the witness restarts',
+    },
+  },
+  {
     name: 'survivor-outlasts-boot',
     promise: 'The survivor of two starts its VMs after a boot.',
     file: 'src/host/store/survivor.ts',

@@ -6,6 +6,7 @@ import { noteEvent } from '../../cluster/history/note.ts';
 import type { Host } from '../../host.ts';
 import { doubtOwnGenerations, doubtReplicatedVms } from '../../replicas/generation.ts';
 import { goOnUnchecked } from '../../store/voters.ts';
+import { confirmOffBeforeWitness } from '../../store/witnessVote.ts';
 import { writeUntilReboot } from '../../util/atomicFile.ts';
 import { rm } from '../../util/files.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
@@ -33,7 +34,7 @@ export async function confirmFence(
   target: string,
   by?: string,
 ): Promise<{ stillMissing?: string[] }> {
-  await host.engine.confirmFenced(target);
+  await confirmOffBeforeWitness(host, target);
   // The admin's word must take effect even if this fails. Later writes here are then kept as an outdated copy.
   await doubtReplicatedVms(host).catch(logFailedDoubt(host));
   await goOnUnchecked(host);

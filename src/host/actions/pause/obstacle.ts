@@ -34,8 +34,7 @@ export function obstacleToResuming(
       };
   }
   const unheard = names.filter((name) => reports.get(name)?.hasWitnessVote === false);
-  // A host that is alone is not reset: it either gets no quorum, or keeps it without the witness.
-  if (unheard.length === 0 || without.includes(theWitness) || names.length < 2) return undefined;
+  if (unheard.length === 0 || without.includes(theWitness)) return undefined;
   return {
     cause: `The witness gives ${listed(unheard)} no vote.`,
     remedy:

@@ -28,6 +28,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
   const members = await Promise.all(state.members.map((member) => withLoss(host, member)));
   const { watchdog } = state.fencing;
   const test = await lastWatchdogTest(host, watchdog);
+  const { witness } = state;
   const self = state.localNode ?? config?.nodeName ?? identity.hostname;
   const name = state.clusterName ?? config?.clusterName;
   return {
@@ -65,7 +66,7 @@ export async function readCluster(host: Host): Promise<ClusterSection> {
     transport: state.transport,
     votes: state.votes,
     waitsFor: state.waitsFor,
-    witness: state.witness,
+    witness: witness && { address: witness.address, votes: witness.votes, dropsVote: witness.dropsVote },
     pause,
     leaving,
     sparesOthers: true,

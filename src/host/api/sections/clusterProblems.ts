@@ -1,5 +1,5 @@
 import { backupDiskIdPrefix } from '../../../contract/backups/backupDisk.ts';
-import { returnOneByOne } from '../../../contract/cluster/lastVote.ts';
+import { goingOnWithoutPartner, returnOneByOne } from '../../../contract/cluster/lastVote.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import type { FindingId } from '../../../contract/findingIds.ts';
 import { listed } from '../../../contract/listed.ts';
@@ -124,7 +124,7 @@ function judgeCount({ quorate, votes, members }: EngineState): Finding[] {
       severity: 'warning',
       title: `The cluster goes on without the votes of ${listed(absent)}.`,
       cause: 'An admin has confirmed that they are off. After a boot, that must be confirmed again.',
-      remedy: returnOneByOne,
+      remedy: members.length > 2 ? returnOneByOne : goingOnWithoutPartner,
     },
   ];
 }

@@ -2,7 +2,7 @@ import { lastFencing } from '../../../contract/cluster/clusterState.ts';
 import { eitherName } from '../../../contract/cluster/fencingNames.ts';
 import { askAdminAgent } from '../../../contract/cluster/fencingTime.ts';
 import type { Finding } from '../../../contract/finding.ts';
-import { type EngineState, pacemakerAnswers } from '../../ports/clusterEngine.ts';
+import { type EngineState, pacemakerAnswers, type WitnessState } from '../../ports/clusterEngine.ts';
 
 /** What keeps the cluster from fencing a failed host, and so from starting its VMs elsewhere. Pure. */
 export function judgeFencing(
@@ -27,7 +27,7 @@ export function judgeFencing(
       remedy: 'Deploy again with a fence method.',
     });
   }
-  if (witness !== undefined && quorate) problems.push(...judgeWitness(witness, members, self));
+  if (witness !== undefined) problems.push(...judgeWitness(witness, { members, quorate }, self));
   const byAdmin = fencing.agents.includes(askAdminAgent);
   const names = new Set(members.map(({ name }) => name));
   for (const { path, readable, slots } of fencing.devices) {
@@ -73,26 +73,19 @@ export function judgeFencing(
 }
 
 function judgeWitness(
-  { address, votes, dropsVote }: NonNullable<EngineState['witness']>,
-  members: EngineState['members'],
+  { address, votes, client, dropsVote }: WitnessState,
+  { members, quorate }: Pick<EngineState, 'members' | 'quorate'>,
   self: string,
 ): Finding[] {
   const about = { host: self, subject: address };
-  const isAlone = members.some(({ online }) => !online);
-  if (!votes)
-    return [
-      {
-        id: 'witness-lost',
-        severity: 'error',
-        ...about,
-        title: `${self} has no vote from the witness ${address}.`,
-        cause: isAlone
-          ? 'It goes on alone, but would start no VM after a boot.'
-          : 'If either host now fails, the other loses quorum, and may reset itself.',
-        remedy:
-          'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on this host. If the witness is gone for good, use “Change the witness”.',
-      },
-    ];
+  const partner = members.find(({ online }) => !online)?.name;
+  const isAlone = partner !== undefined;
+  // A host that waits for its partner does not ask the witness, unless it is the survivor.
+  if (!quorate && (!isAlone || client !== 'unanswered')) return [];
+  if (!votes) {
+    const title = `${self} has no vote from the witness ${address}.`;
+    return [{ id: 'witness-lost', severity: 'error', ...about, title, ...withoutWitness(partner, quorate) }];
+  }
   if (dropsVote !== true) return [];
   return [
     isAlone
@@ -112,6 +105,25 @@ function judgeWitness(
           remedy: 'Deploy the cluster again. No VM stops for that.',
         },
   ];
+}
+
+/** `partner`: the other host, if it is away. */
+function withoutWitness(partner: string | undefined, quorate: boolean): Pick<Finding, 'cause' | 'remedy'> {
+  const check = 'Check corosync-qnetd and TCP port 5403 there';
+  if (partner === undefined)
+    return {
+      cause: 'If either host now fails, the other loses quorum, and may reset itself.',
+      remedy: `${check}, and corosync-qdevice on this host. If the witness is gone for good, use “Change the witness”.`,
+    };
+  if (quorate)
+    return {
+      cause: 'It goes on alone, but would start no VM by itself after a boot.',
+      remedy: `${check}. Do not restart or reload Corosync or corosync-qdevice on this host: it would lose quorum, and may reset itself.`,
+    };
+  return {
+    cause: `It starts no VM until the witness or ${partner} is back.`,
+    remedy: `${check}. If both stay away, power ${partner} off and confirm that on the Overview, or with vmcl confirm-off ${partner}.`,
+  };
 }
 
 const maintenanceMode: Finding = {

@@ -19,6 +19,8 @@ export type BootFlag =
   | 'copies-current'
   /** The host is one of two, and has not compared records and copied quorum disks with the other yet. */
   | 'copies-unchecked'
+  /** The host waits for its partner, and has stopped asking the witness. */
+  | 'witness-unasked'
   /** The host has entered maintenance without quorum. */
   | 'maintenance-unshared'
   /** The host has entered or left maintenance without quorum. */

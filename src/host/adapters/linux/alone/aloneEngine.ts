@@ -100,6 +100,8 @@ export function aloneEngine({ clusterName, nodeName }: HostConfig, folders: Docu
     happened: async () => [],
     retryStartup: async () => [],
     stopWaiting: nothing,
+    askWitness: nothing,
+    countWitness: nothing,
     hold: nothing,
     release: nothing,
     startParts: nothing,

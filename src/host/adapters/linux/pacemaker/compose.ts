@@ -6,7 +6,7 @@ import type {
   Member,
 } from '../../../../contract/cluster/clusterState.ts';
 import type { VirtualIp, VirtualIpSpec } from '../../../../contract/cluster/virtualIp.ts';
-import type { EngineState, EngineTrouble } from '../../../ports/clusterEngine.ts';
+import type { EngineState, EngineTrouble, WitnessState } from '../../../ports/clusterEngine.ts';
 import { type Configuration, secondsOf } from './configuration.ts';
 import { linkStats, localNodeId, type RuntimeNode, runtimeNodes } from './corosync/cmap.ts';
 import type { CorosyncConf } from './corosync/corosyncConf.ts';
@@ -71,11 +71,15 @@ export function composeState(answers: Answers): EngineState {
 /** A vote that the client only keeps is gone at the next change of the members, so it does not count. */
 function witnessOf(
   nodes: readonly RuntimeNode[],
-  { quorum, witnessClient }: Answers,
-): { votes: boolean; dropsVote?: true } {
+  { cmap, quorum, witnessClient }: Answers,
+): Omit<WitnessState, 'address'> {
   const isCast = (quorum?.votes?.total ?? 0) > nodes.filter(({ joined }) => joined).length;
+  const isUncounted = cmap?.get('quorum.device.votes') === '0';
+  const client = witnessClient?.state ?? (isCast ? 'answered' : 'unanswered');
   return {
-    votes: isCast && witnessClient?.isAnswered !== false,
+    votes: client === 'answered' && (isCast || isUncounted),
+    client,
+    ...(isUncounted && { isUncounted }),
     ...(witnessClient?.dropsVote === true && { dropsVote: true }),
   };
 }

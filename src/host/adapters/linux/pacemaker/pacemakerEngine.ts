@@ -19,6 +19,7 @@ import type { CachedValue } from '../../../util/cachedValue.ts';
 import { answer, hasAnswer, optional, parseConf } from './answers.ts';
 import { composeState, noEngine } from './compose.ts';
 import { type Configuration, factsAttribute, parseConfiguration } from './configuration.ts';
+import { askWitness, countWitness } from './corosync/witnessClient.ts';
 import { Documents } from './documents.ts';
 import { EngineTools } from './engineTools.ts';
 import { watchEngine } from './engineWatch.ts';
@@ -182,6 +183,14 @@ export class PacemakerEngine implements ClusterEngine {
 
   stopWaiting(): Promise<void> {
     return this.#changingAll(stopWaiting(this.#runner));
+  }
+
+  askWitness(isAsked: boolean): Promise<void> {
+    return this.#changingAll(askWitness(this.#runner, isAsked));
+  }
+
+  countWitness(isCounted: boolean): Promise<void> {
+    return this.#changingAll(countWitness(this.#runner, isCounted));
   }
 
   hold(parts: 'pacemaker' | 'all', { isLasting }: { isLasting: boolean }): Promise<void> {
