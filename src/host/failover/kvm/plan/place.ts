@@ -26,6 +26,10 @@ export function mayLeaveHome({ phase, retry, attempts }: RoundVm, now: number): 
   return now - retry.since >= homeFirstMs || hasOutdatedDefinition;
 }
 
+/** True if the VM was on another host last, and is still here only because it was not handed over. */
+export const hasLeftHome = ({ phase, lostFrom, homes }: RoundVm): boolean =>
+  phase === 'to-plan' && lostFrom !== undefined && !homes.includes(lostFrom);
+
 /**
  * Places the VMs in phase `to-plan`, without changing them. A VM for which an admin chose a host gets that
  * host, if the host can take it. A VM whose home is up starts there, as it did before; thresholds and rules
@@ -57,12 +61,17 @@ function withPlacements(vms: readonly RoundVm[], placements: readonly Placed[]):
 /**
  * Places each VM whose home is up on that home. If its start has failed there in this try, the VM stays down
  * until it `mayLeaveHome`. From then on it is left out of the result, so that the planner places it.
+ * So is a VM that `hasLeftHome`, if its home takes no VMs, as in maintenance.
  */
-function placeAtHome(vms: readonly RoundVm[], { up, now }: PlaceView): Placed[] {
+function placeAtHome(vms: readonly RoundVm[], { up, now, surveyed }: PlaceView): Placed[] {
   const placed: Placed[] = [];
   for (const [index, vm] of vms.entries()) {
     const home = vm.homes.find((host) => up.includes(host));
     if (vm.phase !== 'to-plan' || home === undefined) continue;
+    const takesNoVms = surveyed.surveys.some(
+      ({ host, unavailable }) => host === home && unavailable !== undefined,
+    );
+    if (takesNoVms && hasLeftHome(vm)) continue;
     const { uuid } = vm;
     const failedThere = vm.excluded.find(({ host }) => host === home);
     if (failedThere === undefined) {

@@ -11,7 +11,7 @@ import { announce, withdraw } from '../plan/announce.ts';
 import { unplan } from '../plan/apply.ts';
 import { isAgeing, isFresh, refresh } from '../plan/freshness.ts';
 import { dropGoneDisks } from '../plan/goneDisks.ts';
-import { mayLeaveHome } from '../plan/place.ts';
+import { hasLeftHome, mayLeaveHome } from '../plan/place.ts';
 import { isPlanningDue, planNow, refreshMembers } from '../plan/planning.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import { Agents } from '../start/agents.ts';
@@ -259,7 +259,7 @@ export class Round {
     if (this.#end.isSettled) return true;
     const now = world.clock.elapsed();
     const mayGoElsewhere = (vm: RoundVm): boolean =>
-      mayLeaveHome(vm, now) || (vm.chosen !== undefined && vm.chosen !== world.self);
+      mayLeaveHome(vm, now) || hasLeftHome(vm) || (vm.chosen !== undefined && vm.chosen !== world.self);
     this.#needsClusterLock ||= !atHome || vms.some(mayGoElsewhere);
     return !this.#needsClusterLock || (await this.#clusterLock.take());
   }
