@@ -17,7 +17,7 @@ import { hasFlag, setFlag } from '../../../cluster/run-files/flags.ts';
 import { isPaused } from '../../../cluster/run-files/pause.ts';
 import type { Host } from '../../../host.ts';
 import { commitTo } from '../../../store/homeState.ts';
-import { presentRecord } from './noteRunning.ts';
+import { presentRecord, withLastBoot } from './noteRunning.ts';
 import { noteOwnVms } from './ownList.ts';
 
 const commitRecord = (host: Host, disk: DiskKey, record: RunRecord): Promise<void> =>
@@ -37,9 +37,11 @@ export async function freezeRunRecord(host: Host): Promise<void> {
     if (isFrozenAlready) return;
     if (disk === undefined) return await noteOwnVms(host, { isLast: true });
     const before = await trustedRunRecord(disk);
+    const hasRejoined = await hasFlag(host, 'rejoined');
+    if (!hasRejoined && before === undefined) return;
+    const present = await recordToFreeze(host, disk, before);
     // Until the rejoin, the record has the VMs of the last boot, which should still run.
-    const record = (await hasFlag(host, 'rejoined')) ? await recordToFreeze(host, disk, before) : before;
-    if (record === undefined) return;
+    const record = hasRejoined ? present : withLastBoot(before, present);
     await commitRecord(host, disk, { ...record, shutdown: { begunAt: host.clock.now() } }).catch(
       async (error: unknown) => {
         // The record may not count, so this host's list of VMs must stand in for it.

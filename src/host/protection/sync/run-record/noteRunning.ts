@@ -53,7 +53,7 @@ export async function noteRunning(
  * Keeps the VMs of the last boot, which must still be started, and adds those that other hosts have started
  * here since.
  */
-function withLastBoot(before: RunRecord | undefined, present: RunRecord): RunRecord {
+export function withLastBoot(before: RunRecord | undefined, present: RunRecord): RunRecord {
   if (before === undefined || before.bootId === present.bootId) return present;
   const recorded = new Set(before.vms.map(({ uuid }) => uuid));
   return { ...before, vms: [...before.vms, ...present.vms.filter(({ uuid }) => !recorded.has(uuid))] };
