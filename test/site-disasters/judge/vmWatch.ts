@@ -156,6 +156,8 @@ export class VmWatch {
       this.#scene.isInForce(`maintenance ${host}`)
     )
       this.#verdict.fail('forbidden-start', 'in maintenance', `${this.name} starts on ${host}.`);
+    // If the host fails during this start, a failover may complete it.
+    if (host === this.last.host && this.#isDueAtBoot(host)) this.history.isLeftOff = false;
     this.history.triedOn = host;
     this.replica?.beginsStart();
   }
@@ -242,11 +244,7 @@ export class VmWatch {
         this.#condemn(start, rivals);
       return;
     }
-    // Minime stands in for the autostart that it has taken over.
-    const isAutostart =
-      this.name === 'web' &&
-      this.#scene.traits.has('autostart') &&
-      this.#scene.hasBootedSince(start.host, this.last.at);
+    const isAutostart = this.#isDueAtBoot(start.host);
     if (this.history.isLeftOff && !this.isWanted && !isAutostart && !this.#hasStartedByItself(start.host))
       this.#verdict.fail('forbidden-start', 'left off', `${this.name} starts on ${start.host}.`);
     if (this.history.crashesInARow > mostRestarts)
@@ -383,6 +381,12 @@ export class VmWatch {
         how,
         `${text}, at write ${stateOf(start)}, not ${this.#lineage.state}.`,
       );
+  }
+
+  /** Minime stands in for the autostart that it has taken over. */
+  #isDueAtBoot(host: string): boolean {
+    const scene = this.#scene;
+    return this.name === 'web' && scene.traits.has('autostart') && scene.hasBootedSince(host, this.last.at);
   }
 
   #hasStartedByItself(host: string): boolean {
