@@ -15,6 +15,8 @@ import { raiseAlarm } from '../failover/shared/alarm.ts';
 import type { Host } from '../host.ts';
 import { type EngineState, pacemakerAnswers } from '../ports/clusterEngine.ts';
 import type { NamedVm } from '../store/register/entry.ts';
+import { kvmCopyId, standingOf } from '../store/register/entry.ts';
+import { knownCopies } from '../store/register/entryFiles.ts';
 import { isUnchecked } from '../store/voters.ts';
 import { missingVms } from '../wanted/vmLists.ts';
 import { pauseAlarms } from './pauseAlarms.ts';
@@ -116,7 +118,10 @@ export class UnattendedNotifier {
     const wanted = (await missingVms(this.#host)).filter(
       ({ uuid, host }) => named.has(uuid) && host !== this.#self,
     );
-    return (await notSeenRunning(this.#host, wanted, [this.#self])).length > 0;
+    const { peers, clock, engine } = this.#host;
+    const isOutdated = async (uuid: string, mark: string | undefined): Promise<boolean> =>
+      standingOf((await knownCopies(this.#host)).get(uuid), kvmCopyId(mark)) === 'outdated';
+    return (await notSeenRunning({ peers, clock, engine, isOutdated }, wanted, [this.#self])).length > 0;
   }
 
   async #problems(state: EngineState, hasEngine: boolean): Promise<Finding[]> {

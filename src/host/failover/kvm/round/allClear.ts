@@ -9,7 +9,7 @@ import type { FailoverWorld } from '../model/deps.ts';
  * VMs really run again before the admins get the all-clear.
  */
 
-type World = Pick<FailoverWorld, 'peers' | 'clock' | 'engine'>;
+type World = Pick<FailoverWorld, 'peers' | 'clock' | 'engine' | 'isOutdated'>;
 
 /**
  * Returns the VMs of `vms` that no host reports as running. All members are asked, and then the `homes` that
@@ -33,14 +33,18 @@ export async function notSeenRunning(
  * because they are probably dead.
  */
 async function notRunningOn(
-  { peers, clock }: World,
+  world: World,
   hosts: readonly string[],
   vms: readonly NamedVm[],
   hurried?: ReadonlySet<string>,
 ): Promise<NamedVm[]> {
   if (vms.length === 0) return [];
-  const { surveys } = await survey(peers, clock, hosts, hurried && { hurried });
-  const running = new Set(surveys.flatMap((each) => each.running.map(({ uuid }) => uuid)));
+  const { surveys } = await survey(world.peers, world.clock, hosts, hurried && { hurried });
+  const running = new Set<string>();
+  // An outdated copy that runs is not the VM. A host that is not updated yet reports no marks.
+  for (const { running: there, copyMarks } of surveys)
+    for (const { uuid } of vms.filter((vm) => there.some((each) => each.uuid === vm.uuid)))
+      if (copyMarks === undefined || !(await world.isOutdated(uuid, copyMarks[uuid]))) running.add(uuid);
   return vms.filter(({ uuid }) => !running.has(uuid));
 }
 
