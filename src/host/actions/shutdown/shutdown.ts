@@ -20,6 +20,7 @@ import { WithSite } from './withSite.ts';
 const wholeMs = 24 * minuteMs;
 const movingMs = 15 * minuteMs;
 const shuttingDownMs = 5 * minuteMs;
+const askAgainMs = 1000;
 
 /**
  * Takes care of the VMs of a host that shuts down cleanly, alone or with the whole site. VMs that it stops
@@ -53,8 +54,15 @@ async function takeSteps(host: Host, site: WithSite): Promise<void> {
   const fellows = await Fellows.watch(host);
   try {
     await site.follow(fellows);
-    await attempt(host, 'VMs could not be shut down', () => endVms(host, site, vmware, end));
+    let hasEndedVms = false;
+    await attempt(host, 'VMs could not be shut down', async () => {
+      await endVms(host, site, vmware, end);
+      hasEndedVms = true;
+    });
     await attempt(host, 'VMs on VMware could not be shut down', () => vmware.finish());
+    await attempt(host, 'VMs could not be shut down', async () => {
+      if (!hasEndedVms && (await doesLibvirtReturn(host, site))) await endVms(host, site, vmware, end);
+    });
     await attempt(host, 'the stop of the site was not completed', () => site.finish());
     await vmware.powerOff();
     if (!site.hasBegun || !(await site.areAllLeaving()))
@@ -62,6 +70,15 @@ async function takeSteps(host: Host, site: WithSite): Promise<void> {
   } finally {
     fellows.stop();
   }
+}
+
+/** Waits for a silent libvirt while VMs run here, and a stop of the site has time left. True once it answers. */
+async function doesLibvirtReturn({ hypervisor, clock }: Host, site: WithSite): Promise<boolean> {
+  while (site.hasBegun && !site.isLateForPasses && (await hypervisor.processes()).length > 0) {
+    if ((await hypervisor.vms().catch(() => undefined)) !== undefined) return true;
+    await clock.sleep(askAgainMs);
+  }
+  return false;
 }
 
 /** `end` is by `clock.elapsed`. */
