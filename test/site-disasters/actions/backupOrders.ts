@@ -101,6 +101,9 @@ async function replace(
   } catch (error) {
     if (!vm.copies.some(({ disk }) => consent.isFor(disk)) && (error as MinimeError).kind !== 'unreachable')
       vm.consents.delete(consent);
+    // The VM is defined with its restored disks, so the admin has given up the data that its replica has.
+    if (vm.copies.some(({ disk, definedOn }) => consent.isFor(disk) && definedOn.length > 0))
+      vm.replica?.upset();
     consent.isInDoubt = true;
     consent.hasFailedWhileDown = wasDown;
     throw error;

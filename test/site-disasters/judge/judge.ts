@@ -121,7 +121,7 @@ export class Judge {
         ? trouble === `lose-storage ${host}` ||
           (trouble === `unplug ${host}` &&
             scene.now - since >= managementPatienceMs &&
-            this.#needsProof(host))
+            (this.#needsProof(host) || this.#isUnknownToKeeper(host, since)))
         : /^(split|stop-engine)/.test(trouble),
     );
     const suspects = isEsxi(host) ? [host] : scene.members;
@@ -151,6 +151,19 @@ export class Judge {
       last.host === host && !history.hasCrashed && this.scene.now - last.at <= 41_000;
     return this.vms.some(
       (vm) => vm.definedOn.includes(host) && (!ranUntilNow(vm) || vm.mayGoToKvm || vm.replica !== undefined),
+    );
+  }
+
+  /** True if a new keeper has never heard that this unplugged ESXi host is empty, and a VM waits for that proof. */
+  #isUnknownToKeeper(host: string, unpluggedAt: number): boolean {
+    const { scene } = this;
+    const isKeeperNew = scene.site.events.some(
+      ({ at, text }) => at >= unpluggedAt - keeperLookMs && text === 'continues as a single host',
+    );
+    return (
+      isKeeperNew &&
+      scene.isUnpluggedAndEmpty(host) &&
+      scene.esxiHosts.some((other) => scene.has(`unplug ${other}`) && this.#needsProof(other))
     );
   }
 
