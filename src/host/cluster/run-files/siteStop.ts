@@ -17,14 +17,26 @@ const siteStopSchema = z.object({
   /** False if the hosts were only found to shut down together. Minime then leaves VMware hosts alone. */
   isOrdered: z.boolean(),
   by: z.string().optional(),
+  /** The time of the boot, as the clock showed it then. It moves if the clock is set. */
+  bootedAt: z.number().optional(),
 });
 export type SiteStop = z.infer<typeof siteStopSchema>;
 
 const orderPath = ({ paths }: Host): string => join(paths.run, 'site-stop.json');
 const progressPath = ({ paths }: Host): string => join(paths.run, 'leaving.json');
 
-export const readSiteStop = (host: Host): Promise<SiteStop | undefined> =>
-  readJsonIfExists(orderPath(host), siteStopSchema);
+/** The kernel reports the time of the boot in whole seconds. */
+const jitterMs = 2000;
+
+/** The deadlines follow a clock that was set since the order, so that a new process has no more time than the last. */
+export async function readSiteStop(host: Host): Promise<SiteStop | undefined> {
+  const order = await readJsonIfExists(orderPath(host), siteStopSchema);
+  if (order?.bootedAt === undefined) return order;
+  const { bootedAt } = await host.machine.identity();
+  const shiftMs = bootedAt - order.bootedAt;
+  if (Math.abs(shiftMs) <= jitterMs) return order;
+  return { ...order, bootedAt, forcedAt: order.forcedAt + shiftMs, offAt: order.offAt + shiftMs };
+}
 
 /** Adds an order to the one that there may be already. The earlier deadlines count. */
 export const addSiteStop = (host: Host, order: SiteStop): Promise<void> =>
@@ -35,6 +47,7 @@ export const addSiteStop = (host: Host, order: SiteStop): Promise<void> =>
       offAt: Math.min(before.offAt, order.offAt),
       isOrdered: before.isOrdered || order.isOrdered,
       by: before.by ?? order.by,
+      bootedAt: (await host.machine.identity()).bootedAt,
     };
     await writeUntilReboot(orderPath(host), JSON.stringify(merged));
   });
