@@ -153,7 +153,7 @@ export const replicaOrders: Actions = {
       const { scene } = judge;
       const vm = judge.vm(name);
       const { home, hostsWithAnyReplica: holders } = vm;
-      if (!isAtRest(judge, vm)) return false;
+      if (!isAtRest(judge, vm) || scene.hasLostPartnerAtJoin) return false;
       // The keeper starts a VM of ESXi, wherever its replica is.
       if (isEsxi(home))
         return (
