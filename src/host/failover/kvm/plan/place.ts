@@ -68,10 +68,9 @@ function placeAtHome(vms: readonly RoundVm[], { up, now, surveyed }: PlaceView):
   for (const [index, vm] of vms.entries()) {
     const home = vm.homes.find((host) => up.includes(host));
     if (vm.phase !== 'to-plan' || home === undefined) continue;
-    const takesNoVms = surveyed.surveys.some(
-      ({ host, unavailable }) => host === home && unavailable !== undefined,
-    );
-    if (takesNoVms && hasLeftHome(vm)) continue;
+    const { unavailable, rejoining } = surveyed.surveys.find(({ host }) => host === home) ?? {};
+    // A host that starts its own VMs only looks unavailable.
+    if (unavailable !== undefined && rejoining !== true && hasLeftHome(vm)) continue;
     const { uuid } = vm;
     const failedThere = vm.excluded.find(({ host }) => host === home);
     if (failedThere === undefined) {
