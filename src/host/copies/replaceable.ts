@@ -70,8 +70,8 @@ export interface Replacing {
    */
   isMove?: boolean;
   /**
-   * When the restore began, by `clock.elapsed`. Another copy that has started since has newer data, even if it
-   * is off again. The order does not know of a start that came before it was entered.
+   * When the restore began, by `clock.elapsed`. Another copy that has started since has newer data, even if
+   * it is off again. The order does not know of a start that came before it was entered.
    */
   since?: number | undefined;
 }

@@ -72,9 +72,9 @@ async function takeSteps(host: Host, site: WithSite): Promise<void> {
   }
 }
 
-/** Waits for a silent libvirt while VMs run here, and a stop of the site has time left. True once it answers. */
+/** Waits for a silent libvirt while VMs run here, and a stop of the site gives them time. True once it answers. */
 async function doesLibvirtReturn({ hypervisor, clock }: Host, site: WithSite): Promise<boolean> {
-  while (site.hasBegun && !site.isLateForPasses && (await hypervisor.processes()).length > 0) {
+  while ((site.msUntilForced ?? 0) > 0 && (await hypervisor.processes()).length > 0) {
     if ((await hypervisor.vms().catch(() => undefined)) !== undefined) return true;
     await clock.sleep(askAgainMs);
   }
