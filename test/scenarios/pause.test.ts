@@ -158,3 +158,17 @@ it('two admins who pause and resume at the same time reset no host', () =>
     }
     expect([harm(site), places(site), await errors(site)]).toEqual([[], atHome, []]);
   }));
+
+it('a lost witness is mailed once for the site, and so is its return', () =>
+  withSite('witness', async (site) => {
+    const witnessIs = async (isUp, seconds) => {
+      setWitness(site, isUp);
+      await site.wait(seconds);
+      return site.mails.splice(0);
+    };
+    expect([await witnessIs(false, 100), await witnessIs(true, 30)]).toEqual([[], []]);
+    expect(await witnessIs(false, 900)).toEqual([expect.stringContaining('gives n1 and n2 no vote')]);
+    expect(await witnessIs(true, 60)).toEqual([expect.stringContaining('votes again')]);
+    await pause(site);
+    expect(await witnessIs(false, 600)).toEqual([]);
+  }));

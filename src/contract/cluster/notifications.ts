@@ -192,6 +192,10 @@ export const notificationKinds = [
   'backup-summary',
   /** A VMware host, one of its VMs or a move to KVM has a problem. */
   'vmware',
+  /** The witness has given a host no vote for three minutes. */
+  'witness-lost',
+  /** The witness votes again. */
+  'witness-back',
   /** An admin chose "Send test". */
   'test',
 ] as const;

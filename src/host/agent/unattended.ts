@@ -21,6 +21,7 @@ import { isUnchecked } from '../store/voters.ts';
 import { missingVms } from '../wanted/vmLists.ts';
 import { pauseAlarms } from './pauseAlarms.ts';
 import { cannotLookAfter, unfencedHosts, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
+import { WitnessAlarm } from './witnessAlarm.ts';
 
 /** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */
 const longerMs = 90_000;
@@ -42,6 +43,7 @@ export class UnattendedNotifier {
   readonly #waits: WaitNotifier;
   readonly #standIn: WaitNotifier;
   readonly #unfenced: WaitNotifier;
+  readonly #witness: WitnessAlarm;
   #lastNotCopied = '';
   #isInService = true;
   #hasRejoined = false;
@@ -75,6 +77,7 @@ export class UnattendedNotifier {
     this.#waits = new WaitNotifier(world, longerMs, { isOneWait: true });
     this.#unfenced = new WaitNotifier(world, unfencedMs);
     this.#standIn = new WaitNotifier(world, longerMs + standInMs);
+    this.#witness = new WitnessAlarm(host, self);
   }
 
   /** True if this host is in service again: the next rejoin must report that the VMs run. Never rejects. */
@@ -88,6 +91,9 @@ export class UnattendedNotifier {
       await this.#standIn.reconcile(await this.#untold(unmountedDisks(state)));
       await this.#unfenced.reconcile(unfencedHosts(state, this.#self, host.clock.now()));
       if (hasEngine) await cacheChannels(host).catch((error: unknown) => this.#notCopied(error));
+      await this.#witness
+        .look(state)
+        .catch((error: unknown) => host.log.warn({ error }, 'cannot check the vote of the witness'));
       return await this.#shareAlarm();
     } catch (error) {
       host.log.warn({ error }, 'cannot check that a host looks after every VM');

@@ -147,7 +147,8 @@ export function unfencedHosts(state: EngineState, self: string, now: number): Fi
     }));
 }
 
-function workingHosts(state: EngineState, now: number): string[] {
+/** The members that run Pacemaker and an agent. The first speaks for all. Pure. */
+export function workingHosts(state: EngineState, now: number): string[] {
   const agentless = withoutAgent(state, now);
   return state.members
     .filter(({ name, online, pacemaker }) => online && pacemaker?.state === 'online' && !agentless.has(name))

@@ -34,6 +34,7 @@ const calmKinds: ReadonlySet<NotificationKind> = new Set([
   'vms-run-again',
   'backups-good-again',
   'backup-summary',
+  'witness-back',
   'test',
 ]);
 
