@@ -96,7 +96,7 @@ export type FindingId =
   | 'vm-base-image-local' | 'vm-bridge-missing' | 'vm-brings-hosts-down' | 'vm-card-missing'
   | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-rule-outdated' | 'witness-unfit'
   | 'ha-paused' | 'ha-pause-overdue' | 'ha-pause-incomplete' | 'ha-pause-host-silent' | 'ha-pause-vms-wait'
-  | 'ha-pause-vms-down' | 'ha-pause-vmware-unwatched'
+  | 'ha-pause-vms-down' | 'ha-pause-vmware-unwatched' | 'ha-pause-host-left-behind'
   | 'site-stopping' | 'site-stop-too-long' | 'failover-waits-for-site' | 'hosts-left-out'
   | 'witness-delay' | 'witness-not-cleaned' | 'witness-version'
   | 'change-unfinished' | 'host-taken-as-off' | 'watchdog-awaits-third'

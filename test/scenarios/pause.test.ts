@@ -172,3 +172,45 @@ it('a lost witness is mailed once for the site, and so is its return', () =>
     await pause(site);
     expect(await witnessIs(false, 600)).toEqual([]);
   }));
+
+/** n2 dies in a pause, which the others end without it. */
+async function leaveBehind(site) {
+  await pause(site);
+  site.cluster.kill('n2');
+  await site.wait(30);
+  await resume(site, 'n1', { without: ['n2'] });
+  await site.wait(60);
+  await site.order('n1', 'fence.confirm', { target: 'n2' });
+  await site.wait(60);
+  site.events.length = 0;
+}
+
+it.each(allKinds)('a host ends a pause by itself that the others have ended without it: %s', (kind) =>
+  withSite(kind, async (site) => {
+    await leaveBehind(site);
+    site.cluster.powerOn('n2');
+    await site.wait(150);
+    expect((await problemIds(site)).filter((id) => /ha-|member-/.test(id))).toEqual([]);
+    if (site.members.includes('n3')) site.cluster.kill('n3');
+    await site.wait(60);
+    expect([happened(site, /is reset/), site.runsOn('db'), site.runsOn('web').length]).toEqual([
+      [],
+      ['n1'],
+      1,
+    ]);
+  }),
+);
+
+it('a host that cannot follow the others out of a pause says that only it is paused, and fences nobody', () =>
+  withSite('three with shared storage', async (site) => {
+    await leaveBehind(site);
+    site.cluster.kill('n3');
+    site.cluster.powerOn('n2');
+    await site.wait(150);
+    const ids = await problemIds(site);
+    expect(ids).toContain('error ha-pause-host-left-behind');
+    expect([ids.includes('warning ha-paused'), harm(site)]).toEqual([false, []]);
+    site.cluster.powerOn('n3');
+    await site.wait(150);
+    expect((await problemIds(site)).filter((id) => /ha-|member-/.test(id))).toEqual([]);
+  }));

@@ -33,6 +33,8 @@ export const pauseSchema = z.object({
   by: z.string().max(200).optional(),
   /** The hosts that take no part, because they are off. */
   without: hostNames,
+  /** The hosts that took part, and have ended the pause without this one. */
+  endedOn: hostNames.optional(),
 });
 export type Pause = z.infer<typeof pauseSchema>;
 

@@ -1,5 +1,6 @@
 import type { ErrorInfo } from '../../contract/errors.ts';
 import { shareMaintenance } from '../actions/migration/calls.ts';
+import { followOutOfPause } from '../actions/pause/leftBehind.ts';
 import type { SelfTestSchedule } from '../actions/self-test/schedule.ts';
 import { deliverWaiting } from '../cluster/notify/deliver.ts';
 import { forgetStarted } from '../cluster/run-files/failedStarts.ts';
@@ -92,6 +93,7 @@ export function beginWatches(
     votes,
     host.engine.watch((what) => what === 'state' && votes.request()),
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
+    every(10_000, 'end a pause that the other hosts have ended', () => followOutOfPause(host), 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
     every(10_000, 'look after the replicas', () => replicas.look(), 0),

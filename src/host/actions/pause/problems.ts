@@ -1,5 +1,6 @@
 import type { Leaving, Pause } from '../../../contract/cluster/pause.ts';
 import type { Finding } from '../../../contract/finding.ts';
+import { listed } from '../../../contract/listed.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { count, firstOf } from '../../../util/words.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
@@ -24,6 +25,7 @@ export interface PausedHost {
 export function pauseProblems(paused: PausedHost): Finding[] {
   const { self, pause, leaving, engine, hasRejoined, missing, now } = paused;
   if (leaving?.forcedAt !== undefined) return [siteStopping(self, leaving)];
+  if (pause.endedOn !== undefined) return [leftBehind(self, pause.endedOn)];
   const isComplete = pause.phase === 'paused' && engine !== 'running';
   return [
     now > pause.until ? overdue(pause) : inForce(pause),
@@ -57,6 +59,15 @@ const overdue = ({ reason, since, until }: Pause): Finding => ({
   title: 'High availability is still paused: nothing fails over.',
   cause: `The pause was meant to last ${count(Math.round((until - since) / minuteMs), 'minute')}. ${risk}`,
   remedy: `${remedyFor(reason)} If you need more time, pause again.`,
+});
+
+const leftBehind = (host: string, endedOn: readonly string[]): Finding => ({
+  id: 'ha-pause-host-left-behind',
+  severity: 'error',
+  host,
+  title: `High availability is still paused on ${host}, but no longer on ${listed(endedOn)}.`,
+  cause: `${host} starts no VMs, and the cluster cannot count on its vote. The other hosts can be reset and fenced.`,
+  remedy: `${host} resumes by itself once they have quorum and its heartbeat. If this lasts, run "vmcl ha resume", which says what is missing.`,
 });
 
 const incomplete = (host: string, { phase }: Pause): Finding => ({

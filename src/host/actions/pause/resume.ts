@@ -70,11 +70,12 @@ export async function resume(
   return true;
 }
 
-async function untilSafe(
+/** Rejects unless these hosts, which have started Corosync, soon see each other steadily. */
+export async function untilSafe(
   host: Host,
   names: readonly string[],
   without: readonly string[],
-  signal: AbortSignal | undefined,
+  signal?: AbortSignal,
 ): Promise<void> {
   const end = host.clock.elapsed() + membershipMs;
   for (let safeLooks = 0; safeLooks < steadyLooks; await host.clock.sleep(lookEveryMs, signal)) {
@@ -89,7 +90,7 @@ async function untilSafe(
   }
 }
 
-async function untilArmed(host: Host, names: readonly string[]): Promise<void> {
+export async function untilArmed(host: Host, names: readonly string[]): Promise<void> {
   const end = host.clock.elapsed() + armingMs;
   for (; ; await host.clock.sleep(lookEveryMs)) {
     const { reports } = await askForReports(host, names);
