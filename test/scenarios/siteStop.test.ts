@@ -242,3 +242,46 @@ it('the last host of three keeps its VM running when the second shuts down, and 
     await site.wait(60);
     expect(places(site).db).toBe('n2');
   }));
+
+it.each(['three without shared storage', 'three with shared storage', 'witness'])(
+  'a member that cannot be called gets the order through the engine, and only for this boot: %s',
+  (kind) =>
+    withSite(kind, async (site) => {
+      site.cluster.network.closePort('n2', ['n1', 'n3']);
+      await stop(site, 'n1', 120);
+      await site.wait(200);
+      expect([stillOn(site), harm(site), site.mails.filter((mail) => /failed/.test(mail))]).toEqual([
+        [],
+        [],
+        [],
+      ]);
+      site.cluster.network.openPort('n2');
+      await powerReturns(site);
+      expect([stillOn(site), places(site), await failovers(site)]).toEqual([site.members, atHome, []]);
+      expect(site.cluster.engine.documents.all().join()).not.toContain('site-stop');
+    }),
+);
+
+it('a member that can neither call nor be called stops too, and reports no failure', () =>
+  withSite('three without shared storage', async (site) => {
+    const { network } = site.cluster;
+    network.closePort('n2', ['n1', 'n3']);
+    for (const name of ['n1', 'n3']) network.closePort(name, ['n2']);
+    await stop(site, 'n1', 120);
+    await site.wait(200);
+    expect([stillOn(site), harm(site), site.mails]).toEqual([[], [], []]);
+    for (const name of site.members) network.openPort(name);
+    await powerReturns(site);
+    const { history } = (await site.order('n2', 'status', {})).sections;
+    expect([places(site), JSON.stringify(history).includes('cannot tell')]).toEqual([atHome, false]);
+  }));
+
+it('the history names a member that gets the order in no way', () =>
+  withSite('three with shared storage', async (site) => {
+    site.cluster.network.closePort('n2', ['n1', 'n3']);
+    site.cluster.agents.mask(site.cluster.host('n2').boot);
+    await stop(site, 'n1', 120);
+    await site.wait(20);
+    const { history } = (await site.order('n1', 'status', {})).sections;
+    expect(JSON.stringify(history)).toContain('cannot tell n2 that the site stops');
+  }));

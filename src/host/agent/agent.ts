@@ -4,6 +4,7 @@ import { pause } from '../../util/time.ts';
 import { minuteMs } from '../../util/units.ts';
 import { runMoves } from '../actions/migration/mover.ts';
 import { SelfTestSchedule } from '../actions/self-test/schedule.ts';
+import { takeOrderFromEngine } from '../actions/shutdown/orderThroughEngine.ts';
 import { shutDownHost } from '../actions/shutdown/shutdown.ts';
 import { BackupScheduler } from '../backup/schedule/scheduler.ts';
 import { LoadLog } from '../cluster/load/loadLog.ts';
@@ -129,11 +130,14 @@ export class Agent {
       onStuck: () => die('a sync hangs'),
     });
     const questions = new EngineQuestions(host, (vms) => epochsOf(host, vms));
-    this.#answer = coalesce(() =>
-      questions
+    this.#answer = coalesce(async () => {
+      await questions
         .look()
-        .catch((error: unknown) => host.log.info({ error }, 'cannot read the questions of other hosts')),
-    );
+        .catch((error: unknown) => host.log.info({ error }, 'cannot read the questions of other hosts'));
+      await takeOrderFromEngine(host).catch((error: unknown) =>
+        host.log.info({ error }, 'cannot look for an order to stop the site'),
+      );
+    });
     const sender = this.#kept('replication', (signal) => host.backupWork.do('replicate', {}, { signal }));
     this.#replicas = new ReplicaWatch(cachedHost, sender, () => {
       this.#sync.request();

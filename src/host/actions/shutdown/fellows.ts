@@ -48,6 +48,11 @@ export class Fellows {
     return new Map(recent.map(([name, { report }]) => [name, report]));
   }
 
+  /** True if the release of that host knows no stop of the site. */
+  isOlder(name: string): boolean {
+    return this.#older.has(name);
+  }
+
   /** True if no other host stays up. `members` may run VMs even if they cannot be called. */
   areAllLeaving(members: readonly string[]): boolean {
     const { reports } = this;

@@ -11,6 +11,7 @@ import { onlineMembers } from '../../cluster/survey/members.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { beginPause, takeStep } from '../pause/steps.ts';
 import type { Fellows } from './fellows.ts';
+import { hasOrderFromEngine, orderThroughEngine } from './orderThroughEngine.ts';
 
 /*
  * The part of a host's shutdown that concerns the whole site. The site stops if an admin or a UPS has ordered
@@ -75,6 +76,11 @@ export class WithSite {
   /** Zero unless the site stops. */
   get #msUntilOff(): number {
     return this.hasBegun ? Math.max(0, this.#due.off - this.#host.clock.elapsed()) : 0;
+  }
+
+  /** The time to give a host that gets the order now. */
+  get #withinS(): number {
+    return Math.max(siteStopLimitsS.least, Math.floor(this.#msUntilOff / 1000));
   }
 
   get #reports(): PauseReport[] {
@@ -215,7 +221,7 @@ export class WithSite {
   /** The host that got the order first may have failed before it had told all others. */
   #passOn({ by }: SiteStop): void {
     const { peers, log } = this.#host;
-    const withinS = Math.max(siteStopLimitsS.least, Math.floor(this.#msUntilOff / 1000));
+    const withinS = this.#withinS;
     for (const [name, { leaving }] of this.#fellows?.reports ?? [])
       if (leaving?.forcedAt === undefined)
         peers
@@ -243,9 +249,35 @@ export class WithSite {
     // In a shutdown by systemd only Pacemaker can be stopped. With a poison-pill disk that would do harm: SBD
     // survives the loss of its disk only while Pacemaker runs.
     if (!isOrdered && config.fencing.method !== 'sbd-watchdog') return;
+    if (isOrdered && quorate) await this.#whileQuorate(this.#tellSilentMembers(by));
     await takeStep(host, 'disarm');
     if (isOrdered)
       this.#stopMembership().catch((error: unknown) => host.log.error({ error }, 'cannot stop Corosync'));
+  }
+
+  /** Passes the order on to the members that cannot be called. That takes Pacemaker. Never rejects. */
+  async #tellSilentMembers(by: string | undefined): Promise<void> {
+    const host = this.#host;
+    const silent = (await this.#otherMembers()).filter((name) => this.#fellows?.reports.has(name) !== true);
+    // The host that has left the order for this one tells all others too.
+    if (silent.length === 0 || (await hasOrderFromEngine(host))) return;
+    const able = silent.filter((name) => this.#fellows?.isOlder(name) !== true);
+    const told = await orderThroughEngine(host, able, { withinS: this.#withinS, by });
+    const note = async (): Promise<void> => {
+      const untold = (await this.#otherMembers()).filter(
+        (name) => silent.includes(name) && !told.includes(name),
+      );
+      if (untold.length === 0) return;
+      await noteEvent(host, {
+        kind: 'site-stop',
+        severity: 'error',
+        text: `${await nodeNameOf(host)} cannot tell ${listed(untold)} that the site stops.`,
+        details: [
+          'A host that stays on may lose its quorum, and be reset with its VMs. Shut it down by hand.',
+        ],
+      });
+    };
+    note().catch((error: unknown) => host.log.warn({ error }, 'cannot note which hosts lack the order'));
   }
 
   async #stopMembership(): Promise<void> {
@@ -286,6 +318,14 @@ export class WithSite {
       await clock.sleep(lookEveryMs / 4);
     }
     return true;
+  }
+
+  /** Waits for `work`, but not once the quorum is lost: Pacemaker then has seconds to stop before a reset. */
+  async #whileQuorate(work: Promise<void>): Promise<void> {
+    let hasEnded = false;
+    const ended = work.then(() => void (hasEnded = true));
+    const isOver = async (): Promise<boolean> => hasEnded || !(await this.#host.engine.state()).quorate;
+    await Promise.race([ended, this.#waitFor(isOver).catch(() => undefined)]);
   }
 
   async #untilTimeIsUp(work: Promise<void> | undefined): Promise<void> {
