@@ -285,3 +285,22 @@ it('the history names a member that gets the order in no way', () =>
     const { history } = (await site.order('n1', 'status', {})).sections;
     expect(JSON.stringify(history)).toContain('cannot tell n2 that the site stops');
   }));
+
+it.each([
+  ['three without shared storage', 20],
+  ['three with shared storage', 20],
+  ['three with shared storage', 22],
+])(
+  'a host that joins while it is being fenced starts its VMs only after the reset: %s, %i s',
+  (kind, lateS) =>
+    withSite(kind, async (site) => {
+      await stop(site);
+      await site.wait(200);
+      site.events.length = 0;
+      for (const name of ['n1', 'n3']) site.cluster.powerOn(name);
+      await site.wait(lateS);
+      await powerReturns(site, ['n2']);
+      expect(happened(site, /is reset|web runs$/)).toEqual(['n2 is reset', 'n2 web runs']);
+      expect([places(site), await failovers(site)]).toEqual([atHome, []]);
+    }),
+);

@@ -421,6 +421,8 @@ export class EmbeddedEngine {
   #inDoubt(holder: Boot | undefined): boolean {
     // The host has died, but the others have not noticed yet.
     if (holder?.life.over === true && this.#active.includes(holder)) return true;
+    // Pacemaker begins no new transition while a fencing is in flight, so it ignores that its target has joined.
+    if (holder === undefined && this.#active.some(({ host }) => this.#fencer.isFencing(host))) return true;
     const unfenced = this.#standings.unfenced();
     if (unfenced.some((host) => this.#standings.of(host)?.unseen === true)) return true;
     return holder !== undefined && unfenced.includes(holder.host);

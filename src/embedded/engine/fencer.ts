@@ -52,6 +52,11 @@ export class Fencer {
     }
   }
 
+  /** True if a fencing of this host has begun, and has not ended. */
+  isFencing(target: string): boolean {
+    return this.#underWay.has(target);
+  }
+
   /** The host is a member again, so past failures no longer count. */
   joined(host: string): void {
     this.#failures.delete(host);
