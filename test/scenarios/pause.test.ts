@@ -214,3 +214,23 @@ it('a host that cannot follow the others out of a pause says that only it is pau
     await site.wait(150);
     expect((await problemIds(site)).filter((id) => /ha-|member-/.test(id))).toEqual([]);
   }));
+
+it('a host that boots beside a paused one knows that it answers, and how its engine starts', () =>
+  withSite('witness', async (site) => {
+    site.cluster.kill('n1');
+    await site.wait(100);
+    await pause(site, 'n2');
+    site.cluster.powerOn('n1');
+    await site.wait(150);
+    expect(site.mails.join()).not.toContain('does not answer');
+    await site.order('n1', 'fence.confirm', { target: 'n2' });
+    await site.wait(120);
+    const { problems } = await site.health('n1');
+    expect(problems.find(({ id }) => id === 'failover-host-runs-on').command).toBe('vmcl ha resume');
+    await resume(site);
+    await site.wait(120);
+    expect([places(site), await problemIds(site)]).toEqual([
+      { db: 'n2', web: 'n2' },
+      expect.not.arrayContaining(['error failover-host-runs-on']),
+    ]);
+  }));

@@ -58,6 +58,8 @@ export const hostSurveySchema = z.object({
    * yet.
    */
   rejoining: z.boolean().optional(),
+  /** True if high availability is paused on the host, which keeps its engine from starting. */
+  isPaused: z.boolean().optional(),
   /**
    * Every VM that has a process here, including paused ones. Both the hypervisor and the process list are
    * checked, so that running VMs are known even if the hypervisor does not answer. Excludes a VM that is

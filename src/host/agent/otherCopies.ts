@@ -2,6 +2,7 @@ import type { Finding } from '../../contract/finding.ts';
 import type { MovePhase } from '../../contract/host-api/kvmMove.ts';
 import type { CopyEntry } from '../../contract/vm/copies.ts';
 import { isOff } from '../../contract/vm/vm.ts';
+import { askForReports } from '../actions/pause/allHosts.ts';
 import { readVmwareStatus } from '../cluster/run-files/vmwareStatus.ts';
 import { kvmMoves } from '../cluster/vmware-access/settings.ts';
 import { copyFinding, lastCopyLost, unlistedCopyLost } from '../copies/findings.ts';
@@ -19,6 +20,7 @@ import { listedCopies, unlistedVms } from '../wanted/vmLists.ts';
 
 /** A move leaves two copies for a moment, and reports its own trouble. */
 const inTransit: readonly MovePhase[] = ['switching', 'starting', 'stopping', 'returning'];
+const answerMs = 2000;
 
 /**
  * Returns the problems that this host reports about copies that are not the VM, and takes away their
@@ -64,15 +66,23 @@ export async function otherCopies(
     const entry = record.get(copy.uuid);
     return (entry && copyFinding(entry, copy, self, isVmNowhere(entry))) ?? [];
   });
+  const mayBeDown: { on: string; finding: Finding }[] = [];
   for (const copy of [
     ...ofVmware.filter(({ silent }) => silent),
     ...listed.filter((each) => lost.includes(each.host)),
   ]) {
     const entry = record.get(copy.uuid);
     if (entry !== undefined && copy.power === 'on' && isVmNowhere(entry))
-      found.push(lastCopyLost(entry, copy.host));
+      mayBeDown.push({ on: copy.host, finding: lastCopyLost(entry, copy.host) });
   }
-  found.push(...unlisted.filter((vm) => lost.includes(vm.host)).map(unlistedCopyLost));
+  for (const vm of unlisted)
+    if (lost.includes(vm.host)) mayBeDown.push({ on: vm.host, finding: unlistedCopyLost(vm) });
+  // A paused host is no member, but it answers, and reports its VMs itself.
+  const asked = lost.filter((name) => mayBeDown.some(({ on }) => on === name));
+  const { reports } = await askForReports(host, asked, answerMs);
+  found.push(
+    ...mayBeDown.flatMap(({ on, finding }) => (reports.get(on)?.pause === undefined ? finding : [])),
+  );
   if (found.length === 0) return [];
   const { moves } = await kvmMoves.read(cachedHost.engine).catch(() => ({ moves: [] }));
   const moving = moves.filter(({ phase }) => inTransit.includes(phase)).map(({ uuid }) => uuid);

@@ -11,6 +11,7 @@ import { LoadReader } from '../load/load.ts';
 import { readMaintenance } from '../policy/notes.ts';
 import { readAnnounced } from '../run-files/announced.ts';
 import { hasFlag } from '../run-files/flags.ts';
+import { isPaused } from '../run-files/pause.ts';
 import { type StartingVm, shutDownVms, startingVms } from '../run-files/starting.ts';
 import { readTrials } from '../run-files/trials.ts';
 import { runningWatchdogTest } from '../run-files/watchdogTest.ts';
@@ -75,6 +76,7 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     unavailable,
     copyMarks: Object.fromEntries(marks),
     ...(rejoining ? { rejoining } : {}),
+    ...((await isPaused(host)) ? { isPaused: true } : {}),
     ...(trials.length === 0 ? {} : { trials }),
     ...(records === undefined
       ? {}

@@ -47,6 +47,15 @@ const leftButAnswers = (home: string, running: number): Finding => ({
   command: startEngine,
 });
 
+/** Reports a host that answers, and whose engine a pause keeps from starting. */
+export const leftInPause = (home: string, running: number): Finding => ({
+  ...leftButAnswers(home, running),
+  cause:
+    'High availability is paused there. Until it is resumed, the VMs there are not protected by failover.',
+  remedy: 'Resume it on the Overview, or with "vmcl ha resume".',
+  command: 'vmcl ha resume',
+});
+
 const vmsText = (count = 0): string => (count === 1 ? '1 VM' : `${count} VMs`);
 
 export const cutOffButAlive = (home: string, heard: Heard): Finding => ({

@@ -270,6 +270,7 @@ function lateAfterSiteStop(home: string, { record, loss }: Fate, waitedMs: numbe
 function whyNotConfirmed(home: string, { loss, answer, heard = [] }: Fate): Finding {
   if (loss.state === 'unfenced') return problems.waitingForFencing(home);
   const heartbeat = heartbeatVerdictOf(heard);
+  if (answer?.isPaused === true) return problems.leftInPause(home, answer.running.length);
   if (answer !== undefined) return problems.waitingForConfirmation(home, answer.running.length);
   if (heartbeat.kind === 'runs-vms') return problems.cutOffButAlive(home, heartbeat.by);
   if (heartbeat.kind !== 'none' && loss.state === 'fenced')
