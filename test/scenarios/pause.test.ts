@@ -234,3 +234,15 @@ it('a host that boots beside a paused one knows that it answers, and how its eng
       expect.not.arrayContaining(['error failover-host-runs-on']),
     ]);
   }));
+
+it('a refused resumption leaves an overdue pause as it was', () =>
+  withSite('witness', async (site) => {
+    await pause(site, 'n1', { minutes: 2 });
+    await site.wait(600);
+    setWitness(site, false);
+    await expect(resume(site)).rejects.toThrow('stays paused');
+    const { problems } = await site.health('n1');
+    expect(problems.find(({ id }) => id === 'ha-pause-overdue')?.cause).toContain('last 2 minutes');
+    await site.wait(200);
+    expect(site.mails).toEqual([expect.stringContaining('still paused')]);
+  }));

@@ -41,6 +41,8 @@ export type Pause = z.infer<typeof pauseSchema>;
 /** What a host is asked to pause for. `minutes` count from the arrival, since clocks differ. */
 export const pauseWishSchema = pauseSchema.pick({ reason: true, by: true, without: true }).extend({
   minutes: z.number().int().min(1).max(longestPauseMinutes),
+  /** True if a host that is paused already keeps the end that was announced. */
+  keepsEnd: z.boolean().optional(),
 });
 export type PauseWish = z.infer<typeof pauseWishSchema>;
 

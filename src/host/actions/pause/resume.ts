@@ -116,7 +116,7 @@ async function pauseAgain(
   const minutes = Math.max(1, Math.min(leftMinutes, longestPauseMinutes));
   try {
     const { reports } = await askForReports(host, names);
-    await onAll(host, [...reports.keys()], { reason, by, without, minutes });
+    await onAll(host, [...reports.keys()], { reason, by, without, minutes, keepsEnd: true });
     await stopEngines(host, [...reports.keys()]);
   } catch (error) {
     host.log.error({ error }, 'cannot return to the pause');

@@ -36,7 +36,7 @@ const safeIn: Record<PauseStep, readonly Pause['phase'][]> = {
 };
 
 /** Begins the pause on this host, or renews it. */
-export function beginPause(host: Host, { minutes, ...wish }: PauseWish): Promise<void> {
+export function beginPause(host: Host, { minutes, keepsEnd, ...wish }: PauseWish): Promise<void> {
   const begin = async (): Promise<void> => {
     const before = await readPause(host);
     const now = host.clock.now();
@@ -46,7 +46,7 @@ export function beginPause(host: Host, { minutes, ...wish }: PauseWish): Promise
       reason: before?.reason === 'change' ? 'change' : wish.reason,
       phase: before === undefined || before.phase === 'resuming' ? 'begun' : before.phase,
       since: before?.since ?? now,
-      until: now + minutes * minuteMs,
+      until: keepsEnd === true && before !== undefined ? before.until : now + minutes * minuteMs,
     });
   };
   return host.exclusively('pause', begin, lockWaitS);
