@@ -16,6 +16,10 @@ import {
 const pause = (site, host = 'n1', more = {}) =>
   site.order(host, 'ha.pause', { minutes: 30, by: 'ann', ...more });
 const resume = (site, host = 'n1', more = {}) => site.order(host, 'ha.resume', more);
+const historyOf = async (site) =>
+  (await site.order('n1', 'status', {})).sections.history.events.map(
+    ({ severity, text }) => `${severity} ${text}`,
+  );
 const splitAll = (site) => site.members.forEach((name) => partition(site.cluster, [name]));
 
 it('a network that fails resets all hosts that have only their watchdog', () =>
@@ -245,4 +249,31 @@ it('a refused resumption leaves an overdue pause as it was', () =>
     expect(problems.find(({ id }) => id === 'ha-pause-overdue')?.cause).toContain('last 2 minutes');
     await site.wait(200);
     expect(site.mails).toEqual([expect.stringContaining('still paused')]);
+  }));
+
+it('a resumption says that the last host of three needs its confirmations again', () =>
+  withSite('three with shared storage', async (site) => {
+    const confirm = async () => {
+      for (const target of ['n2', 'n3']) await site.order('n1', 'fence.confirm', { target });
+      await site.wait(60);
+    };
+    for (const name of ['n2', 'n3']) site.cluster.kill(name);
+    await site.wait(60);
+    await confirm();
+    await pause(site, 'n1', { without: ['n2', 'n3'] });
+    await resume(site);
+    expect(await historyOf(site)).toContainEqual(
+      expect.stringMatching(/^warning .*resumed, but.* no quorum/),
+    );
+    await confirm();
+    expect(await errors(site)).not.toContain('error not-quorate');
+  }));
+
+it('one of two hosts does not promise to fence the other', () =>
+  withSite('two with shared storage', async (site) => {
+    await pause(site);
+    site.cluster.kill('n2');
+    await expect(resume(site)).rejects.toMatchObject({
+      info: { remedy: expect.stringContaining('vmcl confirm-off n2') },
+    });
   }));

@@ -14,6 +14,8 @@ const membershipMs = 30_000;
 const steadyLooks = 3;
 /** Pacemaker elects its coordinator within 20 s, and may have to wait for SBD first. */
 const armingMs = 3 * minuteMs;
+/** The survivor of two hosts gets its quorum at the next look of its agent. */
+const quorumMs = 12_000;
 const lookEveryMs = 1000;
 
 interface ResumeRequest {
@@ -33,7 +35,8 @@ export async function resume(
   { without = [], by, isForChange }: ResumeRequest,
   progress: Progress = {},
 ): Promise<boolean> {
-  const { reports, silent } = await askForReports(host, await hostsToPause(host, without));
+  const all = await hostsToPause(host, without);
+  const { reports, silent } = await askForReports(host, all);
   const pauses = [...reports.values()].flatMap(({ pause }) => pause ?? []);
   const [first] = pauses;
   if (first === undefined) return false;
@@ -47,7 +50,7 @@ export async function resume(
     if (!without.includes(name) && !pauses.every((pause) => pause.without.includes(name)))
       throw notSafe({
         cause: message,
-        remedy: `Bring ${name} back, and resume again. If it is off, resume without it: "vmcl ha resume --without ${name}". It is then fenced.`,
+        remedy: `Bring ${name} back, and resume again. If it is off, resume without it: "vmcl ha resume --without ${name}". ${fateOf(name, 2 * reports.size > all.length)}`,
       });
   const names = [...reports.keys()];
   const paused = names.filter((name) => reports.get(name)?.pause !== undefined);
@@ -66,8 +69,35 @@ export async function resume(
   await onAll(host, paused, 'arm');
   await untilArmed(host, paused);
   await onAll(host, paused, 'end');
-  await noteEvent(host, { kind: 'pause', severity: 'info', by, text: 'High availability was resumed.' });
+  const warning =
+    silent.size === 0 || (await getsQuorum(host, names)) ? undefined : noQuorum([...silent.keys()]);
+  if (warning !== undefined) progress.onProgress?.(warning);
+  await noteEvent(host, {
+    kind: 'pause',
+    severity: warning === undefined ? 'info' : 'warning',
+    by,
+    text: warning ?? 'High availability was resumed.',
+  });
   return true;
+}
+
+/** Hosts without a majority have no quorum, and fence nobody. Nor does a witness help hosts that have just started. */
+const fateOf = (name: string, isMajorityUp: boolean): string =>
+  isMajorityUp
+    ? 'It is then fenced. Confirm that it is off if the Overview asks.'
+    : `No VM starts until you then confirm that it is off: "vmcl confirm-off ${name}".`;
+
+/** Confirmations end with Corosync. They are not renewed, since those hosts may have been switched on meanwhile. */
+const noQuorum = (absent: readonly string[]): string =>
+  `High availability was resumed, but the cluster has no quorum without ${listed(absent)}, so no VM starts. Confirm each host that is off with "vmcl confirm-off", even if you did before the pause.`;
+
+async function getsQuorum(host: Host, names: readonly string[]): Promise<boolean> {
+  const end = host.clock.elapsed() + quorumMs;
+  for (; ; await host.clock.sleep(lookEveryMs)) {
+    const { reports } = await askForReports(host, names);
+    if ([...reports.values()].some(({ quorate }) => quorate)) return true;
+    if (host.clock.elapsed() > end) return false;
+  }
 }
 
 /** Rejects unless these hosts, which have started Corosync, soon see each other steadily. */

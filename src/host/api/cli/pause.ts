@@ -78,7 +78,10 @@ export function addPauseCommands(program: Command, { host, terminal, finish }: C
     });
   ha.command('resume')
     .description('end the pause, but only if all hosts see each other again')
-    .option('--without <hosts...>', 'hosts that do not answer; they are fenced, and their VMs fail over')
+    .option(
+      '--without <hosts...>',
+      'hosts that do not answer; their VMs fail over once they are fenced, or confirmed to be off',
+    )
     .option('--without-witness', 'although the witness does not vote')
     .addOption(new Option('--by <admin>', 'who does it; given by the console').hideHelp())
     .addOption(

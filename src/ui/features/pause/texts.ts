@@ -26,7 +26,7 @@ export const texts = {
     meaning:
       'Minime checks that all hosts see each other, and only then lets them fence and fail over again. If they do not, the cluster stays paused, and Minime says why.',
     without: (host: string) => `Resume without ${host}`,
-    withoutHelp: 'It is not connected. If it does not answer, it is fenced, and its VMs fail over.',
+    withoutHelp: 'It is not connected. Its VMs fail over once it is fenced, or you confirm that it is off.',
     withoutWitness: 'Resume without the witness',
     withoutWitnessHelp:
       'Only if this cluster has a witness that cannot vote now. Until it is back, the failure of one host stops all VMs.',
