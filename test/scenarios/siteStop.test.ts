@@ -304,3 +304,20 @@ it.each([
       expect([places(site), await failovers(site)]).toEqual([atHome, []]);
     }),
 );
+
+it('if the battery dies during the stop, the VMs of a host that stays off wait for a confirmation', () =>
+  withSite(
+    'three without shared storage',
+    async (site) => {
+      await stop(site);
+      await site.wait(10);
+      for (const name of site.members) site.cluster.kill(name);
+      await site.wait(60);
+      await powerReturns(site, ['n1', 'n3']);
+      const { problems } = await site.health('n1');
+      const { cause, remedy } = problems.find(({ id }) => id === 'failover-fencing-unproved');
+      expect(cause).not.toMatch(/poison|storage/);
+      expect(remedy).toContain('confirm-off n2');
+    },
+    60_000,
+  ));

@@ -76,7 +76,7 @@ export const fencingUnproved = (home: string, heard: Heard): Finding => ({
   cause:
     heard.state === 'unreadable'
       ? [`Its heartbeat ${placeText(heard)} cannot be read.`, heard.cause].filter(Boolean).join(' ')
-      : `By its last heartbeat ${placeText(heard)}, SBD had stopped there, so it takes no poison pill. It may only have lost the storage.`,
+      : `By its last heartbeat ${placeText(heard)}, SBD had stopped there, so fencing cannot have reset it. It may only be cut off.`,
   remedy: `Make sure that ${home} is off, then confirm that on the Overview, or with vmcl confirm-off ${home}.`,
 });
 
