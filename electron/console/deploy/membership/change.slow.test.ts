@@ -322,6 +322,18 @@ it('has a reinstalled host catch up before an ordinary deployment lets it vote',
   expectCluster(site, { machines: ['n1', 'n2'], fencing: 'sbd-watchdog', witness: 'n3' });
 });
 
+it('sets a reinstalled witness up again, and does not call it a former one', async () => {
+  const site = await deployed(2, watchdog, true);
+  reinstall(site, 'n3');
+  const { preview, change, findings } = consoleOf(site, 'a');
+  const request = { witness: witnessAt('n3') };
+  const { steps } = await preview(request);
+  expect(steps.filter((step) => step.includes('n3.lan'))).toEqual(['n3.lan is set up as the witness again.']);
+  await change(request);
+  expect(findings.map(({ id }) => id)).not.toContain('witness-not-cleaned');
+  expectCluster(site, { machines: ['n1', 'n2'], fencing: 'sbd-watchdog', witness: 'n3' });
+});
+
 it('refuses to take a member that runs for its own successor', async () => {
   const { preview } = consoleOf(await deployed(3, watchdog), 'a');
   await expect(preview({ remove: ['n3'], add: hostOf('n3') })).rejects.toThrow('is n3 itself');

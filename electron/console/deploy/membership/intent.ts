@@ -75,7 +75,8 @@ export function intentOf(
       ...(base.witness !== undefined && isWitnessChanged
         ? [{ address: base.witness.address, machineId: machines.formerWitness }]
         : []),
-    ],
+      // A witness that was reinstalled cannot be found any more, and has nothing to clean.
+    ].filter(({ address, machineId }) => machineId !== undefined || address !== after.witness?.address),
   };
 }
 

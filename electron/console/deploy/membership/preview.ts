@@ -72,6 +72,9 @@ function stepsOf(situation: Situation, erased: readonly string[]): string[] {
       ({ nodeName }) => `${nodeName} fetches the state of the VMs from the other hosts, and joins.`,
     ),
     witness !== undefined && witness !== before.witness?.address && `${witness} becomes the witness.`,
+    witness === before.witness?.address &&
+      intent.request.witness?.address !== undefined &&
+      `${witness} is set up as the witness again.`,
     !isDeepStrictEqual(old, wanted) &&
       `Hosts are then fenced by ${fencingInWords(after.fencing)}${fallsBack ? ', because watchdogs need a third vote' : ''}.`,
     pauses &&
