@@ -277,3 +277,26 @@ it('one of two hosts does not promise to fence the other', () =>
       info: { remedy: expect.stringContaining('vmcl confirm-off n2') },
     });
   }));
+
+it('a host that has never left is not said to be back', () =>
+  withSite('three with shared storage', async (site) => {
+    await pause(site);
+    site.cluster.kill('n2');
+    await site.wait(200);
+    await resume(site, 'n1', { without: ['n2'] });
+    await site.wait(60);
+    await site.order('n1', 'fence.confirm', { target: 'n2' });
+    await site.wait(60);
+    expect(site.mails.filter((mail) => mail.includes('n1 is back'))).toEqual([
+      expect.stringContaining('High availability on n1 is back'),
+    ]);
+  }));
+
+it('replicas that are up to date again are no error in the history', () =>
+  withSite('witness', async (site) => {
+    site.cluster.kill('n2');
+    await site.wait(200);
+    site.cluster.powerOn('n2');
+    await site.wait(200);
+    expect(await historyOf(site)).toContain('info Replicas that n1 sends are up to date again.');
+  }));

@@ -129,6 +129,7 @@ export class ReplicaWatch {
         kind: 'vm-copies',
         title: `Replicas that ${self} sends are up to date again.`,
         lines: ended,
+        isAllClear: true,
       });
     await this.#troubles.show(found.map(({ uuid, peer, trouble }) => [uuid, peer, trouble]));
     await this.#show([], [...(await this.#alarms.look(gone)), ...problems, ...gone]);

@@ -203,8 +203,8 @@ export const allIsWell: Mutation[] = [
     name: 'back-without-run-record',
     promise: 'A host that is back without a run record does not say that its VMs run.',
     file: 'src/host/failover/kvm/rejoin.ts',
-    from: "backMessage(world.self, view.record.state === 'good')",
-    to: 'backMessage(world.self)',
+    from: "backMessage(world.self, view.record.state === 'good', context.hasRejoined)",
+    to: 'backMessage(world.self, true, context.hasRejoined)',
     caughtBy: {
       file: 'test/scenarios/allClear.test.ts',
       name: 'a host that is back says that its VMs run only if it can read its run record',

@@ -17,6 +17,8 @@ export interface Message {
   /** One sentence. */
   title: string;
   lines: string[];
+  /** Set if it ends an alarm of the same kind. The history then shows no error. */
+  isAllClear?: true;
   record?: FailoverRecord;
   /** What the outbox keeps of `record`. */
   failover?: WebhookBody['failover'];
@@ -147,13 +149,17 @@ export const leftOffMessage = (
   ],
 });
 
-export const backMessage = (host: string, hasRunRecord = true): Message => ({
-  kind: hasRunRecord ? 'vms-run-again' : 'vms-left-off',
-  title: hasRunRecord
-    ? `${host} is back, and its VMs are running.`
-    : `${host} is back, but it is not known which of its VMs should run.`,
-  lines: hasRunRecord ? [] : ['Its quorum disk has no run record. Start those that should run.'],
-});
+/** `wasUp`: the host has not just booted, so its alarm was about a pause, its quorum, engine or quorum disk. */
+export function backMessage(host: string, hasRunRecord: boolean, wasUp: boolean): Message {
+  const back = `${wasUp ? `High availability on ${host}` : host} is back`;
+  return {
+    kind: hasRunRecord ? 'vms-run-again' : 'vms-left-off',
+    title: hasRunRecord
+      ? `${back}, and its VMs are running.`
+      : `${back}, but it is not known which of its VMs should run.`,
+    lines: hasRunRecord ? [] : ['Its quorum disk has no run record. Start those that should run.'],
+  };
+}
 
 const fencingLines = ({ fencing, seen }: FailoverRecord): string[] =>
   Object.entries(fencing).map(([host, how]) => `${host}: ${how}. ${seen?.[host] ?? ''}`.trim());

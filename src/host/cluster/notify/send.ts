@@ -77,9 +77,14 @@ async function enqueue(host: Host, letter: Letter, channels: readonly Channel[])
 }
 
 /** No record of a failover tells of these. */
-async function noteAlarm(host: Host, { kind, title, lines }: Message): Promise<void> {
+async function noteAlarm(host: Host, { kind, title, lines, isAllClear }: Message): Promise<void> {
   if (kind !== 'failover-waits' && kind !== 'vm-runs-twice' && kind !== 'vm-copies') return;
-  await noteEvent(host, { kind: 'alarm', severity: 'error', text: title, details: lines });
+  await noteEvent(host, {
+    kind: 'alarm',
+    severity: isAllClear ? 'info' : 'error',
+    text: title,
+    details: lines,
+  });
 }
 
 const underWay = new Set<Promise<void>>();

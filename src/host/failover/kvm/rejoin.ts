@@ -287,7 +287,7 @@ class Rejoin {
     const reportedDown = await world.endAlarm(world.self);
     if (reportedDown !== undefined)
       await notifyEndOfAlarm(world, [world.self], reportedDown, () =>
-        backMessage(world.self, view.record.state === 'good'),
+        backMessage(world.self, view.record.state === 'good', context.hasRejoined),
       );
     if (!context.hasRejoined) await this.#noteBackInService(context.unusableRecord);
     // The owner of the last failover may have died before it completed its record.
