@@ -98,11 +98,13 @@ export const storedFormats = {
   question: 'cib/question-*',
   replicaSettings: 'cib/replicas-*',
   vmwareRestarts: 'cib/restarts-on-vmware-*',
+  siteStopOrder: 'cib/site-stop-*',
   sentSummary: 'cib/summary-*',
   unsentRunRecords: 'cib/unsent-run-records-*',
   ups: 'cib/ups-*',
   vaultSettings: 'cib/vaults-*',
   vmwareSettings: 'cib/vmware-*',
+  witnessAlarm: 'cib/witness-lost',
 
   repositoryMarker: 'repository/repository.json',
   repositoryReadme: 'repository/README.txt',

@@ -15,7 +15,7 @@ import { joinSiteStop } from './stopSite.ts';
 
 const prefix = 'site-stop-';
 const nameOf = (host: string, bootId: string): string => `${prefix}${host}.${bootId}`;
-const orderSchema = siteStopRequestSchema.extend({ host: z.string(), bootId: z.string() });
+export const orderSchema = siteStopRequestSchema.extend({ host: z.string(), bootId: z.string() });
 
 /** Pacemaker has to keep running meanwhile, so the limits are short. */
 const answerMs = 4000;

@@ -1,4 +1,5 @@
 import { hostSurveySchema } from '../../../../src/contract/host-api/survey.ts';
+import { orderSchema } from '../../../../src/host/actions/shutdown/orderThroughEngine.ts';
 import { readBackupSettings } from '../../../../src/host/backup/schedule/settings.ts';
 import { readVaultSettings } from '../../../../src/host/backup/targets/vault/settings.ts';
 import { drillOf } from '../../../../src/host/cluster/history/drillMark.ts';
@@ -71,6 +72,7 @@ export const documentReaders = {
     (names[1]?.includes('.') ? hostSurveySchema : questionSchema).parse(json),
   ),
   replicaSettings: shared(replicaDocument),
+  siteStopOrder: bySchema(orderSchema),
   vmwareRestarts: shared(pendingRestarts),
   unsentRunRecords: async (sample) => {
     const homes = Object.entries<Json>(sample.json.homes);
@@ -84,4 +86,5 @@ export const documentReaders = {
     await Promise.all(sample.json.vaults.map(({ sealed }: Json) => decrypted(sample.host, sealed))),
   ],
   vmwareSettings: shared(vmwareSettings),
+  witnessAlarm: { readBy: 'the agent, which only looks whether it exists' },
 } satisfies Record<string, Reader | NoReader>;

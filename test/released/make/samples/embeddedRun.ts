@@ -29,6 +29,7 @@ export const stories = [
   watchdog,
   pausedSurvivor,
   siteStop,
+  lostWitness,
 ];
 
 /** Takes embedded hosts through the work and the troubles during which they store something. Time is virtual. */
@@ -128,6 +129,19 @@ function siteStop(recorder: SiteRecorder): Promise<void> {
     await site.wait(60);
     for (const name of site.members) site.cluster.powerOn(name);
     await site.wait(60);
+  });
+}
+
+function lostWitness(recorder: SiteRecorder): Promise<void> {
+  const linux = { hosts: ['n1', 'n2'], witness: true, sharesNothing: true };
+  return recorder.play('a stop without witness and calls', { hosts: [], linux }, async (site) => {
+    const { network, engine } = site.cluster;
+    network.isWitnessUp = false;
+    engine.networkChanged();
+    await site.wait(210);
+    network.closePort('n2', ['n1']);
+    await site.order('n1', 'site.stop', { withinS: 120, by });
+    await site.wait(10);
   });
 }
 
