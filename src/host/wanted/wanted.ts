@@ -6,6 +6,7 @@
  */
 
 import type { WantedVm } from '../../contract/host-api/survey.ts';
+import type { ListedVm } from '../../contract/host-api/vmList.ts';
 import { type FoundRecord, type RunRecord, readRunRecord } from '../cluster/quorum-disk/runRecord.ts';
 import type { DiskKey } from '../cluster/quorum-disk/signedFile.ts';
 import { DefinitionStore } from '../cluster/quorum-disk/store.ts';
@@ -31,6 +32,25 @@ export async function wantedOn(host: Host, disk: DiskKey, found?: FoundRecord): 
   const record = read.state === 'good' ? read.value : undefined;
   const missed = await missedStarts(host, disk, record);
   return { vms: [...(record?.vms ?? []), ...missed.map(({ vm }) => vm)], record, missed };
+}
+
+/** A sync writes the list after the record, but never this much later. */
+const sameSyncMs = 30_000;
+
+/**
+ * Returns the VMs that this host has started long after its run record was written, and that the record lacks.
+ * Their starts were saved, but hosts that went on alone have put an older mirror in that record's place.
+ */
+export async function lostOwnStarts(host: Host, found: FoundRecord): Promise<ListedVm[]> {
+  if (found.state !== 'good') return [];
+  const { at, vms } = found.value;
+  const self = await nodeNameOf(host);
+  const lost = (await readVmList(host, self).catch(() => []))
+    .filter(({ wanted, unsaved, movedTo }) => wanted && unsaved === undefined && movedTo === undefined)
+    .filter(({ uuid, since }) => since > at + sameSyncMs && !vms.some((vm) => vm.uuid === uuid));
+  if (lost.length === 0) return [];
+  const lastSeen = await lastSeenVms(host);
+  return lost.filter(({ uuid }) => lastSeen.get(uuid)?.host === self);
 }
 
 /** Returns the starts that the home's list of VMs has, and its run record lacks. */

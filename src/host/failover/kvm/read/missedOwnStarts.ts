@@ -6,7 +6,7 @@ import { type Host, nodeNameOf } from '../../../host.ts';
 import { kvmCopyId, standingOf } from '../../../store/register/entry.ts';
 import { knownCopies } from '../../../store/register/entryFiles.ts';
 import { poll } from '../../../store/voters.ts';
-import { wantedOn } from '../../../wanted/wanted.ts';
+import { lostOwnStarts, wantedOn } from '../../../wanted/wanted.ts';
 import { raiseAlarm } from '../../shared/alarm.ts';
 
 /*
@@ -27,7 +27,8 @@ export async function missedOwnStarts(host: Host, runRecord: FoundRecord): Promi
   const self = await nodeNameOf(host);
   const disk = await ownDisk(host);
   if (disk === undefined) return [];
-  const missedVms = (await wantedOn(host, disk, runRecord)).missed.map(({ vm }) => vm);
+  const { missed } = await wantedOn(host, disk, runRecord);
+  const missedVms = [...missed.map(({ vm }) => vm), ...(await lostOwnStarts(host, runRecord))];
   if (missedVms.length === 0) return [];
   const uuids = missedVms.map(({ uuid }) => uuid);
   const elsewhere = await askOtherMembers(host, self, uuids);
