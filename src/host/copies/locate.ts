@@ -73,6 +73,12 @@ async function lastSightings(host: Host, name: string, uuid: string): Promise<Si
   return (state?.vms ?? []).flatMap((vm) => (uuids?.get(vm.vmx) === uuid ? vmwareSighting(name, vm) : []));
 }
 
+/** The same for all VMware hosts. Empty if the settings cannot be read, which must not prevent a start. */
+async function allLastSightings(host: Host, uuid: string): Promise<Sighting[]> {
+  const { hosts = [] } = (await readVmwareSettings(host).catch(() => undefined)) ?? {};
+  return (await Promise.all(hosts.map(({ name }) => lastSightings(host, name, uuid)))).flat();
+}
+
 /**
  * Returns the copies of a VM on this host and, if it is the keeper, on the VMware hosts. If libvirt does not
  * answer, the processes still show whether the VM runs, and the list of VMs shows which copy it is.
@@ -155,7 +161,9 @@ export async function locateCopies(
   );
   const seen = [...asked.answers.values()].flat();
   const seenByKeeper = seen.filter(({ id }) => vmxOfCopy(id) !== undefined);
-  const runningOnVmware = seenByKeeper.filter(({ power, silent }) => power === 'on' && silent !== true);
+  // There is no keeper for some seconds after a loss of quorum. Its last state then says whom to ask.
+  const known = seenByKeeper.length > 0 ? seenByKeeper : await allLastSightings(host, uuid);
+  const runningOnVmware = known.filter(({ power, silent }) => power === 'on' && silent !== true);
   const vmwareHostsToAsk = new Set(
     everyVmwareHost
       ? (await readVmwareSettings(host)).hosts.map(({ name }) => name)
