@@ -38,8 +38,8 @@ export async function wantedOn(host: Host, disk: DiskKey, found?: FoundRecord): 
 const sameSyncMs = 30_000;
 
 /**
- * Returns the VMs that this host has started long after its run record was written, and that the record lacks.
- * Their starts were saved, but hosts that went on alone have put an older mirror in that record's place.
+ * Returns the VMs that this host has started long after its run record was written, and that the record
+ * lacks. Their starts were saved, but a host that went on alone has put an older mirror in its place.
  */
 export async function lostOwnStarts(host: Host, found: FoundRecord): Promise<ListedVm[]> {
   if (found.state !== 'good') return [];
