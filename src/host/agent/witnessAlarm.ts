@@ -87,5 +87,5 @@ const lost = (address: string): Finding => ({
   title: `The witness ${address} does not vote.`,
   cause: 'Until it is back, the failure of one host can stop all VMs.',
   remedy:
-    'Check corosync-qnetd and TCP port 5403 there, and corosync-qdevice on the hosts. If the witness is gone for good, use “Change the witness”.',
+    'Check corosync-qnetd and TCP port 5403 there. Restart no service on a host whose partner is away: it would lose quorum. If the witness is gone for good, use “Change the witness”.',
 });
