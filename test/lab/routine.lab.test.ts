@@ -117,13 +117,16 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
       (await tell('n2', 'cat /var/lib/minime/survivor.json')).includes('n1'),
     );
     const boots = await bootIds(site, ['n2']);
-    for (const silenceMs of [5000, resetMs]) {
+    const errorsOfSilence = async (silenceMs) => {
       await site.lab.cutLink('n3', 0);
       await sleep(silenceMs);
-      if (silenceMs === resetMs) expect(await errors('n2')).toContain('error witness-lost');
+      const found = await errors('n2');
       await site.lab.mendLink('n3', 0);
       await untilWitness('n2', 'votes');
-    }
+      return found;
+    };
+    await errorsOfSilence(5000);
+    expect(await errorsOfSilence(resetMs)).toContain('error witness-lost');
     await switchOn(site, ['n3']);
     await sleep(resetMs);
     expect([await bootIds(site, ['n2']), await running(site, ['n2'])]).toEqual([boots, ['quick slow']]);

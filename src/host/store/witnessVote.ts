@@ -6,12 +6,16 @@ import type { EngineState, WitnessState } from '../ports/clusterEngine.ts';
 import { readSurvival } from './survivor.ts';
 
 /*
- * Decides when one of two hosts asks its witness. The witness does not know which host has quorum: if the two are cut
- * off from each other, it gives its vote to the one that connects first, and does not reconsider a refusal. So a host
- * that waits for its partner anyway does not ask. Otherwise it could take the vote from the survivor, which would be reset.
+ * Decides when one of two hosts asks its witness. The witness does not know which host has quorum: if the two
+ * are cut off from each other, it gives its vote to the one that connects first, and does not reconsider a
+ * refusal. So a host that waits for its partner anyway does not ask. Otherwise it could take the vote from
+ * the survivor, which would be reset.
  */
 
-/** A client that has just started connects within a second, and is refused for less than four if the other host has just died. */
+/**
+ * A client that has just started connects within a second, and is refused for less than four seconds if the
+ * other host has just died.
+ */
 const answerMs = 8000;
 const lookEveryMs = 500;
 
@@ -20,7 +24,8 @@ type Chore = 'stand-back' | 'ask-anew' | 'forget-standing-back' | 'count';
 async function choreOf(host: Host, state: EngineState): Promise<Chore | undefined> {
   const { engine, witness, waitsFor, quorate, members } = state;
   if (engine !== 'running' || witness === undefined) return undefined;
-  // Unlike `quorate`, `waitsFor` is never the result of a tool that has failed. To stop the client then would cost the quorum.
+  // Unlike `quorate`, `waitsFor` is never the result of a tool that has failed.
+  // To stop the client then would cost the quorum.
   if (waitsFor !== undefined && !(await isPaused(host))) {
     if ((await readSurvival(host))?.partner !== waitsFor)
       return witness.client === 'stopped' ? undefined : 'stand-back';
@@ -63,9 +68,9 @@ async function askAnew(host: Host): Promise<WitnessState | undefined> {
 }
 
 /**
- * Records an admin's confirmation that `target` is off. If this host waits for it as one of two with a witness, it then
- * has quorum: with the witness's vote, or without a witness that does not answer. Rejects with `conflict` if the
- * witness knows better.
+ * Records an admin's confirmation that `target` is off. If this host waits for it as one of two with a
+ * witness, it then has quorum: with the witness's vote, or without a witness that does not answer. Rejects
+ * with `conflict` if the witness knows better.
  */
 export async function confirmOffBeforeWitness(host: Host, target: string): Promise<void> {
   const { engine } = host;

@@ -39,7 +39,7 @@ export const vmCleanUps: Mutation[] = [
     name: 'departure-while-running',
     promise: 'The disks of a copy that runs do not become a replica.',
     file: 'src/host/backup/replication/departure.ts',
-    from: '!hasLeft || (vm !== undefined && !isOff(vm.state))',
+    from: '!hasLeft || areInUse',
     to: '!hasLeft',
     caughtBy: {
       file: 'src/host/failover/stale-definitions/undefineGuards.test.ts',
