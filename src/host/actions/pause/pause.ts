@@ -1,12 +1,14 @@
 import { lastFencing } from '../../../contract/cluster/clusterState.ts';
 import type { PauseWish } from '../../../contract/cluster/pause.ts';
-import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
+import { isInTransit } from '../../../contract/host-api/kvmMove.ts';
 import { listed } from '../../../contract/listed.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { count } from '../../../util/words.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { readPause } from '../../cluster/run-files/pause.ts';
 import { mayRunVms } from '../../cluster/survey/fates.ts';
+import { kvmMoves } from '../../cluster/vmware-access/settings.ts';
 import { type Host } from '../../host.ts';
 import { askForReports, onAll, type Progress, type Reports, stopEngines } from './allHosts.ts';
 import { hostsToPause } from './hostsToPause.ts';
@@ -94,7 +96,23 @@ async function whatToWaitFor(
   }
   for (const [name, { leaving }] of reports) if (leaving !== undefined) throw isShuttingDown(name);
   const work = [...reports].flatMap(([name, { busyWith }]) => busyWith.map((what) => `${what} on ${name}`));
+  if (quorate) work.push(...(await movesUnderWay(host)));
   return work.length === 0 ? undefined : listed(work);
+}
+
+/**
+ * The moves between VMware and KVM during which a VM is down. Each of their steps is recorded in the engine,
+ * so a pause would leave the VM down. One that is stuck has been reported, and may never end.
+ */
+async function movesUnderWay(host: Host): Promise<string[]> {
+  const { moves } = await kvmMoves.read(host.engine).catch((error: unknown) => {
+    // The engine has stopped already, or the list is damaged. No move can go on then.
+    if (['unreachable', 'unsupported'].includes(toErrorInfo(error).kind)) return { moves: [] };
+    throw error;
+  });
+  return moves
+    .filter((move) => move.stuck === undefined && (move.phase === 'switching' || isInTransit(move)))
+    .map(({ name }) => `the move of ${name}`);
 }
 
 /** Half a pause protects nothing. If it cannot be undone either, the hosts show it as a problem. */

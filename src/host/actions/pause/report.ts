@@ -1,7 +1,7 @@
 import type { PauseReport } from '../../../contract/cluster/pause.ts';
 import { withTimeout } from '../../../util/time.ts';
 import { readActivity } from '../../cluster/run-files/activity.ts';
-import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
+import { type BackupStatus, readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
 import { readPause } from '../../cluster/run-files/pause.ts';
 import { readLeaving } from '../../cluster/run-files/siteStop.ts';
@@ -51,12 +51,26 @@ async function runningWork(host: Host): Promise<string[]> {
     runningWatchdogTest(host),
     readBackupStatus(host),
   ]);
-  const isRestoring = backups?.tasks.some(({ kind, state }) => kind === 'restore' && state === 'running');
   return [
     ...(failover.running.length + vmware.running.length > 0 ? ['a failover'] : []),
     ...(rejoin.running.length > 0 || isStarting ? ['the start of VMs'] : []),
     ...(moves !== undefined && moves.endedAt === undefined ? ['a migration'] : []),
-    ...(isRestoring === true ? ['a restore'] : []),
+    ...(backups === undefined ? [] : restoresOf(backups)),
     ...(watchdogTest === undefined ? [] : ['a test of the watchdog']),
   ];
+}
+
+/**
+ * A VM that was started directly from its restore point needs that until its disks are copied, also between
+ * two attempts. A pause unmounts the backup disks of the cluster, which would end such a VM.
+ */
+function restoresOf({ tasks, problems }: BackupStatus): string[] {
+  const isRestoring = tasks.some(({ kind, state }) => kind === 'restore' && state === 'running');
+  const unfinished = new Set([
+    ...tasks.flatMap(({ kind, endedAt, vm }) =>
+      kind === 'finish-restore' && endedAt === undefined ? vm.name : [],
+    ),
+    ...problems.flatMap(({ id, subject }) => (id === 'restore-unfinished' ? (subject ?? []) : [])),
+  ]);
+  return [...(isRestoring ? ['a restore'] : []), ...[...unfinished].map((vm) => `the restore of ${vm}`)];
 }
