@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { disksFromPoints } from '../../src/contract/backups/pointPlace.ts';
 import { moved, order, ready, runsOn, small, web } from '../../src/embedded/testing/moveSteps.ts';
 import { VmwareSite } from '../../src/embedded/testing/vmwareSite.ts';
+import { errors, harm, withSite } from './run/routineSite.ts';
 import { expectDone, restore, uuid, withWeb } from './run/web.ts';
 
 const pause = (site) => site.order('n1', 'ha.pause', { minutes: 30, by: 'ann' });
@@ -42,3 +43,24 @@ it('a pause waits until a VM that runs from its restore point has its own disks'
     await pause(site);
     expect([pointsInUse(), site.runsOn('web')]).toEqual([[], ['n3']]);
   }));
+
+// The pause looks for the absent host for 13 s, and a boot takes 7 s, so the host joins at each of its steps.
+it.each([0, 2, 4, 5, 5.5, 6, 6.1])(
+  'a pause takes in a host that is switched on %d s after its start',
+  (delayS) =>
+    withSite('three without shared storage', async (site) => {
+      site.cluster.kill('n3');
+      await site.wait(60);
+      site.events.length = 0;
+      const powerOn = site
+        .host()
+        .clock.sleep(delayS * 1000)
+        .then(() => site.cluster.powerOn('n3'));
+      await pause(site);
+      await site.outcome(powerOn);
+      await site.wait(60);
+      await site.order('n1', 'ha.resume', {});
+      await site.wait(120);
+      expect([harm(site), await errors(site)]).toEqual([[], []]);
+    }),
+);

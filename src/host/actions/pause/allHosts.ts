@@ -56,14 +56,18 @@ export async function onAll(
       throw new MinimeError(toErrorInfo(result.reason, { host: names[index] ?? '' }));
 }
 
-/** Stops the engine on these hosts, which must all have begun the pause, in the order that resets none. */
-export async function stopEngines(
+/** Stops Pacemaker on these hosts, which must all have begun the pause. */
+export async function disarm(host: Host, names: readonly string[], progress: Progress = {}): Promise<void> {
+  progress.onProgress?.('Stopping Pacemaker on all hosts.');
+  await onAll(host, names, 'disarm');
+}
+
+/** Stops the rest of the engine. That takes their votes away, so all members must have been disarmed. */
+export async function stopMembership(
   host: Host,
   names: readonly string[],
-  { onProgress }: Progress = {},
+  progress: Progress = {},
 ): Promise<void> {
-  onProgress?.('Stopping Pacemaker on all hosts.');
-  await onAll(host, names, 'disarm');
-  onProgress?.('Stopping Corosync and SBD on all hosts.');
+  progress.onProgress?.('Stopping Corosync and SBD on all hosts.');
   await onAll(host, names, 'stop');
 }

@@ -8,15 +8,17 @@ import { count } from '../../../util/words.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { readPause } from '../../cluster/run-files/pause.ts';
 import { mayRunVms } from '../../cluster/survey/fates.ts';
+import { onlineMembers } from '../../cluster/survey/members.ts';
 import { kvmMoves } from '../../cluster/vmware-access/settings.ts';
 import { type Host } from '../../host.ts';
-import { askForReports, onAll, type Progress, type Reports, stopEngines } from './allHosts.ts';
+import { askForReports, disarm, onAll, type Progress, type Reports, stopMembership } from './allHosts.ts';
 import { hostsToPause } from './hostsToPause.ts';
 import { resume } from './resume.ts';
 
 /** A failover of many VMs in several tiers can take this long. */
 const patienceMs = 15 * minuteMs;
 const lookEveryMs = 2000;
+const mostSilentLooks = 4;
 
 /**
  * Pauses high availability on all hosts. Once this resolves, no host is reset or fenced, and nothing fails
@@ -26,13 +28,19 @@ export async function pause(host: Host, asked: PauseWish, progress: Progress = {
   const before = await readPause(host);
   const all = await hostsToPause(host, asked.without);
   const names = await untilCalm(host, all, [...asked.without, ...(before?.without ?? [])], progress);
-  const wish = { ...asked, without: all.filter((name) => !names.includes(name)) };
   try {
-    await onAll(host, names, wish);
-    // A failover may have begun just before the hosts heard of the pause.
-    await untilCalm(host, names, [], progress);
-    progress.signal?.throwIfAborted();
-    await stopEngines(host, names, progress);
+    // A host that was off may join meanwhile. It would lose its quorum when the others stop Corosync.
+    for (;;) {
+      await onAll(host, names, { ...asked, without: all.filter((name) => !names.includes(name)) });
+      // A failover may have begun just before the hosts heard of the pause.
+      await untilCalm(host, names, [], progress);
+      progress.signal?.throwIfAborted();
+      await disarm(host, names, progress);
+      const joined = await otherMembers(host, names);
+      if (joined.length === 0) break;
+      names.push(...joined);
+    }
+    await stopMembership(host, names, progress);
   } catch (error) {
     if (before === undefined) await undo(host, names, progress);
     throw error;
@@ -48,6 +56,15 @@ export async function pause(host: Host, asked: PauseWish, progress: Progress = {
   });
 }
 
+/** The members that these hosts see besides themselves. */
+async function otherMembers(host: Host, names: readonly string[]): Promise<string[]> {
+  const { reports } = await askForReports(host, names);
+  return [...membersIn(reports)].filter((name) => !names.includes(name));
+}
+
+const membersIn = (reports: Reports['reports']): Set<string> =>
+  new Set([...reports.values()].flatMap(({ members }) => members));
+
 /**
  * Waits until no host has work that a pause would cut off, and until each one either answers or is off.
  * Returns those that answer. `knownOff` are off if they do not answer.
@@ -59,10 +76,17 @@ async function untilCalm(
   { signal, onProgress }: Progress,
 ): Promise<string[]> {
   const end = host.clock.elapsed() + patienceMs;
-  let [calmLooks, told] = [0, ''];
+  let [calmLooks, silentLooks, told] = [0, 0, ''];
   for (;;) {
     const found = await askForReports(host, all);
-    const awaited = await whatToWaitFor(host, found, knownOff);
+    // A member that has just booted or died does not answer either, but that passes.
+    const members = await onlineMembers(host.engine).catch((): string[] => []);
+    const silentMember = members.find((name) => found.silent.has(name));
+    silentLooks = silentMember === undefined ? 0 : silentLooks + 1;
+    const awaited =
+      silentMember !== undefined && silentLooks < mostSilentLooks
+        ? `an answer from ${silentMember}`
+        : await whatToWaitFor(host, found, knownOff);
     calmLooks = awaited === undefined ? calmLooks + 1 : 0;
     // The failover of a host begins a moment after its fencing, so one calm look does not prove its end.
     if (calmLooks > (found.silent.size > 0 ? 2 : 0)) return [...found.reports.keys()];
@@ -79,14 +103,13 @@ async function whatToWaitFor(
   { reports, silent }: Reports,
   knownOff: readonly string[],
 ): Promise<string | undefined> {
-  const seen = new Set([...reports.values()].flatMap(({ members }) => members));
+  const seen = membersIn(reports);
   const { quorate, members, fencing } = await host.engine.state();
   const unconfirmed = await mayRunVms(
     host,
     [...silent.keys()].filter((name) => !knownOff.includes(name)),
   );
   for (const [name, error] of silent) {
-    // A member that has just died is still seen for some seconds, but so is one that only cannot be called.
     if (seen.has(name) || error.kind === 'unsupported') throw noAnswer(name, error, true);
     if (!unconfirmed.includes(name)) continue;
     const isLost = members.some((one) => one.name === name && one.pacemaker?.state === 'unclean');

@@ -4,7 +4,7 @@ import { listed } from '../../../contract/listed.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import type { Host } from '../../host.ts';
-import { askForReports, onAll, type Progress, stopEngines } from './allHosts.ts';
+import { askForReports, disarm, onAll, type Progress, stopMembership } from './allHosts.ts';
 import { hostsToPause } from './hostsToPause.ts';
 import { type Obstacle, obstacleToResuming } from './obstacle.ts';
 
@@ -147,7 +147,8 @@ async function pauseAgain(
   try {
     const { reports } = await askForReports(host, names);
     await onAll(host, [...reports.keys()], { reason, by, without, minutes, keepsEnd: true });
-    await stopEngines(host, [...reports.keys()]);
+    await disarm(host, [...reports.keys()]);
+    await stopMembership(host, [...reports.keys()]);
   } catch (error) {
     host.log.error({ error }, 'cannot return to the pause');
   }

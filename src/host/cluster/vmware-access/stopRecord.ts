@@ -12,6 +12,7 @@ import { hourMs } from '../../../util/units.ts';
 import type { Host } from '../../host.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { writeStored } from '../../util/storedFile.ts';
+import { makeFolder } from '../quorum-disk/room.ts';
 import { readSigned } from '../quorum-disk/signedFile.ts';
 import { readSiteStop } from '../run-files/siteStop.ts';
 import { StatusFile } from '../run-files/statusFile.ts';
@@ -28,8 +29,11 @@ const recordPath = (host: Host): string => join(localCopyFolder(host), stopRecor
 export const readStopRecord = (host: Host): Promise<StopRecord | undefined> =>
   readJsonIfExists(recordPath(host), stopRecordSchema);
 
-export const writeStopRecord = (host: Host, record: StopRecord): Promise<void> =>
-  writeStored(recordPath(host), stopRecordSchema, record);
+export async function writeStopRecord(host: Host, record: StopRecord): Promise<void> {
+  // A host that has just joined has no copy of the keeper's files yet.
+  await makeFolder(localCopyFolder(host));
+  await writeStored(recordPath(host), stopRecordSchema, record);
+}
 
 const partName = 'vmware-stop.json';
 
