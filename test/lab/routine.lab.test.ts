@@ -211,6 +211,7 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
       corosync-cmapctl -s quorum.device.net.algorithm str ffsplit; systemctl restart corosync-qdevice`;
     for (const host of site.hosts) await site.sh(host, asBefore);
     await waitUntil('n2 warns', isWarned);
+    await site.console.reconnectBare('n3');
     await site.deploy('witness');
     await waitUntil('n2 warns no more', async () => !(await isWarned()));
     for (const host of site.hosts)

@@ -45,8 +45,7 @@ export async function reinstall(admin: LabConsole, host: string): Promise<void> 
   for (const part of ['upper', 'work'])
     await rm(`${hostDirectory(lab.name, host)}/${part}`, { recursive: true });
   await lab.boot(host);
-  await admin.call('hosts.connect', { hostId: admin.hostIds.get(host) ?? '' });
-  await admin.until(`${host} is bare`, async () => (await admin.view(host)).connection.state === 'bare');
+  await admin.reconnectBare(host);
 }
 
 /** Waits until another member says that this host is off, and was fenced. */

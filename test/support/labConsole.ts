@@ -116,6 +116,12 @@ export class LabConsole {
     );
   }
 
+  /** Connects to a machine without Minime that has booted. By itself, the console tries ever more rarely. */
+  async reconnectBare(name: string): Promise<void> {
+    await this.call('hosts.connect', { hostId: this.hostIds.get(name) ?? '' });
+    await this.until(`${name} is bare`, () => this.#viewNow(name)?.connection.state === 'bare');
+  }
+
   /** Confirms what the hosts report, as an admin must whose console did not deploy the cluster. */
   async confirmMembers(): Promise<void> {
     const { hosts } = await this.snapshot();
