@@ -204,6 +204,19 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
     expect([await bootIds(site, ['n2']), await running(site)]).toEqual([boots, ['', 'quick slow']]);
   });
 
+  test('a host that has booted in a pause starts its VMs once an admin confirms that its partner is off', async () => {
+    await site.sh('n2', 'vmcl ha pause --minutes 30');
+    await switchOn(site, ['n2']);
+    await site.lab.kill('n1');
+    await site.sh('n2', 'vmcl ha resume --without n1');
+    await site.sh('n2', 'echo n1 | vmcl confirm-off n1');
+    await untilRunning(site, { n2: 'quick slow' });
+    await site.lab.boot('n1');
+    await site.untilHealthy();
+    for (const host of site.hosts) await untilVotes(host, allVotes);
+    expect(await running(site)).toEqual(['', 'quick slow']);
+  });
+
   test('a cluster that drops the vote, as release 0.4.1 has deployed it, keeps it once it is deployed again', async () => {
     const boots = await bootIds(site);
     const isWarned = async () => (await problems('n2')).includes('warning witness-rule-outdated');

@@ -19,6 +19,8 @@ const answers: [prefix: string, answer: string][] = [
 
 let folder: string;
 let started: string[];
+/** Answers of one test, which come before the usual ones. */
+let special: typeof answers;
 /** The listeners of the tools that run until they are stopped. */
 const tracking = lineByLine(['corosync-cmapctl', '-T', 'runtime.']).join(' ');
 let following: Map<string, (line: string) => void>;
@@ -31,12 +33,13 @@ beforeEach(() => {
   const corosyncConf = join(folder, 'corosync.conf');
   writeFileSync(corosyncConf, 'totem {\n  version: 2\n}\n');
   started = [];
+  special = [];
   following = new Map();
   watches = [];
   const run = (argv: readonly string[]): Promise<RunResult> => {
     const line = argv.join(' ');
     started.push(line);
-    const stdout = answers.find(([prefix]) => line.startsWith(prefix))?.[1] ?? '';
+    const stdout = [...special, ...answers].find(([prefix]) => line.startsWith(prefix))?.[1] ?? '';
     return Promise.resolve({ code: 0, stdout, stderr: '' });
   };
   const runner: Runner = {
@@ -143,4 +146,23 @@ it('looks at the links again after a change, twice: Corosync shows it late if th
   log?.('  [KNET  ] link: host: 2 link: 1 is down');
   for (at = 500; at <= 12_000; at += 500) await vi.advanceTimersByTimeAsync(500);
   expect(told).toEqual([0, 2000, 4000]);
+});
+
+it.each([
+  ['waits for it', '1', ['--confirm', 'quorum.cancel_wait_for_all', '--confirm']],
+  ['does not wait for it', '0', ['--confirm']],
+])('confirms that a host is off last of all if Corosync %s', async (_, status, expected) => {
+  const cmap = fixture('cmap.txt').replace(
+    'members.2.status (str) = joined',
+    'members.2.status (str) = left',
+  );
+  special = [
+    ['corosync-cmapctl -m stats', ''],
+    ['corosync-cmapctl', `${cmap}runtime.votequorum.wait_for_all_status (u8) = ${status}\n`],
+    ['corosync-quorumtool', fixture('quorumtool.txt').replace('Yes', 'No')],
+  ];
+  await engine.confirmFenced('n2');
+  expect(started.flatMap((line) => line.match(/--confirm|quorum\.cancel_wait_for_all/) ?? [])).toEqual(
+    expected,
+  );
 });

@@ -158,10 +158,15 @@ export class PacemakerEngine implements ClusterEngine {
     this.#parts.outdateAll();
     const state = await this.state();
     requireOffline(target, state);
-    await this.#runner.must(['stonith_admin', '--confirm', target], { timeoutMs: 30_000 });
+    const confirm = () => this.#runner.must(['stonith_admin', '--confirm', target], { timeoutMs: 30_000 });
     // Same order as `pcs quorum unblock`: otherwise Pacemaker would first fence the host that it has never
     // seen.
-    if (state.waitsFor === target) await stopWaiting(this.#runner);
+    await confirm();
+    if (state.waitsFor === target) {
+      await stopWaiting(this.#runner);
+      // Pacemaker may report the loss only now that it has quorum, and an earlier fencing proves nothing.
+      await confirm();
+    }
     this.#parts.outdateAll();
   }
 
