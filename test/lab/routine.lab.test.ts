@@ -36,10 +36,10 @@ const problems = async (host) =>
     ({ severity, id }) => `${severity} ${id}`,
   );
 const errors = async (host) => (await problems(host)).filter((problem) => problem.startsWith('error'));
-const failovers = async () =>
-  JSON.parse(await site.sh('n1', 'vmcl status --json')).sections.history.failovers.filter(
-    ({ kind }) => kind === 'failover',
-  );
+const history = async () => JSON.parse(await site.sh('n1', 'vmcl status --json')).sections.history;
+const failovers = async () => (await history()).failovers.filter(({ kind }) => kind === 'failover');
+const lossesSince = async (since) =>
+  (await history()).events.filter(({ kind, at }) => kind === 'host-lost' && at >= since);
 const untilVotes = (host, pattern) =>
   waitUntil(`the votes of ${host} match ${pattern}`, async () =>
     pattern.test(await tell(host, 'corosync-quorumtool -s')),
@@ -64,7 +64,7 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
   afterAll(() => site?.close());
 
   test('a pause outlasts a network that is down, and ends only when that is back', async () => {
-    const boots = await bootIds(site);
+    const [boots, since] = [await bootIds(site), Date.now()];
     await site.sh('n1', 'vmcl ha pause --minutes 30');
     expect([await problems('n2'), await errors('n2')]).toEqual([
       expect.arrayContaining(['warning ha-paused']),
@@ -84,6 +84,7 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
       ['quick', 'slow'],
       [],
     ]);
+    expect(await lossesSince(since)).toEqual([]);
   });
 
   test('a plain poweroff of all machines lets a slow guest finish, and resets no host', async () => {
@@ -99,14 +100,14 @@ describe('the routine of two hosts and a witness', { concurrent: false }, () => 
 
   test('NUT stops the site, and cuts the power only after the hosts are off', async () => {
     const ups = await Ups.attach(site.lab, 'n3', site.hosts, 120);
-    const before = lastTick(site, 'n2', 'slow');
+    const [before, since] = [lastTick(site, 'n2', 'slow'), Date.now()];
     await ups.runLow();
     expect((await untilOff(site, all)).at(-1)).toBe('n3');
     expect(lastTick(site, 'n2', 'slow') - before).toBeGreaterThanOrEqual(graceS - 3);
     await switchOn(site, all);
     await untilRunning(site, atHome);
     await site.untilHealthy();
-    expect(await failovers()).toEqual([]);
+    expect([await failovers(), await lossesSince(since)]).toEqual([[], []]);
   });
 
   test('the survivor goes on without the witness, and with it after a boot', async () => {

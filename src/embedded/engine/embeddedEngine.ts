@@ -377,7 +377,9 @@ export class EmbeddedEngine {
         if (inOrder) this.#standings.left(host, clock.now());
         else this.#standings.lost(host, clock.now(), false);
         tell(`${host} ${inOrder ? 'has left' : 'is lost'}`);
-        this.happenings.note({ kind: 'host-lost', host, at: clock.now() });
+        // It is Pacemaker that sends alerts, so nothing records the hosts that leave in a pause.
+        if (this.#active.some((boot) => !boot.isPacemakerStopped))
+          this.happenings.note({ kind: 'host-lost', host, at: clock.now() });
       }
     }
     if (!unseen) this.#graceUntil = 0;

@@ -119,7 +119,7 @@ export class Members {
       const changed = side.some((boot) => this.seenBy(boot).join(' ') !== names);
       if (changed) tell(`members: ${names}${quorate.includes(side) ? '' : ' (no quorum)'}`);
       for (const boot of side) {
-        if (!quorate.includes(side)) this.#noteLost(boot, side);
+        if (!quorate.includes(side) && !boot.isPacemakerStopped) this.#noteLost(boot, side);
         this.#views.set(boot, side);
       }
     }
