@@ -35,6 +35,7 @@ export class Ups {
         `MONITOR ups@localhost 1 ${login} primary`,
         'SHUTDOWNCMD "/usr/bin/systemctl poweroff"',
         `HOSTSYNC ${withinS + 60}`,
+        'FINALDELAY 30',
       ]),
       'systemctl restart nut-driver-enumerator.service nut-server.service nut-monitor.service',
       'for try in $(seq 60); do upsc ups@localhost ups.status 2>/dev/null | grep -q OL && exit; sleep 0.5; done; exit 1',
