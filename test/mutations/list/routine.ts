@@ -5,8 +5,8 @@ export const routine: Mutation[] = [
   {
     name: 'pause-stops-engine',
     promise: 'No host is reset in a pause, whatever the network does.',
-    file: 'src/host/actions/pause/pause.ts',
-    from: 'await stopEngines(host, names, progress);',
+    file: 'src/host/actions/pause/steps.ts',
+    from: "await host.engine.hold(step === 'stop' ? 'all' : 'pacemaker', { isLasting: isLasting(pause) });",
     to: '',
     caughtBy: {
       rule: 'needless-fencing',
