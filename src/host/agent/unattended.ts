@@ -80,6 +80,11 @@ export class UnattendedNotifier {
     this.#witness = new WitnessAlarm(host, self);
   }
 
+  /** False only if a recent look has found no pause. Other loops go by this, and so need not read the files. */
+  get mayBePaused(): boolean {
+    return this.#host.clock.elapsed() - this.#unpausedAt > 2 * pauseLookMs;
+  }
+
   /** True if this host is in service again: the next rejoin must report that the VMs run. Never rejects. */
   async look(): Promise<boolean> {
     const host = this.#host;
@@ -152,7 +157,7 @@ export class UnattendedNotifier {
     const now = host.clock.elapsed();
     if (hasEngine && now - this.#unpausedAt < pauseLookMs) return undefined;
     const pause = await readPause(host).catch(() => undefined);
-    if (pause === undefined) this.#unpausedAt = now;
+    this.#unpausedAt = pause === undefined ? now : Number.NEGATIVE_INFINITY;
     if (!hasEngine || pause?.reason === 'shutdown')
       await endPauseForShutdown(host).catch((error: unknown) =>
         host.log.warn({ error }, "cannot end the pause for another host's shutdown"),

@@ -79,6 +79,9 @@ export function beginWatches(
       host.log.warn({ error }, 'cannot tell the cluster that this host is in maintenance'),
     );
   };
+  const followOthers = async (): Promise<void> => {
+    if (unattended.mayBePaused) await followOutOfPause(host);
+  };
   const tryLocks = async (): Promise<void> => {
     // The run record says which VMs are protected.
     if (await locks.look()) requestSync();
@@ -93,7 +96,7 @@ export function beginWatches(
     votes,
     host.engine.watch((what) => what === 'state' && votes.request()),
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
-    every(10_000, 'end a pause that the other hosts have ended', () => followOutOfPause(host), 2000),
+    every(10_000, 'end a pause that the other hosts have ended', followOthers, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),
     every(10_000, 'look after the replicas', () => replicas.look(), 0),
