@@ -45,6 +45,8 @@ export class OpenRestores {
     users: (repository: string) => UsersOfPoints,
   ): OpenRestore[] {
     const open = vms.flatMap((vm) => {
+      // A repository may still name a VM that has gone back to VMware, where it reads from no restore point.
+      if (vm.isOnVmware === true) return [];
       const completed = this.#completed.get(vm.uuid) ?? -1;
       const user = repositories.find(({ name }) => {
         const { uuids, at } = users(name);

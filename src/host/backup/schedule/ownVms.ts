@@ -10,6 +10,7 @@ import type { BackedUpVm } from './due.ts';
 
 export interface OwnVm extends BackedUpVm {
   isActive: boolean;
+  isOnVmware?: true;
   /** Folder of the repository that its disks still read from. */
   runsFrom?: string;
   /** With `runsFrom`: tells one restore from the next. */
@@ -43,6 +44,7 @@ export async function sortVms(
       uuid: vm.uuid,
       name: vm.name,
       isActive: vm.power !== 'off',
+      isOnVmware: true as const,
       why: isTwice(vm) ? reasons.twice : undefined,
     }));
   const all: SeenVm[] = [...here, ...ofVmware];
