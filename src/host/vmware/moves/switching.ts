@@ -59,6 +59,11 @@ export async function switchOver(step: Step): Promise<void> {
         fallback = 'returning';
       }
       const before = await vmNow();
+      // It may have been started while the switch was interrupted, as by autostart after a power cut.
+      if (before.power === 'on' && !was.running) {
+        was = { ...was, running: true };
+        await advance(host, move, { was });
+      }
       // From now on, a boot of its host must not start it.
       await takeAutostart(reached, before);
       signal.throwIfAborted();
