@@ -55,10 +55,14 @@ export function byHandTests(site: () => Site): void {
       wanted.delete('files');
       await site().expectExactlyOnce();
 
-      const { hosts } = await core.snapshot();
-      const node = hosts
-        .flatMap(({ sections }) => sections.cluster?.quorumDisks ?? [])
-        .find(({ home, mountedOn }) => home === 'n3' && mountedOn !== null)?.mountedOn;
+      // The console keeps the last view of n3, and those of the others may lag behind the failover's record.
+      const holder = async () =>
+        (await core.snapshot()).hosts
+          .flatMap(({ sections }) => sections.cluster?.quorumDisks ?? [])
+          .find(({ home, mountedOn }) => home === 'n3' && mountedOn !== null && mountedOn !== 'n3')
+          ?.mountedOn;
+      await core.until('another host has the quorum disk of n3', async () => (await holder()) !== undefined);
+      const node = await holder();
       if (typeof node !== 'string') throw new Error('No host has the quorum disk of n3.');
       const offer = await core.call('vm.startTargets', { clusterId, node, uuid });
       expect(offer).toMatchObject({ name: 'files', home: 'n3' });
