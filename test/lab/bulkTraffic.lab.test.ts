@@ -141,3 +141,26 @@ test('a replica keeps to the same limit at both ends, and so does the move to it
   expect((await moving).error).toBeUndefined();
   expect(commands.join()).toMatch(/--copy-storage-inc .* --bandwidth 1\b/);
 });
+
+test.each([
+  ['to', 'local', '/mnt/nas/repository'],
+  ['from', 'remote', '/srv/repository'],
+])('a backup %s network storage keeps to that limit too', async (direction, vm, repository) => {
+  const nas = await site.sh('n2', "ip -4 -brief address show hb2 | grep -o '[0-9.]*/' | tr -d /");
+  // Containers have no NFS. Minime knows the server of a mount by its source, which any file system may have.
+  await site.sh('n1', `mountpoint -q /mnt/nas || mount --mkdir -t tmpfs ${nas}:/export /mnt/nas`);
+  const disk = direction === 'to' ? '/srv/plain.raw' : '/mnt/nas/plain.raw';
+  const name = `${vm}-disk`;
+  const devices = `<disk type='file'><source file='${disk}'/><target dev='vda'/></disk>`;
+  const xml = `<domain type='qemu'><name>${name}</name><memory>65536</memory><os><type>hvm</type></os><devices>${devices}</devices></domain>`;
+  await site.sh(
+    'n1',
+    `head -c 32M /dev/urandom >${disk}; echo "${xml}" | virsh define /dev/stdin
+    vmcl backup init ${repository} --on-system-disk`,
+  );
+  const began = Date.now();
+  await site.sh('n1', `vmcl backup run ${name} -r ${repository}`);
+  // The jobs that are on their way at the end are not waited for.
+  expect((Date.now() - began) / 1000).toBeGreaterThan((24 * MiB) / budget);
+  await site.sh('n1', `qemu-img compare ${disk} ${repository}/$(virsh domuuid ${name})/2*/vda.[rq]*`);
+});

@@ -1,7 +1,9 @@
 import { basename, dirname, join } from 'node:path';
+import type { Pace } from '../../adapters/linux/ssh/ssh.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { openRegular } from '../../util/unfollowing.ts';
 import type { DiskImage } from './image.ts';
+import { pacedImage } from './pacedImage.ts';
 import { openImage, openWithQemu } from './qemuImage.ts';
 import { type ImageWriter, plainWriter } from './writers/imageWriter.ts';
 import { OutputFile } from './writers/outputFile.ts';
@@ -22,11 +24,12 @@ export async function fillImage(
   runner: Runner,
   image: DiskImage,
   { size, of }: Filling,
+  pace?: Pace,
 ): Promise<ImageWriter> {
   const { path, format, backing } = image;
   const withQemu = () => openWithQemu(runner, image, 'r+');
-  if (format !== 'raw' && !isPlainQcow2(image)) return plainWriter(await withQemu());
-  const file = new OutputFile(await openRegular(path, 'r+'));
+  if (format !== 'raw' && !isPlainQcow2(image)) return plainWriter(pacedImage(await withQemu(), pace));
+  const file = new OutputFile(await openRegular(path, 'r+'), pace);
   if (format === 'raw') return rawWriter(file, size, withQemu);
   // The tables have holes, in which nothing old may show.
   await file.resize(0).catch(async (error: unknown) => {
@@ -41,6 +44,6 @@ export async function fillImage(
   return new Qcow2Writer(
     file,
     { size, hasSubclusters: of === 'point', backing: named },
-    backing && (() => openImage(runner, backing, 'r')),
+    backing && (async () => pacedImage(await openImage(runner, backing, 'r'), pace)),
   );
 }

@@ -9,6 +9,8 @@ import type { Filling } from './fillImage.ts';
 import { fillImage, isPlainQcow2 } from './fillImage.ts';
 import type { DiskImage, Image, ImageFile, ImageFormat, ServedImage } from './image.ts';
 import { backingOptions, canClone, createImage, makeImage, setCowExtentSize } from './makeImage.ts';
+import { pacedImage } from './pacedImage.ts';
+import type { PaceOfPath } from './paces.ts';
 import { openImage, serveImage } from './qemuImage.ts';
 import { RawImage } from './rawImage.ts';
 import type { ImageWriter } from './writers/imageWriter.ts';
@@ -77,11 +79,11 @@ const urlOf = ({ socket, name }: ServedImage): string =>
   `nbd+unix:///${encodeURIComponent(name).replaceAll('%2F', '/')}?socket=${socket}`;
 
 /** Images on a Linux host. */
-export const qemuImages = (runner: Runner): Images => ({
+export const qemuImages = (runner: Runner, paceOf: PaceOfPath = async () => undefined): Images => ({
   clones: canClone,
   prepare: (folder) => setCowExtentSize(runner, folder),
   make: makeImage,
-  fill: (file, filling) => fillImage(runner, file, filling),
+  fill: async (file, filling) => await fillImage(runner, file, filling, await paceOf(file.path)),
   create: async (file, size) => {
     if (file.format === 'raw') await (await RawImage.create(file.path, size)).close();
     else await createImage(runner, file, size);
@@ -96,7 +98,7 @@ export const qemuImages = (runner: Runner): Images => ({
     const { client, close } = await serveImage(runner, file, 'r', ['--read-only'], 'base:allocation');
     return { extents: (offset, length) => client.extents(offset, length, 'all'), close };
   },
-  open: (file, mode) => openImage(runner, file, mode),
+  open: async (file, mode) => pacedImage(await openImage(runner, file, mode), await paceOf(file.path)),
   vmFormat: 'qcow2',
   at: ownPath,
 });

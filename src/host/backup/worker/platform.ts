@@ -1,11 +1,10 @@
-import { linuxNetwork } from '../../adapters/linux/bulk/network.ts';
-import { Transfer } from '../../adapters/linux/bulk/transfer.ts';
 import { PhysicalDisks } from '../../adapters/linux/machine/physicalDisks.ts';
 import { type OpenTransport, openProcess, type Pace, type Transport } from '../../adapters/linux/ssh/ssh.ts';
 import type { Host } from '../../host.ts';
 import type { Runner } from '../../ports/runner.ts';
 import { qemuImages } from '../images/images.ts';
 import { threads } from '../images/jobs/threads.ts';
+import { bulkPace, storagePaces } from '../images/paces.ts';
 import { type Replication } from '../replication/ports.ts';
 import type { Boots } from '../restore/kvm/boot/boots.ts';
 import { libvirtBoots } from '../restore/kvm/boot/libvirtBoots.ts';
@@ -36,18 +35,6 @@ function whenNeeded<Place>(load: () => Promise<Open<Place>>): Open<Place> {
   };
 }
 
-/** Keeps a connection with this machine to the rule for bulk traffic. */
-export const bulkPace = (host: Host, runner: Runner, machine: string): Pace =>
-  new Transfer(
-    {
-      config: () => host.config(),
-      clock: host.clock,
-      network: linuxNetwork(runner),
-      runFolder: host.paths.run,
-    },
-    machine,
-  ).pace;
-
 export function linuxPlatform(
   host: Host,
   runner: Runner,
@@ -58,7 +45,7 @@ export function linuxPlatform(
     ...openUnpaced(argv),
     pace: bulkTo === undefined ? undefined : paceTo(bulkTo),
   });
-  const images = { ...qemuImages(runner), forVms: linuxForVms(runner) };
+  const images = { ...qemuImages(runner, storagePaces(host, runner)), forVms: linuxForVms(runner) };
   return {
     host,
     images,

@@ -14,6 +14,9 @@ const devices = Object.entries({
   loop0: 'loop slaves',
   loop1: 'loop slaves',
   nbd0: 'slaves',
+  'host3/session1/sde': 'device slaves',
+  'host4/session12/sdf': 'device slaves',
+  'dm-2': 'slaves/sde slaves/sdf',
 });
 /** Folder, type, source, and the device whose number the mount has. */
 const mounts = [
@@ -26,6 +29,13 @@ const mounts = [
   '/tank zfs tank/backup',
   '/silent zfs silent/backup',
   '/nfs nfs4 nas:/backup',
+  '/smb cifs //files.example/backup',
+  '/six nfs [fd00::9]:/backup',
+  '/ssh fuse.sshfs admin@box:/srv',
+  '/ceph ceph 10.0.0.7:6789,10.0.0.8:6789:/',
+  '/gluster fuse.glusterfs brick1:/volume',
+  '/memory tmpfs tmpfs',
+  '/san xfs /dev/mapper/mpatha dm-2',
   '/merged fuse.mergerfs a:b',
 ];
 const status = `  pool: tank
@@ -64,6 +74,11 @@ beforeAll(() => {
   writeFileSync(at('sys/devices/loop0/loop/backing_file'), '/lvm/image\n');
   writeFileSync(at('sys/devices/loop1/loop/backing_file'), '/over/image\n');
   for (const name of ['sdc', 'sdd']) mkdirSync(at(`sys/fs/btrfs/${'0'.repeat(36)}/devices/${name}`));
+  for (const session of [1, 12])
+    writeFileSync(
+      at(`sys/class/iscsi_connection/connection${session}:0/persistent_address`),
+      `10.1.${session}.9\n`,
+    );
   const lines = mounts.map((mount) => {
     const [folder, type, source, device] = mount.split(' ');
     const number = device === undefined ? '0:40' : `8:${devices.findIndex(([path]) => path === device)}`;
@@ -93,4 +108,20 @@ it.each([
   const found = await new PhysicalDisks({ must }, root).below(path);
   expect(found.layers.filter((name) => /^sd.$/.test(name)).join(' ')).toBe(disks);
   expect(found.unknown.join()).toBe(unknown);
+});
+
+it.each([
+  ['/nfs/a', 'nas'],
+  ['/smb/a', 'files.example'],
+  ['/six/a', 'fd00::9'],
+  ['/ssh/a', 'box'],
+  ['/ceph/a', '10.0.0.7'],
+  ['/gluster/a', 'brick1'],
+  ['/san/a', '10.1.1.9 10.1.12.9'],
+  ['/dev/sde', '10.1.1.9'],
+  ['/memory/a', ''],
+  ['/lvm/a', ''],
+])('the data of %s comes from "%s"', async (path, servers) => {
+  const must = () => Promise.reject(new Error('no answer'));
+  expect((await new PhysicalDisks({ must }, root).below(path)).servers.join(' ')).toBe(servers);
 });

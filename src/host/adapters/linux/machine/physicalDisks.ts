@@ -9,18 +9,32 @@ export interface Below {
   layers: string[];
   /** Devices and file systems whose disks could not be found. */
   unknown: string[];
+  /** Names or addresses of the machines that the data comes from, as with NFS, SMB or iSCSI. */
+  servers: string[];
 }
 
 /** File systems in memory, or on other machines. */
 const withoutDisk =
   /^(tmpfs|ramfs|nfs4?|cifs|smb3|ceph|lustre|beegfs|afs|fuse\.(glusterfs|ceph-fuse|sshfs))$/;
 
-const layer = (name: string): Below => ({ layers: [name], unknown: [] });
-const unknown = (name: string): Below => ({ layers: [], unknown: [name] });
+const layer = (name: string): Below => ({ layers: [name], unknown: [], servers: [] });
+const unknown = (name: string): Below => ({ layers: [], unknown: [name], servers: [] });
+const servedBy = (server: string | undefined): Below => ({
+  layers: [],
+  unknown: [],
+  servers: server === undefined ? [] : [server],
+});
 const together = (parts: readonly Below[]): Below => ({
   layers: [...new Set(parts.flatMap((part) => part.layers))],
   unknown: [...new Set(parts.flatMap((part) => part.unknown))],
+  servers: [...new Set(parts.flatMap((part) => part.servers))],
 });
+
+/** The first machine in the source of a network file system: `//nas/share`, `user@nas:/x`, `[fd00::1]:/x`, `a:6789,b:/`. */
+function machineIn(source: string): string | undefined {
+  const [, bracketed, plain] = /^(?:\/\/|[^/]*@)?(?:\[([^\]]+)\]|([^:/,=]+))[:/,]/.exec(source) ?? [];
+  return bracketed ?? plain;
+}
 
 /** The devices and files in the output of `zpool status -LP` without which the pool would lose data. */
 const vdevsIn = (status: string): string[] =>
@@ -74,7 +88,7 @@ export class PhysicalDisks {
     const mount = mountOf(path, [...numbers.keys()]);
     if (mount === undefined) return unknown(path);
     const { fsType, source, folder } = mount;
-    if (withoutDisk.test(fsType)) return together([]);
+    if (withoutDisk.test(fsType)) return servedBy(mount.server ?? machineIn(source));
     if (fsType === 'zfs') return await this.#pool(source.replace(/[/@].*/, ''), trail);
     if (fsType === 'btrfs') return await this.#btrfs(await this.#nameOf(source), trail);
     // By number, since the source may be a name that does not exist, such as /dev/root.
@@ -94,7 +108,15 @@ export class PhysicalDisks {
     // Such as NBD, or a volume of ZFS.
     if (lower.length === 0 && !has.includes('device'))
       return together([layer(name), unknown(`/dev/${name}`)]);
-    return together([layer(name), await this.#devices(lower, trail)]);
+    return together([layer(name), servedBy(await this.#portalOf(folder)), await this.#devices(lower, trail)]);
+  }
+
+  /** The address of the iSCSI target of a disk, which sysfs lists below its session. */
+  async #portalOf(folder: string): Promise<string | undefined> {
+    const session = /\/session(\d+)\//.exec(folder)?.[1];
+    if (session === undefined) return undefined;
+    const file = `${this.#root}/sys/class/iscsi_connection/connection${session}:0/persistent_address`;
+    return (await readFile(file, 'utf8').catch(() => '')).trim() || undefined;
   }
 
   async #devices(names: readonly string[], trail: readonly string[]): Promise<Below> {

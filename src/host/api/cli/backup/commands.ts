@@ -1,10 +1,11 @@
 import { setPriority } from 'node:os';
 import type { Command } from 'commander';
 import { isVaultPlace, vaultNameOf } from '../../../../contract/backups/vault.ts';
+import { bulkPace } from '../../../backup/images/paces.ts';
 import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts';
 import { openHeld } from '../../../backup/targets/cluster-disk/openHeld.ts';
 import { findSource } from '../../../backup/targets/findPoints.ts';
-import { bulkPace, linuxPlatform } from '../../../backup/worker/platform.ts';
+import { linuxPlatform } from '../../../backup/worker/platform.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { untilStopped } from '../untilStopped.ts';
 import type { HostContext } from './context.ts';

@@ -1,19 +1,19 @@
 import type { FileHandle } from 'node:fs/promises';
 import { allSucceed } from '../../../../util/queue.ts';
-import { MiB } from '../../../../util/units.ts';
+import type { Pace } from '../../../adapters/linux/ssh/ssh.ts';
 import { blockBytes } from '../blocks.ts';
 import { DirectIo, suitsDirect } from '../directIo.ts';
-import type { Span } from '../jobs/job.ts';
+import { bytesIn, type Span } from '../jobs/job.ts';
 import { threads } from '../jobs/threads.ts';
+import { flushEvery } from '../pacedImage.ts';
 import { readAll, writeAll } from '../rawImage.ts';
-
-const flushEvery = 32 * MiB;
 
 /** A large file that is being written. The disk works meanwhile, so little is left for the last flush. */
 export class OutputFile {
   readonly #file: FileHandle;
   readonly #writes = new Set<Promise<unknown>>();
   readonly #direct: DirectIo;
+  readonly #pace: Pace | undefined;
   /** Set once direct writes have stopped. Resolves when the last has ended. */
   #cached: Promise<unknown> | undefined;
   #unflushed = 0;
@@ -21,7 +21,9 @@ export class OutputFile {
   /** The kernel reports a write that it has lost only once, so the next flush would succeed. */
   #failure: Error | undefined;
 
-  constructor(file: FileHandle) {
+  /** `pace`: only for a file on network storage. */
+  constructor(file: FileHandle, pace?: Pace) {
+    this.#pace = pace;
     this.#file = file;
     this.#direct = new DirectIo(file, 'write');
   }
@@ -30,6 +32,7 @@ export class OutputFile {
     // The kernel reads ahead, and must not cache what a direct write is about to replace.
     this.#cached ??= Promise.allSettled(this.#writes);
     await this.#cached;
+    await this.#pace?.(into.length);
     return await readAll(this.#file, position, into);
   }
 
@@ -46,6 +49,7 @@ export class OutputFile {
     ]);
     this.#writes.add(writing);
     await writing.finally(() => this.#writes.delete(writing));
+    await this.#pace?.(bytesIn(spans));
   }
 
   resize(length: number): Promise<void> {

@@ -11,6 +11,7 @@ import type { DiskView } from '../source.ts';
 import { diskGraph, type Lookups } from './diskGraph.ts';
 import { hasOneUser } from './diskUsers.ts';
 import { nbdView } from './nbdView.ts';
+import { pacedView, type ReadDeps } from './pacedView.ts';
 
 const endMs = 10_000;
 
@@ -20,18 +21,20 @@ interface Deps {
 }
 
 /** Reads disks from their storage, without the QEMU of their VM. */
-export function directDisks(deps: Deps): {
+export function directDisks(deps: ReadDeps): {
   open(disk: Disk, bitmap?: string): Promise<DiskView>;
   close(): Promise<unknown>;
 } {
   const opened: Served[] = [];
   return {
     open: (disk, bitmap) =>
-      nbdView(bitmap === undefined ? 'all' : 'changes', async (what) => {
-        const served = await serveDisk(deps, disk, what === 'all' ? undefined : bitmap);
-        opened.push(served);
-        return served.client;
-      }),
+      pacedView(deps, disk, () =>
+        nbdView(bitmap === undefined ? 'all' : 'changes', async (what) => {
+          const served = await serveDisk(deps, disk, what === 'all' ? undefined : bitmap);
+          opened.push(served);
+          return served.client;
+        }),
+      ),
     // If the VM's storage hangs, so does the end of the program that reads it.
     close: () => settle(Promise.all(opened.map((served) => served.close())), endMs),
   };

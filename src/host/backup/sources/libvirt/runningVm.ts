@@ -15,7 +15,7 @@ import { configIfGood, type Host } from '../../../host.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { NbdClient } from '../../images/nbd/client.ts';
 import { unreadableDisk } from '../leftOut.ts';
-import type { DiskSnapshot, SnapshotOptions } from '../source.ts';
+import type { DiskSnapshot, DiskView, SnapshotOptions } from '../source.ts';
 import { Checkpoints } from './checkpoints.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { libvirtFiles } from './definition.ts';
@@ -33,6 +33,7 @@ import {
 } from './jobXml.ts';
 import { nbdView } from './nbdView.ts';
 import { otherStorage } from './otherStorage.ts';
+import { pacedView } from './pacedView.ts';
 import { removeScratchFiles, scratchName, socketName } from './scratchFiles.ts';
 import { whileFrozen } from './whileFrozen.ts';
 
@@ -163,9 +164,12 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
         const disk = readDirectly.find((each) => each.target === target);
         if (disk !== undefined) return await direct.open(disk);
         const contexts = { all: 'base:allocation', changes: `qemu:dirty-bitmap:${bitmapOf(target)}` };
-        return await nbdView(what, (asked) =>
-          NbdClient.open({ socket, name: target, what: `the disk ${target}`, context: contexts[asked] }),
-        );
+        const open = (): Promise<DiskView> =>
+          nbdView(what, (asked) =>
+            NbdClient.open({ socket, name: target, what: `the disk ${target}`, context: contexts[asked] }),
+          );
+        const exported = begun.find((each) => each.target === target);
+        return await (exported === undefined ? open() : pacedView(deps, exported, open));
       },
       watch: (lastProgress, signal) =>
         watchGuest({ host, virsh, uuid, scratchFolder, reserve, lastProgress }, signal),

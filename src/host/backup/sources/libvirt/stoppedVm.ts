@@ -65,7 +65,7 @@ export async function readStopped(
   const state = await virsh.run(['domstate', uuid, '--reason']);
   const mark = new ColdBackupMark(host.paths.run, uuid);
   await mark.set();
-  const direct = directDisks({ runner, virsh });
+  const direct = directDisks({ host, runner, virsh });
   /** Another VM may have locked these, and write to them. That does not spoil the others. */
   const unread = new Set<Disk>();
   return {
