@@ -9,6 +9,7 @@ import { Fencer } from './fencer.ts';
 import { Groups, type Resources } from './groups.ts';
 import { EngineEventLog } from './happenings.ts';
 import { Members } from './members.ts';
+import { RollCall } from './rollCall.ts';
 import { SbdStarts } from './sbd.ts';
 import { HostStates } from './standings.ts';
 import { VirtualIps } from './virtualIps.ts';
@@ -34,8 +35,6 @@ export interface EmbeddedEngineOptions {
   tell: (text: string) => void;
 }
 
-/** Pacemaker: how long an election waits for hosts that may still be booting. */
-const startupGraceMs = 20_000;
 /** How long Pacemaker's shutdown waits for its resources to stop. */
 const leaveTimeoutMs = 120_000;
 const watchdogMs = 5000;
@@ -49,18 +48,12 @@ export class EmbeddedEngine {
   readonly #options: EmbeddedEngineOptions;
   /** The side with quorum, in order of preference. Empty if no side has quorum. */
   #active: readonly Boot[] = [];
-  /**
-   * Nothing is started before this time, since hosts may still be booting. In milliseconds since the cluster
-   * was created.
-   */
-  #graceUntil = 0;
   readonly #hadQuorum = new WeakSet<Boot>();
   readonly #leaving = new Set<Boot>();
-  /** Hosts that left the cluster cleanly and have not returned. */
-  readonly #left = new Set<string>();
   readonly #standings = new HostStates();
   readonly #members: Members;
   readonly #fencer: Fencer;
+  readonly #rollCall: RollCall;
   /** Hosts that run Corosync without Pacemaker: they are members, but run no resources. */
   readonly withoutPacemaker = new Set<string>();
   readonly happenings = new EngineEventLog();
@@ -107,6 +100,20 @@ export class EmbeddedEngine {
       onFenced: (host, how) => this.#isFenced(host, how),
       onChange: () => this.notifyWatchers(),
     });
+    this.#rollCall = new RollCall({
+      clock,
+      hosts,
+      tell,
+      happenings,
+      standings: this.#standings,
+      active: () => this.#active,
+      onJoined: (host) => this.#fencer.joined(host),
+      onMissed: () => {
+        this.#fenceLost();
+        this.groups.settle();
+        this.notifyWatchers();
+      },
+    });
     this.groups = new Groups({
       clock,
       homes: hosts,
@@ -143,7 +150,7 @@ export class EmbeddedEngine {
     boot.isPacemakerStopped = parts === 'membership';
     boot.engineSince = this.#options.clock.elapsed();
     boot.engineStartedAt = this.#options.clock.now();
-    if (parts === 'all') this.#left.delete(boot.host);
+    if (parts === 'all') this.#rollCall.left.delete(boot.host);
     // A host that was removed while it was off stays a cluster of its own, without quorum.
     if (!this.#hosts.includes(boot.host))
       for (const shared of [this.documents, this.published]) shared.isolate(boot);
@@ -172,7 +179,7 @@ export class EmbeddedEngine {
     boot.isPacemakerStopped = false;
     boot.engineSince = clock.elapsed();
     boot.engineStartedAt = clock.now();
-    this.#left.delete(boot.host);
+    this.#rollCall.left.delete(boot.host);
     this.#look();
   }
 
@@ -193,7 +200,7 @@ export class EmbeddedEngine {
       if (this.groups.holds(boot)) await sleepOn(this.#options.clock, leaveLookMs);
     }
     // Otherwise the side with quorum has not heard of it, and fences this host.
-    if (this.hasQuorum(boot)) this.#left.add(boot.host);
+    if (this.hasQuorum(boot)) this.#rollCall.left.add(boot.host);
     this.#leaving.delete(boot);
     boot.isPacemakerStopped = true;
   }
@@ -338,7 +345,10 @@ export class EmbeddedEngine {
         else shared.isolate(boot);
       }
     }
-    if (active.length > 0) this.#judge(began);
+    if (active.length > 0) {
+      this.#rollCall.take(began);
+      this.#fenceLost();
+    }
     this.groups.settle();
     this.notifyWatchers();
   }
@@ -356,58 +366,12 @@ export class EmbeddedEngine {
     });
   }
 
-  /** Updates what the side with quorum knows about each host, and fences those that are lost. */
-  #judge(began: boolean): void {
-    const { clock, hosts, tell } = this.#options;
-    const members = new Set(this.#active.map(({ host }) => host));
-    // If all hosts start together, no member was there to see the others return.
-    const wasSeen = this.#active.some(({ host }) => this.#standings.of(host)?.state === 'member');
-    let unseen = false;
-    for (const host of hosts) {
-      const before = this.#standings.of(host)?.state;
-      if (members.has(host)) {
-        if (before !== 'member' && wasSeen)
-          this.happenings.note({ kind: 'host-returned', host, at: clock.now() });
-        this.#standings.joined(host);
-        this.#fencer.joined(host);
-      } else if (before === undefined) {
-        unseen = true;
-      } else if (before === 'member') {
-        const inOrder = this.#left.has(host);
-        if (inOrder) this.#standings.left(host, clock.now());
-        else this.#standings.lost(host, clock.now(), false);
-        tell(`${host} ${inOrder ? 'has left' : 'is lost'}`);
-        // It is Pacemaker that sends alerts, so nothing records the hosts that leave in a pause.
-        if (this.#active.some((boot) => !boot.isPacemakerStopped))
-          this.happenings.note({ kind: 'host-lost', host, at: clock.now() });
-      }
-    }
-    if (!unseen) this.#graceUntil = 0;
-    if (unseen && began) {
-      this.#graceUntil = clock.elapsed() + startupGraceMs;
-      clock.after(startupGraceMs, () => this.#missUnseen());
-    }
-    this.#fenceLost();
-  }
-
   #fenceLost(): void {
     if (this.#options.configured()) this.#fencer.fenceLost();
   }
 
-  #missUnseen(): void {
-    if (this.#active.length === 0) return;
-    for (const host of this.#options.hosts) {
-      if (this.#standings.of(host) !== undefined) continue;
-      this.#standings.lost(host, this.#options.clock.now(), true);
-      this.#options.tell(`${host} was not seen since the cluster came up`);
-    }
-    this.#fenceLost();
-    this.groups.settle();
-    this.notifyWatchers();
-  }
-
   #candidates(): readonly Boot[] {
-    if (!this.#options.configured() || this.#options.clock.elapsed() < this.#graceUntil) return [];
+    if (!this.#options.configured() || this.#rollCall.isWaiting) return [];
     return this.#active.filter((boot) => !this.#leaving.has(boot) && this.hasPacemaker(boot));
   }
 
