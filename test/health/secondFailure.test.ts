@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { selectOpenProblems } from '../../src/health/problems/concerns.ts';
 import { selectUnfenced } from '../../src/health/site/failovers.ts';
 import { selectVmRows } from '../../src/health/site/vms.ts';
 import { selectVmware } from '../../src/health/site/vmware.ts';
@@ -58,4 +59,12 @@ it.each([
   const snapshot = structuredClone(unfenced());
   for (const { sections } of snapshot.hosts) change(Object.assign(sections.cluster, { quorate: false }));
   expect(selectUnfenced(stateOf(snapshot))[CLUSTER_ID]).toEqual([{ name: 'kvm3', fencing }]);
+});
+
+it('does not say that a partner has failed which is only awaited after a boot', () => {
+  const snapshot = structuredClone(unfenced());
+  for (const { sections } of snapshot.hosts)
+    Object.assign(sections.cluster, { quorate: false, waitsFor: 'kvm3' });
+  const incident = selectOpenProblems(stateOf(snapshot)).find(({ finding }) => finding.id === 'host-failed');
+  expect(incident?.finding.title).toBe('kvm3 is not back yet');
 });

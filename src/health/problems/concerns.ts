@@ -126,13 +126,15 @@ export const HOST_FAILED = 'host-failed';
  * The title changes only if the incident gets better or worse, so an acknowledgement stays valid until then.
  */
 function findingOf(
-  { key, hosts, absent, stage, vms }: Incident,
+  { key, hosts, absent, stage, unfenced, vms }: Incident,
   maintenance: PolicySection['maintenance'],
 ): Finding {
   const names = vms.filter(({ state }) => state === 'down').map(({ name }) => name);
   const down = names.length;
   const left = down === 0 ? '' : `: ${down === 1 ? '1 VM is' : `${down} VMs are`} down`;
-  const what = stage === 'gone' ? (hosts.length === 1 ? 'is down' : 'are down') : 'failed';
+  // A host that has just booted does not know whether its partner has failed, or was shut down with it.
+  const lost = unfenced?.fencing === 'awaited' ? 'is not back yet' : 'failed';
+  const what = stage === 'gone' ? (hosts.length === 1 ? 'is down' : 'are down') : lost;
   const isSettled = (stage === 'over' || stage === 'gone') && down === 0;
   const isPlanned = isSettled && absent.every((host) => Object.hasOwn(maintenance, host));
   return {

@@ -24,7 +24,7 @@ export async function fenceTest(
   { signal, onProgress, by }: FenceTestOptions,
 ): Promise<HostCallResult<'fence.test'>> {
   const state = await host.engine.state();
-  refuse(target, state);
+  requireFenceable(target, state);
   if (memberCalled(target, state.members).online) mustSpareTheOthers(target, state);
   await refuseWithoutSbd(host, target, state);
   const started = performance.now();
@@ -72,7 +72,8 @@ const fenceTestEvent = (target: string, by: string | undefined, detail: string):
   by,
 });
 
-function refuse(target: string, { members, localNode, engine, quorate }: EngineState): void {
+/** Throws `invalid-input` or `conflict` unless this host can fence `target`. */
+export function requireFenceable(target: string, { members, localNode, engine, quorate }: EngineState): void {
   if (engine !== 'running') {
     throw new MinimeError({
       kind: 'conflict',

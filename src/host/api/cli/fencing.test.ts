@@ -22,7 +22,11 @@ async function run(
   fake.engine = {
     ...fake.engine,
     ...{ engine: 'running', quorate: true, localNode: 'n1' },
-    members: ['n1', 'n2'].map((name, index) => ({ name, nodeId: index + 1, online: true })),
+    members: ['n1', 'n2'].map((name, index) => ({
+      name,
+      nodeId: index + 1,
+      online: name === 'n1' || command === 'fence',
+    })),
   };
   prepare(fake);
   const output = new PassThrough();
@@ -91,4 +95,19 @@ it('says why a host could not be fenced', async () => {
   });
   expect(codes).toEqual([exitCodes.failed]);
   expect(said).toContain('n2 was not fenced. No device answers.');
+});
+
+it.each([
+  ['confirm-off', { n1: true, n2: true }, 'n1', 'n2 is up'],
+  ['confirm-off', { n1: true, n2: true }, 'n2', 'n2 is up'],
+  ['confirm-off', { n1: true, n3: false }, 'n1', 'There is no host n2'],
+  ['fence', { n1: true, n3: true }, 'n1', 'There is no host n2'],
+  ['fence', { n1: true, n2: true }, 'n2', 'n2 cannot test its own fencing'],
+])('%s refuses before it asks anything: %j on %s', async (command, online, localNode, expected) => {
+  const members = Object.entries(online).map(([name, isUp], nodeId) => ({ name, nodeId, online: isUp }));
+  const { said } = await run(command, 'n2\n', (fake) => {
+    fake.engine = { ...fake.engine, localNode, members };
+  });
+  expect(said).toContain(expected);
+  expect(said).not.toContain('to confirm');
 });

@@ -7,12 +7,12 @@ import { listed } from '../../../contract/listed.ts';
 import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
 import { lossesIfOff } from '../../../health/site/replicaLosses.ts';
 import { confirmFence } from '../../actions/drill/confirmOff.ts';
-import { fenceTest } from '../../actions/drill/fenceTest.ts';
+import { fenceTest, requireFenceable } from '../../actions/drill/fenceTest.ts';
 import { planWatchdogTest, watchdogTest } from '../../actions/drill/watchdogTest.ts';
+import { requireOffline } from '../../adapters/linux/pacemaker/fencing.ts';
 import { allTold } from '../../cluster/history/note.ts';
 import { readVmwareSettings } from '../../cluster/vmware-access/settings.ts';
 import type { Host } from '../../host.ts';
-import type { EngineState } from '../../ports/clusterEngine.ts';
 import { readReplicasSection, replicatedOnEsxi } from '../../replicas/status.ts';
 import { withdrawPledge } from '../../store/pledging.ts';
 import { poll } from '../../store/voters.ts';
@@ -46,13 +46,17 @@ export function addFencing(
       'confirm that a host is off that could not be fenced or does not come back: its VMs start elsewhere',
     )
     .action(async (target: string) => {
+      // What keeps the list from being read must not keep a Linux host from being confirmed.
+      const { hosts } = await readVmwareSettings(host).catch(() => noVmware);
+      const isVmware = hosts.some(({ name }) => name === target);
+      const state = await host.engine.state().catch(() => undefined);
+      // Otherwise an admin who has mistyped the name would be told to power off the host that runs.
+      if (!isVmware && state !== undefined) requireOffline(target, state);
       const losses = await replicaLosses(host, target).catch((error: unknown) => [
         `What replicated VMs would lose is not known: ${toErrorInfo(error).message}`,
       ]);
       for (const line of losses) output.write(`${line}\n`);
-      const { quorate = true, members = [] } = await host.engine
-        .state()
-        .catch(() => ({}) as Partial<EngineState>);
+      const { quorate = true, members = [] } = state ?? {};
       if (!quorate && members.length > 1)
         output.write(`${members.length > 2 ? goingOnAlone : goingOnWithoutPartner}\n`);
       output.write(
@@ -61,9 +65,6 @@ export function addFencing(
       );
       await mustBeTyped(target);
       const by = await adminHere(host);
-      // What keeps the list from being read must not keep a Linux host from being confirmed.
-      const { hosts } = await readVmwareSettings(host).catch(() => noVmware);
-      const isVmware = hosts.some(({ name }) => name === target);
       if (isVmware) await confirmOff(host, { target, by });
       const { stillMissing } = isVmware ? {} : await confirmFence(host, target, by);
       output.write(`${target} counts as fenced.\n`);
@@ -77,6 +78,7 @@ export function addFencing(
     .command('fence <host>')
     .description('reset another host that is up but does not answer; its protected VMs restart elsewhere')
     .action(async (target: string) => {
+      requireFenceable(target, await host.engine.state());
       output.write(
         `The cluster resets ${target} at once, without a shutdown. All VMs on it go down, as in a power failure.\n` +
           `Those that are protected restart on other hosts. Type ${target} to confirm: `,

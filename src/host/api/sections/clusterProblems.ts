@@ -26,7 +26,7 @@ function judgeRunning(state: EngineState, self: string): Finding[] {
     ...(state.quorate ? [] : [notQuorate(state)]),
     ...(pacemakerAnswers(state) ? [] : [pacemakerStopped(self)]),
     ...judgeCount(state),
-    ...judgeMembers(state),
+    ...judgeMembers(state, self),
     ...judgeLinks(state, self),
     ...judgeFencing(state, self),
     ...state.failures.map(failedAction),
@@ -129,9 +129,9 @@ function judgeCount({ quorate, votes, members }: EngineState): Finding[] {
   ];
 }
 
-function judgeMembers({ members, inMaintenance, quorate }: EngineState): Finding[] {
+function judgeMembers({ members, inMaintenance, quorate }: EngineState, self: string): Finding[] {
   return members.flatMap(({ name, online, pacemaker }): Finding[] => {
-    if (pacemaker?.state === 'unclean' && !quorate) return [unseenWithoutQuorum(name)];
+    if (pacemaker?.state === 'unclean' && !quorate) return name === self ? [] : [unseenWithoutQuorum(name)];
     if (pacemaker?.state === 'unclean') {
       return [
         {
@@ -166,7 +166,7 @@ function judgeMembers({ members, inMaintenance, quorate }: EngineState): Finding
   });
 }
 
-/** Pacemaker fences no host without quorum, and after a boot it calls every host unclean that it has not seen. */
+/** Pacemaker fences no host without quorum, and after a boot it calls all hosts unclean, even this one. */
 const unseenWithoutQuorum = (host: string): Finding => ({
   id: 'member-unclean',
   severity: 'error',
@@ -222,8 +222,10 @@ function failedAction({ resource, operation, node, reason }: ResourceFailure): F
 
 const cleanup = (resource: string): string => `crm_resource --cleanup --resource ${resource}`;
 
-function judgePlacements({ quorumDisks }: EngineState): Finding[] {
+/** Skips disks that only wait for quorum, whose lack is reported already. */
+function judgePlacements({ quorumDisks, quorate }: EngineState): Finding[] {
   return quorumDisks
+    .filter(({ mountedOn, failure }) => quorate || mountedOn !== null || failure !== undefined)
     .filter(({ home, mountedOn, state }) => state !== 'mounted' || mountedOn !== home)
     .map(({ home, mountedOn, state, failure }) => ({
       id: mountedOn === null ? 'quorum-disk-not-mounted' : 'quorum-disk-not-home',

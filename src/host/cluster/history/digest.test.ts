@@ -24,6 +24,16 @@ const shown = (events: ClusterEvent[]) =>
   }));
 
 describe('what the cluster engine noticed', () => {
+  it.each([
+    [99, []],
+    [101, []],
+    [80, ['link-lost']],
+  ])('leaves out a link that goes down with a pause at 100 s: lost at %i s', (s, kinds) => {
+    const pause = { id: 'p', kind: 'pause', severity: 'warning', text: '', at: start + 100_000 };
+    const events = digested([link('link-lost', s), link('link-restored', 200)], [pause]);
+    expect(events.map(({ kind }) => kind)).toEqual(['pause', ...kinds]);
+  });
+
   it('becomes one event for a link that is lost and restored', () => {
     expect(shown(digested([link('link-lost', 1), link('link-restored', 40)]))).toEqual([
       { kind: 'link-lost', about: 'link 1 n1 n2', untilS: 40 },

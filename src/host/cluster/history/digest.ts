@@ -11,6 +11,8 @@ export const settleMs = 15_000;
 const beforeHostMs = 30_000;
 /** A host that has just come up sees all others join. */
 const ownReturnMs = 30_000;
+/** Corosync stops on all hosts within this time. It is below `settleMs`, so the pause is in the history by then. */
+const ofPauseMs = 10_000;
 /** Older events within this time may explain the new ones. */
 export const contextMs = Math.max(beforeHostMs, ownReturnMs);
 /** Failed fencing is retried again and again. Failures within this time are one event. */
@@ -39,7 +41,9 @@ export function digest(
     .sort((a, b) => a.at - b.at);
   return due.reduce<ClusterEvent[]>(
     (events, one) =>
-      isOfLostHost(one, happenings) || isNoReturn(one, happenings, events, options.self)
+      isOfLostHost(one, happenings) ||
+      isOfPause(one, events) ||
+      isNoReturn(one, happenings, events, options.self)
         ? events
         : add(events, one, options),
     [...known],
@@ -65,6 +69,14 @@ function isOfLostHost(one: EngineEvent, all: readonly EngineEvent[]): boolean {
       at <= one.at + beforeHostMs,
   );
 }
+
+/** A pause stops Corosync on one host a moment before the next, and is noted once all have stopped. */
+const isOfPause = (one: EngineEvent, known: readonly ClusterEvent[]): boolean =>
+  one.kind === 'link-lost' &&
+  known.some(
+    ({ kind, severity, at }) =>
+      kind === 'pause' && severity === 'warning' && Math.abs(at - one.at) <= ofPauseMs,
+  );
 
 /**
  * Includes `fenced`: a host that has not joined since the cluster came up is fenced without having been lost.

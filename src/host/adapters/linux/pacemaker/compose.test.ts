@@ -135,6 +135,28 @@ describe('the engine state composed from tool output', () => {
     expect(ids(state).filter((id) => id === 'quorum-disk-not-mounted')).toHaveLength(3);
   });
 
+  it('reports only the lack of quorum and the absent hosts after a boot alone', () => {
+    const state = composeState(answers);
+    const problems = clusterProblems(
+      {
+        ...state,
+        quorate: false,
+        members: state.members.map((one) => ({
+          ...one,
+          online: one.name === 'n1',
+          pacemaker: { state: 'unclean' },
+        })),
+        quorumDisks: state.quorumDisks.map(({ home }) => ({ home, mountedOn: null, state: 'stopped' })),
+      },
+      'n1',
+    );
+    expect(problems.map(({ id, host = '' }) => `${id} ${host}`)).toEqual([
+      'not-quorate ',
+      'member-unclean n2',
+      'member-unclean n3',
+    ]);
+  });
+
   it('reports a quorum disk that is not on its home host', () => {
     const pacemaker = parseCrmMon(fixture('crm-mon.xml'));
     pacemaker.quorumDisks = [{ home: 'n2', mountedOn: 'n3', state: 'mounted' }];
