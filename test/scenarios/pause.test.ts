@@ -1,6 +1,9 @@
 import { expect, it } from 'vitest';
 import { healNetwork, partition } from '../../src/embedded/breakage.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
+import { onHost } from '../../src/embedded/testing/consoleCall.ts';
+import { pause as pauseHosts } from '../../src/host/actions/pause/pause.ts';
+import { resume as resumeHosts } from '../../src/host/actions/pause/resume.ts';
 import {
   allKinds,
   atHome,
@@ -299,4 +302,57 @@ it('replicas that are up to date again are no error in the history', () =>
     site.cluster.powerOn('n2');
     await site.wait(200);
     expect(await historyOf(site)).toContain('info Replicas that n1 sends are up to date again.');
+  }));
+
+const pauseAsChange = (site, without) =>
+  site.outcome(
+    onHost(site.cluster, 'n1', (host) => pauseHosts(host, { minutes: 30, reason: 'change', without })),
+  );
+
+async function pauseForChange(site) {
+  for (const name of site.members)
+    site.cluster.installations.of(name).config.unfinishedChange = 'Move the witness';
+  await pauseAsChange(site, []);
+}
+
+it.each([
+  ['witness', ['n2']],
+  ['two with shared storage', ['n2']],
+  ['three with shared storage', ['n2', 'n3']],
+])('a host that is left alone in the middle of a change can go on: %s', (kind, dead) =>
+  withSite(kind, async (site) => {
+    await pauseForChange(site);
+    for (const name of dead) site.cluster.kill(name);
+    await site.wait(30);
+    await expect(resume(site)).rejects.toMatchObject({
+      info: { remedy: expect.stringContaining(`vmcl ha resume --without ${dead.join(' ')}`) },
+    });
+    await resume(site, 'n1', { without: dead });
+    for (const target of dead) await site.order('n1', 'fence.confirm', { target });
+    await site.wait(120);
+    expect(site.runsOn('web')).toEqual(['n1']);
+    // The host that returns may have another configuration, so it waits for the end of the change.
+    site.cluster.powerOn('n2');
+    await site.wait(120);
+    expect((await problemIds(site)).filter((id) => id.includes('ha-pause'))).toEqual([
+      'error ha-pause-host-left-behind',
+    ]);
+    await expect(resume(site, 'n2')).rejects.toMatchObject({
+      info: { cause: expect.stringContaining('has not ended') },
+    });
+    expect([site.runsOn('web'), site.runsOn('db'), happened(site, /is reset/)]).toEqual([['n1'], ['n1'], []]);
+    await pauseAsChange(site, dead.slice(1));
+    await site.outcome(onHost(site.cluster, 'n1', (host) => resumeHosts(host, { isForChange: true })));
+    await site.wait(120);
+    expect([site.runsOn('web').length, happened(site, /is reset/)]).toEqual([1, []]);
+  }),
+);
+
+it('two hosts that may differ do not resume in the middle of a change', () =>
+  withSite('three with shared storage', async (site) => {
+    await pauseForChange(site);
+    site.cluster.kill('n2');
+    await expect(resume(site, 'n1', { without: ['n2'] })).rejects.toMatchObject({
+      info: { remedy: expect.stringContaining('let it leave') },
+    });
   }));

@@ -288,8 +288,15 @@ export class EmbeddedEngine {
 
   /** Resolves when the host is fenced. */
   async fence(asker: Boot, target: string): Promise<void> {
+    const told = this.#active;
     await sleepOn(this.#options.clock, this.#options.timing.fencingMs);
-    if (!asker.isPacemakerStopped && this.#fencer.attempt(target, 'stonith_admin')) return;
+    // The request is only in the memory of the members.
+    if (
+      told.some(({ life }) => !life.over) &&
+      !asker.isPacemakerStopped &&
+      this.#fencer.attempt(target, 'stonith_admin')
+    )
+      return;
     throw new MinimeError({
       kind: 'tool-failed',
       message: `${target} was not fenced.`,

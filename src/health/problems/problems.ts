@@ -24,6 +24,7 @@ import { LINK_DOWN, linkFindings } from './linkFindings.ts';
 import { vmsOnHostsInMaintenance } from './maintenanceProblems.ts';
 import { powerProblems } from './powerProblems.ts';
 import { readinessProblems } from './readinessProblems.ts';
+import { removedHostFinding } from './removedHost.ts';
 import { RUNNING_TWICE, vmProblems } from './vmProblems.ts';
 import { selectVmwareProblems } from './vmwareProblems.ts';
 import { watchdogFindings } from './watchdogFindings.ts';
@@ -232,6 +233,12 @@ function addClusterFindings(sink: ProblemSink, cluster: Cluster, sections: ToldS
   );
   for (const { host, view } of told) {
     if (host === null) continue;
+    const removed = removedHostFinding(cluster, host, view);
+    // What it says of the cluster dates from before its removal.
+    if (removed !== undefined) {
+      sink.add(removed, cluster.key, host);
+      continue;
+    }
     // Once a live host reports on the cluster, what unreachable hosts said about it is outdated.
     const speaks = host.freshness === 'live' || host.id === cluster.viewFrom.id;
     for (const finding of speaks ? (view?.problems ?? []) : []) {

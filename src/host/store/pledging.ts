@@ -8,7 +8,7 @@ import { hadQuorumPath, needsPledges, storedPledge, storePledge } from '../clust
 import { clusterHosts, type Host, nodeNameOf } from '../host.ts';
 import { writeUntilReboot } from '../util/atomicFile.ts';
 import { readIfExists } from '../util/filesIfThere.ts';
-import { poll } from './voters.ts';
+import { poll, type Whom } from './voters.ts';
 
 /*
  * A pledge tells the other hosts whether SBD would reset this host if it lost quorum. This file sends pledges
@@ -25,11 +25,7 @@ type Pledge = Omit<Beat, 'at'>;
  * Sends a pledge to the hosts, and resolves with those that have stored it. `makePledge` is called under the
  * lock, so that an older state of this host never gets a later time than a newer one.
  */
-function sendPledge(
-  host: Host,
-  whom: 'members' | 'living',
-  makePledge: () => Promise<Pledge>,
-): Promise<string[]> {
+function sendPledge(host: Host, whom: Whom, makePledge: () => Promise<Pledge>): Promise<string[]> {
   // The lock has the form `mount-HOME`, with a name that no host can have.
   return host.exclusively('mount-.pledging', async () => {
     const self = await nodeNameOf(host);
@@ -65,9 +61,9 @@ const runningVms = async (host: Host): Promise<number> =>
 export async function withdrawPledge(host: Host): Promise<void> {
   if (!needsPledges(await host.config())) return;
   const { hosts = [] } = (await clusterHosts(host)) ?? {};
-  while ((await runningVms(host)) > 0) {
+  for (let whom: Whom = 'living'; (await runningVms(host)) > 0; whom = 'all') {
     // A failure counts as if no host had been told, so the loop tries again.
-    const told = await sendPledge(host, 'living', async () => ({ canBeFenced: false, vms: 1 })).catch(
+    const told = await sendPledge(host, whom, async () => ({ canBeFenced: false, vms: 1 })).catch(
       (): string[] => [],
     );
     if (2 * told.length > hosts.length) return;

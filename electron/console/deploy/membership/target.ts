@@ -91,5 +91,5 @@ const tooFew = (removed: readonly string[], { hosts }: DeploymentSpec): MinimeEr
     remedy:
       hosts.length === 0
         ? 'Replace one host at a time.'
-        : 'Use “Replace a host”. A dead host can stay listed until its successor is there. If all hosts work and you want only one, use “Shrink to one host”.',
+        : 'Use “Replace a host”. A dead host can stay listed until its successor is there; if high availability is paused, run "vmcl ha resume" meanwhile, which says how to go on alone. If all hosts work and you want only one, use “Shrink to one host”.',
   });

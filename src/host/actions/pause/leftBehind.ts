@@ -1,6 +1,6 @@
 import type { Pause, PauseReport } from '../../../contract/cluster/pause.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
-import { readPause, writePause } from '../../cluster/run-files/pause.ts';
+import { isLasting, readPause, writePause } from '../../cluster/run-files/pause.ts';
 import { readLeaving } from '../../cluster/run-files/siteStop.ts';
 import { clusterHosts, type Host, nodeNameOf } from '../../host.ts';
 import { askForReports } from './allHosts.ts';
@@ -18,9 +18,9 @@ const answerMs = 3000;
 /** Ends this host's pause if the others have ended it, and it is safe to join them. Otherwise notes who has. */
 export async function followOutOfPause(host: Host): Promise<void> {
   const pause = await readPause(host);
-  // After a change of the cluster, this host may have an old configuration. In the earlier phases, the others
-  // may not have heard of the pause yet.
-  if (pause?.reason !== 'admin' || (pause.phase !== 'paused' && pause.phase !== 'resuming')) return;
+  // In the earlier phases, the others may not have heard of the pause yet.
+  if (pause === undefined || !isLasting(pause) || (pause.phase !== 'paused' && pause.phase !== 'resuming'))
+    return;
   if ((await readLeaving(host)) !== undefined) return;
   const self = await nodeNameOf(host);
   const others = ((await clusterHosts(host))?.hosts ?? []).filter((name) => name !== self);
@@ -28,8 +28,11 @@ export async function followOutOfPause(host: Host): Promise<void> {
   if (reports.size === 0) return;
   const endedOn = [...reports]
     .filter(([name, report]) => report.pause === undefined && !pause.without.includes(name))
+    // A host that joins in a change has no pause at first, and no engine either.
+    .filter(([, { isArmed }]) => isArmed || pause.reason === 'admin')
     .map(([name]) => name);
-  if (!(await noteEnded(host, pause, endedOn))) return;
+  // After a change of the cluster, this host may have an old configuration, so it only reports that it is left behind.
+  if (!(await noteEnded(host, pause, endedOn)) || pause.reason === 'change') return;
   const side = hostsToJoin(reports, endedOn);
   if (side.length === 0) return;
   await takeStep(host, 'rejoin');

@@ -25,15 +25,15 @@ export interface PausedHost {
 export function pauseProblems(paused: PausedHost): Finding[] {
   const { self, pause, leaving, engine, hasRejoined, missing, now } = paused;
   if (leaving?.forcedAt !== undefined) return [siteStopping(self, leaving)];
-  if (pause.endedOn !== undefined) return [leftBehind(self, pause.endedOn)];
+  if (pause.endedOn !== undefined) return [leftBehind(self, pause.endedOn, pause)];
   const isComplete = pause.phase === 'paused' && engine !== 'running';
   return [
     now > pause.until ? overdue(pause) : inForce(pause),
     ...(isComplete ? [] : [incomplete(self, pause)]),
-    ...(hasRejoined ? [] : [vmsWait(self)]),
+    ...(hasRejoined ? [] : [vmsWait(self, pause)]),
     // Each host that takes part knows best what runs there.
     ...[...(hasRejoined && leaving === undefined ? [self] : []), ...pause.without].flatMap((home) =>
-      vmsDown(home, missing),
+      vmsDown(home, missing, pause),
     ),
   ];
 }
@@ -51,7 +51,9 @@ const inForce = ({ reason, by }: Pause): Finding => ({
 const causes = { change: 'The cluster is being changed.', shutdown: 'Another host is shutting down.' };
 
 const remedyFor = (reason: Pause['reason']): string =>
-  reason === 'change' ? 'If that change was cut off, run it again from the console.' : resumeIt;
+  reason === 'change'
+    ? 'If that change was cut off, choose “Finish the change”. If a host has died meanwhile, "vmcl ha resume" says how to go on.'
+    : resumeIt;
 
 const overdue = ({ reason, since, until }: Pause): Finding => ({
   id: 'ha-pause-overdue',
@@ -61,13 +63,16 @@ const overdue = ({ reason, since, until }: Pause): Finding => ({
   remedy: `${remedyFor(reason)} If you need more time, pause again.`,
 });
 
-const leftBehind = (host: string, endedOn: readonly string[]): Finding => ({
+const leftBehind = (host: string, endedOn: readonly string[], { reason }: Pause): Finding => ({
   id: 'ha-pause-host-left-behind',
   severity: 'error',
   host,
   title: `High availability is still paused on ${host}, but no longer on ${listed(endedOn)}.`,
   cause: `${host} starts no VMs, and the cluster cannot count on its vote. The other hosts can be reset and fenced.`,
-  remedy: `${host} resumes by itself once they have quorum and its heartbeat. If this lasts, run "vmcl ha resume", which says what is missing.`,
+  remedy:
+    reason === 'change'
+      ? `Choose “Finish the change”, which gives ${host} the present configuration.`
+      : `${host} resumes by itself once they have quorum and its heartbeat. If this lasts, run "vmcl ha resume", which says what is missing.`,
 });
 
 const incomplete = (host: string, { phase }: Pause): Finding => ({
@@ -79,15 +84,15 @@ const incomplete = (host: string, { phase }: Pause): Finding => ({
   remedy: 'If this lasts for minutes, pause or resume again.',
 });
 
-const vmsWait = (host: string): Finding => ({
+const vmsWait = (host: string, { reason }: Pause): Finding => ({
   id: 'ha-pause-vms-wait',
   severity: 'error',
   host,
   title: `${host} has booted, and starts its VMs only when high availability is resumed.`,
-  remedy: resumeIt,
+  remedy: remedyFor(reason),
 });
 
-function vmsDown(host: string, missing: PausedHost['missing']): Finding[] {
+function vmsDown(host: string, missing: PausedHost['missing'], { reason }: Pause): Finding[] {
   const names = missing.flatMap((vm) => (vm.host === host ? vm.name : [])).sort();
   if (names.length === 0) return [];
   return [
@@ -97,7 +102,7 @@ function vmsDown(host: string, missing: PausedHost['missing']): Finding[] {
       host,
       title: `VMs of ${host} are down, and nothing restarts them while high availability is paused.`,
       cause: `This affects ${firstOf(names, 20)}.`,
-      remedy: resumeIt,
+      remedy: remedyFor(reason),
     },
   ];
 }

@@ -42,10 +42,7 @@ export async function resume(
   if (first === undefined) return false;
   const change = (await host.config())?.unfinishedChange;
   if (isForChange !== true && change !== undefined && pauses.some(({ reason }) => reason === 'change'))
-    throw notSafe({
-      cause: `The change “${change}” has not ended, so the hosts may have different configurations.`,
-      remedy: 'Choose “Finish the change” on the Overview. That resumes high availability too.',
-    });
+    mustBeLastHost(change, reports.size, [...silent.keys()], without);
   for (const [name, { message }] of silent)
     if (!without.includes(name) && !pauses.every((pause) => pause.without.includes(name)))
       throw notSafe({
@@ -79,6 +76,28 @@ export async function resume(
     text: warning ?? 'High availability was resumed.',
   });
   return true;
+}
+
+/**
+ * In the middle of a change the hosts may have different configurations, so only one that is alone may resume.
+ * It has no quorum until an admin confirms that the others are off, and those stay paused if they return.
+ */
+function mustBeLastHost(
+  change: string,
+  answering: number,
+  silent: string[],
+  without: readonly string[],
+): void {
+  const isAlone = answering === 1;
+  if (isAlone && silent.every((name) => without.includes(name))) return;
+  const finish = 'Choose “Finish the change” on the Overview. That resumes high availability too.';
+  const orElse = isAlone
+    ? `If no other host can come back soon, go on alone: "vmcl ha resume --without ${silent.join(' ')}".`
+    : `If ${listed(silent)} cannot come back, choose “Change the choices” there, and let it leave.`;
+  throw notSafe({
+    cause: `The change “${change}” has not ended, so the hosts may have different configurations.`,
+    remedy: silent.length === 0 ? finish : `${finish} ${orElse}`,
+  });
 }
 
 /** Hosts without a majority have no quorum, and fence nobody. Nor does a witness help hosts that have just started. */

@@ -54,6 +54,9 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
   });
   const error = verify.error ?? update.error;
   const { actions, noun } = siteAbilities(cluster);
+  // Only a Corosync that runs tells of its witness.
+  const mayHaveWitness =
+    cluster.view.witness !== undefined || (isPaused(cluster) && cluster.hosts.length === 2);
   const inMenu = {
     verify: false,
     pause: !isPaused(cluster),
@@ -66,8 +69,8 @@ function ManagedActions({ cluster, clusterId }: { cluster: Cluster; clusterId: s
     addHost: !embedded,
     replaceHost: !embedded,
     removeHost: !embedded,
-    addWitness: !embedded && cluster.hosts.length === 2 && cluster.view.witness === undefined,
-    changeWitness: !embedded && cluster.view.witness !== undefined,
+    addWitness: !embedded && cluster.hosts.length === 2 && !mayHaveWitness,
+    changeWitness: !embedded && mayHaveWitness,
     changeFencing: !embedded,
     grow: !embedded,
     shrink: !embedded,

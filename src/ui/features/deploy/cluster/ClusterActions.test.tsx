@@ -123,6 +123,18 @@ it('offers its actions unless all hosts are read-only here, no matter whose view
   expect(screen.queryByRole('button', { name: 'Verify' })).toBeNull();
 });
 
+it('does not say during a pause that two hosts lack a witness', async () => {
+  const snapshot = structuredClone(healthy());
+  snapshot.hosts.length = 2;
+  for (const { sections } of snapshot.hosts) {
+    sections.cluster.members.length = 2;
+    sections.cluster.pause = { reason: 'admin', phase: 'paused', since: 0, until: 0, without: [] };
+  }
+  await act(async () => renderConsole(content, snapshot));
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Cluster' })));
+  expect(screen.getAllByText(/witness/).map((item) => item.textContent)).toEqual(['Change the witness']);
+});
+
 it('still shows the host that was selected for a fence test if that host goes down', async () => {
   const { bridge } = await act(async () => renderConsole(content, healthy()));
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Cluster' })));
