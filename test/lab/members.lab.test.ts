@@ -167,14 +167,43 @@ describe('a cluster that changes while it runs', { concurrent: false }, () => {
   });
 
   describe('with another witness or fencing', () => {
-    test('a dead witness is moved', async () => {
-      boots.delete('n3');
-      await lab.kill('n3');
-      const { findings } = await change({ witness: witnessAt('n4') });
-      expect(findings.map(({ id }) => id)).toContain('witness-not-cleaned');
+    test('a host dies while the witness moves: the other goes on alone, until the change can end', async () => {
+      await addReplicated('n2', 'shop');
+      const operationId = await startChange(admin, site.clusterId, { witness: witnessAt('n4') });
+      await admin.until('the hosts are half configured', ({ operations }) =>
+        operations
+          .find(({ id }) => id === operationId)
+          .steps.some(
+            ({ id, state }) => id === 'configure/n1/files/etc/corosync/corosync.conf' && state === 'done',
+          ),
+      );
+      boots.delete('n2');
+      await lab.kill('n2');
+      expect((await admin.finished(operationId)).state).toBe('failed');
+      await site.sh('n1', 'vmcl ha resume --without n2 --without-witness && echo n2 | vmcl confirm-off n2');
+      await admin.until('shop runs on n1', async () =>
+        (await lab.guests.list('n1', 'running')).includes('shop'),
+      );
+      await lab.boot('n2');
+      await admin.call('hosts.connect', { hostId: admin.hostIds.get('n2') });
+      await admin.until('n2 says that only it is paused', async () =>
+        (await admin.view('n2')).sections.cluster?.problems.some(
+          ({ id }) => id === 'ha-pause-host-left-behind',
+        ),
+      );
+      await change({});
       await expectProtected(['n1', 'n2'], { fencing: 'sbd-watchdog', witness: witnessAt('n4') });
-      await lab.boot('n3');
-      await admin.call('hosts.connect', { hostId: admin.hostIds.get('n3') });
+      expect(await lab.guests.list('n2', 'running')).not.toContain('shop');
+    });
+
+    test('a dead witness is moved', async () => {
+      boots.delete('n4');
+      await lab.kill('n4');
+      const { findings } = await change({ witness: witnessAt('n3') });
+      expect(findings.map(({ id }) => id)).toContain('witness-not-cleaned');
+      await expectAsAtFirst();
+      await lab.boot('n4');
+      await admin.call('hosts.connect', { hostId: admin.hostIds.get('n4') });
     });
 
     test('the witness is removed, and management boards fence instead', async () => {
@@ -185,7 +214,7 @@ describe('a cluster that changes while it runs', { concurrent: false }, () => {
       await admin.call('deploy.installFenceAgent', { hostIds, agent: fencing.agent });
       await change({ witness: null, fencing });
       await expectProtected(['n1', 'n2'], { fencing: 'agent' });
-      expect(await isWitness('n4')).toBe(false);
+      expect(await isWitness('n3')).toBe(false);
     });
 
     test('the watchdog fences again, and a failover works', async () => {

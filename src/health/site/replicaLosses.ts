@@ -24,7 +24,7 @@ export function lossesIfOff(
   const sentences = [];
   if (lost.length > 0)
     sentences.push(
-      `These start from their replicas, and lose at most this much: ${firstOf(lost, 10)}. Beyond its limit, a VM waits for you.`,
+      `These start from their replicas, and lose at most this much: ${firstOf(lost, 10)}. Beyond its limit, a VM waits for you. After a clean stop of ${host}, they usually lose nothing.`,
     );
   if (doubtful.length > 0)
     sentences.push(
