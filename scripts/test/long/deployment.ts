@@ -25,7 +25,7 @@ export const deploymentSuites: readonly LongSuite[] = [
     name: 'members',
     needs: ['lab'],
     runs: [lab('members')],
-    minutes: 25,
+    minutes: 29,
     guards: ['electron/console/deploy/membership', 'src/host/actions/pause'],
   },
   {

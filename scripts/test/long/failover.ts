@@ -159,15 +159,19 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     name: 'routine',
     needs: ['lab'],
     runs: [lab('routine'), { argv: ['npm', 'run', 'demo:power'] }],
-    minutes: 22,
+    minutes: 26,
     guards: ['src/host/actions/pause', 'src/host/actions/shutdown'],
   },
   {
     name: 'bulk-traffic',
     needs: ['lab'],
     runs: [lab('bulkTraffic')],
-    minutes: 4,
-    guards: ['src/host/adapters/linux/bulk', 'src/host/adapters/linux/libvirt/migration'],
+    minutes: 5,
+    guards: [
+      'src/host/adapters/linux/bulk',
+      'src/host/backup/images/paces.ts',
+      'src/host/adapters/linux/libvirt/migration',
+    ],
   },
   {
     name: 'copies',

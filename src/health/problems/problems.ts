@@ -240,7 +240,9 @@ function addClusterFindings(sink: ProblemSink, cluster: Cluster, sections: ToldS
       continue;
     }
     // Once a live host reports on the cluster, what unreachable hosts said about it is outdated.
-    const speaks = host.freshness === 'live' || host.id === cluster.viewFrom.id;
+    // A new host whose engine has started too early takes the paused hosts for dead.
+    const isEarly = cluster.view.pause?.reason === 'change' && view?.pause === undefined;
+    const speaks = (host.freshness === 'live' && !isEarly) || host.id === cluster.viewFrom.id;
     for (const finding of speaks ? (view?.problems ?? []) : []) {
       if (finding.id !== LINK_DOWN) sink.addFromHost(finding, cluster.key, host);
     }

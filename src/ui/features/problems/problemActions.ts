@@ -115,9 +115,14 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
 }
 
 /** A pause for a change of the cluster is ended by that change, which must be run again. */
-function ofPause(id: FindingId, { view }: Cluster): ProblemAction[] {
-  if (!isOfFamily(id, 'ha-paused', 'ha-pause') || view.pause?.reason === 'change') return [];
-  if (isOfFamily(id, 'ha-pause-host', 'ha-pause-vms')) return [{ kind: 'resume-ha' }];
+function ofPause(id: FindingId, { hosts }: Cluster): ProblemAction[] {
+  if (!isOfFamily(id, 'ha-paused', 'ha-pause')) return [];
+  const isForChange = hosts.some(
+    ({ host, view }) => host?.freshness === 'live' && view?.pause?.reason === 'change',
+  );
+  if (isOfFamily(id, 'ha-pause-host', 'ha-pause-vms'))
+    return [{ kind: isForChange ? 'finishChange' : 'resume-ha' }];
+  if (isForChange) return [];
   const text = id === 'ha-pause-incomplete' ? pauseTexts.pause.complete : pauseTexts.pause.longer;
   return [{ kind: 'resume-ha' }, { kind: 'pause-ha', text }];
 }
