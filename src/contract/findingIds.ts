@@ -55,7 +55,7 @@ export type FindingId =
   | 'heartbeat-blocked' | 'heartbeat-link' | 'heartbeat-not-tested' | 'heartbeat-shorter-token'
   | 'heartbeat-slow' | 'heartbeat-time' | 'heartbeat-unreachable' | 'host-awaits-admin' | 'host-config-broken'
   | 'host-disconnected' | 'host-failed' | 'host-figures-unknown' | 'host-left-in-maintenance'
-  | 'host-left-out' | 'host-not-back' | 'host-not-cleaned' | 'host-not-removed' | 'host-program'
+  | 'host-leaves-vms-down' | 'host-left-out' | 'host-not-back' | 'host-not-cleaned' | 'host-not-removed' | 'host-program'
   | 'host-program-missing' | 'host-program-version' | 'host-stays-in-maintenance' | 'host-unreachable'
   | 'hypervisor' | 'hypervisor-down' | 'hypervisor-unreachable' | 'identity' | 'image-holds-data'
   | 'journal-not-written' | 'journal-tampered' | 'left-over-resources' | 'link-down' | 'link-up'

@@ -356,3 +356,25 @@ it('two hosts that may differ do not resume in the middle of a change', () =>
       info: { remedy: expect.stringContaining('let it leave') },
     });
   }));
+
+it('a pause is undone on all hosts if Ctrl-C ends its calls while Pacemaker stops', () =>
+  withSite('three without shared storage', async (site) => {
+    const stop = new AbortController();
+    const interrupted = (host) => {
+      const call = (name, what, params, options) => {
+        const answer = host.peers.call(name, what, params, options);
+        if (params.step !== 'disarm' || stop.signal.aborted) return answer;
+        answer.catch(() => undefined);
+        queueMicrotask(() => stop.abort(new Error('It was cancelled.')));
+        return Promise.reject(new Error('The connection was closed.'));
+      };
+      const wish = { minutes: 5, reason: 'admin', without: [] };
+      return pauseHosts({ ...host, peers: { ...host.peers, call } }, wish, { signal: stop.signal });
+    };
+    await expect(site.outcome(onHost(site.cluster, 'n2', interrupted))).rejects.toThrow('cancelled');
+    await site.wait(60);
+    expect((await problemIds(site)).filter((id) => /ha-|error/.test(id))).toEqual([]);
+    site.cluster.kill('n2');
+    await site.wait(60);
+    expect(places(site).web).toBe('n1');
+  }));

@@ -225,6 +225,25 @@ it.each(allKinds.flatMap((kind) => [3, 25, 100].map((apartS) => [kind, apartS]))
     ),
 );
 
+it.each([6, 10, 17, 20])(
+  'a host that shuts down %i s into a failover leaves the VM able to start without it',
+  (seconds) =>
+    withSite('three without shared storage', async (site) => {
+      void site.cluster.shutDown('n2');
+      await site.wait(60, () => happened(site, /failover of n2 begins/).length > 0);
+      await site.wait(seconds);
+      for (const name of ['n1', 'n3']) {
+        void site.cluster.shutDown(name);
+        await site.wait(100);
+      }
+      await powerReturns(site, ['n2', 'n3']);
+      expect([site.runsOn('web').length, harm(site).filter((text) => !text.startsWith('n1'))]).toEqual([
+        1,
+        [],
+      ]);
+    }),
+);
+
 it('the last host of three keeps its VM running when the second shuts down, and is protected again later', () =>
   withSite('three without shared storage', async (site) => {
     for (const name of ['n3', 'n2']) {

@@ -145,7 +145,7 @@ function waitingFor(host: UnfencedHost, rows: readonly VmRow[]): Incident {
 }
 
 /** The VMs that ran on a host when it was lost, as long as no failover has recorded anything about them. */
-const vmsWaitingFor = (host: string, rows: readonly VmRow[]): IncidentVm[] =>
+export const vmsWaitingFor = (host: string, rows: readonly VmRow[]): IncidentVm[] =>
   rows
     .filter(({ live, shown, left }) =>
       left === null

@@ -78,7 +78,7 @@ export function interruptedFinding(
     subject: name,
     title: `The ${cause} of ${name} on ${host} was interrupted.`,
     cause: `That host or its process has ended. ${current?.id === id ? `The new copy on ${current.copy.host} is the VM.` : unswitched}`,
-    remedy: `Check whether ${name} runs, and begin again if that is still needed. Unfinished disk files may be left in the folder that you chose.`,
+    remedy: `Check whether ${name} runs, and begin again if that is still needed.${cause === 'failover' ? '' : ' Unfinished disk files may be left in the folder that you chose.'}`,
   };
 }
 

@@ -28,6 +28,7 @@ export async function pause(host: Host, asked: PauseWish, progress: Progress = {
   const before = await readPause(host);
   const all = await hostsToPause(host, asked.without);
   const names = await untilCalm(host, all, [...asked.without, ...(before?.without ?? [])], progress);
+  let isDisarming = false;
   try {
     // A host that was off may join meanwhile. It would lose its quorum when the others stop Corosync.
     for (;;) {
@@ -35,6 +36,7 @@ export async function pause(host: Host, asked: PauseWish, progress: Progress = {
       // A failover may have begun just before the hosts heard of the pause.
       await untilCalm(host, names, [], progress);
       progress.signal?.throwIfAborted();
+      isDisarming = true;
       await disarm(host, names, progress);
       const joined = await otherMembers(host, names);
       if (joined.length === 0) break;
@@ -42,7 +44,11 @@ export async function pause(host: Host, asked: PauseWish, progress: Progress = {
     }
     await stopMembership(host, names, progress);
   } catch (error) {
+    // Ctrl-C also ends the programs that carry the calls, while the hosts go on stopping Pacemaker. Until they
+    // have, nothing shows what is to be undone.
+    if (isDisarming && progress.signal?.aborted === true) await disarm(host, names).catch(() => undefined);
     if (before === undefined) await undo(host, names, progress);
+    progress.signal?.throwIfAborted();
     throw error;
   }
   await noteEvent(host, {

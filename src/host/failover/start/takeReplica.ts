@@ -2,6 +2,7 @@ import { MinimeError } from '../../../contract/errors.ts';
 import type { CopyEntry } from '../../../contract/vm/copies.ts';
 import { parseDomain } from '../../adapters/linux/libvirt/definitions/domainXml.ts';
 import { type Definition } from '../../cluster/quorum-disk/format.ts';
+import { readLeaving } from '../../cluster/run-files/siteStop.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { usesReplica } from '../../protection/portability/findings.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
@@ -71,13 +72,25 @@ export function takeReplica(
         lossS,
         // `assessReplica` has only checked the VM's host. With `mark`, a host that is alive now really gives
         // the VM up. A failover checks again that the host is lost.
-        release: (mark) =>
-          isCommanded ? mustBeReleased(host, entry, mark) : mustBeLost(host, held, held.from),
+        release: async (mark) => {
+          if (isCommanded) return await mustBeReleased(host, entry, mark);
+          await mustBeLost(host, held, held.from);
+          return await mustStayOn(host);
+        },
         place: (mark) => host.backupWork.do('place-replica', { vm: uuid, mark, isMove: false }),
       },
     );
     return lossS;
   });
+}
+
+/**
+ * A shutdown may have begun since the start was asked for. This host would then take the VM without starting it,
+ * and its old host could not start it either at the next power-on.
+ */
+async function mustStayOn(host: Host): Promise<void> {
+  if ((await readLeaving(host)) !== undefined)
+    throw new MinimeError({ kind: 'conflict', message: 'This host is shutting down.' });
 }
 
 interface StartableReplica {

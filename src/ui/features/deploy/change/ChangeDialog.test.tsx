@@ -6,6 +6,7 @@ import { changeHandlers, deployedSpec, withSpareHost } from '../../../testing/fi
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { ipmi } from '../../../testing/fixtures/deployment.ts';
 import { facts } from '../../../testing/fixtures/facts.ts';
+import { unfenced } from '../../../testing/fixtures/failovers.ts';
 import { bare, healthy, hostDown } from '../../../testing/fixtures/scenarios.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { click, confirm, dialog, type } from '../../../testing/steps.ts';
@@ -48,6 +49,21 @@ it('replaces the host that is down, after a preview and its typed name', async (
     ...{ clusterId: CLUSTER_ID, reviewed: 'p1', confirm: down },
     change: { remove: [down], add: { host } },
   });
+});
+
+it('warns before a host is removed whose VMs still wait for their failover', async () => {
+  const warning = /^VMs of kvm3 have not been restarted/;
+  await open('removeHost', deployedSpec(3), unfenced());
+  await confirm('Preview');
+  expect(dialog().getByText(warning)).toBeTruthy();
+  cleanup();
+  await open('removeHost', deployedSpec(3));
+  await act(async () => fireEvent.click(dialog().getByLabelText('kvm3')));
+  await confirm('Preview');
+  expect([dialog().queryByText(warning), dialog().queryByText('Start the change') !== null]).toEqual([
+    null,
+    true,
+  ]);
 });
 
 it('removes a witness without choosing a fencing that two hosts cannot have', async () => {

@@ -14,6 +14,7 @@ import { useCall } from '../../../store/ConsoleContext.tsx';
 import { ReplicasStay } from '../cluster/ReplicasStay.tsx';
 import { VmsLeftAlone } from '../cluster/VmsLeftAlone.tsx';
 import { texts } from '../texts/index.ts';
+import { VmsStillDown } from './VmsStillDown.tsx';
 
 const words = texts.change;
 
@@ -69,6 +70,7 @@ export function ChangePreviewDialog({ title, clusterId, change, edit, close }: C
           <ReplicasStay key={node} clusterId={clusterId} node={node} />
         ))}
       </Content>
+      <VmsStillDown clusterId={clusterId} leaving={change.remove ?? []} />
       {findings.length === 0 ? null : <FindingList findings={findings} />}
       {back}
       {confirm === undefined || isRefused ? null : (

@@ -43,6 +43,11 @@ export const change = {
   notOnline: (host: string) => `${host} (not online)`,
   alsoFencing: 'Also change the witness or the fencing',
   keptSecrets: 'A password that you leave empty stays as it is.',
+  stillDown: (host: string, vms: readonly string[]) => ({
+    title: `VMs of ${host} have not been restarted, and no failover starts them after this change.`,
+    cause: `This affects ${firstOf(vms, 20)}.`,
+    remedy: `Cancel, and have them started first: the Overview says what they wait for, such as your confirmation that ${host} is off. Afterwards you would have to start each from its replica, its saved definition or a backup.`,
+  }),
   chooseLeaving: 'Choose the host that leaves.',
   unchanged: 'You have not changed anything.',
   preview: 'Preview',
