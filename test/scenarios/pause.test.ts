@@ -378,3 +378,17 @@ it('a pause is undone on all hosts if Ctrl-C ends its calls while Pacemaker stop
     await site.wait(60);
     expect(places(site).web).toBe('n1');
   }));
+
+it.each([
+  ['the witness', (site) => setWitness(site, false)],
+  ['a host', (site) => site.cluster.kill('n2')],
+])('a change that loses %s at its end recommends nothing that is refused', (_what, lose) =>
+  withSite('witness', async (site) => {
+    await pauseForChange(site);
+    lose(site);
+    const ending = onHost(site.cluster, 'n1', (host) => resumeHosts(host, { isForChange: true }));
+    await expect(site.outcome(ending)).rejects.toMatchObject({
+      info: { remedy: expect.stringMatching(/^Repair that, and choose “Finish the change”/) },
+    });
+  }),
+);

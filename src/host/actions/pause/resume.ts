@@ -43,11 +43,14 @@ export async function resume(
   const change = (await host.config())?.unfinishedChange;
   if (isForChange !== true && change !== undefined && pauses.some(({ reason }) => reason === 'change'))
     mustBeLastHost(change, reports.size, [...silent.keys()], without);
+  const isInChange = isForChange === true && change !== undefined;
   for (const [name, { message }] of silent)
     if (!without.includes(name) && !pauses.every((pause) => pause.without.includes(name)))
       throw notSafe({
         cause: message,
-        remedy: `Bring ${name} back, and resume again. If it is off, resume without it: "vmcl ha resume --without ${name}". ${fateOf(name, 2 * reports.size > all.length)}`,
+        remedy: isInChange
+          ? finishAgain
+          : `Bring ${name} back, and resume again. If it is off, resume without it: "vmcl ha resume --without ${name}". ${fateOf(name, 2 * reports.size > all.length)}`,
       });
   const names = [...reports.keys()];
   const paused = names.filter((name) => reports.get(name)?.pause !== undefined);
@@ -60,7 +63,9 @@ export async function resume(
     // Hosts whose Pacemaker runs need the votes of the others.
     if ([...reports.values()].every(({ pause }) => pause?.phase === 'paused' || pause?.phase === 'disarmed'))
       await pauseAgain(host, paused, first);
-    throw error;
+    throw isInChange && error instanceof MinimeError
+      ? new MinimeError({ ...error.info, remedy: finishAgain })
+      : error;
   }
   progress.onProgress?.('Starting Pacemaker on all hosts.');
   await onAll(host, paused, 'arm');
@@ -77,6 +82,10 @@ export async function resume(
   });
   return true;
 }
+
+/** Replaces the usual remedies, which are refused in the middle of a change. */
+const finishAgain =
+  'Repair that, and choose “Finish the change”. If a host or the witness is gone for good, choose “Change the choices” there. If only one host is left, "vmcl ha resume" on it says how to go on.';
 
 /**
  * In the middle of a change the hosts may have different configurations, so only one that is alone may resume.
