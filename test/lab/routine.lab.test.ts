@@ -273,3 +273,25 @@ describe('the routine of three hosts', { concurrent: false }, () => {
     expect(await running(site)).toEqual(['other own', '', '']);
   });
 });
+
+describe('two hosts that cannot fence each other', { concurrent: false }, () => {
+  beforeAll(async () => {
+    site = await ReplicaSite.open('routine', 'manual');
+    await addReplicated(site, 'n1', 'quick', 'n2');
+  });
+  afterAll(() => site?.close());
+
+  test('a stop of the site powers them off although the network has failed first', async () => {
+    await site.lab.partition(['n1']);
+    await waitUntil('n1 has failed to fence n2', async () =>
+      (await errors('n1')).includes('error fencing-failed'),
+    );
+    expect(await tell('n1', 'vmcl ha pause --without n2')).toContain('vmcl confirm-off n2');
+    await Promise.all(site.hosts.map((host) => tell(host, 'vmcl site stop --within 30').catch(() => '')));
+    await untilOff(site, site.hosts);
+    await site.lab.heal();
+    await switchOn(site, site.hosts);
+    await untilRunning(site, { n1: 'quick' });
+    await site.untilHealthy();
+  });
+});

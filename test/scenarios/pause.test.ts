@@ -392,3 +392,15 @@ it.each([
     });
   }),
 );
+
+it('a pause without a host that could not be fenced asks for a confirmation first', () =>
+  withSite('three with shared storage', async (site) => {
+    site.cluster.host('n2').fencing = 'fails';
+    site.cluster.kill('n2');
+    await expect(pause(site, 'n1', { without: ['n2'] })).rejects.toMatchObject({
+      info: { remedy: expect.stringContaining('vmcl confirm-off n2') },
+    });
+    await site.order('n1', 'fence.confirm', { target: 'n2' });
+    await pause(site);
+    expect(await problemIds(site)).toContain('warning ha-paused');
+  }));

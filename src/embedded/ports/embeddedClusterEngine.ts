@@ -189,6 +189,11 @@ export class EmbeddedClusterEngine implements ClusterEngine {
     this.#tellThisHost();
   }
 
+  /** The embedded Pacemaker stops whatever has become of the other hosts. */
+  cutStopShort(): Promise<void> {
+    return Promise.resolve();
+  }
+
   async release(): Promise<void> {
     this.#options.machine.engineHeld = undefined;
   }

@@ -148,6 +148,11 @@ export interface ClusterEngine {
    * next boot unless `isLasting`.
    */
   hold(parts: 'pacemaker' | 'all', options: { isLasting: boolean }): Promise<void>;
+  /**
+   * Kills Pacemaker if it is still trying to stop, which it cannot while a lost host is not fenced. Only for a
+   * host that is about to power off.
+   */
+  cutStopShort(): Promise<void>;
   /** Ends `hold`, and starts nothing. */
   release(): Promise<void>;
   /** Starts Corosync with SBD, and with `all` Pacemaker too. Does nothing for parts that run. */

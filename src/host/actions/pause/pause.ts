@@ -117,11 +117,12 @@ async function whatToWaitFor(
   );
   for (const [name, error] of silent) {
     if (seen.has(name) || error.kind === 'unsupported') throw noAnswer(name, error, true);
-    if (!unconfirmed.includes(name)) continue;
-    const isLost = members.some((one) => one.name === name && one.pacemaker?.state === 'unclean');
-    const isFencingInVain = lastFencing(fencing.history, name)?.outcome === 'failed';
-    if (!quorate || !isLost || isFencingInVain) throw noAnswer(name, error, false);
-    return `the fencing of ${name}`;
+    // Pacemaker does not stop before it has fenced a lost host, whatever an admin knows of it.
+    if (quorate && members.some((one) => one.name === name && one.pacemaker?.state === 'unclean')) {
+      if (lastFencing(fencing.history, name)?.outcome === 'failed') throw notFenced(name);
+      return `the fencing of ${name}`;
+    }
+    if (unconfirmed.includes(name)) throw noAnswer(name, error, false);
   }
   for (const [name, { leaving }] of reports) if (leaving !== undefined) throw isShuttingDown(name);
   const work = [...reports].flatMap(([name, { busyWith }]) => busyWith.map((what) => `${what} on ${name}`));
@@ -170,6 +171,15 @@ const noAnswer = (name: string, { kind, message }: ErrorInfo, isMember: boolean)
         : isMember
           ? `It is a member, and could be reset. Check minime-dispatch on ${name}, and try again.`
           : `Bring ${name} back. If it is off, pause without it: "vmcl ha pause --without ${name}".`,
+  });
+
+const notFenced = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'unreachable',
+    host: name,
+    message: `High availability was not paused, because ${name} is lost and could not be fenced.`,
+    cause: 'Pacemaker does not stop until that is settled.',
+    remedy: `Bring ${name} back. Or power it off, and confirm that: "vmcl confirm-off ${name}".`,
   });
 
 const isShuttingDown = (name: string): MinimeError =>

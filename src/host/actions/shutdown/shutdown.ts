@@ -36,11 +36,12 @@ export function shutDownHost(host: Host, prepare?: () => Promise<void>): Promise
     await prepare?.();
     const steps = attempt(host, 'the shutdown has failed', () => takeSteps(host, site));
     const isInTime = await site.endsInTime(steps).finally(() => site.stop());
-    if (isInTime) return;
-    host.log.warn({}, 'the time of the stop is up; leaving the rest undone');
-    // Otherwise the shutdown by systemd goes through the steps again, and forces the VMs off.
-    if ((await host.hypervisor.processes()).length === 0)
-      await showLeaving(host, { tiers: [], running: 0, stage: 'done' });
+    if (!site.hasBegun) return;
+    if (!isInTime) host.log.warn({}, 'the time of the stop is up; leaving the rest undone');
+    // The shutdown by systemd then goes through the steps again, and forces the VMs off.
+    if ((await host.hypervisor.processes()).length > 0) return;
+    if (!isInTime) await showLeaving(host, { tiers: [], running: 0, stage: 'done' });
+    await host.engine.cutStopShort();
   };
   return attempt(host, 'the shutdown has failed', () =>
     host.exclusively('shutdown', shutDown, wholeMs / 1000),

@@ -103,6 +103,7 @@ export function aloneEngine({ clusterName, nodeName }: HostConfig, folders: Docu
     askWitness: nothing,
     countWitness: nothing,
     hold: nothing,
+    cutStopShort: nothing,
     release: nothing,
     startParts: nothing,
     expectVotes: refuse,

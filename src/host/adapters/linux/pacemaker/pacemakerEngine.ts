@@ -202,6 +202,10 @@ export class PacemakerEngine implements ClusterEngine {
     return this.#changingAll(services.hold(this.#runner, parts, isLasting));
   }
 
+  cutStopShort(): Promise<void> {
+    return this.#changingAll(services.cutStopShort(this.#runner));
+  }
+
   release(): Promise<void> {
     return services.release();
   }

@@ -38,6 +38,13 @@ async function stopMembership(runner: Runner): Promise<void> {
   await runner.must(['sh', '-c', whileSbdStops], patiently);
 }
 
+/** systemd would wait for 30 minutes, and never kill it: the unit has `SendSIGKILL=no`. */
+export async function cutStopShort(runner: Runner): Promise<void> {
+  const { stdout } = await runner.run(['systemctl', 'is-active', 'pacemaker.service']);
+  if (stdout.trim() === 'deactivating')
+    await runner.must(['systemctl', 'kill', '--signal=SIGKILL', 'pacemaker.service']);
+}
+
 export async function release(): Promise<void> {
   for (const path of marks) await rm(path, { force: true });
 }
