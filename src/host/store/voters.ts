@@ -26,8 +26,8 @@ export interface Poll<T> {
  * Which hosts a poll asks. The choice matters because a call to a dead host takes seconds.
  *
  * `members` asks only the members while there is quorum, and all hosts otherwise. `living` asks the members
- * and every other host that is not confirmed to run nothing, since a host can answer without its engine. `all`
- * also asks those that were fenced or have left, which may have booted into a pause since.
+ * and every other host that is not confirmed to run nothing, since a host can answer without its engine.
+ * `all` also asks those that were fenced or have left, which may have booted into a pause since.
  */
 export type Whom = 'members' | 'living' | 'all';
 

@@ -85,8 +85,8 @@ export function takeReplica(
 }
 
 /**
- * A shutdown may have begun since the start was asked for. This host would then take the VM without starting it,
- * and its old host could not start it either at the next power-on.
+ * A shutdown may have begun since the start was asked for. This host would then take the VM without
+ * starting it, and its old host could not start it either at the next power-on.
  */
 async function mustStayOn(host: Host): Promise<void> {
   if ((await readLeaving(host)) !== undefined)
