@@ -7,7 +7,12 @@ import { mustAcceptVms, mustBeStartable } from '../../copies/gate.ts';
 import { mustHaveNoOrder } from '../../copies/order.ts';
 import { startOn } from '../../failover/kvm/start/starter.ts';
 import { configOf, type Host } from '../../host.ts';
+import type { VmRecord } from '../../ports/hypervisor.ts';
+import { usesReplica } from '../../protection/portability/findings.ts';
+import { PortabilityReader } from '../../protection/portability/reader.ts';
+import { isSameFile } from '../../protection/portability/sameFile.ts';
 import { ownDefinition } from '../../protection/sync/ownDefinition.ts';
+import { disksByPlace, isSharedPath } from '../../util/sharedPaths.ts';
 import { handOver, type MovedFrom, noteLeaving, noteStayed } from '../migration/handover.ts';
 import { homeElsewhere } from '../migration/homeOf.ts';
 import { circumstancesOf } from './circumstances.ts';
@@ -43,6 +48,7 @@ export async function startFromHere(
     await mustAcceptVms(host, name, to);
     await mustHaveNoOrder(host, copy);
     await mustBeStartable(host, copy, { thorough: true });
+    await mustNotLeaveDisks(host, copy, to);
     const definition = encodeDefinition(await ownDefinition(host, config, copy), await host.clusterKey());
     vm.home = await homeElsewhere(host, uuid);
     await noteLeaving(host, vm);
@@ -66,6 +72,25 @@ export async function startFromHere(
   const left = await handOver(host, vm, { wanted: true });
   if (left !== undefined)
     host.log.warn({ vm: name, to, left }, 'cannot hand over a VM that was started elsewhere yet');
+}
+
+/**
+ * The other host would take any file at the same path for the disk, such as that of an outdated copy. A
+ * replicated VM starts there from its replica instead.
+ */
+async function mustNotLeaveDisks(host: Host, vm: VmRecord, to: string): Promise<void> {
+  const view = await new PortabilityReader(host).view();
+  if (usesReplica(vm, view)) return;
+  for (const { path } of disksByPlace(vm.spec, (each) => isSharedPath(each, view))) {
+    // This host may be the server from which the other one mounts the folder.
+    if (path === undefined || (await isSameFile(host, to, path)) === true) continue;
+    throw new MinimeError({
+      kind: 'conflict',
+      message: `${vm.name} was not started on ${to}, because its disk ${path} is only on this host.`,
+      remedy:
+        'Start it here. To start it elsewhere, move the disk to shared storage, or give the VM a replica.',
+    });
+  }
 }
 
 const notOff = (name: string, self: string): MinimeError =>
