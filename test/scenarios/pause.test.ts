@@ -404,3 +404,28 @@ it('a pause without a host that could not be fenced asks for a confirmation firs
     await pause(site);
     expect(await problemIds(site)).toContain('warning ha-paused');
   }));
+
+it('a cancelled pause does not start the engine of a host that a change has left behind', () =>
+  withSite('two with shared storage', async (site) => {
+    await pauseForChange(site);
+    site.cluster.kill('n2');
+    await resume(site, 'n1', { without: ['n2'] });
+    await site.order('n1', 'fence.confirm', { target: 'n2' });
+    site.cluster.powerOn('n2');
+    await site.wait(120);
+    const stop = new AbortController();
+    const progress = { signal: stop.signal, onProgress: () => undefined };
+    const cancelled = (host) => {
+      const call = (name, what, params, options) => {
+        if (what === 'pause.begin') stop.abort(new Error('It was cancelled.'));
+        return host.peers.call(name, what, params, options);
+      };
+      const wish = { minutes: 5, reason: 'admin', without: [] };
+      return pauseHosts({ ...host, peers: { ...host.peers, call } }, wish, progress);
+    };
+    await expect(site.outcome(onHost(site.cluster, 'n1', cancelled))).rejects.toThrow();
+    await site.wait(60);
+    expect((await problemIds(site)).filter((id) => id.includes('ha-pause'))).toEqual([
+      'error ha-pause-host-left-behind',
+    ]);
+  }));

@@ -28,6 +28,10 @@ export async function pause(host: Host, asked: PauseWish, progress: Progress = {
   const before = await readPause(host);
   const all = await hostsToPause(host, asked.without);
   const names = await untilCalm(host, all, [...asked.without, ...(before?.without ?? [])], progress);
+  // A host that was left behind in a change may have an old configuration, so no undoing may start its engine.
+  const leftBehind = [...(await askForReports(host, names)).reports].flatMap(([name, report]) =>
+    report.pause?.reason === 'change' ? name : [],
+  );
   let isDisarming = false;
   try {
     // A host that was off may join meanwhile. It would lose its quorum when the others stop Corosync.
@@ -47,7 +51,7 @@ export async function pause(host: Host, asked: PauseWish, progress: Progress = {
     // Ctrl-C also ends the programs that carry the calls, while the hosts go on stopping Pacemaker. Until they
     // have, nothing shows what is to be undone.
     if (isDisarming && progress.signal?.aborted === true) await disarm(host, names).catch(() => undefined);
-    if (before === undefined) await undo(host, names, progress);
+    if (before === undefined) await undo(host, names, leftBehind, progress);
     progress.signal?.throwIfAborted();
     throw error;
   }
@@ -146,14 +150,22 @@ async function movesUnderWay(host: Host): Promise<string[]> {
 }
 
 /** Half a pause protects nothing. If it cannot be undone either, the hosts show it as a problem. */
-async function undo(host: Host, names: readonly string[], { onProgress }: Progress): Promise<void> {
+async function undo(
+  host: Host,
+  all: readonly string[],
+  staying: readonly string[],
+  { onProgress }: Progress,
+): Promise<void> {
   onProgress?.('The pause was not completed. Undoing it where that is safe.');
   try {
-    const { reports, silent } = await askForReports(host, names);
+    const { reports, silent } = await askForReports(
+      host,
+      all.filter((name) => !staying.includes(name)),
+    );
     const hasStoppedAny = [...reports.values()].some(({ isArmed }) => !isArmed);
     if (!hasStoppedAny) await onAll(host, [...reports.keys()], 'end');
     // Hosts that start Pacemaker without a silent one would fence it, although nobody has said that it is off.
-    else if (silent.size === 0) await resume(host, { isForChange: true }, { onProgress });
+    else if (silent.size === 0) await resume(host, { isForChange: true, staying }, { onProgress });
   } catch (error) {
     host.log.error({ error }, 'cannot undo a pause that was not completed');
   }

@@ -24,6 +24,8 @@ interface ResumeRequest {
   by?: string | undefined;
   /** Set if no change of the cluster has left the hosts with different configurations. */
   isForChange?: boolean | undefined;
+  /** Hosts that stay paused. */
+  staying?: readonly string[];
 }
 
 /**
@@ -32,11 +34,14 @@ interface ResumeRequest {
  */
 export async function resume(
   host: Host,
-  { without = [], by, isForChange }: ResumeRequest,
+  { without = [], by, isForChange, staying = [] }: ResumeRequest,
   progress: Progress = {},
 ): Promise<boolean> {
   const all = await hostsToPause(host, without);
-  const { reports, silent } = await askForReports(host, all);
+  const { reports, silent } = await askForReports(
+    host,
+    all.filter((name) => !staying.includes(name)),
+  );
   const pauses = [...reports.values()].flatMap(({ pause }) => pause ?? []);
   const [first] = pauses;
   if (first === undefined) return false;

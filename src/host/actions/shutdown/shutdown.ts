@@ -41,7 +41,8 @@ export function shutDownHost(host: Host, prepare?: () => Promise<void>): Promise
     // The shutdown by systemd then goes through the steps again, and forces the VMs off.
     if ((await host.hypervisor.processes()).length > 0) return;
     if (!isInTime) await showLeaving(host, { tiers: [], running: 0, stage: 'done' });
-    await host.engine.cutStopShort();
+    // Watchdogs never fail to fence, and SBD would reset a host whose Pacemaker is killed.
+    if ((await host.config())?.fencing.method !== 'sbd-watchdog') await host.engine.cutStopShort();
   };
   return attempt(host, 'the shutdown has failed', () =>
     host.exclusively('shutdown', shutDown, wholeMs / 1000),

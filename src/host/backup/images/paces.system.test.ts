@@ -9,7 +9,7 @@ import { blockBytes } from './blocks.ts';
 import { createWriter, qemuImages } from './images.ts';
 import { marks } from './jobs/job.ts';
 import { pacedImage } from './pacedImage.ts';
-import { storagePaces } from './paces.ts';
+import { serverPace, storagePaces } from './paces.ts';
 
 /** 60 % of a card that tells no speed. */
 const budget = 75e6;
@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(root, { recursive: true }));
 
-function images() {
+function hostAndRunner() {
   const sleep = async (ms: number) => void (time += ms);
   const host = {
     config: async () => ({ nodeName: 'n1', dispatch: { port: 7790, hosts } }),
@@ -41,8 +41,9 @@ function images() {
     argv[0] === 'ip'
       ? JSON.stringify([{ dev: argv.at(-1)?.startsWith('10.0.0.') ? 'first' : 'second' }])
       : '';
-  return qemuImages(runner, storagePaces(host, { must }, root));
+  return [host, { must }];
 }
+const images = () => qemuImages(runner, storagePaces(...hostAndRunner(), root));
 
 /** The seconds that the rule adds to the writing of a disk of 16 MiB, and to its reading. */
 async function waitsFor(folder: string, format: string): Promise<number[]> {
@@ -77,6 +78,15 @@ it.each(['far', 'local'])(
   'an image behind another card, or on this host, has no limit: %s',
   async (folder) => {
     expect(await waitsFor(folder, 'raw')).toEqual([0, 0]);
+  },
+);
+
+it.each([[['10.0.0.9']], [['10.0.0.8', '10.0.0.9']], [['10.0.5.9', '10.0.0.9']]])(
+  'many short transfers with the portals %j get the whole budget, and no more',
+  async (servers) => {
+    const [host, tools] = hostAndRunner();
+    for (let mib = 0; mib < 16; mib++) await serverPace(host, tools, servers)(MiB);
+    expect(time / 1000).toBeCloseTo((15 * MiB) / budget, 1);
   },
 );
 

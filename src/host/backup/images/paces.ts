@@ -11,7 +11,7 @@ type BulkHost = Pick<TransferDeps, 'config' | 'clock'> & { paths: { run: string 
 export type PaceOfPath = (path: string) => Promise<Pace | undefined>;
 
 /** Keeps a connection with this machine to the rule for bulk traffic. */
-export const bulkPace = (host: BulkHost, runner: Runner, machine: string): Pace =>
+export const bulkPace = (host: BulkHost, runner: Runner, ...machines: string[]): Pace =>
   new Transfer(
     {
       config: () => host.config(),
@@ -19,8 +19,19 @@ export const bulkPace = (host: BulkHost, runner: Runner, machine: string): Pace 
       network: linuxNetwork(runner),
       runFolder: host.paths.run,
     },
-    machine,
+    ...machines,
   ).pace;
+
+/** Images are opened all the time, and each new transfer would hold a share of the budget for seconds. */
+const ofServers = new WeakMap<BulkHost, Map<string, Pace>>();
+
+/** The one transfer that this process has with these storage servers. */
+export function serverPace(host: BulkHost, runner: Runner, servers: readonly string[]): Pace {
+  const known = ofServers.get(host) ?? new Map<string, Pace>();
+  const pace = known.get(servers.join()) ?? bulkPace(host, runner, ...servers);
+  ofServers.set(host, known.set(servers.join(), pace));
+  return pace;
+}
 
 /** Does the same for a file or device whose data the kernel carries to a server, as with NFS, SMB or iSCSI. */
 export const storagePaces =
@@ -31,8 +42,5 @@ export const storagePaces =
     // The link of a ZFS volume is what names its pool.
     const real = path.startsWith('/dev/zvol/') ? path : await realpath(path).catch(() => path);
     const { servers } = await new PhysicalDisks(runner, root).below(real);
-    if (servers.length === 0) return undefined;
-    // With multipath, all data may take any one of the paths.
-    const paces = servers.map((server) => bulkPace(host, runner, server));
-    return async (bytes) => void (await Promise.all(paces.map((pace) => pace(bytes))));
+    return servers.length === 0 ? undefined : serverPace(host, runner, servers);
   };

@@ -34,7 +34,7 @@ const noteSchema = z.object({ at: z.number(), rate: z.number().nonnegative().opt
  */
 export class Transfer {
   readonly #deps: TransferDeps;
-  readonly #machine: string;
+  readonly #machines: readonly string[];
   readonly #folder: string;
   readonly #name = `${randomUUID()}.json`;
   readonly #cards = new Map<string, { at: number; found: Promise<Card[] | undefined> }>();
@@ -45,9 +45,10 @@ export class Transfer {
   /** When the limit has paid for all bytes so far, by `clock.elapsed`. */
   #paidAt = Number.NEGATIVE_INFINITY;
 
-  constructor(deps: TransferDeps, machine: string) {
+  /** With several `machines`, as with multipath, all data may go to any one of them. */
+  constructor(deps: TransferDeps, ...machines: string[]) {
     this.#deps = deps;
-    this.#machine = machine;
+    this.#machines = machines;
     // Not directly in the run folder, where each change wakes the agent.
     this.#folder = join(deps.runFolder, 'bulk-traffic');
   }
@@ -104,9 +105,10 @@ export class Transfer {
     const hosts = Object.keys(config?.dispatch?.hosts ?? {}).length;
     if (hosts < 2) return undefined;
     const addresses = corosyncAddresses(config, await network.connectedLinks());
-    const [cards, ...ofCorosync] = await Promise.all(
-      [this.#machine, ...addresses].map((machine) => this.#cardsTo(machine)),
-    );
+    const cardsOf = (machines: readonly string[]) =>
+      Promise.all(machines.map((machine) => this.#cardsTo(machine)));
+    const [own, ofCorosync] = await Promise.all([cardsOf(this.#machines), cardsOf(addresses)]);
+    const cards = own.includes(undefined) ? undefined : own.flatMap((each) => each ?? []);
     const budget = budgetOf({ cards, ofCorosync, hosts });
     // With a full /run, each transfer has the budget to itself.
     return budget === undefined ? undefined : shareOf(budget, await this.#others(rate).catch(() => []));

@@ -34,6 +34,7 @@ const mounts = [
   '/ssh fuse.sshfs admin@box:/srv',
   '/ceph ceph 10.0.0.7:6789,10.0.0.8:6789:/',
   '/gluster fuse.glusterfs brick1:/volume',
+  '/lustre lustre 10.0.0.1@tcp:/fs',
   '/memory tmpfs tmpfs',
   '/san xfs /dev/mapper/mpatha dm-2',
   '/merged fuse.mergerfs a:b',
@@ -119,6 +120,7 @@ it.each([
   ['/gluster/a', 'brick1'],
   ['/san/a', '10.1.1.9 10.1.12.9'],
   ['/dev/sde', '10.1.1.9'],
+  ['/lustre/a', '10.0.0.1'],
   ['/memory/a', ''],
   ['/lvm/a', ''],
 ])('the data of %s comes from "%s"', async (path, servers) => {

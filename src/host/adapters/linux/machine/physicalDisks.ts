@@ -32,7 +32,9 @@ const together = (parts: readonly Below[]): Below => ({
 
 /** The first machine in the source of a network file system: `//nas/share`, `user@nas:/x`, `[fd00::1]:/x`, `a:6789,b:/`. */
 function machineIn(source: string): string | undefined {
-  const [, bracketed, plain] = /^(?:\/\/|[^/]*@)?(?:\[([^\]]+)\]|([^:/,=]+))[:/,]/.exec(source) ?? [];
+  // Lustre names its network after the address.
+  const named = source.replace(/@(tcp|o2ib)\d*\b/g, '');
+  const [, bracketed, plain] = /^(?:\/\/|[^/]*@)?(?:\[([^\]]+)\]|([^:/,=]+))[:/,]/.exec(named) ?? [];
   return bracketed ?? plain;
 }
 

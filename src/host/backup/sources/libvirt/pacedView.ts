@@ -6,7 +6,7 @@ import type { Pace } from '../../../adapters/linux/ssh/ssh.ts';
 import type { Host } from '../../../host.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { pacedRead } from '../../images/pacedImage.ts';
-import { bulkPace, storagePaces } from '../../images/paces.ts';
+import { serverPace, storagePaces } from '../../images/paces.ts';
 import type { DiskView } from '../source.ts';
 
 export interface ReadDeps {
@@ -27,7 +27,7 @@ export async function pacedView(
 
 async function paceOf({ host, runner, virsh }: ReadDeps, disk: Disk): Promise<Pace | undefined> {
   const server = attribute(child(disk.element, 'source', 'host'), 'name');
-  if (server !== '') return bulkPace(host, runner, server);
+  if (server !== '') return serverPace(host, runner, [server]);
   const path = pathOf(disk.source && (await findVolume(virsh, disk.source)));
   return path === undefined ? undefined : await storagePaces(host, runner)(path);
 }
