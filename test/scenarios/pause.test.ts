@@ -423,7 +423,7 @@ it('a cancelled pause does not start the engine of a host that a change has left
       const wish = { minutes: 5, reason: 'admin', without: [] };
       return pauseHosts({ ...host, peers: { ...host.peers, call } }, wish, progress);
     };
-    await expect(site.outcome(onHost(site.cluster, 'n1', cancelled))).rejects.toThrow();
+    await expect(site.outcome(onHost(site.cluster, 'n1', cancelled))).rejects.toThrow('cancelled');
     await site.wait(60);
     expect((await problemIds(site)).filter((id) => id.includes('ha-pause'))).toEqual([
       'error ha-pause-host-left-behind',
