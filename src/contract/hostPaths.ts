@@ -7,6 +7,8 @@ export const hostPaths = {
   hostConfig: '/etc/minime/host.json',
   /** 32 random bytes in hex, mode 0600: the HMAC key for all definitions. */
   clusterKey: '/etc/minime/cluster.key',
+  /** Programs of the admin that run around backups. It is outside `config`, so that they outlast a removal. */
+  backupHooks: '/etc/minime-backup-hooks',
   program: '/usr/lib/minime/vmcl.cjs',
   command: '/usr/sbin/vmcl',
   /** Exists only if /usr/bin/node cannot run the program. */

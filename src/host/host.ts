@@ -1,6 +1,7 @@
 import type { ClusterHosts } from '../contract/backups/pointPlace.ts';
 import { MinimeError } from '../contract/errors.ts';
 import type { HostConfig } from '../contract/host-api/manifest.ts';
+import type { BackupHooks } from './ports/backupHooks.ts';
 import type { BackupWork } from './ports/backupWork.ts';
 import type { Clock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
@@ -80,6 +81,8 @@ export interface Host {
   heartbeats: Heartbeats;
   messenger: Messenger;
   backupWork: BackupWork;
+  /** Undefined on embedded hosts, which run no programs. */
+  backupHooks?: BackupHooks;
   vmware: VmwareHosts;
   /** Undefined on embedded hosts, which have no libvirt to prove. */
   selfTests?: SelfTests;

@@ -6,6 +6,7 @@ import { folderAsDisk } from './adapters/linux/alone/folderAsDisk.ts';
 import { linuxNetwork } from './adapters/linux/bulk/network.ts';
 import { Transfer } from './adapters/linux/bulk/transfer.ts';
 import { fencedRun, linuxHeartbeats } from './adapters/linux/heartbeats/linuxHeartbeats.ts';
+import { linuxHooks } from './adapters/linux/hooks/linuxHooks.ts';
 import { configAtStart, readClusterKey, readHostConfig } from './adapters/linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './adapters/linux/libvirt/libvirtHypervisor.ts';
 import { agentBySocket } from './adapters/linux/machine/agentSocket.ts';
@@ -93,6 +94,7 @@ export function linuxHost(
     heartbeats: { ...linuxHeartbeats(runFolder), fencedRun: () => fencedRun(runner) },
     messenger: linuxMessenger(runner, version),
     backupWork: workProcesses([process.execPath, process.argv[1] ?? '', 'backup', 'work']),
+    backupHooks: linuxHooks(hostPaths.backupHooks),
     vmware: vmware ?? linuxVmware(runner),
     selfTests: linuxSelfTests(runner, hypervisor),
     exclusively: (what, work, waitS = lockWaitSeconds) =>

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
 import { backupSettingsSchema } from './backup.ts';
+import { hookSchema } from './hooks.ts';
 import { leftOutSchema } from './leftOut.ts';
 import { pointNameSchema } from './pointPlace.ts';
 import { sameDiskSchema } from './sameDisk.ts';
@@ -79,6 +80,8 @@ export const backupTaskSchema = z.object({
   waitsFor: z.string().optional(),
   /** The result, in one sentence. */
   result: z.string().optional(),
+  /** Hooks that failed after it. They do not change its result. */
+  warnings: z.array(z.string()).optional(),
   /** Why it failed. */
   error: errorInfoSchema.optional(),
 });
@@ -192,6 +195,8 @@ export const backupsSectionSchema = z.object({
   passedOver: z.record(z.string(), z.string()).optional(),
   /** The last known names of the VMs that jobs choose by UUID. */
   names: z.record(z.string(), z.string()).optional(),
+  /** The files in this host's folder of hooks. Absent if its release runs none. */
+  hooks: z.array(hookSchema).optional(),
   /** Waiting and running tasks, and the last ones that ended, newest first. */
   tasks: z.array(backupTaskSchema),
   /** Problems of this host's backups. */

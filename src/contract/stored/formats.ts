@@ -148,6 +148,8 @@ export const disposableFiles = [
   'state/{cluster.xml,first-cib.xml,loaded.cil}',
   // It is empty, and only tells systemd of the pause in `pause.json`.
   'state/engine-held',
+  // Hosts with backup hooks enter anew what they use.
+  'cib/backup-users-*',
   'quorum/*/{monitor,tmp/*,**.new}',
   'repository/{.fingerprints,.queue,*/.new-*}/**',
   'vault/probes/*',

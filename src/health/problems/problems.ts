@@ -19,6 +19,7 @@ import type { PausedOnHost } from '../site/vmProblem.ts';
 import { vmStorageRows } from '../site/vmStorage.ts';
 import { selectVmRows, vmRowsOf } from '../site/vms.ts';
 import { connectionProblem } from './connectionProblem.ts';
+import { differentHooks } from './differentHooks.ts';
 import { findDisagreements } from './disagreements.ts';
 import { LINK_DOWN, linkFindings } from './linkFindings.ts';
 import { vmsOnHostsInMaintenance } from './maintenanceProblems.ts';
@@ -93,6 +94,7 @@ const selectHostProblems = memoize(
       for (const { host, view } of cluster.hosts)
         if (host !== null) addHost(host, cluster.key, view?.pause?.phase === 'resuming');
       for (const finding of linkFindingsOf(cluster)) sink.add(finding, cluster.key, null);
+      sink.add(differentHooks(cluster, backups), cluster.key, null);
       for (const finding of watchdogFindings(cluster)) sink.add(finding, cluster.key, null);
       addClusterFindings(sink, cluster, { quorumDisks, failovers, policies, backups });
       for (const finding of readinessProblems(cluster, readiness)) {

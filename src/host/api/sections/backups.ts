@@ -8,7 +8,7 @@ import { configIfGood, type Host } from '../../host.ts';
 const nothing = { repositories: [], vms: [], tasks: [], problems: [] };
 
 export async function readBackupsSection(host: Host): Promise<BackupsSection> {
-  const shown = (await readBackupStatus(host)) ?? nothing;
+  const shown = (await readBackupStatus(host)) ?? { ...nothing, hooks: await host.backupHooks?.list() };
   if ((await configIfGood(host)) === undefined) return { revision: 0, settings: noBackups, ...shown };
   const { unreadable, ...inForce } = await readBackupSettings(host);
   return { ...inForce, ...shown, problems: [...(unreadable ? [notUnderstood] : []), ...shown.problems] };

@@ -16,6 +16,7 @@ import { mkdir } from '../../util/files.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { isPlausible } from '../../util/isPlausible.ts';
 import { newerFile, writeStored } from '../../util/storedFile.ts';
+import { type HookMemory, hookMemorySchema } from '../hooks/hookMemory.ts';
 import type { Known } from './due.ts';
 import { noteUse } from './use.ts';
 
@@ -52,6 +53,7 @@ export type VaultMemory = z.infer<typeof vaultSchema>;
 const memorySchema = z.object({
   /** By name of the repository. */
   vaults: z.record(z.string(), vaultSchema).optional(),
+  hooks: hookMemorySchema.optional(),
   known: z.record(z.string(), knownSchema),
   /** What admins have been notified of: UUIDs of VMs, each with one concern. */
   told: z.array(z.string()),
@@ -106,6 +108,15 @@ export class BackupMemory {
       ...this.#content.vaults,
       [repository]: { ...this.vault(repository), ...change },
     };
+    await this.#write();
+  }
+
+  get hooks(): HookMemory {
+    return this.#content.hooks ?? {};
+  }
+
+  async noteHooks(change: HookMemory): Promise<void> {
+    this.#content.hooks = { ...this.hooks, ...change };
     await this.#write();
   }
 

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { BackupSettings } from '../../../contract/backups/backup.ts';
 import { isVaultJob } from '../../../contract/backups/backup.ts';
 import { folderOfPlace } from '../../../contract/backups/backupDisk.ts';
@@ -10,10 +11,12 @@ import {
 } from '../../cluster/run-files/backupStatus.ts';
 import type { StatusFile } from '../../cluster/run-files/statusFile.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
+import { JobHooks, type Membership } from '../hooks/jobHooks.ts';
+import { type HookedJob, jobOfTask } from '../hooks/variables.ts';
 import { admission, type Capacity } from './admission.ts';
 import { readCapacity } from './capacity.ts';
 import { DeletedVms } from './deletedVms.ts';
-import { type BackedUpVm, backupStatuses, type Due, dueNow, type Known, verificationDue } from './due.ts';
+import { type BackedUpVm, backupStatuses, type Due, dueNow } from './due.ts';
 import { BackupMemory } from './memory.ts';
 import { BackupAlerts, type DamagedVm, tellEmptied } from './news.ts';
 import { OpenRestores } from './openRestores.ts';
@@ -26,9 +29,10 @@ import { readBackupSettings } from './settings.ts';
 import { Tasks, type TasksOptions, type TaskWork } from './tasks.ts';
 import { TaskFactory } from './taskWorks.ts';
 import { Vaults } from './vaults.ts';
+import { Verifications } from './verifications.ts';
 
-/** After this time a verification is repeated that could not be completed. Until then, others have their turn. */
-const verifyAgainMs = 6 * 60 * 60_000;
+type NewTask = Parameters<Tasks['add']>[0];
+type WorkOf = (hooks: Membership | undefined) => TaskWork;
 
 /** Backs up the VMs of this host according to the settings of the cluster, and does what admins request. */
 export class BackupScheduler {
@@ -43,8 +47,8 @@ export class BackupScheduler {
   readonly #journal: RestoreJournal;
   readonly #deleted: DeletedVms;
   readonly #vaults: Vaults;
-  /** When each verification last began, by `clock.elapsed`, and when the one before it was completed. */
-  readonly #verifications = new Map<string, { at: number; before: number | undefined }>();
+  readonly #hooks: JobHooks;
+  readonly #verifications = new Verifications();
   #self = '';
   #settings: BackupSettings = { repositories: [], jobs: [] };
   #capacity: Capacity = { cores: 1, freeMemory: 0, hosts: 1, onVmware: new Map() };
@@ -83,6 +87,15 @@ export class BackupScheduler {
     const isUpload: TasksOptions['isUpload'] = (task) =>
       task.kind === 'copy' && isVaultJob(this.#settings, task);
     this.#tasks = new Tasks({ clock: host.clock, onChange, admit, isUpload }, left);
+    this.#hooks = new JobHooks(host, memory, {
+      settings: () => this.#settings,
+      isUsable: (name) => this.#repositories.isUsable(name),
+      lookAt: (names) => this.#lookAt(names),
+      tasks: () => this.#tasks.all(),
+      warn: (id, warning) => this.#tasks.warn(id, warning),
+      verify: (job) => this.#verifyOne(job),
+      onChange: () => onChange('tasks'),
+    });
   }
 
   static async begin(host: Host): Promise<BackupScheduler> {
@@ -98,6 +111,7 @@ export class BackupScheduler {
   /** Starts what is due. Must be called every minute, and after each request. */
   async look(): Promise<void> {
     if (!(await this.#readSettings())) return;
+    await this.#hooks.look();
     await this.#takeRequests();
     await this.#lookAtRestores();
     const { repositories } = this.#settings;
@@ -111,18 +125,18 @@ export class BackupScheduler {
     if (this.#stopped) return;
     for (const due of this.#due()) {
       const task = taskOf(due);
-      this.#begin(
-        task,
-        this.#works.of(task, () => dueNow(this.#situation()).some((each) => isSameTask(taskOf(each), task))),
-      );
+      const isDue = (): boolean => dueNow(this.#situation()).some((each) => isSameTask(taskOf(each), task));
+      void this.#begin(task, (hooks) => this.#works.of(task, isDue, hooks));
     }
-    this.#verifyIfIdle();
+    if (this.#tasks.isCalm) void this.#verifyOne();
     this.#vaults.advance(
       (name) => this.#copiedTo(name),
       async () => (this.#stopped ? undefined : await this.#show()),
     );
+    // A clone would keep a hook from unmounting its repository.
+    const staysOn = repositories.filter(({ name }) => !this.#hooks.switches(name));
     void this.#works.cloning.advance(() =>
-      this.#tasks.isCalm && !this.#stopped ? this.#settings : undefined,
+      this.#tasks.isCalm && !this.#stopped ? { ...this.#settings, repositories: staysOn } : undefined,
     );
     await this.#afterBackup();
     await this.#deleted.look(
@@ -145,7 +159,8 @@ export class BackupScheduler {
     this.#works.cloning.cancel();
     this.#vaults.stop();
     const { isIdle } = this.#tasks;
-    await this.#tasks.stop();
+    const ended = this.#tasks.stop();
+    await Promise.all([ended, this.#hooks.stop(ended)]);
     // The next agent takes a task that is still shown as running for interrupted.
     if (!isIdle) await this.#show();
   }
@@ -181,7 +196,7 @@ export class BackupScheduler {
         repositories.find((each) => folderOfPlace(each.folder) === folderOfPlace(folder))?.name ?? folder;
       const task = { kind: 'finish-restore' as const, vm: { uuid: vm.uuid, name: vm.name }, repository };
       if (this.#tasks.has(task)) continue;
-      this.#begin(task, this.#works.finishRestore(open, this.#restores));
+      void this.#begin(task, () => this.#works.finishRestore(open, this.#restores));
     }
   }
 
@@ -201,36 +216,46 @@ export class BackupScheduler {
     );
   }
 
-  #begin(task: Parameters<Tasks['add']>[0], work: TaskWork): void {
-    void this.#tasks.add(task, work).then(() => {
-      if (isVaultJob(this.#settings, task)) this.#repositories.outdate(task.repository);
-      return this.#afterBackup();
-    });
+  async #lookAt(names: readonly string[]): Promise<void> {
+    for (const name of names) this.#repositories.outdate(name);
+    if (!this.#stopped)
+      await this.#survey(this.#settings.repositories.filter(({ name }) => names.includes(name)));
   }
 
-  #verifyIfIdle(): void {
-    if (!this.#tasks.isCalm) return;
-    const now = this.#host.clock.elapsed();
-    const keyOf = ({ job, vm }: Due): string => `${job.repository}/${vm.uuid}`;
-    const knownOf = ({ job, vm }: Due): Known => this.#memory.known(job.repository, vm.uuid);
-    const due = verificationDue(this.#situation(), (each) => {
-      const tried = this.#verifications.get(keyOf(each));
-      const { last, verifiedAt } = knownOf(each);
-      const hasFailed = tried !== undefined && tried.before === verifiedAt && now - tried.at < verifyAgainMs;
-      return this.#repositories.isUsable(each.job.repository) && last !== undefined && !hasFailed;
-    });
-    const { last, verifiedAt: before } = due === undefined ? {} : knownOf(due);
-    if (due === undefined || last === undefined) return;
-    const { vm, job } = due;
-    this.#verifications.set(keyOf(due), { at: now, before });
+  /** Resolves when the task has ended. */
+  async #add(task: NewTask, workOf: WorkOf, id: string = randomUUID()): Promise<void> {
+    const job = jobOfTask(this.#settings, task);
+    const hooks = job && this.#hooks.join(job, id);
+    await this.#tasks.add(task, workOf(hooks), id);
+    hooks?.leave();
+  }
+
+  async #begin(task: NewTask, workOf: WorkOf): Promise<void> {
+    await this.#add(task, workOf);
+    if (isVaultJob(this.#settings, task)) this.#repositories.outdate(task.repository);
+    await this.#afterBackup();
+  }
+
+  /** Resolves with true when it has ended, and with false if none is due. `only`: in the repository of this job. */
+  async #verifyOne(only?: HookedJob): Promise<boolean> {
+    const isUsable = (name: string): boolean =>
+      !this.#stopped && name === (only?.repository ?? name) && this.#repositories.isUsable(name);
+    const due = this.#verifications.take(this.#situation(), this.#host.clock.elapsed(), isUsable);
+    if (due === undefined) return false;
+    const { vm, job, point } = due;
     const task = { kind: 'verify' as const, vm, repository: job.repository };
-    this.#begin(task, this.#works.verifyWeekly(vm, job.repository, last.name));
-    if (job.verify === 'boot')
-      this.#begin({ ...task, kind: 'test-boot' }, this.#works.testBoot(vm, job.repository, last.name));
+    await Promise.all([
+      this.#begin(task, () => this.#works.verifyWeekly(vm, job.repository, point)),
+      job.verify === 'boot'
+        ? this.#begin({ ...task, kind: 'test-boot' }, () => this.#works.testBoot(vm, job.repository, point))
+        : undefined,
+    ]);
+    return true;
   }
 
   #due(): ReturnType<typeof dueNow> {
-    const isUsable = (name: string): boolean => this.#repositories.isUsable(name);
+    // A hook may mount the repository, or wake its server.
+    const isUsable = (name: string): boolean => this.#hooks.phases.exist || this.#repositories.isUsable(name);
     return dueNow(this.#situation()).filter(
       (due) =>
         isUsable(due.job.repository) &&
@@ -260,6 +285,7 @@ export class BackupScheduler {
       this.#self = await nodeNameOf(this.#host);
       this.#settings = (await readBackupSettings(this.#host)).settings;
       if (this.#settings.repositories.length > 0) this.#capacity = await readCapacity(this.#host);
+      await this.#hooks.phases.read();
       this.#tasks.advance();
       return !this.#stopped;
     } catch (error) {
@@ -283,7 +309,7 @@ export class BackupScheduler {
         request.kind === 'import'
           ? { kind: 'restore' as const, repository: request.from.path, isImport: true }
           : { kind: request.kind, repository: request.repository };
-      const ended = this.#tasks.add({ ...task, vm, by }, this.#works.of(request), id);
+      const ended = this.#add({ ...task, vm, by }, (hooks) => this.#works.of(request, undefined, hooks), id);
       void ended.then(async () => {
         const hasFailed = this.#tasks.all().some((each) => each.id === id && each.state === 'failed');
         if (hasFailed || isVaultJob(this.#settings, task)) this.#repositories.outdate(task.repository);
@@ -339,9 +365,15 @@ export class BackupScheduler {
       vms,
       passedOver: this.#passedOver,
       names: this.#names,
+      hooks: this.#hooks.phases.hooks,
       tasks: this.#tasks.all(),
       problems: [
-        ...backupProblems(this.#self, vms, repositories),
+        ...backupProblems(
+          this.#self,
+          vms,
+          repositories.filter(({ id, name }) => id !== undefined || !this.#hooks.switches(name)),
+        ),
+        ...this.#hooks.phases.problems(this.#self),
         ...this.#restores.problems(this.#self),
         ...this.#vaults.problems(),
         ...this.#damagedVms().map(({ name, damage }) => runsDamaged(this.#self, name, damage)),

@@ -20,6 +20,7 @@ import { notifyInBackground } from '../../cluster/notify/send.ts';
 import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
 import { seenGeneration } from '../../copies/order.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
+import type { Membership } from '../hooks/jobHooks.ts';
 import { CloningAhead } from './cloningAhead.ts';
 import type { BackedUpVm } from './due.ts';
 import { type BackupMemory, beginsAnew } from './memory.ts';
@@ -73,17 +74,19 @@ export class TaskFactory {
     this.#settings = settings;
   }
 
-  /** `isDue`: for scheduled work, which may wait for hours until it begins. */
-  of(request: BackupRequest, isDue?: () => boolean): TaskWork {
+  /** `isDue`: for scheduled work, which may wait for hours until it begins. `hooks`: for backups and copies. */
+  of(request: BackupRequest, isDue?: () => boolean, hooks?: Membership): TaskWork {
     if (request.kind === 'import') return this.#import({ ...request.from, newUuid: request.vm.uuid });
     const { vm, repository } = request;
     switch (request.kind) {
       case 'back-up':
-        return this.#backUp(vm, repository, isDue);
-      case 'copy':
-        return isVaultJob(this.#settings(), request)
+        return this.#noting(request, this.#backUp(vm, repository, isDue, hooks), hooks);
+      case 'copy': {
+        const copy = isVaultJob(this.#settings(), request)
           ? this.#copyToVault(vm, repository, isDue)
           : this.#copy(vm, repository, isDue);
+        return this.#noting(request, copy, hooks);
+      }
       case 'verify':
         return this.#verify(vm, repository, request.point === undefined ? {} : { point: request.point });
       case 'test-boot':
@@ -182,8 +185,8 @@ export class TaskFactory {
     };
   }
 
-  #backUp(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
-    return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
+  #backUp(vm: BackedUpVm, repository: string, isDue?: () => boolean, hooks?: Membership): TaskWork {
+    return async (signal, onProgress, stepAside) => {
       const waiting = { vm, repository, signal, onProgress, stepAside };
       const result = await this.#inTurn(waiting, async () => {
         const { runsFrom } = await this.#mustBeDue(vm, isDue);
@@ -199,7 +202,8 @@ export class TaskFactory {
           ...(jobs.length === 0 ? {} : pruningOf(jobs)),
           recovery: { jobs: jobs.filter(({ from }) => from === undefined), rank: await this.#rankOf(vm) },
         };
-        return await this.#host.backupWork.do('back-up', params, { signal, onProgress });
+        const backUp = () => this.#host.backupWork.do('back-up', params, { signal, onProgress });
+        return await (hooks?.aroundVm(vm, { signal, onProgress }, backUp) ?? backUp());
       });
       await this.#tellIfEmptied(vm, repository, result);
       await this.#memory.succeeded(repository, vm.uuid, {
@@ -210,7 +214,7 @@ export class TaskFactory {
       });
       this.#afterNewPoint(vm, repository, result);
       return backedUpText(result);
-    });
+    };
   }
 
   /** What an admin requests does not wait for a look at the repository, which would then find the new point. */
@@ -251,7 +255,7 @@ export class TaskFactory {
   }
 
   #copy(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
-    return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
+    return async (signal, onProgress, stepAside) => {
       const waiting = { vm, repository, signal, onProgress, stepAside };
       const result = await this.#inTurn(waiting, async () => {
         // Its new host makes the copy then, and may have begun.
@@ -279,13 +283,13 @@ export class TaskFactory {
       });
       this.#afterNewPoint(vm, repository, result);
       return copiedText(result);
-    });
+    };
   }
 
   #copyToVault(vm: BackedUpVm, repository: string, isDue?: () => boolean): TaskWork {
     const { clock, backupWork } = this.#host;
     const queuedAt = clock.now();
-    return this.#noting(vm, repository, async (signal, onProgress, stepAside) => {
+    return async (signal, onProgress, stepAside) => {
       const result = await this.#inTurn({ vm, repository, signal, onProgress, stepAside }, async () => {
         if (isDue !== undefined) await this.#mustBeDue(vm, isDue);
         const jobs = this.#jobsOf(vm, repository);
@@ -308,18 +312,23 @@ export class TaskFactory {
       await this.#memory.succeeded(repository, vm.uuid, { last, points, unfinished, copiedAt: queuedAt });
 
       return sentText(result, clock.now());
-    });
+    };
   }
 
   /** Wraps `work` so that a failure, and its reason, is remembered for this VM and repository. */
-  #noting({ uuid }: BackedUpVm, repository: string, work: TaskWork): TaskWork {
-    return async (...given) => {
+  #noting(
+    { vm, repository }: { vm: BackedUpVm; repository: string },
+    work: TaskWork,
+    hooks?: Membership,
+  ): TaskWork {
+    return async (signal, onProgress, stepAside) => {
       try {
-        return await work(...given);
+        if (hooks !== undefined) await hooks.opened({ signal, onProgress });
+        return await work(signal, onProgress, stepAside);
       } catch (error) {
         const info = toErrorInfo(error);
         if (info.kind !== 'cancelled')
-          await this.#memory.failed(repository, uuid, info, info.kind !== 'busy');
+          await this.#memory.failed(repository, vm.uuid, info, info.kind !== 'busy');
         throw error;
       }
     };

@@ -115,6 +115,14 @@ export class Tasks {
     return over;
   }
 
+  /** Adds a warning to a task, also after it has ended. */
+  warn(id: string, warning: string): void {
+    const task = this.all().find((each) => each.id === id);
+    if (task === undefined) return;
+    task.warnings = [...new Set([...(task.warnings ?? []), warning])];
+    this.#options.onChange('tasks');
+  }
+
   /** Does nothing if the task has ended. */
   cancel(id: string): void {
     const entry = this.#entries.find(({ task }) => task.id === id);

@@ -11,6 +11,7 @@ const shownSchema = backupsSectionSchema.pick({
   vms: true,
   passedOver: true,
   names: true,
+  hooks: true,
   tasks: true,
   problems: true,
 });

@@ -73,7 +73,7 @@ export function TasksPanel({ clusterId, tasks }: { clusterId: string; tasks: rea
 function TaskLine({ clusterId, task }: { clusterId: string; task: TaskRow }) {
   const call = useCall();
   const cancel = useAction(() => call('backups.cancel', { clusterId, node: task.host.name, id: task.id }));
-  const { vm, state, by, waitsFor, result, error, host, endedAt } = task;
+  const { vm, state, by, waitsFor, result, warnings = [], error, host, endedAt } = task;
   const { tone, word } = taskWords[state];
   return (
     <Tr className={host.freshness === 'live' ? '' : 'mm-stale'}>
@@ -99,6 +99,11 @@ function TaskLine({ clusterId, task }: { clusterId: string; task: TaskRow }) {
         {result === undefined ? null : <div className="mm-because">{result}</div>}
         {error === undefined ? null : (
           <div className="mm-because">{[error.message, error.remedy].filter(Boolean).join(' ')}</div>
+        )}
+        {warnings.length === 0 ? null : (
+          <div className="mm-because">
+            <Status tone="warning">{warnings.join(' ')}</Status>
+          </div>
         )}
         {cancel.error === null ? null : <ErrorNotice error={cancel.error} />}
       </Td>

@@ -13,6 +13,7 @@ import { addCopyCommand } from './copyCommand.ts';
 import { addBackupDiskCommands } from './diskCommands.ts';
 import { addFilesCommand } from './filesCommand.ts';
 import { addBrowseCommand, addServeVmCommand, addWorkCommand } from './hiddenCommands.ts';
+import { addHookCommands } from './hookCommands.ts';
 import { addImportCommand } from './importCommand.ts';
 import { addPointCommands } from './pointCommands.ts';
 import { addRemoteCommands } from './remoteCommands.ts';
@@ -32,6 +33,7 @@ export function addBackupCommands(backup: Command, linux: LinuxContext): void {
   const all = [
     addBackupSettings,
     addBackupTasks,
+    addHookCommands,
     addBackupDiskCommands,
     addRunCommands,
     addPointCommands,
