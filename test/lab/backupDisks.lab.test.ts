@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type DiskKind, diskKinds, PausedVm } from './backup/pausedVm.ts';
 import { sequenceTests } from './backup/sequences.ts';
 import { BackupSite } from './backup/site.ts';
+import { trackingTests } from './backup/tracking.ts';
 
 const mib = 2 ** 20;
 /** Its files share no blocks, so its points build on each other. */
@@ -327,4 +328,5 @@ test('a repository that is full, read-only, without its key or without repositor
   }
 });
 
+trackingTests(() => site, chained);
 sequenceTests(() => site, ['/srv/backup', chained]);

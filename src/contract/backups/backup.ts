@@ -109,6 +109,11 @@ export const backupOptionsSchema = z.object({
   limit: count.max(100_000),
   /** False: guest agents do not freeze the file systems, so restore points are as after a power cut. */
   freeze: z.boolean().optional(),
+  /**
+   * False: raw disks, block devices and VMs with snapshots are read whole at each backup. Otherwise QEMU tracks
+   * their changes in its memory, for which libvirt marks the running VM as tainted.
+   */
+  trackInMemory: z.boolean().optional(),
   /** Disks that are not backed up. */
   exclude: z
     .array(

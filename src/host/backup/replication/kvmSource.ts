@@ -170,7 +170,10 @@ function mustTrackAllDisks(defined: readonly LocalDiskFile[], snapshot: DiskSnap
   throw new MinimeError({
     kind: 'conflict',
     message: `Disk ${unusable.target} is not both defined and attached, or its changes cannot be tracked.`,
-    cause: leftOut.find(({ target }) => target === unusable.target)?.why ?? doubt,
+    cause:
+      leftOut.find(({ target }) => target === unusable.target)?.why ??
+      snapshot.doubts?.get(unusable.target) ??
+      doubt,
     remedy:
       'Attach disks with --persistent, or shut the VM down and start it. An old image needs "qemu-img amend -o compat=1.1".',
   });

@@ -52,7 +52,9 @@ export interface SnapshotOptions {
   freeze: boolean;
   /** Targets, or VMware's slots, of disks that an admin does not want backed up. */
   excluded: readonly string[];
-  /** For replicas: track changes also while the VM is off, or has snapshots. */
+  /** False: use no bitmap in QEMU's memory, since that taints the VM. */
+  trackInMemory?: boolean | undefined;
+  /** For replicas: track changes also while the VM is off. */
   alwaysTracks?: boolean;
 }
 
@@ -66,6 +68,8 @@ export interface DiskSnapshot {
   incremental: ReadonlySet<string>;
   /** Why the changes are not known, although the last point had a checkpoint. */
   doubt?: string | undefined;
+  /** The same for single disks, by target. It counts before `doubt`. */
+  doubts?: ReadonlyMap<string, string>;
   /** The checkpoint from which later changes will be tracked, and the disks that it covers, with their images. */
   checkpoint: string | null;
   tracked: ReadonlyMap<string, string>;

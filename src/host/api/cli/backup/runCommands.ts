@@ -32,6 +32,7 @@ interface RunFlags {
   repository: string;
   full?: boolean;
   freeze: boolean;
+  trackInMemory: boolean;
   exclude?: string[];
   limit: number;
   scratch?: string;
@@ -83,6 +84,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
   )
     .option('--full', 'reuse nothing from earlier restore points')
     .option('--no-freeze', 'do not have the guest agent freeze the file systems')
+    .option('--no-track-in-memory', 'do not taint the VM: read raw disks and VMs with snapshots whole')
     .option('--exclude <target...>', 'do not back up these disks: vdb, …')
     .option(
       '--limit <MiB>',

@@ -8,14 +8,19 @@ import { checkpointXml, type VmDisk } from './jobXml.ts';
 
 const changeMs = 30_000;
 
+/** True if the VM has internal snapshots. */
+export const hasSnapshots = async (virsh: Virsh, uuid: string): Promise<boolean> =>
+  (await virsh.run(['snapshot-list', uuid, '--internal', '--name'])).trim() !== '';
+
 /**
  * The checkpoints of one running VM for one repository. A checkpoint is a bitmap in each disk, and a record in libvirt. Only
  * the bitmap of the last point stays between backups: with a record, libvirt refuses to undefine the VM.
  */
 export class Checkpoints {
+  /** The names of this repository's checkpoints begin with it. */
+  readonly prefix: string;
   readonly #virsh: Virsh;
   readonly #uuid: string;
-  readonly #prefix: string;
   readonly #disks: readonly VmDisk[];
 
   constructor(
@@ -24,20 +29,25 @@ export class Checkpoints {
   ) {
     this.#virsh = virsh;
     this.#uuid = uuid;
-    this.#prefix = `minime-${repositoryId}-`;
+    this.prefix = `minime-${repositoryId}-`;
     this.#disks = disks.filter(({ canTrack }) => canTrack);
   }
 
-  /** No name is ever reused. Null if no disk can track its changes. */
-  newName(): string | null {
-    return this.#disks.length === 0 ? null : `${this.#prefix}${randomBytes(4).toString('hex')}`;
+  /** False if no image of the VM can store a bitmap. */
+  get hasDisks(): boolean {
+    return this.#disks.length > 0;
+  }
+
+  /** No name is ever reused. */
+  newName(): string {
+    return `${this.prefix}${randomBytes(4).toString('hex')}`;
   }
 
   /** Removes those that a killed backup has left, and gives libvirt a record of `last`. It checks the bitmaps when a job begins. */
   async prepare(last: string | null): Promise<void> {
     const listed = await this.#virsh.run(['checkpoint-list', this.#uuid, '--name']);
     const names = listed.split('\n').map((name) => name.trim());
-    for (const name of names) if (name.startsWith(this.#prefix) && name !== last) await this.remove(name);
+    for (const name of names) if (name.startsWith(this.prefix) && name !== last) await this.remove(name);
     if (last !== null && !names.includes(last)) await this.#record(last, this.#disks);
   }
 
@@ -54,9 +64,9 @@ export class Checkpoints {
   }
 
   /** Removes the bitmaps of this name, whether libvirt has a record of them or not. */
-  async removeEverywhere(name: string): Promise<void> {
+  async removeEverywhere(name: string, disks = this.#disks): Promise<void> {
     await this.forget(name);
-    for (const disk of this.#disks) await this.#removeFrom(disk, name);
+    for (const disk of disks) await this.#removeFrom(disk, name);
   }
 
   /** Removes bitmaps that no restore point names any more. An image lists those that it had when the VM started. */
@@ -73,7 +83,7 @@ export class Checkpoints {
         disk.path,
       ]);
       for (const name of code === 0 ? bitmapsIn(stdout) : [])
-        if (name.startsWith(this.#prefix) && name !== kept) await this.#removeFrom(disk, name);
+        if (name.startsWith(this.prefix) && name !== kept) await this.#removeFrom(disk, name);
     }
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { disksIn } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import { domain } from '../../testing/domain.ts';
-import { backupXml, checkpointXml, jobDiskOf, withSameImage } from './jobXml.ts';
+import { backupXml, checkpointXml, jobDiskOf } from './jobXml.ts';
 
 const disksOf = (xml: string) =>
   disksIn(xml)
@@ -11,7 +11,7 @@ const disksOf = (xml: string) =>
 describe('a backup job', () => {
   it('covers the disks of a VM, and requests changes where they are tracked', () => {
     const disks = disksOf(domain);
-    expect(disks).toEqual([
+    expect(disks).toMatchObject([
       { target: 'vda', path: '/dev/vg/web', image: '/dev/vg/web', canTrack: false },
       { target: 'vdb', path: '/srv/a & b.qcow2', image: '/srv/a & b.qcow2', canTrack: true },
     ]);
@@ -26,17 +26,5 @@ describe('a backup job', () => {
     expect(checkpointXml('c2', disks)).toContain(
       '<disk name="vda" checkpoint="no"/><disk name="vdb" checkpoint="bitmap"/>',
     );
-  });
-
-  it('uses changes only of disks that have the same image as when the last point was made', () => {
-    const [vda, vdb] = disksOf(domain);
-    if (vda === undefined || vdb === undefined) throw new Error('there are no disks');
-    const before = new Map([vda, vdb].map(({ target, image }) => [target, image]));
-    expect(withSameImage([vda, vdb], before)).toEqual([vda, vdb]);
-    const exchanged = [
-      { ...vda, target: 'vdb' },
-      { ...vdb, target: 'vda' },
-    ];
-    expect(withSameImage(exchanged, before)).toEqual([]);
   });
 });

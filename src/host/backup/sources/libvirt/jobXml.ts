@@ -10,12 +10,23 @@ export interface VmDisk {
   image: string;
   /** libvirt tracks changes in the image itself. Only qcow2 can store them, and only if QEMU may write to it. */
   canTrack: boolean;
+  /** True if QEMU's locks let others write to it, so that no bitmap has all its changes. */
+  hasOtherWriters: boolean;
+  /** The name of its device in the running VM. */
+  alias: string;
 }
 
 /** The attributes of `<source>` that say which image it is: a file, a device, or one on the network or in a pool. */
 const identities = ['file', 'dev', 'protocol', 'name', 'pool', 'volume'];
 
-export const jobDiskOf = ({ target, source, element: disk, format, isReadOnly }: Disk): VmDisk => ({
+export const jobDiskOf = ({
+  target,
+  source,
+  element: disk,
+  format,
+  isReadOnly,
+  isShareable,
+}: Disk): VmDisk => ({
   target,
   path: pathOf(source),
   image: identities
@@ -23,14 +34,9 @@ export const jobDiskOf = ({ target, source, element: disk, format, isReadOnly }:
     .join(' ')
     .trim(),
   canTrack: format === 'qcow2' && !isReadOnly && child(disk, 'transient') === undefined,
+  hasOtherWriters: isShareable || isReadOnly,
+  alias: attribute(child(disk, 'alias'), 'name'),
 });
-
-/**
- * The disks that still have the image that they had. All images of a VM have bitmaps of the same names, and
- * libvirt does not notice if two disks were exchanged: their changes would be applied to each other's content.
- */
-export const withSameImage = (disks: readonly VmDisk[], before: ReadonlyMap<string, string>): VmDisk[] =>
-  disks.filter(({ target, image }) => before.get(target) === image);
 
 /** The name under which a job exports the dirty bitmap of a disk. */
 export const bitmapOf = (target: string): string => `changes-${target}`;

@@ -71,7 +71,7 @@ it.each(['destroyed', 'crashed', 'migrated'])(
         ? { code: 1, stdout: '', stderr: 'error: domain is not running' }
         : { code: 0, stdout: answers[command] ?? '', stderr: '' };
     };
-    const host = { clock: { elapsed: () => 0 }, config: async () => undefined };
+    const host = { clock: { elapsed: () => 0 }, config: async () => undefined, paths: { run: state } };
     const deps = { host, runner: { run }, virsh: new Virsh({ run }), scratch: {} };
     const options = { repositoryId: 'r', last: 'minime-r-1', tracked: new Map(), excluded: [] };
     await expect(beginJob(deps, vm.uuid, options)).rejects.toHaveProperty(

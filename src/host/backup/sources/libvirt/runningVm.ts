@@ -16,25 +16,20 @@ import type { Runner } from '../../../ports/runner.ts';
 import { NbdClient } from '../../images/nbd/client.ts';
 import { unreadableDisk } from '../leftOut.ts';
 import type { DiskSnapshot, DiskView, SnapshotOptions } from '../source.ts';
-import { Checkpoints } from './checkpoints.ts';
+import { runOf } from './bitmapNotes.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { libvirtFiles } from './definition.ts';
 import { directDisks, sharedUnderLocks } from './directDisks.ts';
 import { explainLoss, mustRun, watchGuest } from './guard.ts';
 import { gone, jobCleanup, settled } from './jobCleanup.ts';
-import {
-  backupXml,
-  bitmapOf,
-  checkpointXml,
-  type JobPlan,
-  jobDiskOf,
-  type VmDisk,
-  withSameImage,
-} from './jobXml.ts';
+import { backupXml, bitmapOf, checkpointXml, type JobPlan, jobDiskOf, type VmDisk } from './jobXml.ts';
+import { secondExportOf } from './memoryBitmaps.ts';
+import { isRefusal } from './monitor.ts';
 import { nbdView } from './nbdView.ts';
 import { otherStorage } from './otherStorage.ts';
 import { pacedView } from './pacedView.ts';
 import { removeScratchFiles, scratchName, socketName } from './scratchFiles.ts';
+import { type JobTracking, Tracking } from './tracking.ts';
 import { whileFrozen } from './whileFrozen.ts';
 
 /** Where QEMU keeps what the guest overwrites during the backup. */
@@ -60,7 +55,7 @@ interface JobDeps {
 export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOptions): Promise<DiskSnapshot> {
   const { host, virsh } = deps;
   const { clock } = host;
-  const { repositoryId, last } = options;
+  const { last } = options;
   const { reserve } = deps.scratch;
   // A job is left over if a run was killed together with the process that would have ended it.
   await endBackupJob(virsh, clock, uuid);
@@ -69,29 +64,20 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
   const chosen = chooseDisks(all, options.excluded);
   const shared = await sharedUnderLocks(deps, chosen.disks, isAlone(await configIfGood(host)));
   const readDirectly = [...(await belowTransient(virsh, uuid, chosen.disks)), ...shared];
-  const disks = chosen.disks.filter((disk) => !isTransient(disk) && !shared.includes(disk)).map(jobDiskOf);
+  const inJob = chosen.disks.filter((disk) => !isTransient(disk) && !shared.includes(disk));
+  const disks = inJob.map(jobDiskOf);
   const direct = directDisks(deps);
-  // Also of disks that are left out now: they may have the bitmap of the last point.
-  const checkpoints = new Checkpoints(virsh, {
-    uuid,
-    repositoryId,
-    disks: all.filter(({ device }) => device === 'disk').map(jobDiskOf),
-  });
-  const [{ mark, socket, scratchFolder, scratch }, snapshots] = await Promise.all([
-    filesFor(virsh, { uuid, definition }, deps.scratch.folder),
-    checkpoints
-      .prepare(last)
-      .then(() =>
-        options.alwaysTracks === true ? '' : virsh.run(['snapshot-list', uuid, '--internal', '--name']),
-      ),
-  ]);
-  const hasSnapshots = snapshots.trim() !== '';
-  const trackedBefore = withSameImage(disks, options.tracked).filter(({ canTrack }) => canTrack);
-  const wanted =
-    last === null || trackedBefore.length === 0 ? undefined : { name: last, disks: trackedBefore };
+  const tracking = new Tracking(deps, { uuid, definition, all }, options);
+  const { mark, socket, scratchFolder, scratch } = await filesFor(
+    virsh,
+    { uuid, definition },
+    deps.scratch.folder,
+  );
   const ender = jobCleanup(uuid, mark, [socket, ...disks.map(({ target }) => scratch(target))]);
   /** True from the moment when libvirt is asked to begin the job until it has answered. */
   let isAsked = false;
+  /** The checkpoint that libvirt has made with the job. */
+  let made: string | null = null;
   const end = async (): Promise<void> => {
     // Without an answer, the job may begin later. The cleanup waits for that, but we do not.
     if (isAsked) {
@@ -106,13 +92,13 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
     ender.write(isGone ? gone : settled);
     if ((await ender.run()).code !== 0) throw notEnded(uuid);
   };
-  const checkpoint = hasSnapshots || !disks.some(({ canTrack }) => canTrack) ? null : checkpoints.newName();
-  const begin = async (): Promise<Begun> => {
+  const begin = async (wanted: JobTracking): Promise<Begun> => {
     if (disks.length === 0) return withoutJob;
     isAsked = true;
     try {
-      const begun = await beginBest(virsh, uuid, { socket, scratch, disks }, { checkpoint, last: wanted });
+      const begun = await beginBest(virsh, uuid, { socket, scratch, disks }, wanted);
       isAsked = false;
+      made = begun.checkpoint;
       return begun;
     } catch (error) {
       // These two are those of `mustRun`, which follows a refusal.
@@ -120,23 +106,18 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
       throw error;
     }
   };
-  /** What fails here, the next backup removes. */
-  const release = async (kept: string | null, dropped: string | null, isDoubtful = false): Promise<void> => {
-    const tidy = async (): Promise<void> => {
-      if (dropped !== null) await checkpoints.remove(dropped);
-      if (kept !== null) await checkpoints.forget(kept);
-      if (isDoubtful) await checkpoints.removeOrphans(deps.runner, kept);
-    };
-    await tidy().catch((error: unknown) =>
-      host.log.warn({ error }, 'cannot remove the old checkpoints of a VM'),
-    );
-  };
   try {
+    const wanted = await tracking.prepare(inJob);
     const { result, ...freezing } = options.freeze
-      ? await whileFrozen({ virsh, hypervisor: host.hypervisor }, uuid, begin)
-      : { result: await begin(), ...notFrozen };
-    const { refused, incremental } = result;
+      ? await whileFrozen({ virsh, hypervisor: host.hypervisor }, uuid, () => begin(wanted))
+      : { result: await begin(wanted), ...notFrozen };
+    const { refused } = result;
     const begun = chosen.disks.filter(({ target }) => !refused.some((other) => other.target === target));
+    const served = inJob.filter((disk) => begun.includes(disk));
+    const next = await tracking.begun(
+      result.checkpoint,
+      new Map(served.map(({ target }) => [target, scratch(target)])),
+    );
     const attached = writeXml(
       element('domain', {}, [
         element(
@@ -150,23 +131,20 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
       disks: begun.map(sourceDiskOf),
       leftOut: [...chosen.leftOut, ...refused, ...otherStorage(definition, options.excluded)],
       files: [{ path: libvirtFiles.attached, bytes: Buffer.from(attached) }],
-      incremental,
-      doubt: result.doubt ?? (hasSnapshots ? untrackedForSnapshots : undefined),
-      checkpoint: result.checkpoint,
-      tracked: new Map(
-        disks
-          .filter(({ canTrack }) => canTrack && result.checkpoint !== null)
-          .map(({ target, image }) => [target, image]),
-      ),
+      incremental: new Set([...result.incremental, ...tracking.fromMemory.keys()]),
+      doubt: result.doubt,
+      doubts: tracking.doubts,
+      ...next,
       consistent: freezing.frozen && shared.length === 0,
       whyCrash: freezing.whyNot,
       open: async (target, what) => {
         const disk = readDirectly.find((each) => each.target === target);
         if (disk !== undefined) return await direct.open(disk);
         const contexts = { all: 'base:allocation', changes: `qemu:dirty-bitmap:${bitmapOf(target)}` };
+        const name = tracking.fromMemory.has(target) ? secondExportOf(target) : target;
         const open = (): Promise<DiskView> =>
           nbdView(what, (asked) =>
-            NbdClient.open({ socket, name: target, what: `the disk ${target}`, context: contexts[asked] }),
+            NbdClient.open({ socket, name, what: `the disk ${target}`, context: contexts[asked] }),
           );
         const exported = begun.find((each) => each.target === target);
         return await (exported === undefined ? open() : pacedView(deps, exported, open));
@@ -183,13 +161,13 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
       },
       release: (hasPoint) =>
         hasPoint
-          ? release(result.checkpoint, last, incremental.size === 0)
-          : release(last, result.checkpoint),
+          ? tracking.release(next.checkpoint, last, result.incremental.size === 0)
+          : tracking.release(last, result.checkpoint),
       warnings: () => [...freezing.warnings(), ...sharedWarnings(begun, shared)],
     };
   } catch (error) {
     await end();
-    if (!isAsked) await release(last, null);
+    if (!isAsked) await tracking.release(last, made);
     throw error;
   }
 }
@@ -204,13 +182,7 @@ async function belowTransient(virsh: Virsh, uuid: string, disks: readonly Disk[]
   return transient.map((disk) => defined.find(({ target }) => target === disk.target) ?? disk);
 }
 
-/** Reverting to an internal snapshot ends the VM and fails while a disk has a bitmap (QEMU's block/snapshot.c). */
-const untrackedForSnapshots =
-  'the VM has snapshots, and could not be reverted to them if its changes were tracked';
 const notFrozen = { frozen: false, whyNot: undefined, warnings: () => [] };
-
-const isRefusal = (error: unknown): error is MinimeError =>
-  error instanceof MinimeError && error.kind === 'tool-failed';
 
 type Begun = Pick<DiskSnapshot, 'incremental' | 'doubt' | 'checkpoint'> & { refused: LeftOut[] };
 
@@ -224,10 +196,7 @@ export async function beginBest(
   virsh: Virsh,
   uuid: string,
   plan: Omit<JobPlan, 'since'>,
-  {
-    checkpoint,
-    last,
-  }: { checkpoint: string | null; last: { name: string; disks: readonly VmDisk[] } | undefined },
+  { checkpoint, last }: JobTracking,
 ): Promise<Begun> {
   const targets = new Set(last?.disks.map(({ target }) => target));
   const attempts: { since?: JobPlan['since']; checkpoint: string | null }[] = [
@@ -312,7 +281,7 @@ export async function folderOf(
   { uuid, definition }: RunningVm,
   folders: readonly string[],
 ): Promise<string> {
-  const begin = `domain-${/^<domain [^>]*\bid=['"](\d+)['"]/.exec(definition)?.[1]}-`;
+  const begin = `domain-${runOf(definition)}-`;
   const found = folders.filter((each) => each.startsWith(begin));
   const vm = found.length < 2 ? '' : (await virsh.run(['domname', uuid])).trim();
   const [name = found[0]] = found

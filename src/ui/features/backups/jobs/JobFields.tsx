@@ -48,6 +48,12 @@ export function JobFields({ form, problems, change, vms, isToVault = false }: Jo
             isChecked={form.freeze !== false}
             onChange={(freeze) => change({ freeze })}
           />
+          <Checkbox
+            label={words.trackInMemory}
+            description={words.trackInMemoryHelp}
+            isChecked={form.trackInMemory !== false}
+            onChange={(trackInMemory) => change({ trackInMemory })}
+          />
         </>
       ) : null}
       <WhenFields form={form} problems={problems} change={change} isToVault={isToVault} />

@@ -71,6 +71,9 @@ export const job = {
   noSecondDisk: 'No VM has a second disk',
   freeze: 'Freeze the file systems for the moment of the restore point',
   freezeHelp: 'Needs the guest agent. Without it, a restore point is like a disk after a power cut.',
+  trackInMemory: 'Track the changes of raw disks, and of VMs with snapshots',
+  trackInMemoryHelp:
+    'On KVM. libvirt then marks the running VM as tainted, which prevents nothing, but which some vendors do not support. Without it, each backup reads such disks whole.',
   howOften: 'How often',
   rhythms: { 1: 'Once a day', 2: 'Every 12 hours', 4: 'Every 6 hours', 6: 'Every 4 hours', 24: 'Every hour' },
   at: 'At',
