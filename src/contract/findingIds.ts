@@ -101,7 +101,7 @@ export type FindingId =
   | 'site-stopping' | 'site-stop-too-long' | 'failover-waits-for-site' | 'hosts-left-out'
   | 'witness-delay' | 'witness-not-cleaned' | 'witness-version'
   | 'change-unfinished' | 'host-taken-as-off' | 'watchdog-awaits-third'
-  | 'replica-untidy' | 'vm-disk-failed'
+  | 'replica-untidy' | 'vm-bitmap-in-the-way' | 'vm-disk-failed'
   | 'replica-at-risk' | 'replica-unused' | 'vm-replica-copying' | 'vm-replica-missing' | 'vm-replica-old'
   | 'vm-cpu-differs' | 'vm-crashed' | 'vm-disk-local' | 'vm-disk-unknown' | 'vm-ends-again' | 'vm-file-local'
   | 'vm-host-device' | 'vm-host-thing' | 'vm-lock-never-ends' | 'vm-machine-missing' | 'vm-medium-local'

@@ -12,6 +12,7 @@ import type { Messenger } from './ports/messenger.ts';
 import type { Peers } from './ports/peers.ts';
 import type { QuorumDisks } from './ports/quorumDisks.ts';
 import { type SelfTests } from './ports/selfTests.ts';
+import { type VmBitmaps } from './ports/vmBitmaps.ts';
 import type { VmwareHosts } from './ports/vmware.ts';
 
 /** Where this program keeps its own files. */
@@ -86,6 +87,8 @@ export interface Host {
   vmware: VmwareHosts;
   /** Undefined on embedded hosts, which have no libvirt to prove. */
   selfTests?: SelfTests;
+  /** Loaded on first use. Undefined on embedded hosts, whose bitmaps are in nobody's way. */
+  bitmaps?(): Promise<VmBitmaps>;
   config(): Promise<HostConfig | undefined>;
   clusterKey(): Promise<Buffer>;
   /**

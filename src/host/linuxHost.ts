@@ -97,6 +97,8 @@ export function linuxHost(
     backupHooks: linuxHooks(hostPaths.backupHooks),
     vmware: vmware ?? linuxVmware(runner),
     selfTests: linuxSelfTests(runner, hypervisor),
+    bitmaps: async () =>
+      (await import('./backup/sources/libvirt/linuxBitmaps.ts')).linuxBitmaps(host, runner),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),
     agent: agentBySocket,

@@ -187,6 +187,23 @@ describe('replicas on three hosts that share nothing', { concurrent: false }, ()
     }
   });
 
+  test('follows a return to a snapshot with virsh, running and off', async () => {
+    const hasBitmaps = () =>
+      site.sh('n1', `grep -ls 'isInImages.:true' /run/minime/bitmaps/${uuid}/* || true`);
+    await betweenPasses(`virsh snapshot-create-as ${vm} by-hand`);
+    await expect.poll(hasBitmaps).toBe('');
+    await expectSame('n1');
+    await betweenPasses(`virsh snapshot-revert ${vm} by-hand`);
+    await guest.expectStillWriting();
+    await expectSame('n1');
+    await site.sh('n1', `virsh destroy ${vm}`);
+    await expectSame('n1');
+    await betweenPasses(`virsh snapshot-revert ${vm} by-hand`);
+    await betweenPasses(`virsh snapshot-delete ${vm} by-hand`);
+    await guest.expectStillWriting();
+    await expectSame('n1');
+  });
+
   test('names a dead peer, and goes on when that is back', async () => {
     await site.lab.kill('n2');
     await untilError(/n2 does not answer/);

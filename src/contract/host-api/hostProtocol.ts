@@ -23,7 +23,7 @@ import { vmUuidSchema } from '../vm/vm.ts';
 import { migrationTargetSchema } from '../vm/vmMigration.ts';
 import { vmNeedSchema } from '../vm/vmNeeds.ts';
 import { powerActions, vmResultSchema } from '../vm/vmPower.ts';
-import { snapshotChangeSchema, vmSnapshotSchema } from '../vm/vmSnapshot.ts';
+import { snapshotChangeSchema, vmSnapshotsSchema } from '../vm/vmSnapshot.ts';
 import { startOfferSchema } from '../vm/vmStart.ts';
 import { hostStatusSchema, sectionNames, syncReportSchema } from './hostState.ts';
 import { loadSampleSchema, loadSpans } from './load.ts';
@@ -226,7 +226,7 @@ export const hostCalls = {
   /** Snapshots of a VM of this host that an admin can revert to, oldest first. */
   'vm.snapshots': {
     params: z.object({ uuid: vmUuidSchema }),
-    result: z.object({ snapshots: z.array(vmSnapshotSchema) }),
+    result: vmSnapshotsSchema,
   },
   /**
    * Takes a snapshot, reverts to it or deletes it. Returns when done, which can take as long as writing the

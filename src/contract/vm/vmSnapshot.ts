@@ -22,6 +22,16 @@ export const vmSnapshotSchema = z.object({
 });
 export type VmSnapshot = z.infer<typeof vmSnapshotSchema>;
 
+/** Where a bitmap tracks the changes of a VM for backups or a replica: in its qcow2 images, or in QEMU's memory. */
+const trackingPlaceSchema = z.enum(['images', 'memory']);
+export type TrackingPlace = z.infer<typeof trackingPlaceSchema>;
+
+export const vmSnapshotsSchema = z.object({
+  snapshots: z.array(vmSnapshotSchema),
+  /** Absent if the host does not tell. */
+  trackedIn: z.array(trackingPlaceSchema).optional(),
+});
+
 export const snapshotChangeSchema = z.discriminatedUnion('what', [
   z.object({ what: z.literal('take'), name: snapshotNameSchema, description: z.string().max(500) }),
   /** Destructive: everything that the VM has written since is lost. */

@@ -11,6 +11,7 @@ import { MembersWatch } from '../store/pledging.ts';
 import { isOutdatedOnKvm } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
 import type { KeeperStandby } from '../vmware/standby.ts';
+import { watchBitmaps } from './bitmapWatch.ts';
 import { CopiesWatch } from './copiesWatch.ts';
 import { reportFailedAutostarts } from './failedAutostarts.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
@@ -121,6 +122,9 @@ export function beginWatches(
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
     every(untriedLookMs, 'check that other hosts have tried its VMs', () => reportUntriedVms(host, self)),
+    ...(host.bitmaps === undefined
+      ? []
+      : [watchBitmaps({ ...host, hypervisor: cachedHost.hypervisor }, self, isHypervisorLost)]),
     ...(selfTests === undefined ? [] : [every(20_000, 'check whether a self-test is due', testItself)]),
   ];
 }

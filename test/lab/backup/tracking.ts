@@ -44,7 +44,7 @@ export function trackingTests(lab: () => BackupSite, other: string): void {
     });
 
     test('covers a block device on SCSI, and a raw disk with copy-on-read', async () => {
-      const device = lab().lab.devices.data;
+      const device = lab().lab.devices.quorum[lab().host] ?? '';
       const file = '/srv/vms/paused/copied.raw';
       await lab().shell(`truncate -s 8M ${file}`);
       const devices = `<controller type='scsi' model='virtio-scsi'/>

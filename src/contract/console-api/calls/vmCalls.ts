@@ -6,7 +6,7 @@ import { vmUuidSchema } from '../../vm/vm.ts';
 import { migrationTargetSchema } from '../../vm/vmMigration.ts';
 import { vmNeedSchema } from '../../vm/vmNeeds.ts';
 import { powerActions } from '../../vm/vmPower.ts';
-import { snapshotChangeSchema, vmSnapshotSchema } from '../../vm/vmSnapshot.ts';
+import { snapshotChangeSchema, vmSnapshotsSchema } from '../../vm/vmSnapshot.ts';
 import { startChoiceSchema, startOfferSchema } from '../../vm/vmStart.ts';
 import { clusterId, nothing, ofNode, operationStarted, vmOnNode, vmsOnNodes } from './shapes.ts';
 
@@ -37,7 +37,7 @@ export const vmCalls = {
   /** Snapshots of a VM that an admin can revert to, oldest first. `node`: the host that has the VM. */
   'vm.snapshots': {
     input: clusterId.extend({ node: z.string(), uuid: vmUuidSchema }),
-    output: z.object({ snapshots: z.array(vmSnapshotSchema) }),
+    output: vmSnapshotsSchema,
   },
   /** Takes a snapshot, reverts to it or deletes it. The operation has one step. */
   'vm.changeSnapshot': {

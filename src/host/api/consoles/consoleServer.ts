@@ -149,7 +149,10 @@ export function consoleHandlers(
       (await acceptLoss(host, request)) ?? (await startReplica(host, request)),
     'replica.discard': ({ uuid, by }) => done(discardOldDisks(host, uuid, by)),
     'vm.needs': async ({ uuid }) => ({ needs: await readNeeds(host, uuid) }),
-    'vm.snapshots': async ({ uuid }) => ({ snapshots: await host.hypervisor.snapshots.list(uuid) }),
+    'vm.snapshots': async ({ uuid }) => ({
+      snapshots: await host.hypervisor.snapshots.list(uuid),
+      trackedIn: await (await host.bitmaps?.())?.placesOf(uuid),
+    }),
     'vm.changeSnapshot': (request) => done(changeSnapshot(host, request)),
     'vm.targets': async ({ uuids }) => ({ targets: await migrationTargets(host, uuids) }),
     'vm.migrate': (request, context) => done(migrateVm(host, request, context)),

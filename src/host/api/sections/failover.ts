@@ -36,6 +36,7 @@ export async function readFailoverSection(host: Host): Promise<FailoverSection> 
       ...twice.problems,
       ...copies.problems,
       ...(await readActivity(host, 'replicas')).problems,
+      ...(await readActivity(host, 'bitmaps')).problems,
       ...away.problems,
       ...own.problems,
       ...moved.problems,

@@ -11,7 +11,7 @@ import { readJsonIfExists } from '../../util/filesIfThere.ts';
  * at a reboot.
  */
 export type ActivityKind = 'failover' | 'rejoin';
-type Shown = ActivityKind | 'runs-twice' | 'copies' | 'replicas' | 'vmware';
+type Shown = ActivityKind | 'runs-twice' | 'copies' | 'replicas' | 'vmware' | 'bitmaps';
 
 const activitySchema = z.object({ running: z.array(z.string()), problems: z.array(findingSchema) });
 export type Activity = z.infer<typeof activitySchema>;

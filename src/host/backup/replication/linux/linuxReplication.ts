@@ -10,8 +10,11 @@ import { type OpenTransport } from '../../../adapters/linux/ssh/ssh.ts';
 import { type Host } from '../../../host.ts';
 import { type Runner } from '../../../ports/runner.ts';
 import { localDisksOf, nothingIsShared } from '../../../replicas/localDisks.ts';
+import { BitmapNotes } from '../../sources/libvirt/bitmapNotes.ts';
 import { imageFacts } from '../../sources/libvirt/imageBitmaps.ts';
 import { mustBeIntact } from '../../sources/libvirt/imageDamage.ts';
+import { removeBitmaps } from '../../sources/libvirt/memoryBitmaps.ts';
+import { Monitor } from '../../sources/libvirt/monitor.ts';
 import { connectWithin } from '../../targets/remote/openWithin.ts';
 import { type ReplicaPeer, replicaCalls } from '../../targets/replica/replicaCalls.ts';
 import { type Replication } from '../ports.ts';
@@ -42,6 +45,11 @@ export function linuxReplication(host: Host, runner: Runner, open: OpenTransport
     mustBeIntact: (path) => mustBeIntact(runner, path),
     endTracking: async ({ uuid, state, spec }, checkpoint) => {
       // The checkpoint is a bitmap in each image. While the VM runs, only its QEMU can remove the bitmap.
+      const notes = new BitmapNotes(host, uuid);
+      const isInMemory = (await notes.read()).get(checkpoint)?.isInMemory === true;
+      await notes.remove(checkpoint);
+      if (isInMemory)
+        return isOff(state) ? undefined : await removeBitmaps(new Monitor(virsh, uuid), checkpoint, null);
       if (!isOff(state)) return await (await checkpointsOf(virsh, uuid)).removeEverywhere(checkpoint);
       for (const { path } of localDisksOf(spec, nothingIsShared).disks)
         await runner.must(['qemu-img', 'bitmap', '--remove', '-f', 'qcow2', path, checkpoint]);

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
-import { MinimeError } from '../../../../contract/errors.ts';
 import { bitmapsIn } from '../../../adapters/linux/libvirt/snapshots/changeSnapshots.ts';
 import type { Virsh } from '../../../adapters/linux/libvirt/virsh.ts';
 import { withDocuments } from '../../../adapters/linux/libvirt/virshDocuments.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { checkpointXml, type VmDisk } from './jobXml.ts';
+import { isRefusal } from './monitor.ts';
 
 const changeMs = 30_000;
 
@@ -87,6 +87,28 @@ export class Checkpoints {
     }
   }
 
+  /** True if this disk has the bitmap, and it is not broken. */
+  async isIntact(disk: VmDisk, name: string): Promise<boolean> {
+    return (await this.#refusalOf(disk, name)) === undefined;
+  }
+
+  /** True if this disk lacks the bitmap, or a crash has broken it. */
+  async isBroken(disk: VmDisk, name: string): Promise<boolean> {
+    return /checkpoint inconsistent/.test((await this.#refusalOf(disk, name)) ?? '');
+  }
+
+  async #refusalOf(disk: VmDisk, name: string): Promise<string | undefined> {
+    const validate = ['checkpoint-create', this.#uuid, '--redefine', '--redefine-validate'];
+    try {
+      await withDocuments(this.#virsh, validate, [checkpointXml(name, [disk], Date.now())]);
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      return error.info.details ?? error.info.message;
+    }
+    await this.forget(name);
+    return undefined;
+  }
+
   async #removeFrom(disk: VmDisk, name: string): Promise<void> {
     if ((await this.#record(name, [disk])) && !(await this.#delete(name))) await this.forget(name);
   }
@@ -110,7 +132,7 @@ async function accepts(command: Promise<unknown>): Promise<boolean> {
     await command;
     return true;
   } catch (error) {
-    if (error instanceof MinimeError && error.kind === 'tool-failed') return false;
+    if (isRefusal(error)) return false;
     throw error;
   }
 }

@@ -40,7 +40,7 @@ interface SnapshotsProps {
 }
 
 function Snapshots({ place, row, question, setQuestion }: SnapshotsProps) {
-  const { snapshots, error, isBusy } = useSnapshots(place);
+  const { snapshots, trackedIn, error, isBusy } = useSnapshots(place);
   const close = () => setQuestion(null);
   return (
     <Panel
@@ -87,6 +87,11 @@ function Snapshots({ place, row, question, setQuestion }: SnapshotsProps) {
           ))}
         </DataTable>
       )}
+      {trackedIn.map((where) => (
+        <p key={where} className="mm-dim">
+          {words.trackedIn[where]}
+        </p>
+      ))}
       {question === null ? null : question.what === 'take' ? (
         <TakeSnapshotDialog
           place={place}

@@ -1,5 +1,5 @@
 import type { ErrorInfo } from '../../../../contract/errors.ts';
-import type { VmSnapshot } from '../../../../contract/vm/vmSnapshot.ts';
+import type { TrackingPlace, VmSnapshot } from '../../../../contract/vm/vmSnapshot.ts';
 import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 
@@ -16,6 +16,7 @@ export interface SnapshotPlace {
  */
 export function useSnapshots(place: SnapshotPlace): {
   snapshots: VmSnapshot[] | null;
+  trackedIn: TrackingPlace[];
   error: ErrorInfo | null;
   /** True while a change is in progress. */
   isBusy: boolean;
@@ -27,5 +28,5 @@ export function useSnapshots(place: SnapshotPlace): {
   );
   const about = [place.clusterId, place.node, place.uuid, isBusy].join(' ');
   const { answer, error } = useAnswer(() => call('vm.snapshots', place), about);
-  return { snapshots: answer?.snapshots ?? null, error, isBusy };
+  return { snapshots: answer?.snapshots ?? null, trackedIn: answer?.trackedIn ?? [], error, isBusy };
 }
