@@ -45,8 +45,8 @@ export const backupSuites: readonly LongSuite[] = [
   {
     name: 'backup-disks',
     needs: ['lab'],
-    runs: [lab('backupDisks')],
-    minutes: 6,
+    runs: [lab('backupDisks', 'backupSnapshots')],
+    minutes: 9,
     guards: ['src/host/backup/sources', 'src/host/backup/restore/kvm'],
   },
   {

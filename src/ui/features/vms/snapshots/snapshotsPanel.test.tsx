@@ -46,3 +46,10 @@ it('keeps what was entered for a snapshot while the link to the hosts drops', as
   await act(async () => bridge.setLink(false));
   expect(name().value).toBe('before-update');
 });
+
+it('shows what the tracking of changes has left in the VM', async () => {
+  const answers = { 'vm.snapshots': () => ({ snapshots: [], trackedIn: ['memory' as const] }) };
+  await act(async () => renderConsole(<OfMail />, healthy(), answers));
+  expect(screen.getByText(/marks it as tainted/)).toBeTruthy();
+  expect(screen.queryByText(/before you revert/)).toBeNull();
+});

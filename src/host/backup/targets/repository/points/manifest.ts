@@ -72,7 +72,7 @@ export const diskSchema = z.object({
   origin: z.number().int().positive().optional(),
   /** Changed blocks, summed over the points after that one. Tells how long a clone takes. */
   changedSinceOrigin: z.number().nonnegative().optional(),
-  /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. On VMware: the disk's UUID and change ID. Of a VM that is off: `off-` and a hash of the state of its files. */
+  /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. If it has backing files, `backing-` and a hash of their sizes and times follow. On VMware: the disk's UUID and change ID. Of a VM that is off: `off-` and a hash of the state of its files. */
   trackedImage: z.string().optional(),
   /** When a backup last read the whole disk, in Unix milliseconds. */
   wholeAt: z.number().optional(),
@@ -114,7 +114,7 @@ export const manifestSchema = z.object({
    * a power cut.
    */
   consistency: z.enum(['clean', 'crash']),
-  /** The libvirt checkpoint created at the same moment. */
+  /** The name of the bitmaps that were begun at the same moment, in the images or in QEMU's memory. */
   checkpoint: z.string().nullable(),
   /**
    * What kind of definition `files` hold, and what the VM takes of a host (`memory` in bytes). Absent in points of
