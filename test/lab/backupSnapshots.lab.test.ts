@@ -104,6 +104,7 @@ test('after a crash a disk is resized without a backup, and a clean restart keep
   await expect.poll(() => bitmapsIn(crashed, 'vdb')).toBe('');
   await crashed.grow('vdb');
   await expect.poll(() => bitmapsIn(off, 'vdb')).toBe('');
-  await site.shell(`qemu-img resize ${off.pathOf('vdb')} +1M`);
+  // The agent may still have the image open.
+  await expect.poll(() => site.shell(`qemu-img resize ${off.pathOf('vdb')} +1M`)).toContain('resized');
   expect(await backUp(clean)).toBe('changes');
 });

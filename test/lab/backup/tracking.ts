@@ -98,7 +98,8 @@ export function trackingTests(lab: () => BackupSite, other: string): void {
       const events: [() => Promise<unknown>, string][] = [
         [() => vm.stop(), 'has been stopped or migrated'],
         [
-          () => lab().shell(`virsh save anew ${saved} && virsh restore ${saved}`),
+          () =>
+            lab().shell(`virsh save anew ${saved} && virsh restore --running ${saved} && virsh suspend anew`),
           'has been stopped or migrated',
         ],
         [() => vm.grow('vda'), 'its size has changed'],
