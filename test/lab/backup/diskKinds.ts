@@ -12,7 +12,7 @@ const diskXml = (type: 'file' | 'block', format: string, source: string, target:
       <target dev='${target}' bus='virtio'/>
     </disk>`;
 
-/** Disks whose changes nothing tracks: each backup reads them whole, and stores what changed. */
+/** Disks that cannot store a bitmap. */
 export function diskKindTests(lab: () => BackupSite): void {
   test('raw and VMDK files and block devices are backed up, also of a paused VM, and may come and go', async () => {
     const site = lab();
@@ -44,7 +44,7 @@ export function diskKindTests(lab: () => BackupSite): void {
     const paused = await site.backUp(vm);
     await site.shell(`virsh resume ${vm}`);
     expect(paused.disks.map(({ target, read }) => `${target} ${read.what}`)).toEqual([
-      ...['vda changes', 'vdb changes', 'vdc all', 'vdd all', 'vde all'],
+      ...['vda changes', 'vdb changes', 'vdc changes', 'vdd changes', 'vde changes'],
     ]);
     expect(paused.disks.slice(2).map(({ stored }) => stored)).toEqual([0, 0, 0]);
     await mustHoldData(paused.name, ['vdc', 'vdd', 'vde']);

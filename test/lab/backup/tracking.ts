@@ -119,6 +119,19 @@ export function trackingTests(lab: () => BackupSite, other: string): void {
       await vm.remove();
     });
 
+    // QEMU cuts a bitmap with its disk, and marks nothing when that grows again.
+    test('in memory misses a disk that was cut and has grown back, which the check finds and reports', async () => {
+      const vm = await running('cut', 'raw');
+      await vm.write('vda', 4 * mib, 4 * mib, 1);
+      await backUp(vm);
+      for (const size of [4 * mib, diskBytes]) await vm.virsh('blockresize', `vda ${size}B`);
+      vm.sees.get('vda')?.fill(0, 4 * mib);
+      const { name, warnings } = await lab().backUp(vm.name);
+      expect(await vm.differences(lab().repository, name)).toEqual([]);
+      expect(warnings).toEqual([because('not tracked')]);
+      await vm.remove();
+    });
+
     test('in memory can be switched off, and then taints no VM', async () => {
       const vm = await running('untainted', 'raw', 'qcow2');
       const off = '--no-track-in-memory';
