@@ -32,6 +32,11 @@ export const limits = {
   backupHooks: count(32, 'Files in the folder of backup hooks. With more, none is run, which is a warning.'),
   backupHook: bytes(4 * MiB, 'A backup hook. A larger one is not run: call it from a script.'),
   backupHookOutput: bytes(4 * KiB, 'What is kept of the output of a backup hook, counted from its end.'),
+  knownPoints: count(
+    10_000,
+    'Restore points of one VM in one repository whose loss is reported. The newest count.',
+  ),
+  knownVms: count(20_000, 'VMs of one repository whose record of points a host fetches from another.'),
   vaultInput: bytes(
     1 * MiB,
     'The input of `vmcl backup vault`, and each file that it is given. More is refused.',

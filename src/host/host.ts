@@ -54,6 +54,7 @@ export type ExclusiveWork =
   | 'history'
   | 'trial'
   | 'copies'
+  | 'known-points'
   | 'import'
   | 'pause'
   | 'witness'

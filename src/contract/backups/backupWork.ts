@@ -84,6 +84,8 @@ const storedVmSchema = z.object({
   uuid: z.string(),
   name: z.string(),
   points: count,
+  /** The names of its points, good or not, oldest first. Absent for a vault. */
+  pointNames: z.array(pointNameSchema).optional(),
   /** When its oldest point was taken. Absent up to 0.4.0. */
   oldestAt: z.number().optional(),
   last: pointSummarySchema.optional(),
@@ -249,8 +251,6 @@ const atOnce = { atOnce: count.optional() };
 const afterwards = {
   points: count,
   deleted: count,
-  /** When the oldest was taken, before any was deleted. Absent up to 0.4.0. */
-  oldestAt: z.number().optional(),
   /** Why points that the retention no longer keeps are still there. */
   notDeleted: z.string().optional(),
   /** Names of points that the retention does not keep either, but that no job of this cluster has made. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { backupsSectionSchema } from '../backups/backupStatus.ts';
+import { knownPointsSchema, repositoryIdSchema, vmsPerCall } from '../backups/knownPoints.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
 import { watchdogTestSchema } from '../cluster/clusterState.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
@@ -358,6 +359,16 @@ export const dispatchCalls = {
   'replica.placed': { params: uuid, result: z.object({ mark: z.uuid().optional() }) },
   /** That migration has ended, well or not. */
   'replica.migrated': { params: uuid.extend({ pass: z.uuid() }), result: nothing },
+  /** Merges what the calling host knows of the restore points of a VM into this host's record. */
+  'points.note': {
+    params: z.object({ repository: repositoryIdSchema, vm: knownPointsSchema }),
+    result: nothing,
+  },
+  /** That record, for the VMs whose UUIDs follow `after`. A list that is not full is the last. */
+  'points.list': {
+    params: z.object({ repository: repositoryIdSchema, after: z.string() }),
+    result: z.object({ vms: z.array(knownPointsSchema).max(vmsPerCall) }),
+  },
   /** Whether this host is copying to a vault. Those that are share its upload limit. */
   'vault.sends': { params: z.object({ name: vaultNameSchema }), result: z.object({ sends: z.boolean() }) },
 } as const;

@@ -41,6 +41,8 @@ export const storedFormats = {
   events: 'state/history/events.json',
   failoverRecord: 'state/history/*-*.json',
   keptQuorumDisk: 'state/kept-quorum-disks/**',
+  knownPlaces: 'state/known-points/places.json',
+  knownPoints: 'state/known-points/*/*.json',
   lastRunning: 'state/last-running.json',
   lateMoves: 'state/late-moves.json',
   load: 'state/load/{10,60}.jsonl',

@@ -51,6 +51,7 @@ import { drillCheck } from '../../protection/trials/drillCheck.ts';
 import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
 import { judgeReplicas, momentNow } from '../../replicas/loss.ts';
 import { readReplicasSection } from '../../replicas/status.ts';
+import { listKnownPoints, mergeKnownPoints } from '../../store/known-points/recordFiles.ts';
 import { storedDiskFile, storeInMirror } from '../../store/mirrors/mirrorFiles.ts';
 import { answerList, answerRead, answerWrite } from '../../store/register/entryFiles.ts';
 import { endSurvival } from '../../store/survivor.ts';
@@ -185,6 +186,8 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'replica.ofLostVm': async ({ uuid }) => ({ state: await stateOfOrphan(host, uuid) }),
     'replica.placed': ({ uuid }) => placedMark(host, uuid),
     'replica.migrated': (vm) => noteMigrated(host, asker, vm).then(() => ({})),
+    'points.note': ({ repository, vm }) => mergeKnownPoints(host, repository, [vm]).then(() => ({})),
+    'points.list': async ({ repository, after }) => ({ vms: await listKnownPoints(host, repository, after) }),
     'vault.sends': async ({ name }) => ({
       sends: await host.exclusively(sendingLock(name), async () => false, 0).catch(() => true),
     }),

@@ -29,7 +29,10 @@ export interface Surroundings {
   /** The tasks of this host. */
   tasks(): readonly BackupTask[];
   warn(task: string, warning: string): void;
-  /** Starts a verification that is due for this job, and resolves with true when it has ended. False if none is due. */
+  /**
+   * Starts a verification that is due for this job, and resolves with true when it has ended. False if none
+   * is due.
+   */
   verify(job: HookedJob): Promise<boolean>;
   /** `problems` may have changed. */
   onChange(): void;
@@ -96,7 +99,9 @@ export class JobHooks {
     if (this.phases.exist || this.#users.isAnnounced) await this.#announce();
   }
 
-  /** True if the hooks switch this repository on and off, so that it is normal not to reach it between jobs. */
+  /**
+   * True if the hooks switch this repository on and off, so that it is normal not to reach it between jobs.
+   */
   switches(repository: string): boolean {
     return this.phases.exist && this.#users.switched.includes(repository);
   }

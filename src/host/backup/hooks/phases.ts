@@ -61,8 +61,8 @@ export class Phases {
   }
 
   /**
-   * Resolves with a warning for each hook that has failed. Never rejects: a closing hook cannot undo a restore point.
-   * If the agent stops first, the phase stays owed.
+   * Resolves with a warning for each hook that has failed. Never rejects: a closing hook cannot undo a
+   * restore point. If the agent stops first, the phase stays owed.
    */
   async close(owed: Owed, outcome: Variables, onStart?: PhaseOptions['onStart']): Promise<string[]> {
     const { phase, variables } = owed;

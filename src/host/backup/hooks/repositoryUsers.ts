@@ -27,8 +27,9 @@ export class RepositoryUsers {
   }
 
   /**
-   * Enters which repositories this host uses, and resolves with those that other members use. Both happen in one
-   * step, so of hosts that finish together the last finds a repository free. Undefined if the cluster does not answer.
+   * Enters which repositories this host uses, and resolves with those that other members use. Both happen in
+   * one step, so of hosts that finish together the last finds a repository free. Undefined if the cluster
+   * does not answer.
    */
   async announce(repositories: readonly string[]): Promise<string[] | undefined> {
     const { engine, log } = this.#host;

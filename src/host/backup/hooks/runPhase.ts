@@ -19,8 +19,8 @@ export interface PhaseOptions {
 }
 
 /**
- * Runs the hooks one after the other. An opening phase ends at the first that fails. A closing phase runs all, in
- * reverse order, so that each can undo its part. Rejects only with `cancelled`.
+ * Runs the hooks one after the other. An opening phase ends at the first that fails. A closing phase runs
+ * all, in reverse order, so that each can undo its part. Rejects only with `cancelled`.
  */
 export async function runPhase(
   hooks: BackupHooks,

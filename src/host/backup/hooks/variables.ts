@@ -3,14 +3,20 @@ import type { BackupTask } from '../../../contract/backups/backupStatus.ts';
 import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 
-/* What a hook finds in its environment. The cluster's settings reach it only as these values, never as a command. */
+/*
+ * What a hook finds in its environment. The cluster's settings reach it only as these values, never as a
+ * command.
+ */
 
 export type Variables = Record<string, string>;
 
 /** `name` is empty for a backup that an admin has requested, and that no job covers. */
 export type HookedJob = Pick<BackupJob, 'name' | 'repository' | 'from'>;
 
-/** `postponed`: it gave way to other work. `interrupted`: the agent or the host stopped before the closing hooks. */
+/**
+ * `postponed`: it gave way to other work. `interrupted`: the agent or the host stopped before the closing
+ * hooks.
+ */
 export type HookResult = 'done' | 'failed' | 'cancelled' | 'postponed' | 'interrupted';
 
 export interface Outcome {
@@ -63,7 +69,9 @@ export function outcomeOf(error: unknown, signal?: AbortSignal): Outcome {
   return { result: kind === 'busy' ? 'postponed' : 'failed', error: message };
 }
 
-/** The outcome of a job, from those of its tasks. One whose VM was not due any more does not spoil the others. */
+/**
+ * The outcome of a job, from those of its tasks. One whose VM was not due any more does not spoil the others.
+ */
 export function worstOf(outcomes: readonly Outcome[]): Outcome {
   const [worst] = (['failed', 'postponed', 'done'] as const).flatMap((wanted) =>
     outcomes.filter(({ result }) => result === wanted),

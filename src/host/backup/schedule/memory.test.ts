@@ -57,15 +57,10 @@ describe('what a host knows of backups', () => {
     ['the name is now that of another repository', { ...surveyOf(), id: 'other' }, []],
   ])('tells after a reboot whether all points are lost: %s', async (_case, survey, emptied) => {
     await (await BackupMemory.read(host)).learn('Main', numbered(3, 3, 1000, 2000), ['web'], 0);
-    expect(await (await BackupMemory.read(host)).learn('Main', survey, ['web'], 1)).toEqual(emptied);
-  });
-
-  it('tells once of points that were lost while another host had the VM', async () => {
     const memory = await BackupMemory.read(host);
-    await memory.learn('Main', surveyOf(2000), [], 0);
-    expect(await memory.learn('Main', surveyOf(), [], 1)).toEqual([]);
-    expect(await memory.learn('Main', surveyOf(), ['web', 'new'], 2)).toEqual(['web']);
-    expect(await memory.learn('Main', surveyOf(), ['web', 'new'], 3)).toEqual([]);
+    await memory.learn('Main', survey, ['web'], 1);
+    const found = memory.emptied('Main', survey, [{ uuid: 'web', name: 'web' }]);
+    expect(found.map(({ name }) => name)).toEqual(emptied);
   });
 
   it('does not get older if a backup ended while the repository was read', async () => {

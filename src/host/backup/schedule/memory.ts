@@ -7,6 +7,7 @@ import {
   repositoryUseSchema,
 } from '../../../contract/backups/backupStatus.ts';
 import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
+import type { KnownPoints } from '../../../contract/backups/knownPoints.ts';
 import { pointNameSchema } from '../../../contract/backups/pointPlace.ts';
 import { type ErrorInfo, errorInfoSchema } from '../../../contract/errors.ts';
 import type { NewerError } from '../../../contract/stored/stored.ts';
@@ -17,7 +18,7 @@ import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { isPlausible } from '../../util/isPlausible.ts';
 import { newerFile, writeStored } from '../../util/storedFile.ts';
 import { type HookMemory, hookMemorySchema } from '../hooks/hookMemory.ts';
-import type { Known } from './due.ts';
+import type { BackedUpVm, Known } from './due.ts';
 import { noteUse } from './use.ts';
 
 const knownSchema = z.object({
@@ -73,12 +74,13 @@ export class BackupMemory {
   /** When this host last made each point, by `clock.elapsed`. */
   readonly #madeAt = new Map<string, number>();
 
-  /** By ID of the repository: VMs of other hosts that had points there. A failover may bring them here. */
-  readonly #othersWithPoints = new Map<string, Set<string>>();
+  /** `known`, and the IDs of the repositories, as the last agent has left them. */
+  readonly #inherited: { known: Record<string, Known>; ids: string[] };
 
   private constructor(host: Host, content: z.infer<typeof memorySchema>) {
     this.#host = host;
     this.#content = content;
+    this.#inherited = { known: { ...content.known }, ids: Object.keys(content.uses) };
   }
 
   /** Never rejects: the agent, which also restarts the VMs of failed hosts, begins with this. */
@@ -131,35 +133,23 @@ export class BackupMemory {
 
   /**
    * Updates what we know of these VMs from the content of a repository: another host may have backed them up.
-   * `since`: when reading it began, by `clock.elapsed`. Resolves with the VMs that have lost all their points there.
+   * `since`: when reading it began, by `clock.elapsed`.
    */
   async learn(
     repository: string,
     { id, size, free, vms, disk }: RepositorySurvey,
     uuids: readonly string[],
     since: number,
-  ): Promise<string[]> {
+  ): Promise<void> {
     const times: number[] = [];
-    const emptied: string[] = [];
-    const isSameRepository = this.usesOf(id).length > 0;
     const use = { at: this.#host.clock.now(), used: Math.max(0, size - free) };
     this.#content.uses[id] = noteUse(this.usesOf(id), use);
-    const others = this.#othersWithPoints.get(id) ?? new Set<string>();
-    this.#othersWithPoints.set(id, others);
-    for (const vm of vms) if (isMissedIfGone(vm.last)) others.add(vm.uuid);
     for (const uuid of uuids) {
-      const hadPointsElsewhere = others.delete(uuid);
       // The survey may lack a point that was made meanwhile, and its VM would be backed up once more.
       if ((this.#madeAt.get(keyOf(repository, uuid)) ?? since) > since) continue;
       const found = vms.find((vm) => vm.uuid === uuid);
       const before = this.known(repository, uuid);
       const at = found?.last?.at ?? 0;
-      const hadPoints = hadPointsElsewhere || (isSameRepository && isMissedIfGone(before.last));
-      if (
-        (hadPoints && !found?.points) ||
-        (isSameRepository && beginsAnew(found ?? { points: 0 }, before.last))
-      )
-        emptied.push(uuid);
       if (at > 0 || (before.last ?? before.upToDateAt ?? before.error ?? before.unfinished) !== undefined)
         times.push(at);
       const isNews = at > (before.last?.at ?? 0) && isPlausible(at, this.#host.clock.now());
@@ -183,7 +173,20 @@ export class BackupMemory {
         disk,
         disks: { ...this.vault(repository).disks, ...(times.length > 0 && { [disk]: Math.min(...times) }) },
       });
-    return emptied;
+  }
+
+  /**
+   * Those of these VMs that have lost all their points since the last agent looked, each with its last point. That is all
+   * that a release before the record of points has remembered.
+   */
+  emptied(repository: string, { id, vms }: RepositorySurvey, own: readonly BackedUpVm[]): KnownPoints[] {
+    if (!this.#inherited.ids.includes(id)) return [];
+    return own.flatMap(({ uuid, name }) => {
+      const last = this.#inherited.known[keyOf(repository, uuid)]?.last;
+      const found = vms.find((vm) => vm.uuid === uuid) ?? { points: 0 };
+      if (last === undefined || (found.points > 0 && !beginsAnew(found, last))) return [];
+      return { uuid, name, points: { [last.name]: {} } };
+    });
   }
 
   async succeeded(
@@ -283,19 +286,15 @@ export class BackupMemory {
   }
 }
 
-/** A vault has a check of its own, and its copies expire. */
-const isMissedIfGone = (last: PointSummary | undefined): boolean =>
-  last !== undefined && last.seal === undefined;
-
 /**
  * True if `before` and all older points were lost. A retention deletes them too, but only after the next point has got
  * a higher number.
  */
-export function beginsAnew(
+function beginsAnew(
   { last, points, oldestAt = 0 }: Pick<RepositorySurvey['vms'][number], 'last' | 'points' | 'oldestAt'>,
-  before: PointSummary | undefined,
+  before: PointSummary,
 ): boolean {
-  if (before === undefined || !isMissedIfGone(before) || last?.number === undefined) return false;
+  if (last?.number === undefined) return false;
   return oldestAt > before.at && last.number - points < (before.number ?? 1);
 }
 

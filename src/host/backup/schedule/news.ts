@@ -1,7 +1,7 @@
 import type { VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
-import { count, firstOf } from '../../../util/words.ts';
-import { noteEvent, noteOutage } from '../../cluster/history/note.ts';
+import { count } from '../../../util/words.ts';
+import { noteOutage } from '../../cluster/history/note.ts';
 import { backupsFailingMessage, backupsGoodMessage } from '../../cluster/notify/message.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
 import type { Host } from '../../host.ts';
@@ -82,17 +82,3 @@ const lineOf = ({ name, last, error, damage, bootFailure, held }: VmBackup): str
         ]),
     ...(error === undefined ? [] : [error.message]),
   ].join(' ');
-
-/** The next backup makes these VMs up to date again, and would hide that their history is gone. */
-export async function tellEmptied(
-  host: Host,
-  repository: string,
-  vms: readonly { name: string }[],
-): Promise<void> {
-  if (vms.length === 0) return;
-  const names = vms.map(({ name }) => name);
-  const text = `All restore points of ${firstOf(names, 10)} are gone from ${repository}.`;
-  const details = ['If no admin has deleted them, check that storage, and who has access to it.'];
-  notifyInBackground(host, backupsFailingMessage(text, details));
-  await noteEvent(host, { kind: 'backups-changed', severity: 'error', text, details });
-}

@@ -1,4 +1,4 @@
-import type { BackupSettings } from '../../../contract/backups/backup.ts';
+import type { BackupSettings, RepositorySettings } from '../../../contract/backups/backup.ts';
 import type { RepositoryUse, RepositoryView, VmBackup } from '../../../contract/backups/backupStatus.ts';
 import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
 import { isVaultPlace } from '../../../contract/backups/vault.ts';
@@ -34,8 +34,6 @@ export interface UsersOfPoints {
 export class Repositories {
   readonly #host: Host;
   readonly #looks = new Map<string, Look>();
-  /** The folder in which each was last read. */
-  readonly #readAt = new Map<string, string>();
   #expiredAt = Number.NEGATIVE_INFINITY;
 
   constructor(host: Host) {
@@ -44,11 +42,15 @@ export class Repositories {
 
   /**
    * Looks at repositories whose last result is missing or too old. Calls `onSurvey` for each that can be
-   * used. `since`: when this look began, by `clock.elapsed`. `newerThan`: looks that began before this are too old.
+   * used, and without a survey for each that is not there. `since`: when this look began, by `clock.elapsed`. `newerThan`: looks that began before this are too old.
    */
   async look(
     repositories: BackupSettings['repositories'],
-    onSurvey: (name: string, survey: RepositorySurvey, since: number) => Promise<void>,
+    onSurvey: (
+      place: RepositorySettings,
+      survey: RepositorySurvey | undefined,
+      since: number,
+    ) => Promise<void>,
     newerThan?: number,
   ): Promise<void> {
     const now = this.#host.clock.elapsed();
@@ -70,11 +72,11 @@ export class Repositories {
         try {
           const survey = await this.#host.backupWork.do('survey', { folder });
           this.#looks.set(name, { folder, at: now, survey });
-          this.#readAt.set(name, folder);
-          await onSurvey(name, survey, now);
+          await onSurvey({ name, folder }, survey, now);
         } catch (error) {
           const failingSince = this.#looks.get(name)?.failingSince ?? now;
           this.#looks.set(name, { folder, at: now, error: toErrorInfo(error), failingSince });
+          if (toErrorInfo(error).kind === 'not-found') await onSurvey({ name, folder }, undefined, now);
         }
       }),
     );
@@ -102,11 +104,6 @@ export class Repositories {
     return [...this.#looks.values()].flatMap(
       ({ survey }) => survey?.vms.find((vm) => vm.uuid === uuid && vm.last !== undefined)?.name ?? [],
     )[0];
-  }
-
-  /** True if what is remembered under this name is about another place. */
-  hasMoved(name: string, folder: string): boolean {
-    return (this.#readAt.get(name) ?? folder) !== folder;
   }
 
   isUsable(name: string): boolean {

@@ -77,8 +77,27 @@ beforeEach(async () => {
     if (name === 'survey') {
       const [last] = summaries();
       const vms =
-        last === undefined ? [] : [{ uuid, name: 'web', points: points.length, oldestAt: points[0], last }];
-      return { id: 'r', size: 100, free: 50, clones: true, perDay: 0, vms, users };
+        last === undefined
+          ? []
+          : [
+              {
+                uuid,
+                name: 'web',
+                points: points.length,
+                oldestAt: points[0],
+                last,
+                pointNames: points.map(nameAt),
+              },
+            ];
+      return {
+        id: (params as { folder: string }).folder === '/srv/new' ? 'new' : 'r',
+        size: 100,
+        free: 50,
+        clones: true,
+        perDay: 0,
+        vms,
+        users,
+      };
     }
     if (name === 'finish-restore') return await finishing();
     if (name === 'queue') return { ahead: 0 };
@@ -86,7 +105,7 @@ beforeEach(async () => {
     if (name === 'test-boot') return boot;
     if (fails !== undefined) throw fails;
     points.push(fake.now);
-    return { point: summaries()[0], read: 1, points: points.length, oldestAt: points[0], deleted: 0 };
+    return { point: summaries()[0], read: 1, points: points.length, deleted: 0 };
   };
   const settings = { repositories: [{ name: 'Main', folder: '/srv/backup' }], jobs: [job] };
   await setBackupSettings(fake.host, settings, { revision: 0, by: 'anna' });
@@ -130,6 +149,8 @@ describe('the backup scheduler', () => {
 
   it('tells once that all restore points are gone, although it makes a new one', async () => {
     await look();
+    pass(hour);
+    await look();
     points = [];
     for (const _ of [1, 2]) {
       pass(hour);
@@ -143,15 +164,17 @@ describe('the backup scheduler', () => {
 
   it.each([
     ['were deleted', '/srv/backup', [], 1],
-    ['are there', '/srv/backup', [1000], 0],
+    ['are there', '/srv/backup', undefined, 0],
     ['are in the folder that the name stood for before', '/srv/new', [], 0],
   ])('tells of a loss after a requested backup if the older points %s', async (_case, place, left, told) => {
     await look();
-    unmounted = new MinimeError({ kind: 'not-found', message: 'It is not mounted.' });
+    pass(hour);
+    await look();
+    unmounted = new MinimeError({ kind: 'timeout', message: 'It does not answer.' });
     pass(hour);
     await look();
     unmounted = undefined;
-    points = left;
+    points = left ?? points;
     const settings = { repositories: [{ name: 'Main', folder: place }], jobs: [job] };
     await setBackupSettings(fake.host, settings, { revision: 1, by: 'anna' });
     const id = await askForBackup(
@@ -161,8 +184,25 @@ describe('the backup scheduler', () => {
     );
     await scheduler.takeRequests();
     await expect.poll(async () => (await shown()).tasks.find((task) => task.id === id)?.state).toBe('done');
+    for (const _ of [1, 2]) {
+      pass(hour);
+      await look();
+    }
     const { events } = await readJournal(fake.host);
-    expect(events.filter(({ text }) => text.includes('are gone'))).toHaveLength(told);
+    expect(events.filter(({ text }) => text.includes(' gone from '))).toHaveLength(told);
+  });
+
+  it('tells of a loss that only the memory of an earlier release shows', async () => {
+    await look();
+    await scheduler.stop();
+    await rm(join(fake.host.paths.state, 'known-points'), { recursive: true });
+    points = [];
+    scheduler = await BackupScheduler.begin(fake.host);
+    for (const _ of [1, 2]) {
+      pass(hour);
+      await look();
+    }
+    expect((await shown()).problems).toMatchObject([{ id: 'restore-points-lost' }]);
   });
 
   it('backs up more VMs at a time as soon as an admin allows it', async () => {

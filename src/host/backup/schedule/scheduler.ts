@@ -17,8 +17,9 @@ import { admission, type Capacity } from './admission.ts';
 import { readCapacity } from './capacity.ts';
 import { DeletedVms } from './deletedVms.ts';
 import { type BackedUpVm, backupStatuses, type Due, dueNow } from './due.ts';
+import { LostPoints } from './lostPoints.ts';
 import { BackupMemory } from './memory.ts';
-import { BackupAlerts, type DamagedVm, tellEmptied } from './news.ts';
+import { BackupAlerts, type DamagedVm } from './news.ts';
 import { OpenRestores } from './openRestores.ts';
 import { type OwnVm, sortVms } from './ownVms.ts';
 import { backupProblems, runsDamaged } from './problems.ts';
@@ -48,6 +49,7 @@ export class BackupScheduler {
   readonly #deleted: DeletedVms;
   readonly #vaults: Vaults;
   readonly #hooks: JobHooks;
+  readonly #lost: LostPoints;
   readonly #verifications = new Verifications();
   #self = '';
   #settings: BackupSettings = { repositories: [], jobs: [] };
@@ -74,12 +76,8 @@ export class BackupScheduler {
     this.#restores = new OpenRestores(host.clock);
     this.#deleted = new DeletedVms(host);
     this.#vaults = new Vaults(host, memory);
-    this.#works = new TaskFactory(
-      host,
-      memory,
-      () => this.#settings,
-      (name, folder) => this.#repositories.hasMoved(name, folder),
-    );
+    this.#works = new TaskFactory(host, memory, () => this.#settings);
+    this.#lost = new LostPoints(host);
     const onChange = (what: 'tasks' | 'progress'): void =>
       what === 'tasks' ? void this.#show() : this.#display.progress(() => this.#shown());
     const admit: TasksOptions['admit'] = (backup, running) =>
@@ -116,6 +114,7 @@ export class BackupScheduler {
     await this.#lookAtRestores();
     const { repositories } = this.#settings;
     for (const name of await this.#vaults.read(this.#settings)) this.#repositories.outdate(name);
+    for (const place of repositories) if (this.#lost.wantsLook(place)) this.#repositories.outdate(place.name);
     await this.#survey(repositories);
     const doubtful = repositories.filter(({ name }) =>
       this.#due().some(({ job }) => job.repository === name),
@@ -201,16 +200,15 @@ export class BackupScheduler {
   }
 
   #survey(repositories: BackupSettings['repositories'], newerThan?: number): Promise<void> {
-    const uuids = (): string[] => this.#vms.map(({ uuid }) => uuid);
     return this.#repositories.look(
       repositories,
-      async (name, survey, since) => {
-        const emptied = await this.#memory.learn(name, survey, uuids(), since);
-        await tellEmptied(
-          this.#host,
-          name,
-          this.#vms.filter(({ uuid }) => emptied.includes(uuid)),
-        );
+      async (place, survey, since) => {
+        const { name } = place;
+        if (survey === undefined)
+          return this.#hooks.switches(name) ? undefined : await this.#lost.foundNone(place, since);
+        const uuids = this.#vms.map(({ uuid }) => uuid);
+        await this.#memory.learn(name, survey, uuids, since);
+        await this.#lost.found(place, survey, since, this.#memory.emptied(name, survey, this.#vms));
       },
       newerThan,
     );
@@ -374,6 +372,7 @@ export class BackupScheduler {
           repositories.filter(({ id, name }) => id !== undefined || !this.#hooks.switches(name)),
         ),
         ...this.#hooks.phases.problems(this.#self),
+        ...this.#lost.problems(this.#settings.repositories),
         ...this.#restores.problems(this.#self),
         ...this.#vaults.problems(),
         ...this.#damagedVms().map(({ name, damage }) => runsDamaged(this.#self, name, damage)),

@@ -23,11 +23,9 @@ import { type Host, nodeNameOf } from '../../host.ts';
 import type { Membership } from '../hooks/jobHooks.ts';
 import { CloningAhead } from './cloningAhead.ts';
 import type { BackedUpVm } from './due.ts';
-import { type BackupMemory, beginsAnew } from './memory.ts';
-import { tellEmptied } from './news.ts';
+import type { BackupMemory } from './memory.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
 import { type OwnVm, ownVms } from './ownVms.ts';
-import { type Repositories } from './repositories.ts';
 import { endOfRound, lastDue, nextDue } from './schedule.ts';
 import type { TaskWork } from './tasks.ts';
 import { type WaitingTask, whenItsTurn } from './waiting.ts';
@@ -59,15 +57,8 @@ export class TaskFactory {
   readonly #host: Host;
   readonly #memory: BackupMemory;
   readonly #settings: () => BackupSettings;
-  readonly #hasMoved: Repositories['hasMoved'];
 
-  constructor(
-    host: Host,
-    memory: BackupMemory,
-    settings: () => BackupSettings,
-    hasMoved: Repositories['hasMoved'] = () => false,
-  ) {
-    this.#hasMoved = hasMoved;
+  constructor(host: Host, memory: BackupMemory, settings: () => BackupSettings) {
     this.cloning = new CloningAhead(host);
     this.#host = host;
     this.#memory = memory;
@@ -205,7 +196,6 @@ export class TaskFactory {
         const backUp = () => this.#host.backupWork.do('back-up', params, { signal, onProgress });
         return await (hooks?.aroundVm(vm, { signal, onProgress }, backUp) ?? backUp());
       });
-      await this.#tellIfEmptied(vm, repository, result);
       await this.#memory.succeeded(repository, vm.uuid, {
         last: result.point,
         points: result.points,
@@ -215,19 +205,6 @@ export class TaskFactory {
       this.#afterNewPoint(vm, repository, result);
       return backedUpText(result);
     };
-  }
-
-  /** What an admin requests does not wait for a look at the repository, which would then find the new point. */
-  async #tellIfEmptied(
-    vm: BackedUpVm,
-    repository: string,
-    { point: last, points, deleted, oldestAt }: BackupWorkResult<'back-up' | 'copy'>,
-  ): Promise<void> {
-    const found = { last, points: points + deleted, oldestAt };
-    if (!beginsAnew(found, this.#memory.known(repository, vm.uuid).last)) return;
-    const folder = this.#settings().repositories.find(({ name }) => name === repository)?.folder;
-    if (folder !== undefined && !this.#hasMoved(repository, folder))
-      await tellEmptied(this.#host, repository, [vm]);
   }
 
   #afterNewPoint(vm: BackedUpVm, repository: string, result: BackupWorkResult<'back-up' | 'copy'>): void {
@@ -274,7 +251,6 @@ export class TaskFactory {
         return await this.#host.backupWork.do('copy', params, { signal, onProgress });
       });
       const { point: last, points, held } = result;
-      await this.#tellIfEmptied(vm, repository, result);
       await this.#memory.succeeded(repository, vm.uuid, {
         last,
         points,

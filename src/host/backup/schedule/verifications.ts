@@ -1,6 +1,8 @@
 import { type Due, verificationDue } from './due.ts';
 
-/** After this time a verification is repeated that could not be completed. Until then, others have their turn. */
+/**
+ * After this time a verification is repeated that could not be completed. Until then, others have their turn.
+ */
 const verifyAgainMs = 6 * 60 * 60_000;
 
 /** Chooses the weekly verifications. */

@@ -7,6 +7,7 @@ import type { Host } from '../../host.ts';
 import type { Images } from '../images/images.ts';
 import { holdsBackupDisk } from './cluster-disk/holdsDisk.ts';
 import { withOwnSignatures } from './ownSignatures.ts';
+import { withRecordedDeletions } from './recordedPoints.ts';
 import { openFolder } from './repository/folder/folderRepository.ts';
 import { signingKeys } from './repository/key.ts';
 import { notInVault, type ReadableRepository, type Repository } from './repository/repository.ts';
@@ -37,7 +38,7 @@ export async function openRepository(
   const repository = await openPlace(storage, place);
   return storage.host === undefined
     ? repository
-    : await withOwnSignatures(repository, storage.host.paths.state);
+    : withRecordedDeletions(await withOwnSignatures(repository, storage.host.paths.state), storage.host);
 }
 
 /** Like `openRepository`, and also opens `vault://NAME`. */

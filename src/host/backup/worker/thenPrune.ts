@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import type { Retention } from '../../../contract/backups/backup.ts';
 import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
-import { timeOf } from '../../../contract/backups/retention.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import { parseJson } from '../../util/json.ts';
@@ -9,6 +8,7 @@ import { Revisions } from '../../util/revisions.ts';
 import { ownerOf } from '../run/inTurn.ts';
 import { allPoints } from '../targets/findPoints.ts';
 import type { Storage } from '../targets/openRepository.ts';
+import { recordPoints } from '../targets/recordedPoints.ts';
 import type { Point } from '../targets/repository/points/points.ts';
 import { isSlowToClone } from '../targets/repository/points/slowToClone.ts';
 import { disposable, notOfJobs, prune } from '../targets/repository/prune.ts';
@@ -46,10 +46,10 @@ async function applyRetention(
 ): Promise<Afterwards> {
   const { host, images } = storage;
   const { repository, ...points } = await allPoints(storage, folder, vm);
+  await recordPoints(host, points.good);
   // Embedded hosts would make whole copies.
   const isSlow = images.fill !== undefined && isSlowToClone(points.good.map(({ manifest }) => manifest));
-  const [oldestAt] = points.good.map(({ manifest }) => timeOf(manifest.name)).sort((a, b) => a - b);
-  const found = { points: points.good.length, deleted: 0, oldestAt, isSlowToClone: isSlow || undefined };
+  const found = { points: points.good.length, deleted: 0, isSlowToClone: isSlow || undefined };
   if (retention === undefined) return found;
   try {
     // The next backup deletes them.

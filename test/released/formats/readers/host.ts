@@ -32,6 +32,7 @@ import { readLate } from '../../../../src/host/protection/sync/lateMoves.ts';
 import { readOnDatastore } from '../../../../src/host/replicas/onDatastore.ts';
 import { heldReplicas, oldDisks, replicaSources } from '../../../../src/host/replicas/records.ts';
 import { replicaSettings } from '../../../../src/host/replicas/settings.ts';
+import { readKnownPlaces, readKnownPoints } from '../../../../src/host/store/known-points/recordFiles.ts';
 import { openMirrorList, storedDiskFile } from '../../../../src/host/store/mirrors/mirrorFiles.ts';
 import { ownFile } from '../../../../src/host/store/register/entryFiles.ts';
 import { readSurvival } from '../../../../src/host/store/survivor.ts';
@@ -113,6 +114,8 @@ export const hostReaders = {
   ],
   outbox: whole(({ host }) => readOutbox(host)),
   pause: whole(({ host }) => readPause(host)),
+  knownPlaces: whole(async ({ host }) => ({ places: await readKnownPlaces(host) })),
+  knownPoints: whole(({ host, names, stem }) => readKnownPoints(host, names.at(-2) ?? '', stem)),
   stopTimes: whole(({ host }) => readStopTimes(host)),
   survivor: whole(({ host }) => readSurvival(host)),
   pledge: whole(({ host, stem }) => storedPledge(host, stem)),

@@ -1,3 +1,4 @@
+import { rename } from 'node:fs/promises';
 import type { BackupRequest } from '../../../../src/contract/backups/backupRequest.ts';
 import { initialPolicy } from '../../../../src/contract/cluster/policy.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
@@ -30,6 +31,7 @@ export const stories = [
   pausedSurvivor,
   siteStop,
   lostWitness,
+  lostPoint,
 ];
 
 /** Takes embedded hosts through the work and the troubles during which they store something. Time is virtual. */
@@ -142,6 +144,24 @@ function lostWitness(recorder: SiteRecorder): Promise<void> {
     network.closePort('n2', ['n1']);
     await site.order('n1', 'site.stop', { withinS: 120, by });
     await site.wait(10);
+  });
+}
+
+/** An admin deletes one restore point, and another vanishes and comes back. */
+function lostPoint(recorder: SiteRecorder): Promise<void> {
+  return recorder.play('a lost restore point', { hosts: [], linux: { vms: [localWeb] } }, async (site) => {
+    recorder.everyMs = 60_000;
+    for (const _ of [1, 2]) await finish(site, 'n3', await site.ask('n3', { kind: 'back-up', ...ofWeb }));
+    const [, point = ''] = site
+      .points('web')
+      .map(({ name }) => name)
+      .sort();
+    await site.order('n1', 'backup.delete', { folder: repository, vm: uuid, point });
+    const folder = site.cluster.at(`${repository}/${uuid}`);
+    await rename(folder, `${folder}.away`);
+    await site.wait(900);
+    await rename(`${folder}.away`, folder);
+    await site.wait(700);
   });
 }
 

@@ -11,7 +11,9 @@ import { readWithin } from '../../../util/readBounded.ts';
 const leftover = /^[.#]|~$|\.(bak|orig|swp|dpkg-\w+|ucf-\w+|rpm(new|save|orig))$/;
 const digestLength = 12;
 
-/** The hooks in this folder, and why those are not run that anyone but root could have changed. Never rejects. */
+/**
+ * The hooks in this folder, and why those are not run that anyone but root could have changed. Never rejects.
+ */
 export async function listHooks(folder: string): Promise<Hook[]> {
   try {
     const names = (await readdir(folder)).filter((name) => !leftover.test(name)).sort();

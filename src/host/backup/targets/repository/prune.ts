@@ -83,6 +83,7 @@ export async function prune(
     // ones, which come next.
     const { kept, neededUntil = 0 } = readKeepMark(await markOf(point));
     if (kept || now < neededUntil) break;
+    await point.repository.willDelete?.(placeOfPoint(point));
     await writable(point.repository).remove(placeOfPoint(point));
     deleted.push(point);
   }
@@ -109,6 +110,7 @@ export async function deletePoint(
   const folder = join(repository.folder, uuid, name);
   const use = (await repository.uses()).find(({ point }) => point === folder);
   if (use !== undefined) throw inUse(name, use);
+  await repository.willDelete?.(at);
   await repository.remove(at);
 }
 

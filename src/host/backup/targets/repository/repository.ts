@@ -39,6 +39,8 @@ export interface ReadableRepository {
   read(at: PointPlace, file: string): Promise<Buffer>;
   /** Writes one of the files beside a point that may change; null removes it. */
   note(at: PointPlace, note: Note, bytes: Buffer | null): Promise<void>;
+  /** Must be called before a point is deleted or merged away, or the cluster reports its loss. Never rejects. */
+  willDelete?(at: PointPlace): Promise<void>;
   /** Only in a vault. */
   sealOf?(at: PointPlace): Promise<SealView>;
   openDisk(disk: StoredDisk): Promise<DiskReader>;

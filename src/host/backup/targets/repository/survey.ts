@@ -59,6 +59,7 @@ export async function survey(
         uuid,
         name,
         points: names.length,
+        ...(repository.sealOf === undefined && { pointNames: names }),
         oldestAt: names.map(timeOf).find(Number.isFinite),
         ...(newest?.manifest.files.some(({ path }) => path.startsWith('vmware/')) === true
           ? { ofVmware: true }

@@ -58,7 +58,7 @@ const badMarker = (folder: string, what: string): MinimeError =>
   });
 
 /** For a repository that has lost its marker. It can be read, and `makeRepository` gives it a new one. */
-const unmarkedId = '00000000';
+export const unmarkedId = '00000000';
 
 async function holdsPoints(folder: string): Promise<boolean> {
   try {
