@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
 import { backupSettingsSchema } from './backup.ts';
+import { storageEncryptionSchema } from './encryption.ts';
 import { hookSchema } from './hooks.ts';
 import { leftOutSchema } from './leftOut.ts';
 import { pointNameSchema } from './pointPlace.ts';
@@ -31,6 +32,8 @@ export const pointSummarySchema = z.object({
   number: z.number().optional(),
   /** The disks that it holds: vda, sdb, … Absent up to 0.3.0. */
   targets: z.array(z.string()).optional(),
+  /** Those of them that the hypervisor encrypts. Their images are not encrypted. Absent if there are none. */
+  encrypted: z.array(z.string()).optional(),
   /** On VMware: where each disk was attached, by its name. Absent up to 0.4.0. */
   slots: z.record(z.string(), z.string()).optional(),
   /** Disks and media of the VM that it does not hold. Absent if there are none. */
@@ -147,6 +150,8 @@ export const repositoryViewSchema = z.object({
   /** What is mounted at its folder on this host. Absent for another machine, or a disk of the cluster. */
   source: z.string().optional(),
   sameDisk: sameDiskSchema.optional(),
+  /** Of the storage below it. Absent for a vault, which encrypts by itself. */
+  encryption: storageEncryptionSchema.optional(),
   /** Size of its file system. */
   size: bytes.optional(),
   /** Free space there. */

@@ -12,6 +12,7 @@ import {
   retentionSchema,
 } from './backup.ts';
 import { pointSummarySchema } from './backupStatus.ts';
+import { storageEncryptionSchema } from './encryption.ts';
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 import { replicaWork } from './replicaWork.ts';
 import { sameDiskSchema } from './sameDisk.ts';
@@ -99,6 +100,7 @@ export const surveySchema = z.object({
   /** As in `RepositoryView`. */
   source: z.string().optional(),
   sameDisk: sameDiskSchema.optional(),
+  encryption: storageEncryptionSchema.optional(),
   id: z.string(),
   size: bytes,
   free: bytes,

@@ -25,4 +25,4 @@ export const leftOutText = ({ target, why }: LeftOut): string =>
   `${target} is left out, because ${why.replace(/\.$/, '')}.`;
 
 export const inClearText = (targets: readonly string[]): string =>
-  `${targets.join(', ')} ${targets.length === 1 ? 'is' : 'are'} encrypted in the VM, but the repository holds the data in clear.`;
+  `${targets.join(', ')} ${targets.length === 1 ? 'is' : 'are'} encrypted in the VM, but the repository holds the data in clear, unless its storage is encrypted.`;

@@ -1,3 +1,4 @@
+import type { StorageEncryption } from '../../../contract/backups/encryption.ts';
 import type { XmlElement } from '../../../util/xml.ts';
 import type { FitOptions, Fitted } from '../../adapters/linux/libvirt/fit/fit.ts';
 import type { LibvirtObjects } from '../../adapters/linux/libvirt/objects/objects.ts';
@@ -35,6 +36,8 @@ export interface Allocation {
 export interface Images {
   /** True if files in this folder can share blocks. */
   clones(folder: string): Promise<boolean>;
+  /** Of the storage below this folder. Never rejects. Undefined on embedded hosts. */
+  encryptionOf?(folder: string): Promise<StorageEncryption>;
   /** Prepares a folder for the images of a new point. Only needed if files there can share blocks. */
   prepare(folder: string): Promise<void>;
   /** Begins an image with the content of `before`, or an empty one, for `openWriter`. Uses almost no space. */

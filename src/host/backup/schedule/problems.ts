@@ -1,5 +1,6 @@
 import type { RepositoryView, VmBackup } from '../../../contract/backups/backupStatus.ts';
 import { isUnplugged } from '../../../contract/backups/backupStatus.ts';
+import { encryptionText } from '../../../contract/backups/encryption.ts';
 import { isGap, type LeftOut, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { Finding } from '../../../contract/finding.ts';
@@ -50,6 +51,7 @@ export function backupProblems(
     ),
     ...repositories.flatMap((repository) => [
       ...unusable(host, repository),
+      ...inClear(host, vms, repository),
       ...(repository.error === undefined ? fullSoon(repository) : []),
     ]),
   ];
@@ -167,6 +169,28 @@ function unusable(host: string, view: RepositoryView): Finding[] {
       title: `${host} cannot ${id === undefined ? 'use' : 'write to'} the backup repository ${name}`,
       cause: error.message,
       remedy: error.remedy ?? 'Check that it is mounted on this host.',
+    },
+  ];
+}
+
+/** Where Minime cannot see the storage, this is only a notice: its admin may well have encrypted it. */
+function inClear(host: string, vms: readonly VmBackup[], { name, encryption }: RepositoryView): Finding[] {
+  const encrypted = vms.filter(
+    ({ repository, last }) => repository === name && last?.encrypted !== undefined,
+  );
+  if (encrypted.length === 0 || encryption === undefined || encryption.state === 'encrypted') return [];
+  const isSure = encryption.state === 'not-encrypted';
+  return [
+    {
+      id: 'backup-not-encrypted',
+      severity: isSure ? 'warning' : 'info',
+      host,
+      subject: name,
+      title: `${namesOf(encrypted)}: encrypted disks ${isSure ? 'are' : 'may be'} stored in clear in ${name}`,
+      cause: `A restore point holds a disk as the guest sees it. ${encryptionText(encryption)}`,
+      remedy: isSure
+        ? 'Move the repository to storage that is encrypted with LUKS or ZFS, or exclude these disks in the job.'
+        : 'Make sure that this storage is encrypted, and then acknowledge this.',
     },
   ];
 }

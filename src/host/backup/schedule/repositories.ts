@@ -4,6 +4,7 @@ import type { RepositorySurvey } from '../../../contract/backups/backupWork.ts';
 import { isVaultPlace } from '../../../contract/backups/vault.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
+import { isNoRepository } from '../targets/repository/folder/place.ts';
 import { growthPerDay } from './use.ts';
 
 /** How long the result of a look at a repository stays valid. */
@@ -76,7 +77,7 @@ export class Repositories {
         } catch (error) {
           const failingSince = this.#looks.get(name)?.failingSince ?? now;
           this.#looks.set(name, { folder, at: now, error: toErrorInfo(error), failingSince });
-          if (toErrorInfo(error).kind === 'not-found') await onSurvey({ name, folder }, undefined, now);
+          if (isNoRepository(toErrorInfo(error))) await onSurvey({ name, folder }, undefined, now);
         }
       }),
     );
@@ -132,7 +133,7 @@ export class Repositories {
     return repositories.map(({ name, folder }) => {
       const { survey, error } = this.#looks.get(name) ?? {};
       if (survey === undefined) return { name, folder, ...(error === undefined ? {} : { error }) };
-      const { id, source, sameDisk, size, free, clones, perDay, unwritable } = survey;
+      const { id, source, sameDisk, encryption, size, free, clones, perDay, unwritable } = survey;
       const use = usesOf(id);
       return {
         name,
@@ -140,6 +141,7 @@ export class Repositories {
         id,
         source,
         sameDisk,
+        encryption,
         size,
         free,
         clones,

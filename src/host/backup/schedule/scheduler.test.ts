@@ -205,6 +205,21 @@ describe('the backup scheduler', () => {
     expect((await shown()).problems).toMatchObject([{ id: 'restore-points-lost' }]);
   });
 
+  it.each([
+    ['not-encrypted', [{ severity: 'warning', title: 'web: encrypted disks are stored in clear in Main' }]],
+    ['unknown', [{ severity: 'info', title: 'web: encrypted disks may be stored in clear in Main' }]],
+    ['encrypted', []],
+  ])('judges the backup of an encrypted disk to storage that is %s', async (state, problems) => {
+    const work = fake.backupWork;
+    fake.backupWork = async (name, params) => {
+      const result = (await work(name, params)) as { point: object };
+      if (name === 'survey') return { ...result, encryption: { state, why: 'it is so' } };
+      return { ...result, point: { ...result.point, encrypted: ['vda'] } };
+    };
+    await look();
+    expect(await shown()).toMatchObject({ problems, repositories: [{ encryption: { state } }] });
+  });
+
   it('backs up more VMs at a time as soon as an admin allows it', async () => {
     for (const digit of ['1', '2']) fake.define(uuid.replace('6', digit), `db-${digit}`);
     const work = fake.backupWork;

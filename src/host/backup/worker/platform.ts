@@ -45,7 +45,12 @@ export function linuxPlatform(
     ...openUnpaced(argv),
     pace: bulkTo === undefined ? undefined : paceTo(bulkTo),
   });
-  const images = { ...qemuImages(runner, storagePaces(host, runner)), forVms: linuxForVms(runner) };
+  const images = {
+    ...qemuImages(runner, storagePaces(host, runner)),
+    forVms: linuxForVms(runner),
+    encryptionOf: async (folder: string) =>
+      (await import('../../adapters/linux/machine/storageEncryption.ts')).encryptionOf(runner, folder),
+  };
   return {
     host,
     images,

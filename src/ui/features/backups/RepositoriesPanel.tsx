@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
+import { encryptionText } from '../../../contract/backups/encryption.ts';
 import { isMachinePlace, shownPlace } from '../../../contract/backups/machinePlace.ts';
 import { isVaultPlace } from '../../../contract/backups/vault.ts';
 import type { ClusterBackups, Repository } from '../../../health/site/backups.ts';
@@ -152,7 +153,7 @@ function Space({ repository: { name, size, free } }: { repository: Repository })
 
 /** Facts about a repository, one sentence each. */
 function factsOf(repository: Repository): string[] {
-  const { through, unusableOn, error, clones, holder, perDay = 0, use = [] } = repository;
+  const { through, unusableOn, error, clones, encryption, holder, perDay = 0, use = [] } = repository;
   // Only a repository on a disk has a holder.
   const held = holder === undefined ? [] : [holder === null ? words.heldByNone : words.heldBy(holder)];
   if (through === null || error !== undefined)
@@ -163,5 +164,6 @@ function factsOf(repository: Repository): string[] {
     clones === true ? words.complete : words.chained,
     ...(perDay > 0 ? [words.growth(formatBytes(perDay), daysLeft(repository))] : []),
     ...(perDay === 0 && use.length >= stableDays ? [words.stable] : []),
+    ...(encryption === undefined ? [] : [encryptionText(encryption)]),
   ];
 }

@@ -1,5 +1,6 @@
 import { readdir, readFile, realpath } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
+import type { Mount } from '../../../ports/machine.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { mountOf, parseMountinfo } from '../../../util/proc.ts';
 
@@ -31,7 +32,7 @@ const together = (parts: readonly Below[]): Below => ({
 });
 
 /** The first machine in the source of a network file system: `//nas/share`, `user@nas:/x`, `[fd00::1]:/x`, `a:6789,b:/`. */
-function machineIn(source: string): string | undefined {
+export function machineIn(source: string): string | undefined {
   // Lustre names its network after the address.
   const named = source.replace(/@(tcp|o2ib)\d*\b/g, '');
   const [, bracketed, plain] = /^(?:\/\/|[^/]*@)?(?:\[([^\]]+)\]|([^:/,=]+))[:/,]/.exec(named) ?? [];
@@ -70,33 +71,43 @@ export class PhysicalDisks {
       const pool = /^\/dev\/zvol\/([a-z][^/]*)\//i.exec(path)?.[1];
       if (pool !== undefined) return await this.#pool(pool, trail);
       return /^\/dev\/(?!shm\b)/.test(path)
-        ? await this.#device(await this.#nameOf(path), trail)
+        ? await this.#device(await this.nameOf(path), trail)
         : await this.#fileSystem(path, trail);
     } catch {
       return unknown(path);
     }
   }
 
-  async #nameOf(link: string): Promise<string> {
+  /** The kernel's name of the device to which a link leads. */
+  async nameOf(link: string): Promise<string> {
     return basename(await realpath(this.#root + link));
   }
 
-  async #fileSystem(path: string, trail: readonly string[]): Promise<Below> {
+  /** `number`: of its device, as `8:1`. */
+  async mountAt(path: string): Promise<(Mount & { number: string }) | undefined> {
     this.#mountinfo ??= readFile(`${this.#root}/proc/self/mountinfo`, 'utf8');
     const lines = (await this.#mountinfo).split('\n');
     const numbers = new Map(
       lines.flatMap((line) => parseMountinfo(line).map((one) => [one, line.split(' ')[2]] as const)),
     );
     const mount = mountOf(path, [...numbers.keys()]);
+    return mount && { ...mount, number: numbers.get(mount) ?? '' };
+  }
+
+  async #fileSystem(path: string, trail: readonly string[]): Promise<Below> {
+    const mount = await this.mountAt(path);
     if (mount === undefined) return unknown(path);
-    const { fsType, source, folder } = mount;
+    const { fsType, source, folder, number } = mount;
     if (withoutDisk.test(fsType)) return servedBy(mount.server ?? machineIn(source));
     if (fsType === 'zfs') return await this.#pool(source.replace(/[/@].*/, ''), trail);
-    if (fsType === 'btrfs') return await this.#btrfs(await this.#nameOf(source), trail);
+    if (fsType === 'btrfs') {
+      const members = await this.btrfsMembers(source);
+      if (members.length > 0) return await this.#devices(members, trail);
+      return unknown(`/dev/${await this.nameOf(source)} (btrfs)`);
+    }
     // By number, since the source may be a name that does not exist, such as /dev/root.
-    const number = numbers.get(mount) ?? '';
     if (number.startsWith('0:')) return unknown(`${folder} (${fsType})`);
-    return await this.#device(await this.#nameOf(`/sys/dev/block/${number}`), trail);
+    return await this.#device(await this.nameOf(`/sys/dev/block/${number}`), trail);
   }
 
   async #device(name: string, trail: readonly string[]): Promise<Below> {
@@ -125,14 +136,15 @@ export class PhysicalDisks {
     return together(await Promise.all(names.map((name) => this.#device(name, trail))));
   }
 
-  /** A mount names only one of the devices. */
-  async #btrfs(member: string, trail: readonly string[]): Promise<Below> {
+  /** A mount names only one of the devices. Empty if the others cannot be found. */
+  async btrfsMembers(source: string): Promise<string[]> {
+    const member = await this.nameOf(source);
     const all = `${this.#root}/sys/fs/btrfs`;
     for (const uuid of (await readdir(all)).filter((name) => /^[\da-f-]{36}$/.test(name))) {
       const members = await readdir(`${all}/${uuid}/devices`);
-      if (members.includes(member)) return await this.#devices(members, trail);
+      if (members.includes(member)) return members;
     }
-    return unknown(`/dev/${member} (btrfs)`);
+    return [];
   }
 
   async #pool(pool: string, trail: readonly string[]): Promise<Below> {

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { encryptionText } from '../../../../contract/backups/encryption.ts';
 import { timeOf } from '../../../../contract/backups/retention.ts';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { size } from '../../../../util/words.ts';
@@ -29,10 +30,11 @@ export function addRepositoryCommands(backup: Command, context: BackupContext): 
     .action(async (flags: RepositoryFlags) => {
       const repository = await openRepository(platform, flags.repository);
       const found = await survey(repository, await signingKeys(platform.host));
-      const { size: all, free, perDay, vms, unwritable, retention } = found;
+      const { size: all, free, perDay, vms, unwritable, retention, encryption } = found;
       const lines = [
         `${size(free)} of ${size(all)} free; backups add about ${size(perDay)} a day`,
         ...(unwritable === undefined ? [] : [`warning: ${reasonOf(unwritable)}`]),
+        ...(encryption === undefined ? [] : [encryptionText(encryption)]),
         ...(retention === undefined
           ? []
           : [

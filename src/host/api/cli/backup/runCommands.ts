@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
+import { encryptionText } from '../../../../contract/backups/encryption.ts';
 import { inClearText, leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { sameDiskWarnings } from '../../../../contract/backups/sameDisk.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
@@ -14,6 +15,7 @@ import { onSameDisk } from '../../../backup/targets/onSameDisk.ts';
 import { folderHere } from '../../../backup/targets/openRepository.ts';
 import { makeRepository } from '../../../backup/targets/repository/folder/place.ts';
 import type { Manifest } from '../../../backup/targets/repository/points/manifest.ts';
+import { writable } from '../../../backup/targets/repository/repository.ts';
 import { vmsBeside } from '../../../backup/targets/vmsBeside.ts';
 import { ownPath } from '../../../util/ownPath.ts';
 import { exitCodes, reasonOf } from '../exitCodes.ts';
@@ -60,7 +62,13 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
         ? 'Each restore point is a whole image, takes only the room of what changed, and can be deleted at any time.'
         : 'Restore points build on each other, so old ones stay until nothing needs them. On XFS or btrfs each would be whole.';
       const beside = await vmsBeside(platform, folder);
-      const found = { ...made, besideVms: beside, sameDisk: await onSameDisk(platform, resolve(folder)) };
+      const encryption = await platform.images.encryptionOf?.(resolve(folder));
+      const found = {
+        ...made,
+        encryption,
+        besideVms: beside,
+        sameDisk: await onSameDisk(platform, resolve(folder)),
+      };
       const warnings = [
         ...(made.unwritable === undefined ? [] : [reasonOf(made.unwritable)]),
         ...(beside.length === 0
@@ -73,6 +81,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
       answer(context, flags, found, [
         `${folder}: ${size(made.free)} free.`,
         kind,
+        ...(encryption === undefined ? [] : [encryptionText(encryption)]),
         ...warnings.map((text) => `warning: ${text}`),
       ]);
     });
@@ -117,6 +126,12 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
       const summary = `${manifest.vm.name}: restore point ${manifest.name}, ${size(read)} read, ${size(manifest.takes ?? stored)} stored`;
       const { leftOut = [], disks, whyCrash, warnings = [] } = manifest;
       const encrypted = disks.flatMap((disk) => (disk.encrypted === true ? disk.target : []));
+      const storage =
+        encrypted.length === 0
+          ? undefined
+          : await writable(point.repository)
+              .encryption?.()
+              .catch(() => undefined);
       const strangers = (flags.exclude ?? []).filter(
         (name) => !leftOut.some(({ target }) => target === name),
       );
@@ -125,6 +140,9 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
         ...disks.map(describeReading),
         ...leftOut.map((each) => `  ${leftOutText(each)}`),
         ...(encrypted.length === 0 ? [] : [inClearText(encrypted)]),
+        ...(storage === undefined
+          ? []
+          : [`${storage.state === 'not-encrypted' ? 'warning: ' : ''}${encryptionText(storage)}`]),
         ...(whyCrash === undefined ? [] : [`The point is as after a power cut, because ${whyCrash}`]),
         ...[...warnings, ...strangers.map((name) => `The VM has no disk ${name} to exclude.`)].map(
           (text) => `warning: ${text}`,

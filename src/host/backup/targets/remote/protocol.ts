@@ -1,5 +1,6 @@
 import { ProgressType } from 'vscode-jsonrpc/node';
 import { z } from 'zod';
+import { storageEncryptionSchema } from '../../../../contract/backups/encryption.ts';
 import { clusterHostsSchema, pointNameSchema } from '../../../../contract/backups/pointPlace.ts';
 import { errorInfoSchema } from '../../../../contract/errors.ts';
 import { vmUuidSchema } from '../../../../contract/vm/vm.ts';
@@ -66,8 +67,10 @@ export const repositoryCalls = {
     result: z.object({ protocol: count, id: z.string().regex(/^[0-9a-f]{8}$/), folder: path }),
   },
   room: {
-    params: nothing,
+    /** An earlier program ignores that. */
+    params: z.object({ withEncryption: z.boolean().optional() }),
     result: z.object({
+      encryption: storageEncryptionSchema.optional(),
       size: count,
       free: count,
       clones: z.boolean(),

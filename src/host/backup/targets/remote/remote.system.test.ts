@@ -6,10 +6,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { authorizedLine } from '../../../../contract/backups/authorizedLine.ts';
 import type { MachinePlace } from '../../../../contract/backups/machinePlace.ts';
+import { encryptionOf } from '../../../adapters/linux/machine/storageEncryption.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { copyLatest } from '../../run/copyPoint.ts';
 import { restoreDisks } from '../../testing/restores.ts';
-import { images, mib, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
+import { images, mib, runner, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
 import { ServingProgram } from '../../testing/servingProgram.ts';
 import type { Platform } from '../../worker/platform.ts';
 import { openRepository } from '../openRepository.ts';
@@ -129,6 +130,11 @@ describe('a repository on another machine', () => {
     await point.repository.verify(storedDisk(good, point, disk), { signal, onRead });
     expect(read).toBe(SampleRepository.diskSize);
     expect(program.received).toBeLessThan(40 * 1024);
+  });
+
+  it('learns from that machine whether its storage is encrypted', async () => {
+    const there = await encryptionOf(runner, site.folder);
+    expect(await (await program.open(site.folder)).encryption?.()).toEqual(there);
   });
 
   it('returns what was backed up', async () => {

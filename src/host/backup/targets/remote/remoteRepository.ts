@@ -14,6 +14,11 @@ export async function openRemote(connection: RepositoryConnection, name: string)
     name,
     isHere: false,
     room: () => ask('room', {}),
+    encryption: async () =>
+      (await ask('room', { withEncryption: true })).encryption ?? {
+        state: 'unknown',
+        why: 'the machine that has it runs an older Minime',
+      },
     tryWriting: async (bytes) => void (await ask('tryWriting', { bytes })),
     vms: async () => (await ask('vms', {})).vms,
     pointNames: async (uuid) => (await ask('pointNames', { uuid })).names,

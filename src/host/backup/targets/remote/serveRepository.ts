@@ -52,7 +52,13 @@ class Session {
         const { id, folder } = await there();
         return { protocol: REPOSITORY_PROTOCOL, id, folder };
       },
-      room: async () => await (await there()).room(),
+      room: async ({ withEncryption }) => {
+        const repository = await there();
+        return {
+          ...(await repository.room()),
+          ...(withEncryption && { encryption: await repository.encryption?.() }),
+        };
+      },
       tryWriting: async ({ bytes }) => done((await there()).tryWriting(bytes)),
       vms: async () => ({ vms: await (await there()).vms() }),
       pointNames: async ({ uuid }) => ({ names: await (await there()).pointNames(uuid) }),

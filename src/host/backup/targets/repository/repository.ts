@@ -1,3 +1,4 @@
+import type { StorageEncryption } from '../../../../contract/backups/encryption.ts';
 import type { ClusterHosts } from '../../../../contract/backups/pointPlace.ts';
 import { type SealView } from '../../../../contract/backups/vault.ts';
 import { type ErrorInfo, MinimeError } from '../../../../contract/errors.ts';
@@ -58,6 +59,8 @@ export interface ReadableRepository {
 export interface Repository extends ReadableRepository {
   /** Rejects with `not-found` if the repository is not mounted any more. */
   room(): Promise<Room>;
+  /** As the machine that has the folder sees it. Undefined on embedded hosts. */
+  encryption?(): Promise<StorageEncryption | undefined>;
   /** Writes these bytes to stable storage and removes them again, which shows whether and how fast that works. */
   tryWriting(bytes: Buffer): Promise<void>;
   /** Removes a point. Does nothing if it is already gone. */

@@ -19,12 +19,14 @@ export function summaryOf({
   seal,
 }: Pick<Point, 'manifest' | 'seal'>): PointSummary {
   const stored = takes ?? disks.reduce((sum, disk) => sum + disk.stored, 0);
+  const encrypted = disks.flatMap((disk) => (disk.encrypted === true ? disk.target : []));
   return {
     name,
     at: timeOf(name),
     consistency,
     stored,
     targets: disks.map(({ target }) => target),
+    ...(encrypted.length > 0 && { encrypted }),
     number,
     slots,
     seal,
@@ -37,7 +39,7 @@ export function summaryOf({
  * how many points of each VM to return what they stored; 0 for none.
  */
 export async function survey(
-  repository: ReadableRepository & Pick<Repository, 'room'>,
+  repository: ReadableRepository & Pick<Repository, 'room' | 'encryption'>,
   keys: SigningKeys,
   recent = 0,
 ): Promise<RepositorySurvey> {
@@ -78,10 +80,20 @@ export async function survey(
     }
     const users = [...new Set((await usesIn(repository)).map(({ user }) => user.uuid))];
     const sites = recent === 0 ? undefined : await sitesOf(latestOfSites);
+    const encryption = await repository.encryption?.();
     // Last: it rejects if the repository was unmounted meanwhile, so that its VMs do not seem to have no points.
     const room = await repository.room();
     const retention = retentions.length === 0 ? undefined : widest(retentions);
-    return { id: repository.id, ...room, retention, perDay: Math.round(perDay), vms, sites, users };
+    return {
+      id: repository.id,
+      ...room,
+      encryption,
+      retention,
+      perDay: Math.round(perDay),
+      vms,
+      sites,
+      users,
+    };
   });
 }
 

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { backupDiskFolder } from '../../../../../contract/backups/backupDisk.ts';
 import type { Place } from '../../../../../contract/backups/backupWork.ts';
-import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
+import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { NewerError, readStored } from '../../../../../contract/stored/stored.ts';
 import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
@@ -36,7 +36,7 @@ export async function readMarker(folder: string): Promise<{ id: string }> {
     if (await holdsPoints(folder)) throw badMarker(folder, 'is missing');
     throw new NoMarker({
       kind: 'not-found',
-      message: `There is no backup repository in ${folder}.`,
+      message: `${noRepository} ${folder}.`,
       remedy: folder.startsWith(backupDiskFolder(''))
         ? 'Its disk may have moved to another host. Try again. Never mount it yourself: only the cluster may.'
         : `Mount its file system. If there has never been one: vmcl backup init ${folder}`,
@@ -49,6 +49,12 @@ export async function readMarker(folder: string): Promise<{ id: string }> {
 }
 
 class NoMarker extends MinimeError {}
+
+const noRepository = 'There is no backup repository in';
+
+/** True if the folder was reached, and holds none. A machine whose program is missing is `not-found` too. */
+export const isNoRepository = ({ kind, message }: ErrorInfo): boolean =>
+  kind === 'not-found' && message.startsWith(noRepository);
 
 const badMarker = (folder: string, what: string): MinimeError =>
   new NoMarker({
