@@ -15,6 +15,7 @@ import { syncBench } from './sync.ts';
 import { trialBench } from './trial.ts';
 import { vmwareBench } from './vmware.ts';
 import { vmwareFailoverBench } from './vmwareFailover.ts';
+import { yearBench } from './year/year.ts';
 
 /** Runs a benchmark. The last line of output is the result as JSON. Benchmarks never pass or fail. */
 const benches: Record<string, () => Promise<object>> = {
@@ -33,6 +34,7 @@ const benches: Record<string, () => Promise<object>> = {
   vault: vaultBench,
   vmware: vmwareBench,
   'vmware-failover': vmwareFailoverBench,
+  year: yearBench,
 };
 
 const command = new Command('npm run bench --').argument('<name>', Object.keys(benches).join(', ')).parse();
