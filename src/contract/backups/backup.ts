@@ -167,6 +167,8 @@ export const repositorySchema = z.object({
   atOnce: z.number().int().min(1).max(100).optional(),
   /** Maximum rate of all backups to it together, in MiB per second. Absent or 0: that of each job counts alone. */
   limit: count.max(100_000).optional(),
+  /** False: new restore points are not compressed. Those on a file system that clones blocks never are. */
+  compress: z.boolean().optional(),
 });
 export type RepositorySettings = z.infer<typeof repositorySchema>;
 

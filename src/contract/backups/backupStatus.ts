@@ -163,6 +163,8 @@ export const repositoryViewSchema = z.object({
    * watched for long enough.
    */
   perDay: bytes.optional(),
+  /** The most that backups add until their retention is full, if their size stays as it is. Absent if that is not known. */
+  toCome: bytes.optional(),
   /** Bytes in use over time, at most once a day, oldest first. */
   use: z.array(repositoryUseSchema).optional(),
   /** Present for a vault, which has no size. */

@@ -107,6 +107,8 @@ export const surveySchema = z.object({
   clones: z.boolean(),
   /** Bytes that backups add per day, estimated from up to four of the latest points of each VM. */
   perDay: bytes,
+  /** The most that they add until the retention deletes as much. Absent if nothing deletes the points of some VM. */
+  toCome: bytes.optional(),
   vms: z.array(storedVmSchema),
   /** The latest record of each site that has backed up there. Present only with `recent`. */
   sites: z.array(siteRecordSchema).optional(),
@@ -246,8 +248,12 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
 ]);
 export type RestoreTarget = z.infer<typeof restoreTargetSchema>;
 
-/** Rejects with `busy` if this many other backups are being written to the repository, or wait for longer. */
-const atOnce = { atOnce: count.optional() };
+const ofRepository = {
+  /** Rejects with `busy` if this many other backups are being written to the repository, or wait for longer. */
+  atOnce: count.optional(),
+  /** See `RepositorySettings`. */
+  compress: z.boolean().optional(),
+};
 
 /** The restore points of a VM after a new one was made. */
 const afterwards = {
@@ -292,16 +298,20 @@ export const backupWork = {
   'back-up': {
     params: ofVm.extend({
       ...backupOptionsSchema.shape,
-      ...atOnce,
+      ...ofRepository,
       retention: retentionSchema.optional(),
       prunesOthers,
       recovery: recoverySchema.optional(),
       /** Compare every block, whatever change tracking says. Only differences are stored. */
       readAll: z.boolean().optional(),
+      /** Compare no thirtieth of the disks. */
+      skipsCheck: z.boolean().optional(),
     }),
     result: z.object({
       point: pointSummarySchema,
       read: bytes,
+      /** What was read beside that, to check the change tracking. */
+      checked: bytes.optional(),
       warnings: z.array(z.string()).optional(),
       ...afterwards,
     }),
@@ -313,7 +323,7 @@ export const backupWork = {
     params: ofVm.extend({
       toFolder: repositoryPlaceSchema,
       limit: count,
-      ...atOnce,
+      ...ofRepository,
       retention: retentionSchema,
       prunesOthers,
     }),
@@ -449,7 +459,12 @@ export type BackupWorkResult<K extends BackupWorkName> = z.infer<(typeof backupW
  * Progress of the worker process. It writes one JSON document per line; the last one is its result or its
  * error.
  */
-export const workProgressSchema = z.object({ share: z.number().min(0).max(1), read: bytes });
+export const workProgressSchema = z.object({
+  share: z.number().min(0).max(1),
+  read: bytes,
+  /** The new restore point is made, and `share` is that of merging the old ones. */
+  isMerging: z.boolean().optional(),
+});
 export type WorkProgress = z.infer<typeof workProgressSchema>;
 
 /** True if the restored VM has the UUID of the original. */

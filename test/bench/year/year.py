@@ -135,7 +135,7 @@ class Nights:
         self.folder = f'{MOUNT}/repository'
         self.where = {'folder': self.folder, 'vm': guest.domain.UUIDString()}
         self.sums, self.reads, self.missed = {}, [], 0
-        sh(f'umount -q {MOUNT} || true; mkdir -p {MOUNT}; mke2fs -Fq -t ext4 -m 0 {given["device"]}; mount -t ext4 {given["device"]} {MOUNT}')
+        sh(f'mkdir -p {MOUNT}; umount -q {MOUNT} || true; mke2fs -Fq -t ext4 -m 0 {given["device"]}; mount -t ext4 {given["device"]} {MOUNT}')
         if room is not None:
             sh(f'fallocate -l {shutil.disk_usage(MOUNT).free - room} {MOUNT}/ballast')
         self.before, self.peak = used_bytes(), 0
@@ -169,7 +169,7 @@ class Nights:
             self.missed += 1
         else:
             self.sums[result['point']['name']] = hashlib.sha1(b''.join(self.guest.hashes)).digest()
-            self.reads.append(result['read'])
+            self.reads.append(result['read'] + result.get('checked', 0))
             if 'notDeleted' in result:
                 print(f'day {self.day}: {result["notDeleted"]}', file=sys.stderr)
         self.day += 1
@@ -216,9 +216,8 @@ def prepare(given):
     with open(f'{WORK}/clock.cjs', 'w') as file:
         file.write('const now = Date.now; Date.now = () => now() + Number(process.env.AHEAD_MS);')
     make_real_image(f'{WORK}/real.raw', given['dataMib'])
-    env = f'RESTIC_PASSWORD=bench RESTIC_REPOSITORY={WORK}/restic'
-    said = sh(f'export {env}; restic -q init; restic -q --no-cache backup {WORK}/real.raw; du -sB1 {WORK}/restic; rm -r {WORK}/restic')
-    return {'restic': int(said.splitlines()[-1].split()[0])}
+    sh(f'cp --sparse=always {WORK}/real.raw {given["copy"]}')
+    return {}
 
 
 def year(given):

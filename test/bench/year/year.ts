@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { backupDefaults } from '../../../src/contract/backups/defaults.ts';
 import { MiB } from '../../../src/util/units.ts';
 import { BackupSite } from '../../lab/backup/site.ts';
+import { must } from '../../lab/command.ts';
 import { sharedMountPoint } from '../../lab/names.ts';
 import { ownProgram } from '../backup/benchHost.ts';
 import { median, rounded } from '../backup/figures.ts';
@@ -35,7 +36,8 @@ export async function yearBench(): Promise<object> {
   try {
     const run = await prepare(site);
     const { retention } = backupDefaults;
-    const { restic } = await run<{ restic: number }>('prepare', { dataMib });
+    await run('prepare', { dataMib, copy: `${sharedMountPoint}/real.raw` });
+    const restic = await storedByRestic(site.lab.sharedDirectory, 'real.raw');
     const year = await run<Year>('year', { nights, retention });
     const raw = await run<Series>('raw', { nights: rawNights, retention });
     const tight = await run<Series>('tight', { dataMib: dataMib / 2, nights: nights / 4, retention: aWeek });
@@ -62,11 +64,19 @@ export async function yearBench(): Promise<object> {
   }
 }
 
+/** Bytes, with its default compression. It runs on this machine, since lab hosts cannot install it. */
+async function storedByRestic(folder: string, image: string): Promise<number> {
+  const script = `command -v restic >/dev/null || apt-get install -qy --no-install-recommends restic >&2
+    cd "$0"; export RESTIC_PASSWORD=bench RESTIC_REPOSITORY=restic
+    restic -q init >&2; restic -q --no-cache backup "$1" >&2; du -sB1 restic; rm -r restic "$1"`;
+  return Number.parseInt(await must(['sh', '-ec', script, folder, image]), 10);
+}
+
 /** Resolves with what runs a part of `year.py`. */
 async function prepare(site: BackupSite): Promise<<T>(part: string, given: object) => Promise<T>> {
   const { lab, host } = site;
   await site.shell(`set -e; umount ${site.repository}
-    apt-get install --quiet --yes --no-install-recommends python3-libvirt restic e2fsprogs`);
+    apt-get install --quiet --yes --no-install-recommends python3-libvirt e2fsprogs`);
   await copyFile(join(import.meta.dirname, 'year.py'), join(lab.sharedDirectory, 'year.py'));
   const other = process.env.BENCH_PROGRAM;
   if (other !== undefined) await cp(dirname(other), join(lab.sharedDirectory, 'other'), { recursive: true });

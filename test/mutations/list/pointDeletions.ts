@@ -83,8 +83,8 @@ export const pointDeletions: Mutation[] = [
     name: 'prune-during-restore',
     promise: 'Retention stops at a point that a restore has begun to read.',
     file: 'src/host/backup/targets/repository/prune.ts',
-    from: 'if (kept || now < neededUntil)',
-    to: 'if (false)',
+    from: '!kept && now >= neededUntil',
+    to: 'true',
     caughtBy: {
       file: 'src/host/backup/targets/repository/prune.system.test.ts',
       name: 'a restore point stays if a restore begins while others are deleted',
@@ -92,10 +92,10 @@ export const pointDeletions: Mutation[] = [
   },
   {
     name: 'delete-parent',
-    promise: 'An admin cannot delete a point that another builds on.',
+    promise: 'A point that another builds on is deleted only by a merge.',
     file: 'src/host/backup/targets/repository/prune.ts',
-    from: 'above !== undefined',
-    to: 'false',
+    from: 'heirs.length === 0',
+    to: 'true',
     caughtBy: {
       file: 'src/host/backup/targets/repository/prune.system.test.ts',
       name: 'restore points that build on each other > stay while one between them cannot be read',

@@ -10,8 +10,9 @@ import { blockBytes, blockCount, pieceBytes } from './blocks.ts';
 import { fillImage } from './fillImage.ts';
 import { lengthOf, marks, spansOf } from './jobs/job.ts';
 import { scan } from './jobs/scan.ts';
+import { encodeHeader, setPlace } from './qcow2/layout.ts';
+import { Space } from './qcow2/space.ts';
 import { RawImage } from './rawImage.ts';
-import { closingParts } from './writers/qcow2Layout.ts';
 
 let folder = '';
 beforeEach(async () => {
@@ -96,15 +97,15 @@ it.each([32_765, 32_766, 32_767, 65_534])(
   'the reference counts cover %i clusters and themselves',
   async (clusters) => {
     const path = join(folder, 'a.qcow2');
+    const space = new Space();
+    space.takeLast(clusters);
+    const { countList, parts: counts } = space.takeForCounts();
     // Empty tables stand for the data.
-    const tables = new Map(
-      Array.from({ length: 3 }, (_, number) => [number, (clusters - 1 - number) * blockBytes]),
-    );
-    const { length, parts } = closingParts(
-      { size: 2 ** 33, hasSubclusters: false },
-      tables,
-      clusters * blockBytes,
-    );
+    const firstTable = Buffer.alloc(8 * 16);
+    for (const number of [0, 1, 2]) setPlace(firstTable, 8 * number, (clusters - 1 - number) * blockBytes);
+    const header = encodeHeader({ size: 2 ** 33, first: { place: blockBytes, count: 16 }, countList });
+    const parts = [{ position: 0, bytes: header }, { position: blockBytes, bytes: firstTable }, ...counts];
+    const { length } = space;
     const file = await open(path, 'w');
     await file.truncate(length);
     for (const { position, bytes } of parts) await file.write(bytes, 0, bytes.length, position);

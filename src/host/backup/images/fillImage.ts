@@ -4,7 +4,8 @@ import type { Runner } from '../../ports/runner.ts';
 import { openRegular } from '../../util/unfollowing.ts';
 import type { DiskImage } from './image.ts';
 import { pacedImage } from './pacedImage.ts';
-import { openImage, openWithQemu } from './qemuImage.ts';
+import { openChain } from './qcow2/openChain.ts';
+import { openWithQemu } from './qemuImage.ts';
 import { type ImageWriter, plainWriter } from './writers/imageWriter.ts';
 import { OutputFile } from './writers/outputFile.ts';
 import { Qcow2Writer } from './writers/qcow2Writer.ts';
@@ -14,6 +15,8 @@ export interface Filling {
   size: number;
   /** A VM gets a qcow2 image as `qemu-img` makes it by default. */
   of: 'point' | 'vm';
+  /** Only for a point, and only in qcow2. */
+  compresses?: boolean | undefined;
 }
 
 export const isPlainQcow2 = ({ format, secret }: DiskImage): boolean =>
@@ -23,7 +26,7 @@ export const isPlainQcow2 = ({ format, secret }: DiskImage): boolean =>
 export async function fillImage(
   runner: Runner,
   image: DiskImage,
-  { size, of }: Filling,
+  { size, of, compresses = false }: Filling,
   pace?: Pace,
 ): Promise<ImageWriter> {
   const { path, format, backing } = image;
@@ -43,7 +46,7 @@ export async function fillImage(
   };
   return new Qcow2Writer(
     file,
-    { size, hasSubclusters: of === 'point', backing: named },
-    backing && (async () => pacedImage(await openImage(runner, backing, 'r'), pace)),
+    { size, hasSubclusters: of === 'point', backing: named, compresses },
+    backing && (async () => pacedImage(await openChain(runner, backing), pace)),
   );
 }

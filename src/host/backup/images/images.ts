@@ -12,6 +12,8 @@ import type { DiskImage, Image, ImageFile, ImageFormat, ServedImage } from './im
 import { backingOptions, canClone, createImage, makeImage, setCowExtentSize } from './makeImage.ts';
 import { pacedImage } from './pacedImage.ts';
 import type { PaceOfPath } from './paces.ts';
+import type { OpenFolding } from './qcow2/fold/openFolding.ts';
+import { openChain } from './qcow2/openChain.ts';
 import { openImage, serveImage } from './qemuImage.ts';
 import { RawImage } from './rawImage.ts';
 import type { ImageWriter } from './writers/imageWriter.ts';
@@ -56,6 +58,10 @@ export interface Images {
   /** Tells where an image may hold anything but zeros. Undefined if that cannot be told here. */
   allocation?(file: ImageFile): Promise<Allocation>;
   open(file: DiskImage, mode: 'r' | 'r+'): Promise<Image>;
+  /** See `openStoredImage`. Undefined on embedded hosts, whose images do not build on each other. */
+  openChain?(file: ImageFile): Promise<Image>;
+  /** See `OpenFolding`. Undefined on embedded hosts too. */
+  readonly openFolding?: OpenFolding;
   /** See `openWriter`. Undefined on embedded hosts, which only have `open`, and keep no fingerprints. */
   fill?(file: DiskImage, filling: Filling): Promise<ImageWriter>;
   /** Undefined if VMs can use whatever this program can, as on embedded hosts. */
@@ -69,6 +75,10 @@ export interface Images {
 /** Opens an image that `make` has just begun. */
 export const openWriter = async (images: Images, file: DiskImage, filling: Filling): Promise<ImageWriter> =>
   (await images.fill?.(file, filling)) ?? plainWriter(await images.open(file, 'r+'));
+
+/** Opens a disk of a restore point for reading. */
+export const openStoredImage = (images: Images, file: ImageFile): Promise<Image> =>
+  images.openChain?.(file) ?? images.open(file, 'r');
 
 /** Creates an empty disk for a VM, and opens it. */
 export async function createWriter(images: Images, file: DiskImage, size: number): Promise<ImageWriter> {
@@ -98,10 +108,18 @@ export const qemuImages = (runner: Runner, paceOf: PaceOfPath = async () => unde
   layer: ({ backing, ...file }, size) =>
     createImage(runner, file, size, backingOptions(urlOf(backing), 'raw')),
   allocation: async (file) => {
+    const chain = file.format === 'qcow2' ? await openChain(runner, file) : undefined;
+    if (chain?.allocation !== undefined) return { extents: chain.allocation, close: () => chain.close() };
+    await chain?.close();
     const { client, close } = await serveImage(runner, file, 'r', ['--read-only'], 'base:allocation');
     return { extents: (offset, length) => client.extents(offset, length, 'all'), close };
   },
   open: async (file, mode) => pacedImage(await openImage(runner, file, mode), await paceOf(file.path)),
+  openChain: async (file) => pacedImage(await openChain(runner, file), await paceOf(file.path)),
+  openFolding: async (file) => {
+    const { openFolding } = await import('./qcow2/fold/openFolding.ts');
+    return await openFolding(runner, file, await paceOf(file.path));
+  },
   vmFormat: 'qcow2',
   at: ownPath,
 });

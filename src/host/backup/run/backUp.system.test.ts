@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
-import { dayMs } from '../../../util/units.ts';
 import { findPoint } from '../../api/cli/backup/findPoints.ts';
 import { FakeHost } from '../../testing/fakeHost.ts';
 import type { BackupSource } from '../sources/source.ts';
@@ -72,23 +71,32 @@ async function backUp(params: object = {}) {
   return { ...done, point, manifest: point.manifest };
 }
 
-it('all disks begin a new chain together, so old points go although a disk came later', async () => {
-  const counts: number[] = [];
-  for (let count = 1; count <= 33; count++) {
-    if (count === 29) disks.set('vdb', new MemoryDisk(mib));
-    counts.push((await backUp({ retention: keeping(3) })).points);
+it('the retention keeps a chain as short as itself, and never writes a second whole image', async () => {
+  const whole = [];
+  for (let count = 1; count <= 8; count++) {
+    if (count === 5) disks.set('vdb', new MemoryDisk(mib));
+    for (const disk of disks.values()) disk.write(count * 8192, randomBytes(4096));
+    const { points, manifest } = await backUp({ retention: keeping(3) });
+    expect(points).toBe(Math.min(count, 3));
+    whole.push(
+      ...manifest.disks.flatMap(({ target, image }) => (image.parent === null ? `${target} ${count}` : [])),
+    );
   }
-  expect(counts.slice(-2)).toEqual([32, 3]);
-}, 60_000);
+  expect([whole, await site.verdicts()]).toEqual([
+    ['vda 1', 'vdb 5'],
+    [true, true, true],
+  ]);
+});
 
 it('a job deletes points that it did not make only on the word of an admin, and records its retention', async () => {
   const others = [await backUp(), await backUp()].map(({ manifest }) => manifest.name);
   const job = { retention: keeping(1), prunesOthers: false };
-  await site.backUp('all', { full: true });
+  site.at = fake.now - 3599_500;
+  const full = await site.backUp('all', { full: true });
   const first = await backUp(job);
   expect(first).toMatchObject({ deleted: 0, manifest: { madeBy: { retention: keeping(1) } } });
-  expect(first.held?.toSorted()).toEqual(others);
-  expect(await backUp({ ...job, prunesOthers: true })).toMatchObject({ deleted: 2, held: undefined });
+  expect(first.held?.toSorted()).toEqual([...others, full.manifest.name]);
+  expect(await backUp({ ...job, prunesOthers: true })).toMatchObject({ points: 1, held: undefined });
 });
 
 it('a disk that cannot be read costs the others nothing, and the last point that has it stays', async () => {
@@ -112,18 +120,6 @@ it('a sample finds that the tracking has missed changes', async () => {
   const { warnings, point } = await backUp();
   expect(warnings).toEqual([expect.stringContaining('vda had changes that were not tracked')]);
   expect((await site.readBack(point)).equals(site.disk.content)).toBe(true);
-});
-
-it('a disk is read whole once a month, which stores nothing', async () => {
-  await backUp();
-  const reads = [];
-  for (const days of [29, 2, 29]) {
-    fake.now += days * dayMs;
-    const { manifest, warnings } = await backUp();
-    expect([manifest.disks[0]?.stored, warnings]).toEqual([0, undefined]);
-    reads.push(manifest.disks[0]?.read.what);
-  }
-  expect(reads).toEqual(['changes', 'all', 'changes']);
 });
 
 it('an older point is never taken instead of the latest, and one whose chain is broken is not offered', async () => {

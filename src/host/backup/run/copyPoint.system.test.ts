@@ -124,7 +124,7 @@ describe('a copy of a restore point', () => {
     };
     fake.documents.set('backups-1', JSON.stringify({ editedAt: fake.now + 1 }));
     expect(await copyNext()).toMatchObject({ points: 4, deleted: 0 });
-    expect(await copyNext()).toMatchObject({ points: 3, deleted: 2 });
+    expect(await copyNext()).toMatchObject({ points: 1, deleted: 4 });
   });
 
   it('leaves a backup to the same repository alone, and is made after it', async () => {

@@ -33,6 +33,8 @@ export interface CopyTaskOptions {
   limit: number;
   /** What the job keeps, for the record. Undefined if no job makes this copy. */
   retention?: Retention | undefined;
+  /** Default: true. */
+  compress?: boolean | undefined;
   /** See `inTurn`. */
   maxConcurrent?: number | undefined;
   signal: AbortSignal;
@@ -74,7 +76,7 @@ export async function copyLatest(
         return { point: before, read: 0, made: false };
       const write = async (): Promise<CopyTaskReport> => {
         const place = { repository: to, uuid, keys };
-        const writer = await PointWriter.begin(place, { full: false, signal: options.signal });
+        const writer = await PointWriter.begin(place, { compress: options.compress, signal: options.signal });
         try {
           // Another host may have copied it while this one waited.
           if (writer.last !== undefined && isCopied(point, writer.last, host.clock.now()))

@@ -24,10 +24,10 @@ interface Options {
 }
 
 /**
- * Names a writer of restore points. For each VM, a host runs only one backup and one copy at a time (`exclusively`). So
- * what a writer of the same name has left is from one that is dead.
+ * Names a writer of restore points. For each VM, a host runs only one backup, one copy and one merge at a time
+ * (`exclusively`). So what a writer of the same name has left is from one that is dead.
  */
-export async function writerOf(host: Host, work: 'backup' | 'copy'): Promise<string> {
+export async function writerOf(host: Host, work: 'backup' | 'copy' | 'merge'): Promise<string> {
   return sha256(Buffer.from([await ownerOf(host), await nodeNameOf(host), work].join('\n'))).slice(0, 32);
 }
 
@@ -123,7 +123,7 @@ export async function leaveQueue(
 const occupied = ({ name }: Repository): MinimeError =>
   new MinimeError({
     kind: 'busy',
-    message: `Another backup or copy of this VM is being written to ${name}.`,
+    message: `Another backup or copy of this VM is being written to ${name}, or its restore points are being merged.`,
     remedy: 'Wait until that has finished.',
   });
 

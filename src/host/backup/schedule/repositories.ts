@@ -133,7 +133,7 @@ export class Repositories {
     return repositories.map(({ name, folder }) => {
       const { survey, error } = this.#looks.get(name) ?? {};
       if (survey === undefined) return { name, folder, ...(error === undefined ? {} : { error }) };
-      const { id, source, sameDisk, encryption, size, free, clones, perDay, unwritable } = survey;
+      const { id, source, sameDisk, encryption, size, free, clones, perDay, toCome, unwritable } = survey;
       const use = usesOf(id);
       return {
         name,
@@ -145,7 +145,8 @@ export class Repositories {
         size,
         free,
         clones,
-        perDay: growthPerDay(use) ?? perDay,
+        perDay: growthPerDay(use) ?? (toCome === 0 ? 0 : perDay),
+        toCome,
         use: [...use],
         error: unwritable,
       };

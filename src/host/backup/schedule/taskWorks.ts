@@ -350,9 +350,9 @@ const pruningOf = (
 
 /** `limit`: that of the job. Each backup gets an equal share of the rate that the repository allows. */
 function limitsOf(
-  { atOnce = backupDefaults.maxConcurrent, limit: together = 0 }: RepositorySettings,
+  { atOnce = backupDefaults.maxConcurrent, limit: together = 0, compress }: RepositorySettings,
   limit = backupDefaults.limit,
-): { limit: number; atOnce: number } {
+): { limit: number; atOnce: number; compress: boolean | undefined } {
   const limits = [limit, Math.ceil(together / atOnce)].filter((rate) => rate > 0);
-  return { limit: limits.length === 0 ? 0 : Math.min(...limits), atOnce };
+  return { limit: limits.length === 0 ? 0 : Math.min(...limits), atOnce, compress };
 }

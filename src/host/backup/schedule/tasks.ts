@@ -204,6 +204,11 @@ export class Tasks {
       const { share, read } = progress;
       delete entry.task.waitsFor;
       entry.task.share = share;
+      if (progress.isMerging === true) {
+        delete entry.task.rate;
+        entry.task.waitsFor = 'Restore points that are no longer kept are being merged into the next ones.';
+        return onChange('progress');
+      }
       const spent = clock.elapsed() - counted.at;
       if (spent >= rateMs) {
         entry.task.rate = Math.round(((read - counted.read) / spent) * 1000);

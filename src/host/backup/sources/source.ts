@@ -79,6 +79,13 @@ export interface DiskSnapshot {
   whyCrash?: string | undefined;
   /** VMware's slots, by target. */
   slots?: Record<string, string>;
+  /** Absent if a long backup cannot be divided among several snapshots (`../run/slices.ts`). */
+  slicing?: {
+    /** How long the first of them lasts. */
+    firstMs: number;
+    /** True once what the guest has overwritten takes so much room that this one should end. */
+    isCrowded?: () => Promise<boolean>;
+  };
   /** Rejects with `storage`, `unsupported`, `not-found` or `not-permitted` if only this disk cannot be read. */
   open(target: string, what: 'changes' | 'all'): Promise<DiskView>;
   /**

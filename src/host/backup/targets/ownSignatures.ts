@@ -19,10 +19,12 @@ export async function withOwnSignatures(repository: Repository, state: string): 
   const nameOf = ({ uuid, name }: PointPlace): string => encodeURIComponent(`${uuid}_${name}`);
   return {
     ...repository,
-    read: (at, file) =>
-      file === signature && kept.has(nameOf(at))
-        ? readFile(join(folder, nameOf(at)))
-        : repository.read(at, file),
+    read: async (at, file) => {
+      if (file !== signature || !kept.has(nameOf(at))) return await repository.read(at, file);
+      // A merge may have signed the point anew since.
+      const there = await repository.read(at, file).catch(() => Buffer.alloc(0));
+      return Buffer.concat([await readFile(join(folder, nameOf(at))), Buffer.from('\n'), there]);
+    },
     note: async (at, file, bytes) => {
       if (file !== signature || bytes === null) return await repository.note(at, file, bytes);
       try {

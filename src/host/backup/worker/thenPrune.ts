@@ -1,17 +1,19 @@
 import { z } from 'zod';
 import type { Retention } from '../../../contract/backups/backup.ts';
-import type { BackupWorkResult } from '../../../contract/backups/backupWork.ts';
+import type { BackupWorkResult, WorkProgress } from '../../../contract/backups/backupWork.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Host } from '../../host.ts';
 import { parseJson } from '../../util/json.ts';
 import { Revisions } from '../../util/revisions.ts';
 import { ownerOf } from '../run/inTurn.ts';
+import { mergerOf } from '../run/merger.ts';
 import { allPoints } from '../targets/findPoints.ts';
 import type { Storage } from '../targets/openRepository.ts';
 import { recordPoints } from '../targets/recordedPoints.ts';
 import type { Point } from '../targets/repository/points/points.ts';
 import { isSlowToClone } from '../targets/repository/points/slowToClone.ts';
-import { disposable, notOfJobs, prune } from '../targets/repository/prune.ts';
+import { disposable, finishMerges, notOfJobs, prune } from '../targets/repository/prune.ts';
+import { type MergeOptions, writable } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
 
 interface Pruning {
@@ -19,9 +21,19 @@ interface Pruning {
   vm: string;
   retention: Retention | undefined;
   prunesOthers: boolean | undefined;
+  merging: MergeOptions;
 }
 
 type Afterwards = Omit<BackupWorkResult<'copy'>, 'point' | 'read' | 'made' | 'warnings'>;
+
+/** Reports merges as the progress of a task. */
+export const mergeOptions = (task: {
+  signal: AbortSignal;
+  onProgress: (progress: WorkProgress) => void;
+}): MergeOptions => ({
+  signal: task.signal,
+  onProgress: (share) => task.onProgress({ share, read: 0, isMerging: true }),
+});
 
 /** Waits for a new restore point, then deletes what the retention no longer keeps. If that fails, the point is good all the same. */
 export async function thenPrune<T>(
@@ -41,7 +53,7 @@ export async function thenPrune<T>(
 
 async function applyRetention(
   storage: Storage,
-  { folder, vm, retention, prunesOthers }: Pruning,
+  { folder, vm, retention, prunesOthers, merging }: Pruning,
   since: number,
 ): Promise<Afterwards> {
   const { host, images } = storage;
@@ -50,15 +62,18 @@ async function applyRetention(
   // Embedded hosts would make whole copies.
   const isSlow = images.fill !== undefined && isSlowToClone(points.good.map(({ manifest }) => manifest));
   const found = { points: points.good.length, deleted: 0, isSlowToClone: isSlow || undefined };
-  if (retention === undefined) return found;
   try {
+    const merger = mergerOf(host, writable(repository), merging);
     // The next backup deletes them.
-    if (await mayHaveChanged(host, since)) return found;
+    if (retention === undefined || (await mayHaveChanged(host, since))) {
+      await withExplainedErrors(repository, () => finishMerges(points, merger));
+      return found;
+    }
     const [now, isSpared] = [host.clock.now(), notOfJobs(await ownerOf(host), prunesOthers)];
-    const held = (await disposable(points, retention, now))
+    const held = (await disposable(points, retention, now, { merges: merger !== undefined }))
       .filter(isSpared)
       .map(({ manifest }) => manifest.name);
-    const pruning = (): Promise<Point[]> => prune(points, retention, now, isSpared);
+    const pruning = (): Promise<Point[]> => prune(points, retention, now, { isSpared, merger });
     const { length: deleted } = await withExplainedErrors(repository, pruning);
     return { ...found, points: found.points - deleted, deleted, held: held.length === 0 ? undefined : held };
   } catch (error) {

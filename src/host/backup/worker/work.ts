@@ -31,6 +31,7 @@ import { backUp } from '../run/backUp.ts';
 import { compareVmware } from '../run/compareVmware.ts';
 import { copyLatest } from '../run/copyPoint.ts';
 import { leaveQueue } from '../run/inTurn.ts';
+import { mergerOf, mergeWaits } from '../run/merger.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
 import { onSameDisk, storageOfRepository } from '../targets/onSameDisk.ts';
@@ -40,7 +41,7 @@ import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
 import { changesIn } from '../targets/repository/images/changes.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { readBoot, readScreen } from '../targets/repository/points/bootNotes.ts';
-import { type Point, restorable, storedDisk } from '../targets/repository/points/points.ts';
+import { isDeleted, type Point, restorable, storedDisk } from '../targets/repository/points/points.ts';
 import { foreignVms, trustAll } from '../targets/repository/points/trust.ts';
 import { deletePoint, endUsesOf, keep } from '../targets/repository/prune.ts';
 import type { PointUse, Repository } from '../targets/repository/repository.ts';
@@ -52,7 +53,7 @@ import { leastVerified, verify } from '../targets/repository/verify.ts';
 import { writeRate } from '../targets/repository/writeRate.ts';
 import { vmsBeside } from '../targets/vmsBeside.ts';
 import type { Platform } from './platform.ts';
-import { thenPrune } from './thenPrune.ts';
+import { mergeOptions, thenPrune } from './thenPrune.ts';
 
 export interface WorkOptions {
   signal: AbortSignal;
@@ -68,6 +69,8 @@ type Workers = {
 
 /** Short, since a console waits for the answer. */
 const trustMs = 10_000;
+/** Likewise. The point is gone by then, and the next backup finishes its merge. */
+const mergeMs = 30_000;
 
 /** Implements the tasks listed in `contract/backups/backupWork.ts`. */
 export function workers(platform: Platform): Workers {
@@ -156,24 +159,34 @@ export function workers(platform: Platform): Workers {
         maxConcurrent,
         ...options,
       });
-      const [{ point, read }, pruned] = await thenPrune(platform, making, {
+      const [{ point, read, checked }, pruned] = await thenPrune(platform, making, {
         folder,
         vm,
         retention,
         prunesOthers,
+        merging: mergeOptions(options),
       });
-      return { point: summaryOf(point), read, warnings: point.manifest.warnings, ...pruned };
+      return { point: summaryOf(point), read, checked, warnings: point.manifest.warnings, ...pruned };
     },
     copy: async (
-      { folder: from, vm, toFolder: to, limit, atOnce: maxConcurrent, retention, prunesOthers },
+      { folder: from, vm, toFolder: to, limit, atOnce: maxConcurrent, retention, prunesOthers, compress },
       options,
     ) => {
-      const copying = copyLatest(platform, vm, { from, to, limit, retention, maxConcurrent, ...options });
+      const copying = copyLatest(platform, vm, {
+        from,
+        to,
+        limit,
+        retention,
+        maxConcurrent,
+        compress,
+        ...options,
+      });
       const [{ point, read, made }, pruned] = await thenPrune(platform, copying, {
         folder: to,
         vm,
         retention,
         prunesOthers,
+        merging: mergeOptions(options),
       });
       const warnings = made ? point.manifest.warnings : undefined;
       return { point: summaryOf(point), read, made, warnings, ...pruned };
@@ -294,7 +307,14 @@ export function workers(platform: Platform): Workers {
     delete: async ({ folder, vm, point }) => {
       const { repository, ...points } = await allOf(folder, vm);
       const at = { uuid: vm, name: point };
-      await withExplainedErrors(repository, () => deletePoint(writable(repository), points, at));
+      const signal = AbortSignal.timeout(mergeMs);
+      const merger = mergerOf(host, writable(repository), { signal, onProgress: () => undefined });
+      try {
+        await withExplainedErrors(repository, () => deletePoint(writable(repository), points, at, merger));
+      } catch (error) {
+        if (!signal.aborted) throw error;
+        if (!(await isDeleted(repository, at))) throw mergeWaits(point);
+      }
       return {};
     },
   };

@@ -30,7 +30,15 @@ export async function pass(
   { freeze = true, readAll = false } = {},
 ): Promise<BackupWorkResult<'back-up'> & { seconds: number }> {
   const { host, move, signal, show } = step;
-  const params = { folder: await repositoryOf(step), vm: move.uuid, limit: 0, freeze, readAll };
+  // A move compares every block once, and its last pass runs while the VM is off.
+  const params = {
+    folder: await repositoryOf(step),
+    vm: move.uuid,
+    limit: 0,
+    freeze,
+    readAll,
+    skipsCheck: true,
+  };
   return await givingWay(step, async () => {
     show(what);
     const start = host.clock.elapsed();

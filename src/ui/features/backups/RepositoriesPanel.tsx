@@ -153,7 +153,18 @@ function Space({ repository: { name, size, free } }: { repository: Repository })
 
 /** Facts about a repository, one sentence each. */
 function factsOf(repository: Repository): string[] {
-  const { through, unusableOn, error, clones, encryption, holder, perDay = 0, use = [] } = repository;
+  const {
+    through,
+    unusableOn,
+    error,
+    clones,
+    encryption,
+    holder,
+    perDay = 0,
+    toCome = 0,
+    free = 0,
+    use = [],
+  } = repository;
   // Only a repository on a disk has a holder.
   const held = holder === undefined ? [] : [holder === null ? words.heldByNone : words.heldBy(holder)];
   if (through === null || error !== undefined)
@@ -163,6 +174,7 @@ function factsOf(repository: Repository): string[] {
     ...(unusableOn.length === 0 ? [] : [words.missingOn(unusableOn)]),
     clones === true ? words.complete : words.chained,
     ...(perDay > 0 ? [words.growth(formatBytes(perDay), daysLeft(repository))] : []),
+    ...(perDay > 0 && toCome > 0 ? [words.toCome(formatBytes(toCome), toCome < free)] : []),
     ...(perDay === 0 && use.length >= stableDays ? [words.stable] : []),
     ...(encryption === undefined ? [] : [encryptionText(encryption)]),
   ];

@@ -1,5 +1,7 @@
 import { Radio } from '@patternfly/react-core';
 import { type ComponentProps, useEffectEvent, useId, useLayoutEffect, useRef } from 'react';
+import { backupDefaults } from '../../../contract/backups/defaults.ts';
+import { keptBytes } from '../../../contract/backups/retentionSpace.ts';
 import { type CallInput } from '../../../contract/console-api/consoleApi.ts';
 import { type FolderUse, foldersFor } from '../../../planner/folders.ts';
 import { formatBytes } from '../../../util/words.ts';
@@ -33,7 +35,8 @@ interface FolderFieldProps extends ComponentProps<typeof TextField> {
 export function FolderField({ on, use = 'disks', needed: given, proposes, ...field }: FolderFieldProps) {
   const id = useId();
   const { places, error } = usePlaces(on);
-  const needed = given ?? (use.endsWith('backups') ? places?.vmBytes : undefined) ?? 0;
+  const disks = given ?? (use.endsWith('backups') ? places?.vmBytes : undefined) ?? 0;
+  const needed = use.endsWith('backups') ? keptBytes(disks, backupDefaults.retention) : disks;
   const { offered, best } = foldersFor(use, places?.folders ?? [], needed);
   const box = useRef<HTMLDivElement>(null);
   const propose = useEffectEvent((path: string) => {
@@ -52,7 +55,10 @@ export function FolderField({ on, use = 'disks', needed: given, proposes, ...fie
           ? error === null
             ? words.asking
             : words.unknown(error.message)
-          : needed > 0 && words.needed(formatBytes(needed))}
+          : needed > 0 &&
+            (needed === disks
+              ? words.needed(formatBytes(disks))
+              : words.kept(formatBytes(disks), formatBytes(needed)))}
       </p>
       <Bounded rows={offered.length} label={words.title}>
         {offered.map(({ path, free, beside, kind }, index) => {

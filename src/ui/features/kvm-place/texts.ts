@@ -16,6 +16,8 @@ export const folders = {
   asking: 'Asking the host for its mounts and pools',
   unknown: (why: string) => `Its mounts and pools are not known. ${why}`,
   needed: (size: string) => `The disks take ${size}.`,
+  kept: (disks: string, size: string) =>
+    `The disks take ${disks}. If 1 % changes a day, the default retention keeps about ${size}, and less if the data compresses.`,
   silent: 'does not answer',
   free: (size: string, isTooLittle: boolean) => `${isTooLittle ? 'only ' : ''}${size} free`,
   beside: { vms: 'on the same storage as VMs', system: 'on the system disk' },

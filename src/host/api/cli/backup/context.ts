@@ -72,3 +72,13 @@ export function progressLines({ terminal }: BackupContext, { json }: JsonFlag): 
     terminal.error.write(`${disk}: ${Math.floor(100 * share)} %, ${rate}/s, about ${secondsLeft} s left\n`);
   };
 }
+
+/** Like `progressLines`, for merges of restore points. */
+export function mergeLines({ terminal }: BackupContext, { json }: JsonFlag): (share: number) => void {
+  let last = performance.now();
+  return (share) => {
+    if (json === true || performance.now() - last < everyMs) return;
+    last = performance.now();
+    terminal.error.write(`Merging restore points: ${Math.floor(100 * share)} %\n`);
+  };
+}

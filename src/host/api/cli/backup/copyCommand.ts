@@ -22,6 +22,7 @@ interface CopyTaskFlags {
   repository: string;
   to: string;
   limit: number;
+  compress: boolean;
   json?: boolean;
 }
 
@@ -40,9 +41,10 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
       toNumber,
       0,
     )
+    .option('--no-compress', 'do not compress what is stored in the other repository')
     .option(...jsonOption)
     .action(async (vm: string | undefined, flags: CopyTaskFlags) => {
-      const { repository, to, limit, json } = flags;
+      const { repository, to, limit, compress, json } = flags;
       const onProgress = progressLines(context, flags);
       const found = await findPoints(platform, { repository }, vm);
       const copied: object[] = [];
@@ -52,7 +54,7 @@ export function addCopyCommand(backup: Command, context: BackupContext): void {
         if (json !== true) terminal.output.write(`${text}\n`);
       };
       await untilStopped(async (signal) => {
-        const options = { from: repository, to, limit, signal, onProgress };
+        const options = { from: repository, to, limit, compress, signal, onProgress };
         for (const { good } of found) {
           const of = good.at(-1)?.manifest.vm;
           if (of === undefined) continue;

@@ -32,11 +32,12 @@ export async function findPoints(
   throw new MinimeError({ kind: 'not-found', message: `${repository.name} has no restore point of ${vm}.` });
 }
 
-const isOf = (vm: string, { good, bad }: Points): boolean =>
-  good.some(({ manifest }) => manifest.vm.uuid === vm || manifest.vm.name === vm) ||
+const isOf = (vm: string, { good, bad, leaving = [] }: Points): boolean =>
+  [...good, ...leaving].some(({ manifest }) => manifest.vm.uuid === vm || manifest.vm.name === vm) ||
   bad.some(({ uuid, vmName }) => uuid === vm || vmName === vm);
 
-const uuidOf = ({ good, bad }: Points): string | undefined => good[0]?.manifest.vm.uuid ?? bad[0]?.uuid;
+const uuidOf = ({ good, bad, leaving = [] }: Points): string | undefined =>
+  (good[0] ?? leaving[0])?.manifest.vm.uuid ?? bad[0]?.uuid;
 
 /** All points of one VM. Of several that had this name, the one that has it on this host now; otherwise rejects with `invalid-input`. */
 export async function findVm(storage: Storage, options: FindOptions, vm: string): Promise<Points> {

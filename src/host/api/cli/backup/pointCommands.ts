@@ -3,12 +3,14 @@ import type { Retention } from '../../../../contract/backups/backup.ts';
 import { lockText } from '../../../../contract/backups/vault.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { size } from '../../../../util/words.ts';
+import { mergerOf } from '../../../backup/run/merger.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { readBoot } from '../../../backup/targets/repository/points/bootNotes.ts';
-import { type Point, restorable } from '../../../backup/targets/repository/points/points.ts';
+import { type Point, restorable, unfinishedOf } from '../../../backup/targets/repository/points/points.ts';
 import { trustAll } from '../../../backup/targets/repository/points/trust.ts';
 import { disposable, keep, prune } from '../../../backup/targets/repository/prune.ts';
+import { writable } from '../../../backup/targets/repository/repository.ts';
 import { withExplainedErrors } from '../../../backup/targets/repository/trouble.ts';
 import { verify } from '../../../backup/targets/repository/verify.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -18,6 +20,7 @@ import {
   anyKeyOption,
   type BackupContext,
   jsonOption,
+  mergeLines,
   repositoryCommand,
   toNumber,
 } from './context.ts';
@@ -48,15 +51,22 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
           boot: flags.json && (await readBoot(point)),
         })),
       );
+      const unfinished = found
+        .flatMap((each) => unfinishedOf(each).slice(-1))
+        .map(({ manifest: { vm: of, name } }) => ({ vm: of, name }));
       const lines = [
         ...describeAll(points),
+        ...unfinished.map(
+          ({ vm: of, name }) =>
+            `${of.name}  ${name}  is no restore point yet: the next backup goes on from it, or "vmcl backup delete" removes it`,
+        ),
         ...damaged.map(({ problem }) => `error: ${problem}`),
         ...new Set(damaged.flatMap(({ remedy }) => remedy ?? [])),
       ];
       answer(
         context,
         flags,
-        { points: shown, damaged },
+        { points: shown, damaged, unfinished: unfinished.length === 0 ? undefined : unfinished },
         lines,
         damaged.length === 0 ? exitCodes.done : exitCodes.partly,
       );
@@ -145,10 +155,15 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
       for (const points of await findPoints(platform, { repository }, vm)) {
         const [first] = points.good;
         if (first === undefined) continue;
+        const [there, now] = [writable(first.repository), host.clock.now()];
+        const pruning = (signal: AbortSignal): Promise<Point[]> =>
+          prune(points, retention, now, {
+            merger: mergerOf(host, there, { signal, onProgress: mergeLines(context, flags) }),
+          });
         old.push(
           ...(yes === true
-            ? await withExplainedErrors(first.repository, () => prune(points, retention, host.clock.now()))
-            : await disposable(points, retention, host.clock.now())),
+            ? await withExplainedErrors(there, () => untilStopped(pruning))
+            : await disposable(points, retention, now, { merges: there.merging !== undefined })),
         );
       }
       const names = old.map(({ manifest }) => ({ vm: manifest.vm, name: manifest.name }));

@@ -3,15 +3,25 @@ import { encryptionText } from '../../../../contract/backups/encryption.ts';
 import { timeOf } from '../../../../contract/backups/retention.ts';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { size } from '../../../../util/words.ts';
+import { mergerOf } from '../../../backup/run/merger.ts';
 import { missing } from '../../../backup/targets/findPoints.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
+import { unfinishedOf } from '../../../backup/targets/repository/points/points.ts';
 import { deletePoint } from '../../../backup/targets/repository/prune.ts';
 import { notInVault } from '../../../backup/targets/repository/repository.ts';
 import { survey } from '../../../backup/targets/repository/survey.ts';
 import { withExplainedErrors } from '../../../backup/targets/repository/trouble.ts';
 import { reasonOf } from '../exitCodes.ts';
-import { answer, anyKeyOption, type BackupContext, jsonOption, repositoryCommand } from './context.ts';
+import { untilStopped } from '../untilStopped.ts';
+import {
+  answer,
+  anyKeyOption,
+  type BackupContext,
+  jsonOption,
+  mergeLines,
+  repositoryCommand,
+} from './context.ts';
 import { type FindOptions, findVm } from './findPoints.ts';
 
 interface RepositoryFlags extends FindOptions {
@@ -58,13 +68,21 @@ export function addRepositoryCommands(backup: Command, context: BackupContext): 
       const points = await findVm(platform, flags, vm);
       const { good, bad } = points;
       const uuid =
-        good.find(({ manifest }) => manifest.name === name)?.manifest.vm.uuid ??
+        [...good, ...unfinishedOf(points)].find(({ manifest }) => manifest.name === name)?.manifest.vm.uuid ??
         bad.find((point) => point.name === name)?.uuid;
       if (uuid === undefined) throw missing(name, undefined);
       if (isVaultPlace(flags.repository)) throw notInVault(flags.repository);
       if (flags.yes === true) {
         const repository = await openRepository(platform, flags.repository);
-        await withExplainedErrors(repository, () => deletePoint(repository, points, { uuid, name }));
+        const onProgress = mergeLines(context, flags);
+        const deleting = (signal: AbortSignal): Promise<void> =>
+          deletePoint(
+            repository,
+            points,
+            { uuid, name },
+            mergerOf(platform.host, repository, { signal, onProgress }),
+          );
+        await withExplainedErrors(repository, () => untilStopped(deleting));
       }
       const deleted = flags.yes === true;
       const moment = new Date(timeOf(name)).toISOString();

@@ -8,6 +8,7 @@ import { MinimeError } from '../../../../contract/errors.ts';
 import { MiB } from '../../../../util/units.ts';
 import { firstOf, size } from '../../../../util/words.ts';
 import { backUp } from '../../../backup/run/backUp.ts';
+import { mergeParts } from '../../../backup/run/merger.ts';
 import { libvirtSource } from '../../../backup/sources/libvirt/libvirtSource.ts';
 import { stopBackups } from '../../../backup/sources/libvirt/stop.ts';
 import { withVmware } from '../../../backup/sources/vmware/withVmware.ts';
@@ -25,6 +26,7 @@ import {
   type BackupContext,
   type JsonFlag,
   jsonOption,
+  mergeLines,
   progressLines,
   repositoryCommand,
   toNumber,
@@ -33,6 +35,7 @@ import {
 interface RunFlags {
   repository: string;
   full?: boolean;
+  compress: boolean;
   freeze: boolean;
   trackInMemory: boolean;
   exclude?: string[];
@@ -60,7 +63,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
       const made = await makeRepository(platform.images, resolve(folder), flags.onSystemDisk === true);
       const kind = made.clones
         ? 'Each restore point is a whole image, takes only the room of what changed, and can be deleted at any time.'
-        : 'Restore points build on each other, so old ones stay until nothing needs them. On XFS or btrfs each would be whole.';
+        : 'Restore points are compressed and build on each other. One that is deleted is merged into the next.';
       const beside = await vmsBeside(platform, folder);
       const encryption = await platform.images.encryptionOf?.(resolve(folder));
       const found = {
@@ -92,6 +95,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
     'back up a VM (name or uuid): reads what changed since its last restore point',
   )
     .option('--full', 'reuse nothing from earlier restore points')
+    .option('--no-compress', 'do not compress what is stored')
     .option('--no-freeze', 'do not have the guest agent freeze the file systems')
     .option('--no-track-in-memory', 'do not taint the VM: read raw disks and VMs with snapshots whole')
     .option('--exclude <target...>', 'do not back up these disks: vdb, …')
@@ -114,13 +118,16 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
         folder: flags.scratch && ownPath(flags.scratch),
         reserve: flags.reserve * MiB,
       });
-      const { point, read, stored, milliseconds } = await untilStopped((signal) =>
+      const { point, read, checked, stored, milliseconds } = await untilStopped((signal) =>
         backUp({ ...platform, source: withVmware(host, source) }, vm, {
           ...flags,
           exclude: flags.exclude?.map((disk) => ({ disk })),
           signal,
           onProgress: progressLines(context, flags),
         }),
+      );
+      const unmerged = await untilStopped((signal) =>
+        mergeParts(host, point, { signal, onProgress: mergeLines(context, flags) }),
       );
       const { manifest, folder } = point;
       const summary = `${manifest.vm.name}: restore point ${manifest.name}, ${size(read)} read, ${size(manifest.takes ?? stored)} stored`;
@@ -144,12 +151,14 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
           ? []
           : [`${storage.state === 'not-encrypted' ? 'warning: ' : ''}${encryptionText(storage)}`]),
         ...(whyCrash === undefined ? [] : [`The point is as after a power cut, because ${whyCrash}`]),
-        ...[...warnings, ...strangers.map((name) => `The VM has no disk ${name} to exclude.`)].map(
-          (text) => `warning: ${text}`,
-        ),
+        ...[
+          ...warnings,
+          ...unmerged,
+          ...strangers.map((name) => `The VM has no disk ${name} to exclude.`),
+        ].map((text) => `warning: ${text}`),
       ];
       const exitCode = leftOut.some(({ kind }) => kind === 'unreadable') ? exitCodes.partly : exitCodes.done;
-      answer(context, flags, { ...manifest, folder, read, stored, milliseconds }, lines, exitCode);
+      answer(context, flags, { ...manifest, folder, read, checked, stored, milliseconds }, lines, exitCode);
     });
 
   backup

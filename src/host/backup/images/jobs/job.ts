@@ -38,6 +38,8 @@ export interface Job extends Scanned {
   blocks: readonly number[];
   /** These blocks without gaps; the last of a disk may be short. It is used again once the job is done. */
   data: Buffer;
+  /** Only the marked pieces of `data` are what the disk has, since no more was sent to this machine. */
+  isPartial?: boolean;
 }
 
 /** Where jobs go. Several are in progress at a time, never with the same block. */

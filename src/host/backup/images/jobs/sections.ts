@@ -34,9 +34,11 @@ export async function* sectionsOf(
   from: MappedDisk,
   what: 'changes' | 'all',
   dataInTarget: DataInTarget,
+  within: Range = { start: 0, end: blockCount(from.size) },
 ): AsyncGenerator<Section, void> {
-  for (let offset = 0; offset < from.size; offset += windowBytes) {
-    const length = Math.min(windowBytes, from.size - offset);
+  const end = Math.min(within.end * blockBytes, from.size);
+  for (let offset = within.start * blockBytes; offset < end; offset += windowBytes) {
+    const length = Math.min(windowBytes, end - offset);
     const [first, count] = [offset / blockBytes, blockCount(length)];
     const wanted = await wantedBlocks(from, offset, length);
     const holes =

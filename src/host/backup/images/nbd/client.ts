@@ -74,6 +74,11 @@ export class NbdClient implements Image {
     await this.#request(nbd.commands.writeZeroes, offset, length);
   }
 
+  /** Frees the space of these bytes if the file system can. What they read as afterwards is not defined. */
+  async trim(offset: number, length: number): Promise<void> {
+    await this.#request(nbd.commands.trim, offset, length);
+  }
+
   async flush(): Promise<void> {
     await this.#request(nbd.commands.flush, 0, 0);
   }

@@ -31,6 +31,7 @@ export const commands = {
   write: 1,
   disconnect: 2,
   flush: 3,
+  trim: 4,
   writeZeroes: 6,
   blockStatus: 7,
 } as const;

@@ -12,11 +12,14 @@ import {
   spansOf,
   spansWith,
 } from '../jobs/job.ts';
+import { BadImage } from '../qcow2/qcow2File.ts';
 
 /** An image that is being made. It is complete after `flush`, and takes no more jobs then. */
 export interface ImageWriter extends Omit<Image, 'write'> {
   /** Writes the marked pieces, and clears the blocks that are marked so. */
   put(job: Job): Promise<void>;
+  /** Bytes of data in its file. Only an image that may compress them tells. */
+  readonly written?: number;
 }
 
 /** Passes the marked pieces of jobs to something that takes plain writes, of up to 1 MiB. */
@@ -60,8 +63,12 @@ export async function putDifferent(image: ImageWriter, given: Job): Promise<numb
 export async function compared(image: Pick<Image, 'read'>, given: Job): Promise<Job> {
   const job = { ...given, marks: given.marks.map((mark) => ((mark & marks.uncompared) === 0 ? mark : 0)) };
   const compare = async ({ at, length, position }: Span): Promise<void> => {
-    const old = await image.read(position, length);
-    for (const { start, end } of differentBytes(old, job.data.subarray(at, at + length))) {
+    // Where the old data cannot be unpacked, all is written.
+    const different = await image.read(position, length).then(
+      (old) => differentBytes(old, job.data.subarray(at, at + length)),
+      (error: unknown) => (error instanceof BadImage ? [{ start: 0, end: length }] : Promise.reject(error)),
+    );
+    for (const { start, end } of different) {
       for (let byte = at + start; byte < at + end; byte += pieceBytes) {
         const index = Math.floor(byte / blockBytes);
         job.marks[index] = (job.marks[index] ?? 0) | (1 << ((byte / pieceBytes) % piecesInBlock));

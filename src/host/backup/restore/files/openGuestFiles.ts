@@ -5,9 +5,11 @@ import type { Machine } from '../../../ports/machine.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { serveDisk } from '../../images/nbd/server.ts';
 import { type Served, serveImage } from '../../images/qemuImage.ts';
+import { openRenewable } from '../../targets/repository/images/renewable.ts';
 import { storedDisk } from '../../targets/repository/points/points.ts';
 import type { ReadableRepository, StoredDisk } from '../../targets/repository/repository.ts';
 import { explainError } from '../../targets/repository/trouble.ts';
+import { CheckedDisk } from '../kvm/served/checkedDisk.ts';
 import { GuestFiles } from './guestFiles.ts';
 import { Guestfish } from './guestfish.ts';
 import { launch } from './launch.ts';
@@ -72,6 +74,19 @@ async function showDisk(
   disk: StoredDisk,
   onError: (error: unknown) => void,
 ): Promise<Pick<Served, 'socket' | 'close'>> {
+  if (disk.image.backing !== undefined) {
+    // Only its hashes tell whether a merge has moved what is read.
+    const reader = await openRenewable(repository, disk);
+    const checked = new CheckedDisk(reader, disk);
+    return await serveDisk(
+      {
+        size: disk.size,
+        read: (offset, length) => checked.read(offset, length),
+        close: () => reader.close(),
+      },
+      onError,
+    );
+  }
   if (!repository.isHere) return await serveDisk(await repository.openDisk(disk), onError);
   return await serveImage(runner, disk.image, 'r', ['--read-only', `--shared=${connections}`]);
 }

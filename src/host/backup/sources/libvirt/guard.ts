@@ -1,4 +1,4 @@
-import { statfs } from 'node:fs/promises';
+import { lstat, statfs } from 'node:fs/promises';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import { backupJobOf } from '../../../adapters/linux/libvirt/backupJob.ts';
 import { libvirtPaths } from '../../../adapters/linux/libvirt/paths.ts';
@@ -48,6 +48,22 @@ export async function mustHaveRoom(folder: string, reserve: number): Promise<voi
     cause: `What the VM overwrites meanwhile is kept there, and ${mib(reserve)} MiB must stay free.`,
     remedy: `Make room there, or ${useAnother}.`,
   });
+}
+
+/** A snapshot of libvirt costs little, so the first slice is short. */
+export const firstSliceMs = 20_000;
+const mostScratchBytes = 4 * 2 ** 30;
+
+/** True if these scratch files take half of the room that they may, or more than a backup should need. */
+export async function isCrowded(
+  { scratchFolder, reserve }: Pick<Guarded, 'scratchFolder' | 'reserve'>,
+  files: readonly string[],
+): Promise<boolean> {
+  let taken = 0;
+  // If the VM has stopped, they are gone, and `watchGuest` tells why.
+  for (const file of files) taken += 512 * ((await lstat(file).catch(() => undefined))?.blocks ?? 0);
+  const free = await freeBytes(scratchFolder).catch(() => Number.POSITIVE_INFINITY);
+  return taken > Math.min(mostScratchBytes, free - reserve);
 }
 
 /**

@@ -20,7 +20,7 @@ import { runOf } from './bitmapNotes.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { libvirtFiles } from './definition.ts';
 import { directDisks, sharedUnderLocks } from './directDisks.ts';
-import { explainLoss, mustRun, watchGuest } from './guard.ts';
+import { explainLoss, firstSliceMs, isCrowded, mustRun, watchGuest } from './guard.ts';
 import { gone, jobCleanup, settled } from './jobCleanup.ts';
 import { backupXml, bitmapOf, checkpointXml, type JobPlan, jobDiskOf, type VmDisk } from './jobXml.ts';
 import { secondExportOf } from './memoryBitmaps.ts';
@@ -148,6 +148,14 @@ export async function beginJob(deps: JobDeps, uuid: string, options: SnapshotOpt
           );
         const exported = begun.find((each) => each.target === target);
         return await (exported === undefined ? open() : pacedView(deps, exported, open));
+      },
+      slicing: {
+        firstMs: firstSliceMs,
+        isCrowded: () =>
+          isCrowded(
+            { scratchFolder, reserve },
+            served.map(({ target }) => scratch(target)),
+          ),
       },
       watch: (lastProgress, signal) =>
         watchGuest({ host, virsh, uuid, scratchFolder, reserve, lastProgress }, signal),

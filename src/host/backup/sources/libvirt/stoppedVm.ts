@@ -12,6 +12,7 @@ import { mustNotDelayFailover, mustProgress } from '../guards.ts';
 import type { DiskSnapshot, SnapshotOptions } from '../source.ts';
 import { chooseDisks, sharedWarnings, sourceDiskOf } from './chooseDisks.ts';
 import { directDisks } from './directDisks.ts';
+import { firstSliceMs } from './guard.ts';
 import { otherStorage } from './otherStorage.ts';
 import { stoppedStamp } from './stoppedStamp.ts';
 
@@ -89,6 +90,7 @@ export async function readStopped(
         ? view
         : { ...view, extents: async (_offset, length) => [{ length, wanted: false }] };
     },
+    slicing: { firstMs: firstSliceMs },
     watch: async (lastProgress, signal) => {
       for (let look = 1; ; look++) {
         await host.clock.sleep(ColdBackupMark.lookMs, signal);

@@ -1,6 +1,7 @@
 import type { LeftOut } from '../../../../contract/backups/leftOut.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { datastoreOf, type VmwareDisk } from '../../../../contract/vmware/vmwareState.ts';
+import { hourMs } from '../../../../util/units.ts';
 import { mustStillBeKeeper } from '../../../cluster/vmware-access/keeperRole.ts';
 import { obstacleOf, whyLeftOut } from '../../../cluster/vmware-access/obstacles.ts';
 import { mustHaveProved, type Reached, type VmwareRef, vmIn } from '../../../cluster/vmware-access/reach.ts';
@@ -164,6 +165,8 @@ function reading(
         destroy: () => void reader.close(),
       };
     },
+    // The VM stands still for a moment whenever a snapshot is made or removed.
+    slicing: { firstMs: hourMs },
     watch: async (lastProgress, signal) => {
       for (;;) {
         await host.clock.sleep(pollEveryMs, signal);

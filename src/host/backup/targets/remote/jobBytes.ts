@@ -42,6 +42,7 @@ export function decodeJob(sent: ReturnType<typeof encodeJob>, data: Buffer): Job
   const job = {
     blocks,
     data,
+    isPartial: true,
     marks: Uint32Array.from(sent.marks),
     hashes: Buffer.alloc(blocks.length * hashBytes),
     entries: Buffer.alloc(blocks.length * entryBytes),

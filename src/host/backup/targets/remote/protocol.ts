@@ -64,7 +64,13 @@ const blocks = z.object({ first: count, count: count.max(maximumBytes / 32) });
 export const repositoryCalls = {
   hello: {
     params: z.object({ protocol: count }),
-    result: z.object({ protocol: count, id: z.string().regex(/^[0-9a-f]{8}$/), folder: path }),
+    result: z.object({
+      protocol: count,
+      id: z.string().regex(/^[0-9a-f]{8}$/),
+      folder: path,
+      /** Whether this program has `merge.fold` and `merge.revise`. */
+      merges: z.boolean().optional(),
+    }),
   },
   room: {
     /** An earlier program ignores that. */
@@ -115,6 +121,15 @@ export const repositoryCalls = {
   verify: { params: z.object({ disk: storedDiskSchema }), result: nothing },
   /** Programs up to 0.3.0 lack it. */
   cloneAhead: { params: z.object({ last: z.array(storedDiskSchema).max(1000) }), result: nothing },
+  /** Reports progress: the share that is done. */
+  'merge.fold': {
+    params: point.extend({ disks: z.array(storedDiskSchema).max(1000) }),
+    result: z.object({ nowRaw: z.array(targetSchema) }),
+  },
+  'merge.revise': {
+    params: point.extend({ bytes, before: sha256Schema, after: sha256Schema }),
+    result: nothing,
+  },
 
   'disk.open': { params: z.object({ disk: storedDiskSchema }), result: handle.extend({ size: count }) },
   /** An empty result stands for zeros. */
@@ -126,7 +141,12 @@ export const repositoryCalls = {
   'disk.close': { params: handle, result: nothing },
 
   'draft.begin': {
-    params: vm.extend({ last: z.array(storedDiskSchema).max(1000), longestChain: count.max(1000) }),
+    params: vm.extend({
+      last: z.array(storedDiskSchema).max(1000),
+      longestChain: count.max(1000),
+      /** An earlier program compresses nothing. */
+      compresses: z.boolean().optional(),
+    }),
     result: inDraft.extend({
       bases: z.array(target.extend({ base: z.union([z.object({ size }), z.object({ why: z.string() })]) })),
     }),
@@ -174,7 +194,7 @@ type RepositoryCall = keyof typeof repositoryCalls;
 export type CallParams<K extends RepositoryCall> = z.infer<(typeof repositoryCalls)[K]['params']>;
 export type CallResult<K extends RepositoryCall> = z.infer<(typeof repositoryCalls)[K]['result']>;
 
-/** Progress of `verify`: the number of bytes just read. */
+/** See `verify` and `merge.fold`. */
 export const progressType = new ProgressType<number>();
 
 /**

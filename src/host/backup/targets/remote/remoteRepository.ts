@@ -1,12 +1,12 @@
 import { copyBytes } from '../../../util/copyBytes.ts';
-import type { Draft, DraftDisk, Repository } from '../repository/repository.ts';
+import type { Draft, DraftDisk, Merging, Repository } from '../repository/repository.ts';
 import { remoteSink } from './remoteSink.ts';
 import type { RepositoryConnection } from './repositoryConnection.ts';
 import { giveBack } from './spareMemory.ts';
 
 /** A repository on another machine. `name`: shown to admins. */
 export async function openRemote(connection: RepositoryConnection, name: string): Promise<Repository> {
-  const { id, folder } = await connection.hello();
+  const { id, folder, merges = false } = await connection.hello();
   const ask = connection.ask.bind(connection);
   return {
     id,
@@ -36,6 +36,7 @@ export async function openRemote(connection: RepositoryConnection, name: string)
     verify: async (disk, { signal, onRead }) =>
       void (await ask('verify', { disk }, { signal, onProgress: onRead })),
     cloneAhead: async (last) => void (await ask('cloneAhead', { last: [...last] })),
+    merging: merges ? mergingOf(ask) : undefined,
     openDisk: async (stored) => {
       const { disk, size } = await ask('disk.open', { disk: stored });
       return {
@@ -52,12 +53,17 @@ export async function openRemote(connection: RepositoryConnection, name: string)
         close: async () => void (await ask('disk.close', { disk })),
       };
     },
-    begin: async (uuid, { last, longestChain, signal }) => {
-      const { draft, bases } = await ask('draft.begin', { uuid, last: [...last], longestChain }, { signal });
+    begin: async (uuid, { last, signal, ...options }) => {
+      const { draft, bases } = await ask('draft.begin', { uuid, last: [...last], ...options }, { signal });
       return draftOf(ask, draft, new Map(bases.map(({ target, base }) => [target, base])));
     },
   };
 }
+
+const mergingOf = (ask: RepositoryConnection['ask']): Merging => ({
+  fold: (at, disks, options) => ask('merge.fold', { ...at, disks: [...disks] }, options),
+  revise: async (at, bytes, signatures) => void (await ask('merge.revise', { ...at, bytes, ...signatures })),
+});
 
 const draftOf = (ask: RepositoryConnection['ask'], draft: number, bases: Draft['bases']): Draft => ({
   bases,

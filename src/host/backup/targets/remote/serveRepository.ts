@@ -49,8 +49,8 @@ class Session {
     const there = (): Promise<Repository> => this.#there();
     return {
       hello: async () => {
-        const { id, folder } = await there();
-        return { protocol: REPOSITORY_PROTOCOL, id, folder };
+        const { id, folder, merging } = await there();
+        return { protocol: REPOSITORY_PROTOCOL, id, folder, merges: merging !== undefined };
       },
       room: async ({ withEncryption }) => {
         const repository = await there();
@@ -85,6 +85,13 @@ class Session {
         for (const disk of last) mustBeWithin(repository, disk);
         return await done(repository.cloneAhead(last));
       },
+      'merge.fold': async ({ disks, ...at }, options) => {
+        const repository = await there();
+        for (const disk of disks) mustBeWithin(repository, disk);
+        return await (repository.merging ?? notOpen()).fold(at, disks, options);
+      },
+      'merge.revise': async ({ uuid, name, bytes, ...signatures }) =>
+        done(((await there()).merging ?? notOpen()).revise({ uuid, name }, bytes, signatures)),
       'disk.open': async ({ disk }) => {
         const repository = await there();
         mustBeWithin(repository, disk);
@@ -104,10 +111,10 @@ class Session {
         this.#disks.delete(disk);
         return await done(reader.close());
       },
-      'draft.begin': async ({ uuid, last, longestChain }, { signal }) => {
+      'draft.begin': async ({ uuid, last, longestChain, compresses = true }, { signal }) => {
         const repository = await there();
         for (const disk of last) mustBeWithin(repository, disk);
-        const draft = await repository.begin(uuid, { last, longestChain, signal });
+        const draft = await repository.begin(uuid, { last, longestChain, compresses, signal });
         this.#drafts.set(++this.#last, draft);
         return { draft: this.#last, bases: [...draft.bases].map(([target, base]) => ({ target, base })) };
       },
@@ -153,7 +160,7 @@ class Session {
 /** A host's key gives access to the repository, and to nothing else on this machine. */
 function mustBeWithin(repository: Repository, { target, image, hashes }: StoredDisk): void {
   mustBeOfPoint(repository, hashes.path, `${target}.hashes`);
-  // No call can change such a file once it is published. Notes and small files can be anything.
+  // No call can put other data into such a file once it is published. Notes and small files can be anything.
   for (let each: ImageFile | undefined = image; each !== undefined; each = each.backing)
     mustBeOfPoint(repository, each.path, `${target}.${each.format}`);
 }

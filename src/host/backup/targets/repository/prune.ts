@@ -2,20 +2,33 @@ import { join } from 'node:path';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { type ClusterHosts, pointOfFile } from '../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { cannotMerge } from './mergePoint.ts';
 import type { PointPlace } from './points/manifest.ts';
 import {
-  type BadPoint,
+  belowBad,
+  heirsOf,
   keepMark,
   type Point,
   type Points,
   parentsOf,
   placeOfPoint,
   readKeepMark,
+  unfinishedOf,
 } from './points/points.ts';
 import { type PointUse, type Repository, readNote, writable } from './repository.ts';
 import { expired } from './retention.ts';
 
 type IsSpared = (point: Point) => boolean;
+
+/**
+ * Deletes these points of a VM in this order, each by merging it into the next. Resolves with the names of those that are
+ * gone. `isStillUnwanted` is asked right before each.
+ */
+export type Merger = (
+  uuid: string,
+  names: readonly string[],
+  isStillUnwanted: (point: Point) => Promise<boolean>,
+) => Promise<string[]>;
 
 /**
  * The points that a job of this cluster may not delete without an admin's word: all that none of them has made. `prunesOthers`:
@@ -34,14 +47,18 @@ export const notOfJobs =
  * build on it. `now`: Unix milliseconds.
  */
 export async function disposable(
-  { good, bad }: Points,
+  points: Points,
   retention: Retention,
   now: number,
-  isSpared: IsSpared = () => false,
+  { isSpared = () => false, merges = false }: { isSpared?: IsSpared | undefined; merges?: boolean } = {},
 ): Promise<Point[]> {
+  const { good, bad, leaving = [] } = points;
   const uses = good[0] === undefined ? [] : await writable(good[0].repository).uses();
   const used = new Set(uses.map(({ point }) => point));
-  const below = new Set(bad.flatMap((point) => belowBad(good, point)));
+  const below = new Set([
+    ...bad.flatMap((point) => belowBad(points, point)),
+    ...leaving.flatMap(({ manifest }) => parentsOf(manifest)),
+  ]);
   const isNeeded = ({ kept, neededUntil = 0, folder, manifest }: Point): boolean =>
     kept || now < neededUntil || used.has(folder) || below.has(manifest.name);
   return expired(
@@ -54,74 +71,99 @@ export async function disposable(
         point.manifest.leftOut?.some(({ kind }) => kind === 'unreadable') === true,
     })),
     retention,
+    undefined,
+    merges,
   );
 }
 
 /**
- * Names of the points on which a damaged one builds. If it cannot tell, that is at most the latest good one
- * before it. One of a newer release may build on any.
- */
-function belowBad(good: readonly Point[], { name, parents, isNewer }: BadPoint): readonly string[] {
-  const names = good.map(({ manifest }) => manifest.name).sort();
-  const earlier = names.filter((each) => each < name);
-  return parents ?? (isNewer ? earlier : earlier.slice(-1));
-}
-
-/**
  * Deletes the points of one VM that are no longer needed, and resolves with them. If cut short, it leaves
- * only complete points, and the next run deletes the rest.
+ * only complete points, and the next run deletes the rest. Without a `merger`, those stay on which others build.
  */
 export async function prune(
   points: Points,
   retention: Retention,
   now: number,
-  isSpared?: IsSpared,
+  { isSpared, merger }: { isSpared?: IsSpared; merger?: Merger | undefined } = {},
 ): Promise<Point[]> {
-  const deleted: Point[] = [];
-  for (const point of await disposable(points, retention, now, isSpared)) {
-    // Deleting many points takes minutes, in which someone may begin to restore from one. It may build on the older
-    // ones, which come next.
+  // Deleting many points takes minutes, in which someone may begin to restore from one.
+  const isStillUnwanted = async (point: Point): Promise<boolean> => {
     const { kept, neededUntil = 0 } = readKeepMark(await markOf(point));
-    if (kept || now < neededUntil) break;
-    await point.repository.willDelete?.(placeOfPoint(point));
-    await writable(point.repository).remove(placeOfPoint(point));
-    deleted.push(point);
+    return !kept && now >= neededUntil;
+  };
+  const unwanted = await disposable(points, retention, now, { isSpared, merges: merger !== undefined });
+  const deleted = new Set<string>();
+  const toMerge: string[] = [];
+  for (const point of unwanted) {
+    const { name } = point.manifest;
+    // The oldest are merged first: the other way round, the data of each would be moved again for each older one.
+    if (heirsOf(points, name).some((heir) => !deleted.has(heir))) toMerge.unshift(name);
+    // It may build on the older ones, which come next.
+    else if (!(await isStillUnwanted(point))) break;
+    else {
+      await point.repository.willDelete?.(placeOfPoint(point));
+      await writable(point.repository).remove(placeOfPoint(point));
+      deleted.add(name);
+    }
   }
-  return deleted;
+  for (const name of await finishMerges(points, merger, toMerge, isStillUnwanted)) deleted.add(name);
+  return unwanted.filter(({ manifest }) => deleted.has(manifest.name));
+}
+
+/** Finishes the merges that were cut off, and then those of `more`. Resolves with the names of all that are done. */
+export async function finishMerges(
+  points: Points,
+  merger: Merger | undefined,
+  more: readonly string[] = [],
+  isStillUnwanted: Parameters<Merger>[2] = async () => true,
+): Promise<string[]> {
+  const { good, leaving = [] } = points;
+  const unfinished = unfinishedOf(points);
+  const names = [
+    ...leaving.flatMap((part) => (unfinished.includes(part) ? [] : part.manifest.name)),
+    ...more,
+  ];
+  const [any] = [...good, ...leaving];
+  if (merger === undefined || any === undefined || names.length === 0) return [];
+  return await merger(any.manifest.vm.uuid, names, async (point) => {
+    const isUsed = (await writable(point.repository).uses()).some((use) => use.point === point.folder);
+    return !isUsed && (await isStillUnwanted(point));
+  });
 }
 
 const markOf = (point: Point): Promise<Buffer | undefined> =>
   readNote(point.repository, placeOfPoint(point), keepMark);
 
 /**
- * Deletes a point of a VM, even a damaged one. Rejects with `conflict` if another point builds on it, or a VM
- * runs from it.
+ * Deletes a point of a VM, even a damaged one. Rejects with `conflict` if a VM runs from it, or if another point builds
+ * on it and the two cannot be merged.
  */
 export async function deletePoint(
   repository: Repository,
-  { good, bad }: Points,
+  points: Points,
   at: PointPlace,
+  merger?: Merger,
 ): Promise<void> {
   const { uuid, name } = at;
-  const above =
-    good.find(({ manifest }) => parentsOf(manifest).includes(name))?.manifest ??
-    bad.find((point) => belowBad(good, point).includes(name));
-  if (above !== undefined) throw needed(name, above.name);
+  const heirs = heirsOf(points, name);
   const folder = join(repository.folder, uuid, name);
   const use = (await repository.uses()).find(({ point }) => point === folder);
   if (use !== undefined) throw inUse(name, use);
-  await repository.willDelete?.(at);
-  await repository.remove(at);
+  const unfinished = unfinishedOf(points).map(placeOfPoint);
+  if (unfinished.some((slice) => slice.name === name)) {
+    for (const slice of unfinished.reverse()) {
+      await repository.willDelete?.(slice);
+      await repository.remove(slice);
+    }
+    return;
+  }
+  if (heirs.length === 0) {
+    await repository.willDelete?.(at);
+    return await repository.remove(at);
+  }
+  const merged = await finishMerges(points, merger, [name]);
+  if (!merged.includes(name)) throw cannotMerge(name, heirs);
 }
-
-const needed = (name: string, above: string): MinimeError =>
-  new MinimeError({
-    kind: 'conflict',
-    message: `The restore point ${name} cannot be deleted: ${above} builds on it.`,
-    cause:
-      'The file system of this repository cannot share blocks between files, so later points hold only what changed.',
-    remedy: 'Delete the later ones first. On XFS or btrfs each point would be whole.',
-  });
 
 const inUse = (name: string, { user, mark }: PointUse): MinimeError =>
   new MinimeError({

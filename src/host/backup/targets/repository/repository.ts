@@ -91,7 +91,29 @@ export interface Repository extends ReadableRepository {
   begin(uuid: string, options: DraftOptions): Promise<Draft>;
   /** Does now what takes longest in the next `begin` with these disks, which are of one point. */
   cloneAhead(last: readonly StoredDisk[]): Promise<void>;
+  /** Undefined on embedded hosts, whose points are all whole, and if another machine runs an earlier release. */
+  readonly merging?: Merging | undefined;
 }
+
+/** The steps of `mergePoint`. Only for the one who has the turn to write for the VM. */
+export interface Merging {
+  /**
+   * Marks a point as deleted, and moves its images together with those of the one point that builds on it, into the folder
+   * of that one. `disks`: of that one. Resolves with those that have become raw images.
+   */
+  fold(at: PointPlace, disks: readonly StoredDisk[], options: MergeOptions): Promise<{ nowRaw: string[] }>;
+  /** Replaces a manifest. */
+  revise(at: PointPlace, manifest: Buffer, signatures: { before: string; after: string }): Promise<void>;
+}
+
+export interface MergeOptions {
+  signal: AbortSignal;
+  /** `share`: 0 to 1. */
+  onProgress: (share: number) => void;
+}
+
+/** The name of the manifest in a folder that is only a part of later points: a deleted point, or a slice of a long backup. */
+export const partManifest = 'part.json';
 
 /** No VM runs from a vault. */
 export const usesIn = async (repository: ReadableRepository | Repository): Promise<PointUse[]> =>
@@ -121,7 +143,7 @@ export interface Room {
   unwritable?: ErrorInfo | undefined;
 }
 
-/** Files of a point that may change. All others never do. */
+/** Files of a point that may change. All others do only in a merge. */
 export const notes = ['manifest.hmac', 'keep', 'verified.json', 'boot.json', 'screen.png'] as const;
 export type Note = (typeof notes)[number];
 
@@ -162,8 +184,10 @@ export interface NoBase {
 export interface DraftOptions {
   /** Disks of the last point, on which the new one builds. */
   last: readonly StoredDisk[];
-  /** How many images may build on each other. */
+  /** How many images may build on each other, if there is room for a new whole one. */
   longestChain: number;
+  /** Whether blocks of qcow2 images are compressed. */
+  compresses: boolean;
   signal: AbortSignal;
 }
 

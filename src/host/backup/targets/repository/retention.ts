@@ -7,12 +7,14 @@ import type { Manifest } from './points/manifest.ts';
  * The points that the retention no longer requires, latest first: wherever their deletion is cut short, no
  * point lacks one that it builds on. Rules count existing points, not elapsed time, so nothing is deleted
  * while backups fail. The latest point always stays. Damaged points do not count: the rules also apply to the
- * others alone, so that those are not deleted in favour of damaged ones.
+ * others alone, so that those are not deleted in favour of damaged ones. `merges`: a point on which exactly one
+ * other builds can go too.
  */
 export function expired<T extends { manifest: Manifest; kept: boolean; damaged?: boolean }>(
   points: readonly T[],
   retention: Retention,
   timeZone = hostTimeZone(),
+  merges = false,
 ): T[] {
   const zones = new Map(points.map(({ manifest }) => [manifest.name, timeZonesOf(manifest, timeZone)]));
   const wantedOf = (names: readonly string[]): string[] => [
@@ -27,9 +29,14 @@ export function expired<T extends { manifest: Manifest; kept: boolean; damaged?:
     ...wantedOf(good.map(nameOf)),
   ]);
   // A point has a higher number than those it builds on, so they come later in this loop.
+  const heirs = new Map<string, Set<string>>();
   for (const { manifest } of latestFirst) {
-    if (!wanted.has(manifest.name)) continue;
-    for (const { image } of manifest.disks) if (image.parent !== null) wanted.add(image.parent);
+    const own = heirs.get(manifest.name) ?? new Set<string>();
+    if (own.size > (merges ? 1 : 0)) wanted.add(manifest.name);
+    const staying = !wanted.has(manifest.name) ? own : [manifest.name];
+    for (const { image } of manifest.disks)
+      if (image.parent !== null)
+        heirs.set(image.parent, new Set([...(heirs.get(image.parent) ?? []), ...staying]));
   }
   return latestFirst.filter((point) => !wanted.has(nameOf(point)));
 }

@@ -1,11 +1,14 @@
+import pMap from 'p-map';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import type { PointSummary } from '../../../../contract/backups/backupStatus.ts';
 import type { RepositorySurvey } from '../../../../contract/backups/backupWork.ts';
 import { timeOf, widest } from '../../../../contract/backups/retention.ts';
+import { bytesToCome } from '../../../../contract/backups/retentionSpace.ts';
+import { limits } from '../../../../contract/limits.ts';
 import { dayMs, hourMs } from '../../../../util/units.ts';
 import { offered } from '../../../adapters/linux/libvirt/objects/harmless.ts';
 import type { SigningKeys } from './key.ts';
-import { type Point, parentsOf, readPoint } from './points/points.ts';
+import { type Point, parentsOf, readLeaving, readPoint } from './points/points.ts';
 import { objectsOf, sitesOf } from './points/siteFiles.ts';
 import type { Repository } from './repository.ts';
 import { type ReadableRepository, usesIn } from './repository.ts';
@@ -45,7 +48,7 @@ export async function survey(
 ): Promise<RepositorySurvey> {
   return await withExplainedErrors(repository, async () => {
     const vms: RepositorySurvey['vms'] = [];
-    let perDay = 0;
+    let [perDay, toCome] = [0, 0];
     const latestOfSites: Point[] = [];
     const retentions: Retention[] = [];
     for (const uuid of await repository.vms()) {
@@ -55,14 +58,22 @@ export async function survey(
       const [newest] = found;
       const owners = found.map(({ manifest }) => manifest.madeBy?.cluster);
       if (recent > 0) latestOfSites.push(...found.filter((_point, at) => owners.indexOf(owners[at]) === at));
-      const name = newest?.manifest.vm.name ?? uuid;
+      // A long backup that is not finished has left a folder for each slice.
+      const later = names.filter((each) => each > (newest?.manifest.name ?? ''));
+      const slices = (
+        await pMap(later, (name) => readLeaving(repository, { uuid, name }), {
+          concurrency: limits.pointsAtOnce.value,
+        })
+      ).filter((slice) => slice !== undefined);
+      const points = names.filter((each) => slices.every(({ manifest }) => manifest.name !== each));
+      const name = (newest ?? slices[0])?.manifest.vm.name ?? uuid;
       retentions.push(...found.flatMap(({ manifest }) => manifest.madeBy?.retention ?? []).slice(0, 1));
       vms.push({
         uuid,
         name,
-        points: names.length,
-        ...(repository.sealOf === undefined && { pointNames: names }),
-        oldestAt: names.map(timeOf).find(Number.isFinite),
+        points: points.length,
+        ...(repository.sealOf === undefined && { pointNames: points }),
+        oldestAt: points.map(timeOf).find(Number.isFinite),
         ...(newest?.manifest.files.some(({ path }) => path.startsWith('vmware/')) === true
           ? { ofVmware: true }
           : {}),
@@ -77,6 +88,7 @@ export async function survey(
             }),
       });
       perDay += growthOf(last.slice(0, sampledPoints));
+      toCome += toComeOf(found.slice(0, sampledPoints), points[0]);
     }
     const users = [...new Set((await usesIn(repository)).map(({ user }) => user.uuid))];
     const sites = recent === 0 ? undefined : await sitesOf(latestOfSites);
@@ -90,10 +102,26 @@ export async function survey(
       encryption,
       retention,
       perDay: Math.round(perDay),
+      toCome: Number.isFinite(toCome) ? toCome : undefined,
       vms,
       sites,
       users,
     };
+  });
+}
+
+/** See `bytesToCome`. Infinite if the VM's points grow and no job deletes them. `oldest`: the name of its first point. */
+function toComeOf(latestFirst: readonly Point[], oldest = ''): number {
+  const [newest, before] = latestFirst.map(({ manifest }) => manifest);
+  const perDay = growthOf(latestFirst.map(summaryOf));
+  if (newest === undefined || before === undefined || perDay === 0) return 0;
+  const retention = latestFirst.map(({ manifest }) => manifest.madeBy?.retention).find(Boolean);
+  if (retention === undefined) return Number.POSITIVE_INFINITY;
+  return bytesToCome(retention, {
+    perDay,
+    intervalMs: Math.max(hourMs, timeOf(newest.name) - timeOf(before.name)),
+    coveredMs: timeOf(newest.name) - timeOf(oldest),
+    size: newest.disks.reduce((sum, { size }) => sum + size, 0),
   });
 }
 

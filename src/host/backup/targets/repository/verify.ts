@@ -1,7 +1,7 @@
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Progress } from '../../progress.ts';
-import { type Points, readPointFile, storedDisk } from './points/points.ts';
+import { isDeleted, type Points, readPointFile, storedDisk } from './points/points.ts';
 import { noteVerified } from './points/verified.ts';
 import { whileKept } from './prune.ts';
 import { explainError, isDamage } from './trouble.ts';
@@ -41,13 +41,13 @@ export async function verify(
     const problems: string[] = [];
     const damaged: string[] = [];
     const { repository } = point;
-    const isDeleted = async (): Promise<boolean> => !(await repository.pointNames(vm.uuid)).includes(name);
+    const isGone = (): Promise<boolean> => isDeleted(repository, { uuid: vm.uuid, name });
     const succeeds = async (work: () => Promise<unknown>): Promise<boolean> => {
       try {
         await work();
         return true;
       } catch (error) {
-        const isOfPoint = isDamage(error) || (toErrorInfo(error).kind === 'not-found' && (await isDeleted()));
+        const isOfPoint = isDamage(error) || (toErrorInfo(error).kind === 'not-found' && (await isGone()));
         if (signal.aborted || !isOfPoint) throw explainError(error, repository);
         problems.push(toErrorInfo(error).message);
         return false;
@@ -68,7 +68,7 @@ export async function verify(
         read = before + disk.size;
       }
     });
-    if (problems.length > 0 && (await isDeleted())) continue;
+    if (problems.length > 0 && (await isGone())) continue;
     const verified = { at: clock.now(), problems, damaged };
     // Read-only repositories can be verified too.
     await noteVerified(repository, { uuid: vm.uuid, name }, verified).catch(() => undefined);

@@ -1,4 +1,4 @@
-import { FormGroup } from '@patternfly/react-core';
+import { Checkbox, FormGroup } from '@patternfly/react-core';
 import { useState } from 'react';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
@@ -32,6 +32,7 @@ function LimitsDialog({ clusterId, backups: now, repository: { name }, close }: 
   const before = backups.settings.repositories.find((each) => each.name === name);
   const [atOnce, setAtOnce] = useState(before?.atOnce ?? backupDefaults.maxConcurrent);
   const [limit, setLimit] = useState(before?.limit ?? 0);
+  const [compress, setCompress] = useState(before?.compress ?? true);
   return (
     <FormDialog
       title={words.ofRepository(name)}
@@ -41,7 +42,7 @@ function LimitsDialog({ clusterId, backups: now, repository: { name }, close }: 
         await set((settings) => ({
           ...settings,
           repositories: settings.repositories.map((each) =>
-            each.name === name ? { ...each, atOnce, limit } : each,
+            each.name === name ? { ...each, atOnce, limit, compress: compress ? undefined : false } : each,
           ),
         }));
         return true;
@@ -61,6 +62,13 @@ function LimitsDialog({ clusterId, backups: now, repository: { name }, close }: 
           onChange={setLimit}
         />
       </FormGroup>
+      <Checkbox
+        id="compress"
+        label={words.compress}
+        description={words.compressMeaning}
+        isChecked={compress}
+        onChange={(_event, isChecked) => setCompress(isChecked)}
+      />
     </FormDialog>
   );
 }

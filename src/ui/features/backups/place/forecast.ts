@@ -12,11 +12,14 @@ export interface UsePoint {
   expected?: number;
 }
 
-/** In how many days a repository will be full. Undefined if not for years. */
+/** In how many days a repository will be full. Undefined if not for years, or if its retention is full first. */
 export function daysLeft({
   free = 0,
   perDay = 0,
-}: Pick<RepositoryView, 'free' | 'perDay'>): number | undefined {
+  toCome = 0,
+}: Pick<RepositoryView, 'free' | 'perDay' | 'toCome'>): number | undefined {
+  // In its last week, the agent warns whatever the retention: something else may be filling it.
+  if (toCome > 0 && toCome < free && free > 7 * perDay) return undefined;
   const days = Math.floor(free / perDay);
   return perDay === 0 || days > farDays ? undefined : days;
 }

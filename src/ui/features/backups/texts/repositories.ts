@@ -30,6 +30,8 @@ export const repositories = {
     const left = days === 0 ? 'less than a day' : `about ${count(days ?? 0, 'day')}`;
     return `Grows by ${perDay} a day${days === undefined ? '' : `, full in ${left}`}.`;
   },
+  toCome: (size: string, fits: boolean) =>
+    `The retention will keep up to ${size} more${fits ? '' : ', which may not fit'}.`,
   stable: 'Does not grow: as much is deleted as backups add.',
   useOverTime: (repository: string, first: string) =>
     `Use of ${repository} over time, from ${first} on, with a forecast`,
@@ -184,6 +186,9 @@ export const limits = {
     'For the backups and copies of all hosts together. Others wait for their turn. No host takes more than its share of this number.',
   atOnce: 'Backups at a time, of all hosts',
   together: 'Rate of all together',
+  compress: 'Compress new restore points',
+  compressMeaning:
+    'They take about a third of the space, and more processor time. On XFS and btrfs they are never compressed.',
   unit: 'MiB per second at most; 0 for no limit but that of each job',
   save: 'Save',
 };

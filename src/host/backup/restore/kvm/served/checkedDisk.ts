@@ -1,6 +1,7 @@
 import { blockBytes, blockCount, isZero } from '../../../images/blocks.ts';
 import { HashList } from '../../../targets/repository/images/hashList.ts';
-import { mustMatch } from '../../../targets/repository/images/readChecked.ts';
+import { DamagedDisk, mustMatch } from '../../../targets/repository/images/readChecked.ts';
+import { despiteMerges, type Renewable } from '../../../targets/repository/images/renewable.ts';
 import type { DiskReader, StoredDisk } from '../../../targets/repository/repository.ts';
 
 /** A guest mostly reads on from where it was, and each answer of another machine takes time. */
@@ -13,7 +14,7 @@ const keptPieces = 256;
 export class CheckedDisk {
   readonly size: number;
   readonly #disk: StoredDisk;
-  readonly #from: Pick<DiskReader, 'read' | 'hashes'>;
+  readonly #from: Pick<DiskReader, 'read' | 'hashes'> & Renewable;
   readonly #onDamage: ((error: unknown) => void) | undefined;
   #list: Promise<HashList> | undefined;
   /** Least recently used first. */
@@ -21,7 +22,7 @@ export class CheckedDisk {
 
   /** With `onDamage`, data that differs is reported there and returned all the same. */
   constructor(
-    from: Pick<DiskReader, 'read' | 'hashes'>,
+    from: Pick<DiskReader, 'read' | 'hashes'> & Renewable,
     disk: StoredDisk,
     onDamage?: (error: unknown) => void,
   ) {
@@ -57,11 +58,14 @@ export class CheckedDisk {
     const length = Math.min(pieceBytes, this.size - offset);
     const expected = await (await this.#hashes()).at(first, blockCount(length));
     if (isZero(expected)) return Buffer.alloc(length);
-    const data = await this.#from.read(offset, length);
+    let data: Buffer = Buffer.alloc(0);
     try {
-      mustMatch(this.#disk, first, data, expected);
+      await despiteMerges(this.#from, async () => {
+        data = await this.#from.read(offset, length);
+        mustMatch(this.#disk, first, data, expected);
+      });
     } catch (error) {
-      if (this.#onDamage === undefined) throw error;
+      if (this.#onDamage === undefined || !(error instanceof DamagedDisk)) throw error;
       this.#onDamage(error);
     }
     return data;

@@ -7,6 +7,7 @@ import { findSource, missing } from '../../../targets/findPoints.ts';
 import { folderHere, openForReading, type Storage } from '../../../targets/openRepository.ts';
 import { failuresOf } from '../../../targets/remote/failures.ts';
 import { openWithin } from '../../../targets/remote/openWithin.ts';
+import { openRenewable } from '../../../targets/repository/images/renewable.ts';
 import { signingKeys } from '../../../targets/repository/key.ts';
 import { damaged, storedDisk } from '../../../targets/repository/points/points.ts';
 import type { ReadableRepository } from '../../../targets/repository/repository.ts';
@@ -57,7 +58,7 @@ async function openForVm(storage: Storage, name: string, signal: AbortSignal): P
     if (message !== reported) log.warn({ error }, `waiting for ${point.repository.name} to serve a VM`);
     reported = message;
   };
-  const open = async () => (await openApart(storage, at.folder)).openDisk(stored);
+  const open = async () => openRenewable(await openApart(storage, at.folder), stored);
   const reader = await SteadyReader.open(open, { clock, signal, onWait });
   // Not awaited: storage that is dead must not keep this program from ending.
   signal.addEventListener('abort', () => void reader.close().catch(() => undefined), { once: true });

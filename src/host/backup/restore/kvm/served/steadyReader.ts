@@ -1,8 +1,11 @@
 import type { Clock } from '../../../../ports/clock.ts';
+import type { Renewable } from '../../../targets/repository/images/renewable.ts';
 import type { DiskReader } from '../../../targets/repository/repository.ts';
 import { isLost } from '../../../targets/repository/trouble.ts';
 
 const retryMs = 2000;
+
+type Reader = DiskReader & Renewable;
 
 export interface SteadyOptions {
   clock: Pick<Clock, 'sleep'>;
@@ -17,18 +20,18 @@ export interface SteadyOptions {
  * readers wait: a guest that got errors instead would lose data.
  */
 export class SteadyReader implements Pick<DiskReader, 'read' | 'hashes'> {
-  readonly #open: () => Promise<DiskReader>;
+  readonly #open: () => Promise<Reader>;
   readonly #options: SteadyOptions;
-  #reader: Promise<DiskReader>;
+  #reader: Promise<Reader>;
 
-  private constructor(open: () => Promise<DiskReader>, first: DiskReader, options: SteadyOptions) {
+  private constructor(open: () => Promise<Reader>, first: Reader, options: SteadyOptions) {
     this.#open = open;
     this.#options = options;
     this.#reader = Promise.resolve(first);
   }
 
   /** Rejects if the disk cannot be opened now. */
-  static async open(open: () => Promise<DiskReader>, options: SteadyOptions): Promise<SteadyReader> {
+  static async open(open: () => Promise<Reader>, options: SteadyOptions): Promise<SteadyReader> {
     return new SteadyReader(open, await open(), options);
   }
 
@@ -40,12 +43,14 @@ export class SteadyReader implements Pick<DiskReader, 'read' | 'hashes'> {
     return this.#use((reader) => reader.hashes(firstBlock, count));
   }
 
+  readonly renew = (): Promise<void> => this.#use(async (reader) => reader.renew?.());
+
   /** Call it after the signal. */
   async close(): Promise<void> {
     await (await this.#reader).close();
   }
 
-  async #use<T>(work: (reader: DiskReader) => Promise<T>): Promise<T> {
+  async #use<T>(work: (reader: Reader) => Promise<T>): Promise<T> {
     for (;;) {
       const opened = this.#reader;
       const reader = await opened;
@@ -62,7 +67,7 @@ export class SteadyReader implements Pick<DiskReader, 'read' | 'hashes'> {
     }
   }
 
-  async #openAgain(why: unknown): Promise<DiskReader> {
+  async #openAgain(why: unknown): Promise<Reader> {
     const { clock, signal, onWait } = this.#options;
     onWait(why);
     for (;;) {

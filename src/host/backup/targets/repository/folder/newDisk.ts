@@ -19,6 +19,7 @@ export interface NewPlace {
   /** Of the new point. */
   folder: string;
   clones: boolean;
+  compresses: boolean;
 }
 
 export interface Wanted {
@@ -40,7 +41,7 @@ export interface NewDisk extends Wanted {
 
 /** If it rejects, none of its files remains. */
 export async function beginDisk(place: NewPlace, wanted: Wanted): Promise<NewDisk> {
-  const { images, folder, clones } = place;
+  const { images, folder, clones, compresses } = place;
   const { target, size, base, standsAlone } = wanted;
   const begunAs = standsAlone === undefined ? base?.image : undefined;
   const ready = begunAs !== undefined && base?.size === size ? await takeClone(base, folder) : undefined;
@@ -52,7 +53,7 @@ export async function beginDisk(place: NewPlace, wanted: Wanted): Promise<NewDis
     for (const path of [file.path, hashesPath]) await rm(path, { force: true });
   };
   try {
-    const image = await openWriter(images, file, { size, of: 'point' });
+    const image = await openWriter(images, file, { size, of: 'point', compresses });
     open.push(image);
     if (base !== undefined && standsAlone !== undefined) await readChecked(standsAlone, base, empty(image));
     const hashes = await HashFile.create(hashesPath, blockCount(size), base, clones);
@@ -64,7 +65,9 @@ export async function beginDisk(place: NewPlace, wanted: Wanted): Promise<NewDis
       await sink.close();
       const { path, format, backing } = file;
       const isClone = format === 'raw' && begunAs !== undefined;
-      const allocated = isClone ? sink.stored : 512 * (await lstat(path)).blocks;
+      // ZFS counts blocks only once it has written them. Where files have no holes, a list takes its full length.
+      const takes = async (of: string, written: number, isShared: boolean): Promise<number> =>
+        isShared ? written : Math.max(written, 512 * (await lstat(of)).blocks);
       return {
         target,
         size,
@@ -76,7 +79,9 @@ export async function beginDisk(place: NewPlace, wanted: Wanted): Promise<NewDis
         hashes: { file: `${target}.hashes`, ...sums },
         stored: sink.stored,
         changed: sink.changed,
-        takes: Math.max(allocated, sink.stored) + hashes.written,
+        takes:
+          (await takes(path, image.written ?? sink.stored, isClone)) +
+          (await takes(hashesPath, hashes.written, clones && base !== undefined)),
       };
     };
     return { ...wanted, sink, file, finish, discard };

@@ -40,8 +40,8 @@ it('a restore point is not noted as damaged while its storage does not answer', 
     let isDown = false;
     const soft: Images = {
       ...images,
-      open: async (file, mode) => {
-        const image = await images.open(file, mode);
+      openChain: async (file) => {
+        const image = await images.openChain(file);
         return {
           size: image.size,
           read: (...given) => (isDown ? Promise.reject(failure('EIO')) : image.read(...given)),

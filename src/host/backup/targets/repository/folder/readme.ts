@@ -12,6 +12,7 @@ You need nothing but qemu-img (Debian: apt-get install qemu-utils) to get a VM b
       libvirt.json                its virtual networks, network filters and storage pools
       site.json                   all VMs, jobs and priorities of that moment
       vda.raw or vda.qcow2        the disk vda
+      part.json                   instead of manifest.json: no restore point, but later ones may need this folder
     .new-*/                       the beginning of the next point, with the VM's data: copies should leave it out
   .fingerprints/                  only speeds up backups: copies can leave it out
 

@@ -121,7 +121,10 @@ async function isThere(path: string, { number }: Place, now: number): Promise<bo
 async function touch(path: string): Promise<number> {
   const file = await open(path, 'w', 0o600);
   try {
-    await file.writeFile('.');
+    await file.writeFile('.').catch((error: NodeJS.ErrnoException) => {
+      // Opening it has set the time too. A repository that is full must still take the merges that free room.
+      if (error.code !== 'ENOSPC' && error.code !== 'EDQUOT') throw error;
+    });
     // Not by its path: a backup and a copy of the same VM share their place, and one may just have removed the file.
     return (await file.stat()).mtimeMs;
   } finally {

@@ -74,8 +74,19 @@ export const diskSchema = z.object({
   changedSinceOrigin: z.number().nonnegative().optional(),
   /** The image of the VM in which `checkpoint` tracks the changes of this disk. Absent if it does not. If it has backing files, `backing-` and a hash of their sizes and times follow. On VMware: the disk's UUID and change ID. Of a VM that is off: `off-` and a hash of the state of its files. */
   trackedImage: z.string().optional(),
-  /** When a backup last read the whole disk, in Unix milliseconds. */
+  /** Backups have compared all of the disk since this time, in Unix milliseconds. */
   wholeAt: z.number().optional(),
+  /** The round in which each backup compares a thirtieth of the disk. Absent if none has begun. */
+  check: z
+    .object({
+      /** How many thirtieths are done. */
+      done: z.number().int().nonnegative(),
+      /** When it began, in Unix milliseconds. */
+      since: z.number(),
+    })
+    .optional(),
+  /** Only with `slices`: the disk is complete only before this block of 64 KiB. */
+  readUpTo: z.number().int().nonnegative().optional(),
   /** Bytes that its image and its hashes take in the repository, beyond what they share with earlier points. */
   takes: z.number().int().nonnegative().optional(),
   /** True if the hypervisor encrypts the disk. The image is not encrypted. */
@@ -142,6 +153,8 @@ export const manifestSchema = z.object({
     .optional(),
   /** For a new host after the loss of the old one. */
   recovery: recoverySchema.optional().catch(undefined),
+  /** Only in a `part.json`: it is no restore point, but what this many slices of a long backup have read. */
+  slices: z.number().int().positive().optional(),
   /** Names of all points on whose images this one builds. */
   needs: z.array(pointNameSchema).optional(),
   /** Bytes that all its files take in the repository, beyond what they share with earlier points. */
@@ -182,7 +195,12 @@ export function readManifest(
       message: `The restore point ${place.name} of ${place.uuid} cannot be trusted: ${why}.`,
       remedy,
     });
-  if (keys !== undefined && !keys.some((key) => isSignature(signature.trim(), sign(bytes, key)))) {
+  // There are two while the manifest is revised.
+  const isSignedWith = (key: Buffer): boolean => {
+    const right = sign(bytes, key);
+    return signature.split('\n').some((line) => isSignature(line.trim(), right));
+  };
+  if (keys !== undefined && !keys.some(isSignedWith)) {
     throw refuse(
       'its manifest was changed, or signed with the key of another cluster or host',
       'If it comes from another cluster or host, and no one else can write to this repository, use --any-key, or sign its points with "vmcl backup trust".',

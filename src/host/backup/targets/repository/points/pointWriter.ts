@@ -5,9 +5,17 @@ import { hostTimeZone } from '../../../../util/timeZone.ts';
 import { pieceBytes } from '../../../images/blocks.ts';
 import { threads } from '../../../images/jobs/threads.ts';
 import type { SigningKeys } from '../key.ts';
-import type { Draft, DraftDisk, NoBase, Repository, StoredDisk } from '../repository.ts';
+import {
+  type Draft,
+  type DraftDisk,
+  type NoBase,
+  partManifest,
+  type Repository,
+  type StoredDisk,
+} from '../repository.ts';
 import { encodeManifest, type Manifest, type ManifestDisk, sha256, sign } from './manifest.ts';
 import { type Point, parentsOf, pointsOf, storedDisk } from './points.ts';
+import { trustedSlice, withSlices } from './sliceParts.ts';
 import { changedIn, changedSinceOrigin } from './slowToClone.ts';
 
 export interface Place {
@@ -19,15 +27,23 @@ export interface Place {
 export interface PointOptions {
   /** Reuse nothing from earlier points. */
   full?: boolean | undefined;
+  /** Build on the slices of a backup that has not ended, if there are any. */
+  resumes?: boolean;
   signal: AbortSignal;
+  /** Default: true. */
+  compress?: boolean | undefined;
   longestChain?: number;
 }
 
-/** Longer chains are slower to read: with 61 images, two to four times. */
-const defaultChain = 30;
+/**
+ * Merges keep a chain as short as its retention, so few get this long. Without them, only whole chains can be deleted, and
+ * QEMU reads them: with 61 images, two to four times as slowly.
+ */
+const defaultChain = { withMerges: 200, without: 30 };
 
 /** Makes a restore point: decides which earlier points to trust, and signs the new one. */
 export class PointWriter {
+  /** What it builds on: the latest point, or the last slice of a backup. */
   readonly last: Point | undefined;
   /** Oldest first. */
   readonly #points: readonly Point[];
@@ -60,10 +76,13 @@ export class PointWriter {
 
   static async begin(
     place: Place,
-    { full, signal, longestChain = defaultChain }: PointOptions,
+    { full, signal, compress: compresses = true, ...options }: PointOptions,
   ): Promise<PointWriter> {
     const { repository, uuid, keys } = place;
-    const { good, bad } = await pointsOf(repository, uuid, keys);
+    const all = await pointsOf(repository, uuid, keys);
+    const { bad, leaving = [] } = all;
+    const slice = options.resumes === true && full !== true ? await trustedSlice(all, keys) : undefined;
+    const good = slice === undefined ? all.good : [...all.good, slice];
     const last = good.at(-1);
     const why = full
       ? 'a full backup was asked for'
@@ -87,14 +106,18 @@ export class PointWriter {
       }
     }
     // Ignore huge numbers: anyone who can write to the repository could set one so high that none can follow.
-    const untrusted = bad.map((each) => each.number).filter((each) => each < 1_000_000);
+    const untrusted = [...bad, ...leaving.map(({ manifest }) => manifest)]
+      .map((each) => each.number)
+      .filter((each) => each < 1_000_000);
     // A point that cannot be read now may have the next number: it must not count as newer than this one.
     const unknown = bad.filter((each) => each.number === 0).length;
     const number = Math.max(0, ...good.map(({ manifest }) => manifest.number), ...untrusted) + unknown;
     const changed = (last?.manifest.disks ?? []).flatMap((disk) => disk.changed);
     // It starts while the images are cloned.
     threads.prepare(changed.reduce((sum, blocks) => sum + blocks, 0));
-    const draft = await repository.begin(uuid, { last: disks, longestChain, signal });
+    const { longestChain = defaultChain[repository.merging === undefined ? 'without' : 'withMerges'] } =
+      options;
+    const draft = await repository.begin(uuid, { last: disks, longestChain, compresses, signal });
     return new PointWriter(place, draft, { good, number, why, lost });
   }
 
@@ -103,7 +126,7 @@ export class PointWriter {
     return this.#bases.get(target) ?? { why: this.#why };
   }
 
-  /** When a backup last read this disk whole, in Unix milliseconds. 0 if none of the points tells. */
+  /** Since when all of this disk was compared, in Unix milliseconds. 0 if none of the points tells. */
   lastReadWhole(target: string): number {
     for (const { manifest } of [...this.#points].reverse()) {
       const { wholeAt, read } = manifest.disks.find((disk) => disk.target === target) ?? {};
@@ -123,7 +146,8 @@ export class PointWriter {
   ): Promise<Point> {
     const { at, ...rest } = facts;
     const number = this.#number + 1;
-    const disks = facts.disks.map((disk) => ({ ...disk, ...this.#pastOf(disk, number) }));
+    const before = this.last?.manifest.slices === undefined ? undefined : this.last.manifest;
+    const disks = facts.disks.map((disk) => withSlices({ ...disk, ...this.#pastOf(disk, number) }, before));
     const { repository, uuid, keys } = this.#place;
     const name = await this.#draft.freeName(at);
     const files = [...definition];
@@ -135,7 +159,8 @@ export class PointWriter {
       ...disks.map(({ takes, stored }) => takes ?? stored),
       ...files.map(({ bytes }) => inPieces(bytes.length)),
     ];
-    const warnings = [...(facts.warnings ?? []), ...disks.flatMap(({ target }) => this.#damageOf(target))];
+    const damage = disks.flatMap(({ target }) => this.#damageOf(target));
+    const warnings = [...new Set([...(before?.warnings ?? []), ...(facts.warnings ?? []), ...damage])];
     const content: Manifest = {
       format: 1,
       name,
@@ -155,7 +180,7 @@ export class PointWriter {
     const manifest = { ...content, takes };
     const bytes = encodeManifest(manifest);
     files.push(
-      { path: 'manifest.json', bytes },
+      { path: facts.slices === undefined ? 'manifest.json' : partManifest, bytes },
       { path: 'manifest.hmac', bytes: Buffer.from(`${sign(bytes, keys[0])}\n`) },
     );
     // Each waits for the disk, which flushes them together.

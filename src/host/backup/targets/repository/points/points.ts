@@ -7,7 +7,13 @@ import { NewerError } from '../../../../../contract/stored/stored.ts';
 import { pathOfError } from '../../../../util/pathOfError.ts';
 import type { ImageFile } from '../../../images/image.ts';
 import type { SigningKeys } from '../key.ts';
-import { type Note, type ReadableRepository, readNote, type StoredDisk } from '../repository.ts';
+import {
+  type Note,
+  partManifest,
+  type ReadableRepository,
+  readNote,
+  type StoredDisk,
+} from '../repository.ts';
 import { isDamage, isLost } from '../trouble.ts';
 import { type Manifest, type ManifestDisk, type PointPlace, readManifest, sha256 } from './manifest.ts';
 import { readVerified, type Verified } from './verified.ts';
@@ -28,6 +34,8 @@ export interface Point {
   verified?: Verified | undefined;
   /** Only in a vault. */
   seal?: SealView | undefined;
+  /** See `Points`. Its images may build on theirs. */
+  leaving?: readonly Point[];
 }
 
 /** A file with this name in the folder of a point marks it as kept: until the time that it names, if any. */
@@ -58,12 +66,30 @@ export interface Points {
   /** Oldest first. */
   good: Point[];
   bad: BadPoint[];
+  /**
+   * Deleted points and slices of a long backup, which are not yet merged into the point that builds on them. Oldest first.
+   * Absent if there are none.
+   */
+  leaving?: Point[];
 }
 
 export const placeOfPoint = ({ manifest: { vm, name } }: Point): PointPlace => ({ uuid: vm.uuid, name });
 
 /** Without `keys` any signature is accepted. Rejects if the point cannot be read or trusted. */
 export async function readPoint(
+  repository: ReadableRepository,
+  at: PointPlace,
+  keys: SigningKeys | undefined,
+): Promise<Point> {
+  // A merge may have replaced the manifest and its signature between the reads of the two.
+  return await readOnce(repository, at, keys).catch((error: unknown) =>
+    keys !== undefined && isDamage(error) && error instanceof MinimeError
+      ? readOnce(repository, at, keys)
+      : Promise.reject(error),
+  );
+}
+
+async function readOnce(
   repository: ReadableRepository,
   at: PointPlace,
   keys: SigningKeys | undefined,
@@ -76,16 +102,41 @@ export async function readPoint(
   ] as const;
   // If one fails at once, the others must not go on beside those of the next points.
   await Promise.allSettled(reads);
-  const [manifest, signature, mark, verified] = await Promise.all(reads);
+  const [bytes, signature, mark, verified] = await Promise.all(reads);
+  const manifest = readManifest(bytes, signature.toString(), keys, at);
+  if (manifest.slices !== undefined)
+    throw damaged(at.name, 'The manifest', 'it belongs to an unfinished backup');
   return {
     repository,
     folder: join(repository.folder, at.uuid, at.name),
     ...readKeepMark(mark),
-    manifest: readManifest(manifest, signature.toString(), keys, at),
+    manifest,
     verified,
     seal: await repository.sealOf?.(at),
   };
 }
+
+/**
+ * Undefined unless the folder is only a part of later points. It needs no signature: it only tells where to look for data that is compared
+ * with the hashes of a later point.
+ */
+export async function readLeaving(
+  repository: ReadableRepository,
+  at: PointPlace,
+): Promise<Point | undefined> {
+  try {
+    const manifest = readManifest(await repository.read(at, partManifest), '', undefined, at);
+    return { repository, folder: join(repository.folder, at.uuid, at.name), manifest, kept: false };
+  } catch (error) {
+    if (isLost(error)) throw error;
+    return undefined;
+  }
+}
+
+/** True if the point is gone, or about to go. */
+export const isDeleted = async (repository: ReadableRepository, at: PointPlace): Promise<boolean> =>
+  !(await repository.pointNames(at.uuid)).includes(at.name) ||
+  (await readLeaving(repository, at)) !== undefined;
 
 /** All points of a VM; without `keys`, whoever signed them. A damaged point does not hide the others. */
 export async function pointsOf(
@@ -93,12 +144,30 @@ export async function pointsOf(
   uuid: string,
   keys: SigningKeys | undefined,
 ): Promise<Points> {
+  for (let names = await repository.pointNames(uuid); ; ) {
+    const points = await readAll(repository, { uuid, names }, keys);
+    if (points.bad.length === 0) return points;
+    // One that was merged meanwhile seems damaged, and so would the next, if that was read before.
+    const [before, now] = [names, await repository.pointNames(uuid)];
+    if (points.bad.every(({ name }) => now.includes(name))) return points;
+    names = before.filter((name) => now.includes(name));
+  }
+}
+
+async function readAll(
+  repository: ReadableRepository,
+  { uuid, names }: { uuid: string; names: readonly string[] },
+  keys: SigningKeys | undefined,
+): Promise<Points> {
   const points: Points = { good: [], bad: [] };
+  const leaving: Point[] = [];
   const read = async (name: string): Promise<void> => {
     try {
       points.good.push(await readPoint(repository, { uuid, name }, keys));
     } catch (error) {
       if (isLost(error)) throw error;
+      const deleted = await readLeaving(repository, { uuid, name });
+      if (deleted !== undefined) return void leaving.push(deleted);
       const untrusted = await readPoint(repository, { uuid, name }, undefined).then(
         ({ manifest }) => ({
           number: manifest.number,
@@ -111,11 +180,40 @@ export async function pointsOf(
       points.bad.push({ uuid, name, problem: reasonOf(error), remedy, ...untrusted });
     }
   };
-  await pMap(await repository.pointNames(uuid), read, { concurrency: limits.pointsAtOnce.value });
-  points.good.sort((one, other) => one.manifest.number - other.manifest.number);
+  await pMap(names, read, { concurrency: limits.pointsAtOnce.value });
+  for (const each of [points.good, leaving])
+    each.sort((one, other) => one.manifest.number - other.manifest.number);
   points.bad.sort((one, other) => (one.name < other.name ? -1 : 1));
-  return points;
+  if (leaving.length === 0) return points;
+  return { ...points, good: points.good.map((point) => ({ ...point, leaving })), leaving };
 }
+
+/**
+ * Names of the points on which a damaged one builds. If it cannot tell, that is at most the latest readable one
+ * before it. One of a newer release may build on any.
+ */
+export function belowBad(
+  { good, leaving = [] }: Points,
+  { name, parents, isNewer }: BadPoint,
+): readonly string[] {
+  const names = [...good, ...leaving].map(({ manifest }) => manifest.name).sort();
+  const earlier = names.filter((each) => each < name);
+  return parents ?? (isNewer ? earlier : earlier.slice(-1));
+}
+
+/** The slices of a backup that has not ended yet, oldest first. */
+export const unfinishedOf = ({ good, leaving = [] }: Points): Point[] =>
+  leaving.filter(
+    ({ manifest }) => manifest.slices !== undefined && manifest.number > (good.at(-1)?.manifest.number ?? 0),
+  );
+
+/** Names of the points that build directly on this one, or may. */
+export const heirsOf = (points: Points, name: string): string[] => [
+  ...[...points.good, ...(points.leaving ?? [])].flatMap(({ manifest }) =>
+    parentsOf(manifest).includes(name) ? [manifest.name] : [],
+  ),
+  ...points.bad.filter((point) => belowBad(points, point).includes(name)).map((point) => point.name),
+];
 
 /** Names of the points that a point builds on directly. */
 export const parentsOf = ({ disks }: Pick<Manifest, 'disks'>): string[] =>
@@ -134,7 +232,10 @@ export const storedDisk = (points: readonly Point[], point: Point, disk: Manifes
  * The image of a disk, with those it builds on. Throws `storage` if one of their points is missing or
  * damaged.
  */
-export function imageOf(points: readonly Point[], point: Point, disk: ManifestDisk): ImageFile {
+export const imageOf = (points: readonly Point[], point: Point, disk: ManifestDisk): ImageFile =>
+  imageAmong([...points, ...(point.leaving ?? [])], point, disk);
+
+function imageAmong(points: readonly Point[], point: Point, disk: ManifestDisk): ImageFile {
   const { file, format, parent } = disk.image;
   const path = join(point.folder, file);
   if (parent === null) return { path, format };
@@ -148,12 +249,12 @@ export function imageOf(points: readonly Point[], point: Point, disk: ManifestDi
       remedy: 'Restore an earlier point, or bring that folder back from a copy of the repository.',
     });
   }
-  return { path, format, backing: imageOf(points, below, belowDisk) };
+  return { path, format, backing: imageAmong(points, below, belowDisk) };
 }
 
 /** Counts a point as bad if one that it builds on is missing or damaged: it cannot be restored. */
-export function restorable({ good, bad }: Points): Points {
-  const points: Points = { good: [], bad: [...bad] };
+export function restorable({ good, bad, ...others }: Points): Points {
+  const points: Points = { good: [], bad: [...bad], ...others };
   for (const point of good) {
     const { vm, name, number, disks } = point.manifest;
     try {
@@ -176,8 +277,7 @@ export async function readPointFile(point: Point, path: string, expected: string
   const { name } = point.manifest;
   const bytes = await point.repository.read(placeOfPoint(point), path).catch(async (error: unknown) => {
     if (!isDamage(error)) throw error;
-    if ((await point.repository.pointNames(point.manifest.vm.uuid)).includes(name))
-      throw damaged(name, path, reasonOf(error));
+    if (!(await isDeleted(point.repository, placeOfPoint(point)))) throw damaged(name, path, reasonOf(error));
     throw new MinimeError({
       kind: 'not-found',
       message: `There is no restore point ${name} of this VM any more.`,

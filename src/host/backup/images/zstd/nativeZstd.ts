@@ -1,12 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+import { closeSync, openSync, readSync, writevSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import pLimit from 'p-limit';
-import { MiB } from '../../../../../util/units.ts';
-import { free } from '../../../images/deadBuffers.ts';
-import { threadEnded } from '../../../images/jobs/workerThread.ts';
+import { MiB } from '../../../../util/units.ts';
+import { threadEnded } from '../jobs/workerThread.ts';
 
 /** A slot has this room twice, for what is given and what is made. Packing may make data a little larger. */
 const room = 1.125 * MiB;
@@ -33,10 +32,13 @@ def work():
         packer, unpacker = c.c_void_p(z.ZSTD_createCCtx()), c.c_void_p(z.ZSTD_createDCtx())
         while True:
             with reading:
-                at, length, level = map(int, sys.stdin.buffer.readline().split())
-            both = c.byref(memory, at + ${room}), c.c_size_t(${room}), c.byref(memory, at), c.c_size_t(length)
-            made = z.ZSTD_compressCCtx(packer, *both, level) if level else z.ZSTD_decompressDCtx(unpacker, *both)
-            os.write(1, b'%d %d\\n' % (at, made))
+                slot, level, *lengths = map(int, sys.stdin.buffer.readline().split())
+            at, to, answer = slot, slot + ${room}, b'%d' % slot
+            for length in lengths:
+                both = c.byref(memory, to), c.c_size_t(slot + ${2 * room} - to), c.byref(memory, at), c.c_size_t(length)
+                made = z.ZSTD_compressCCtx(packer, *both, level) if level else z.ZSTD_decompressDCtx(unpacker, *both)
+                at, to, answer = at + length, to + max(made, 0), answer + b' %d' % made
+            os.write(1, answer + b'\\n')
     finally:
         os._exit(0)
 _thread.start_new_thread(work, ())
@@ -55,7 +57,7 @@ export class NativeZstd {
   readonly #file: number;
   readonly #inTurn = pLimit(slots);
   readonly #free = Array.from({ length: slots }, (_, slot) => 2 * room * slot);
-  readonly #waiting = new Map<number, (length: number) => void>();
+  readonly #waiting = new Map<number, (lengths: number[]) => void>();
 
   private constructor(requests: Socket, answers: Socket, file: number) {
     this.#requests = requests.on('error', () => undefined).unref();
@@ -64,13 +66,13 @@ export class NativeZstd {
     createInterface(answers)
       .on('error', () => undefined)
       .on('line', (line) => {
-        const [at = -1, length = -1] = line.split(' ').map(Number);
-        this.#waiting.get(at)?.(length);
+        const [at = -1, ...lengths] = line.split(' ').map(Number);
+        this.#waiting.get(at)?.(lengths);
       });
     answers.on('close', () => {
       this.hasEnded = true;
       closeSync(file);
-      for (const answer of this.#waiting.values()) answer(-1);
+      for (const answer of this.#waiting.values()) answer([]);
     });
   }
 
@@ -99,20 +101,29 @@ export class NativeZstd {
     }
   }
 
-  /** Without a level it unpacks. Frees `bytes`. Resolves with undefined if zstd refuses. */
-  ask(bytes: Buffer, level = 0): Promise<Buffer | undefined> {
+  /**
+   * Packs each part into a frame, or unpacks each frame if there is no level. Together they have at most
+   * `mostNativeBytes`, given and made. The result for a part is undefined if zstd refuses it.
+   */
+  ask(parts: readonly Buffer[], level = 0): Promise<(Buffer | undefined)[]> {
     return this.#inTurn(async () => {
       const at = this.#free.pop() ?? 0;
       try {
-        writeSync(this.#openFile(), bytes, 0, bytes.length, at);
-        this.#requests.write(`${at} ${bytes.length} ${level}\n`);
-        free(bytes);
+        writevSync(this.#openFile(), [...parts], at);
+        this.#requests.write(`${at} ${level} ${parts.map(({ length }) => length).join(' ')}\n`);
         this.#answers.ref();
-        const length = await new Promise<number>((resolve) => this.#waiting.set(at, resolve));
+        const lengths = await new Promise<number[]>((resolve) => this.#waiting.set(at, resolve));
         const file = this.#openFile();
-        if (!(length >= 0 && length <= room)) return undefined;
-        const made = Buffer.allocUnsafe(length);
-        return made.subarray(0, readSync(file, made, 0, length, at + room));
+        let [start, end] = [0, 0];
+        const total = lengths.reduce((sum, length) => sum + (length > 0 ? length : 0), 0);
+        const made = Buffer.allocUnsafe(Math.min(total, room));
+        readSync(file, made, 0, made.length, at + room);
+        return parts.map((_, index) => {
+          const length = lengths[index] ?? -1;
+          if (!(length >= 0 && end + length <= made.length)) return undefined;
+          [start, end] = [end, end + length];
+          return made.subarray(start, end);
+        });
       } finally {
         if (this.#free.push(at) === slots) this.#answers.unref();
       }

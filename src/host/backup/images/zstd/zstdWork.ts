@@ -1,13 +1,13 @@
 import { compress, decompress, init } from '@bokuweb/zstd-wasm';
-import { free } from '../../../images/deadBuffers.ts';
 
 export interface ZstdRequest {
-  bytes: Uint8Array;
+  parts: Uint8Array[];
   /** Undefined to unpack. */
   level: number | undefined;
 }
 export interface ZstdAnswer {
-  bytes?: Uint8Array;
+  /** One for each part: undefined if zstd refuses it. */
+  made?: (Uint8Array | undefined)[];
   error?: { message: string };
 }
 
@@ -17,15 +17,20 @@ const library: typeof init & { loading?: Promise<void> } = init;
 /** Any code of zstd but that for a lack of memory, which says nothing about the data. */
 const refusal = /with code -(?!64$)\d+$/;
 
-/** The answer has no bytes if zstd refuses. */
-export async function carryOutZstd({ bytes, level }: ZstdRequest): Promise<ZstdAnswer> {
+export async function carryOutZstd({ parts, level }: ZstdRequest): Promise<ZstdAnswer> {
   library.loading ??= init();
   await library.loading;
+  const make = (bytes: Uint8Array): Uint8Array | undefined => {
+    try {
+      return level === undefined ? decompress(bytes) : compress(bytes, level);
+    } catch (error) {
+      if (refusal.test(String(error))) return undefined;
+      throw error;
+    }
+  };
   try {
-    return { bytes: level === undefined ? decompress(bytes) : compress(bytes, level) };
+    return { made: parts.map(make) };
   } catch (error) {
-    return refusal.test(String(error)) ? {} : { error: { message: `zstd has failed: ${String(error)}` } };
-  } finally {
-    free(bytes);
+    return { error: { message: `zstd has failed: ${String(error)}` } };
   }
 }

@@ -1,9 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { limits } from '../../../../../contract/limits.ts';
 import { mostNativeBytes, NativeZstd } from './nativeZstd.ts';
-import { pack, unpack } from './zstd.ts';
+import { packEach, unpackEach } from './zstd.ts';
 
 test('it reads what WebAssembly packs, and the other way round, many at a time', async () => {
   const native = await NativeZstd.start();
@@ -13,14 +12,18 @@ test('it reads what WebAssembly packs, and the other way round, many at a time',
   ]);
   await Promise.all(
     all.map(async (plain) => {
-      expect((await native.ask(await pack(Buffer.from(plain)))).equals(plain)).toBe(true);
-      expect((await unpack(await native.ask(Buffer.from(plain), 2), limits.vaultFrame)).equals(plain)).toBe(
-        true,
-      );
+      expect((await native.ask(await packEach([plain], 2)))[0].equals(plain)).toBe(true);
+      expect((await unpackEach(await native.ask([plain], 2), plain.length))[0].equals(plain)).toBe(true);
     }),
   );
-  expect(await native.ask(randomBytes(100))).toBeUndefined();
-  expect(await native.ask(await pack(Buffer.alloc(2 * mostNativeBytes)))).toBeUndefined();
+  expect(await native.ask(await packEach([Buffer.alloc(2 * mostNativeBytes)], 2))).toEqual([undefined]);
+});
+
+test('one frame that it refuses does not affect the others of the request', async () => {
+  const native = await NativeZstd.start();
+  const [first, last] = await native.ask([Buffer.from('first'), Buffer.from('last')], 2);
+  const made = await native.ask([first, randomBytes(100), last]);
+  expect(made.map((bytes) => bytes?.toString())).toEqual(['first', undefined, 'last']);
 });
 
 test.each(['/no/python', '/bin/false', '/bin/true'])('there is none with %s', async (python) => {
@@ -30,5 +33,5 @@ test.each(['/no/python', '/bin/false', '/bin/true'])('there is none with %s', as
 test('the end of its process is no damage of the vault', async () => {
   const native = await NativeZstd.start();
   process.kill(Number(execFileSync('pgrep', ['-n', '-P', String(process.pid), 'python3'])), 'SIGKILL');
-  await expect(native.ask(randomBytes(100))).rejects.toMatchObject({ info: { kind: 'tool-failed' } });
+  await expect(native.ask([randomBytes(100)])).rejects.toMatchObject({ info: { kind: 'tool-failed' } });
 });
