@@ -195,3 +195,45 @@ describe.each(fileSystems)('on %s', (type) => {
     }
   });
 });
+
+test.each(['local', 'served'])(
+  'a %s merge loses nothing, wherever the power fails or the disk fills up',
+  async (how) => {
+    const stage = await prepare('ext4', 6);
+    const { vm, chain, storage, dice } = stage;
+    if (how === 'served') await chain.serveWith(today);
+    const backUp = async (): Promise<void> => {
+      vm.writesText = dice.below(4) > 0;
+      await vm.change();
+      await chain.backUp();
+    };
+    for (let count = 0; count < 3; count++) await backUp();
+    let cutOff = 0;
+    for (let round = 0; round < 4 * repeats || (round < 20 && cutOff < 2); round++) {
+      const fault = round % 2 === 0 ? powerCut : diskFillsUp;
+      const point = (await chain.published())[dice.below(2)];
+      // With little room, a merge takes many rounds, so the fault falls into any step of one.
+      if (fault === powerCut) await storage.fill(2 ** 20);
+      let strikesAt;
+      const isPublished = async () => {
+        if ((await chain.parts()).length > 0)
+          strikesAt ??= performance.now() + dice.below(fault === powerCut ? 600 : 50);
+        return performance.now() > strikesAt;
+      };
+      const command = ['delete', vm.name, point, '-r', chain.place, '--yes'];
+      await fault(stage, { command, bytes: changedBytes, isPublished }, 'at the end');
+      if (fault === powerCut) await storage.makeRoom();
+      if ((await chain.parts()).length > 0) cutOff++;
+      await chain.forgetIfGone(point);
+      expect(await chain.newPoints()).toEqual([]);
+      await chain.expectImages();
+      await chain.vmcl(today, 'verify');
+      // The next backup builds on the chain as it is, and finishes the merge.
+      await backUp();
+      expect(await chain.parts()).toEqual([]);
+    }
+    expect(cutOff).toBeGreaterThan(1);
+    await chain.expectImages();
+    await chain.expectRestores();
+  },
+);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { expect } from 'vitest';
 import { namesIn } from '../../../src/host/util/filesIfThere.ts';
@@ -12,13 +13,14 @@ export const today = `${sharedMountPoint}/vmcl.cjs`;
 export const unlimited = ['--limit', '0', '--reserve', '100'];
 
 /** Judged by `qemu-img` alone. `content`: a raw file. */
-export async function expectImage(image: string, content: string): Promise<void> {
+export async function expectImage(image: string, content: string, isMerging = false): Promise<void> {
   const format = image.endsWith('.raw') ? 'raw' : 'qcow2';
   await must(['qemu-img', 'compare', '-f', format, '-F', 'raw', image, content]);
   // The comparison ignores zeros at the end.
   const info: unknown = JSON.parse(await must(['qemu-img', 'info', '--output=json', '-f', format, image]));
   expect(info).toMatchObject({ 'virtual-size': diskBytes });
-  if (format === 'qcow2') await must(['qemu-img', 'check', '-f', format, image]);
+  // Its reference counts are out of date until the merge is finished.
+  if (format === 'qcow2' && !isMerging) await must(['qemu-img', 'check', '-f', format, image]);
 }
 
 /** The restore points of one VM in a new repository, and what each must hold. `program` is a path in the host. */
@@ -76,7 +78,22 @@ export class Chain {
 
   /** Oldest first. */
   async published(): Promise<string[]> {
-    return (await namesIn(this.#pointsHere)).filter((name) => !name.startsWith('.')).sort();
+    const parts = await this.parts();
+    return (await namesIn(this.#pointsHere))
+      .filter((name) => !name.startsWith('.') && !parts.includes(name))
+      .sort();
+  }
+
+  /** The folders that are no restore points: deleted ones whose merge is not finished, and slices of a long backup. */
+  async parts(): Promise<string[]> {
+    return (await namesIn(this.#pointsHere)).filter((name) =>
+      existsSync(`${this.#pointsHere}/${name}/part.json`),
+    );
+  }
+
+  /** For a point that an interrupted command may have deleted. */
+  async forgetIfGone(point: string): Promise<void> {
+    if (!(await this.published()).includes(point)) this.#contents.delete(point);
   }
 
   async drafts(): Promise<string[]> {
@@ -96,7 +113,11 @@ export class Chain {
     for (const point of await this.published()) {
       const folder = `${this.#pointsHere}/${point}`;
       const image = (await readdir(folder)).find((name) => /^vda\.(raw|qcow2)$/.test(name));
-      await expectImage(`${folder}/${image}`, this.#contents.get(point) ?? '');
+      await expectImage(
+        `${folder}/${image}`,
+        this.#contents.get(point) ?? '',
+        (await this.parts()).length > 0,
+      );
     }
   }
 

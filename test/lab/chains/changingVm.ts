@@ -37,6 +37,8 @@ export class ChangingVm {
   readonly #areas: number[];
   readonly #areaBytes: number;
   #changes = 0;
+  /** Its changes from now on are text, which is stored compressed. */
+  writesText = false;
 
   private constructor(site: BackupSite, areaBytes: number) {
     this.#site = site;
@@ -126,7 +128,12 @@ export class ChangingVm {
   }
 
   #random(offset: number, length: number): Write {
-    return { offset, length, data: this.dice.bytes(length) };
+    const bytes = this.dice.bytes(length);
+    return {
+      offset,
+      length,
+      data: this.writesText ? Buffer.from(bytes.toString('hex', 0, length / 2)) : bytes,
+    };
   }
 
   async #note(writes: readonly Write[]): Promise<void> {
