@@ -22,7 +22,7 @@ export const bootsFromIde = ({ firmware, bootDisk }: Machine): boolean =>
 const scsiModels = new Map([
   ['pvscsi', { model: 'vmpvscsi', device: 'pvscsi', most: 64 }],
   ['lsisas1068', { model: 'lsisas1068', device: 'mptsas1068', most: 8 }],
-  ['virtio-scsi', { model: 'virtio-scsi', device: 'virtio-scsi-pci', most: 65 }],
+  ['virtio-scsi', { model: 'virtio-scsi', device: 'virtio-scsi-pci', most: 256 }],
 ]);
 const sataPorts = 6;
 
@@ -82,7 +82,7 @@ export function drivesOf(
     return { bus: 'sata', controller: Math.floor(index / sataPorts), target: 0, unit: index % sataPorts };
   };
   const placeOf = ({ slot, controller }: MachineDisk): Place => {
-    if (controller === 'ide' && bootsFromIde(machine))
+    if (/^ide[01]:[01]$/.test(slot) && bootsFromIde(machine))
       return { bus: 'ide', controller: Number(slot[3]), target: 0, unit: Number(slot[5]) };
     if (controller === 'virtio') return { bus: 'virtio', controller: 0, target: 0, unit: 0 };
     const same = scsiModels.get(controller);
@@ -138,5 +138,6 @@ const onOtherController = (name: string, disks: readonly string[]): Finding => (
   subject: name,
   title: `On KVM, these disks of ${name} are on SATA: ${firstOf(disks, 5)}.`,
   cause: 'QEMU lacks their controller, or its firmware cannot boot from it.',
-  remedy: 'If the guest does not find its disks, add the driver for AHCI to it while it runs on VMware.',
+  remedy:
+    'If the guest does not find its disks, add the driver for AHCI to it while it runs on its old hypervisor.',
 });

@@ -221,6 +221,49 @@ it("keeps oVirt's interface and boot disk", () => {
   expect(xmlOf(ofOvf(text))).toMatch(/bus="virtio"\/>\s*<boot order="1"/);
 });
 
+it('gives a package more cards, controllers and ports than VMware has', () => {
+  const many = (count: number, one: (index: number) => string): string =>
+    Array.from({ length: count }, (_, index) => one(index)).join('');
+  const disk = (Parent: string, AddressOnParent = '0'): string =>
+    item({ ResourceType: '17', Parent, AddressOnParent, HostResource: 'ovf:/disk/b' });
+  const controller = (InstanceID: string): string =>
+    item({ ResourceType: '20', InstanceID, ResourceSubType: 'VirtioSCSI' }) + disk(InstanceID, '200');
+  const machine = ofOvf(
+    hardware(many(11, () => item({ ResourceType: '10' })) + many(5, (index) => controller(`c${index}`))),
+  );
+  expect(machine.cards).toHaveLength(12);
+  expect(machine.disks.slice(2).map(({ slot, controller: kind }) => `${slot} ${kind}`)).toEqual(
+    [1, 2, 3, 4, 5].map((number) => `scsi${number}:200 virtio-scsi`),
+  );
+  expect(machine.findings).toEqual([]);
+});
+
+it("spreads oVirt's IDE disks over both channels, and puts a fifth on SATA", () => {
+  const more = item({ ResourceType: '17', HostResource: 'ovf:/disk/b' }).repeat(3);
+  const text = hardware(more)
+    .replaceAll(/Parent>\d</g, 'Parent>0<')
+    .replaceAll(/diskId="\w"/g, '$& ovf:disk-interface="IDE"');
+  expect(
+    xmlOf(ofOvf(text))
+      .match(/bus="(?:ide|sata)"/g)
+      ?.sort(),
+  ).toEqual([...Array.from({ length: 4 }, () => 'bus="ide"'), 'bus="sata"']);
+});
+
+it("neither reads a name of VirtualBox with VMware's escapes, nor speaks of VMware", () => {
+  const named = (text: string): string => text.replace('ovf:id="web"', 'ovf:id="50%25"');
+  const machine = ofOvf(named(virtualBox('<TrustedPlatformModule type="v2_0"/>')));
+  expect([machine.name, ofOvf(named(sampleOvf())).name]).toEqual(['50%25', '50%']);
+  const { findings } = domainOf(
+    { ...machine, firmware: 'efi' },
+    { networks: {}, pathOf: String, format: 'raw' },
+  );
+  expect(findings.map(({ id }) => id)).toEqual(
+    expect.arrayContaining(['vmware-tpm', 'vmware-controller-replaced']),
+  );
+  expect(JSON.stringify(findings)).not.toContain('VMware');
+});
+
 it('keeps the boot order', () => {
   const machine = ofVmx({
     ...disksAt('sata0:0'),

@@ -2,7 +2,7 @@ import type { Finding } from '../contract/finding.ts';
 import { limits } from '../contract/limits.ts';
 import { firstOf } from '../util/words.ts';
 import { isHarmless } from './harmlessKeys.ts';
-import { cdDrivesOf, type Machine, type MachineDisk, machineOf } from './machine.ts';
+import { cdDrivesOf, type Machine, type MachineDisk, machineOf, type Slots } from './machine.ts';
 import { isOn, type Vmx } from './vmx.ts';
 
 /** Names from a foreign file, for a finding. */
@@ -18,11 +18,11 @@ export const mediumLeftOut = (name: string, file: string, cause: string): Findin
   remedy: 'Add it in libvirt if the guest needs it.',
 });
 
-function mediaOf(vmx: Vmx, name: string): { media: MachineDisk[]; findings: Finding[] } {
+function mediaOf(vmx: Vmx, name: string, slots?: Slots): { media: MachineDisk[]; findings: Finding[] } {
   const media: MachineDisk[] = [];
   const findings: Finding[] = [];
   const isConnected = (slot: string): boolean => isOn(vmx, `${slot}.startConnected`, true);
-  for (const drive of cdDrivesOf(vmx)) {
+  for (const drive of cdDrivesOf(vmx, slots)) {
     const { slot, file } = drive;
     const isImage = /image/i.test(vmx.get(`${slot}.deviceType`) ?? '') || /\.iso$/i.test(file);
     const isUsed = isConnected(slot) && !isOn(vmx, `${slot}.clientDevice`);
@@ -74,7 +74,7 @@ function notUnderstood(vmx: Vmx, machine: Machine): string[] {
  * The machine for an import: with its CDs and its boot order, and with a finding for every key that was not read and is
  * not known to be harmless. `unread`: more for that finding. It shows no values, since they may be passwords.
  */
-export function importedMachineOf(whole: Vmx, unread: readonly string[] = []): Machine {
+export function importedMachineOf(whole: Vmx, unread: readonly string[] = [], slots?: Slots): Machine {
   const read = new Set<string>();
   const cut: string[] = [];
   const vmx: Vmx = {
@@ -87,9 +87,9 @@ export function importedMachineOf(whole: Vmx, unread: readonly string[] = []): M
       return value?.slice(0, most);
     },
   };
-  const machine = machineOf(vmx);
+  const machine = machineOf(vmx, slots);
   const { name } = machine;
-  const { media, findings } = mediaOf(vmx, name);
+  const { media, findings } = mediaOf(vmx, name, slots);
   const bootOrder = bootOrderOf(vmx, machine, media);
   const refused = notUnderstood(vmx, machine);
   const lost = [

@@ -52,7 +52,7 @@ export function leftBehind(
       id: 'vmware-tpm',
       severity: 'warning',
       title: `The TPM of ${name} does not come along.`,
-      cause: 'Only VMware can read the keys in it.',
+      cause: 'Only its old hypervisor can read the keys in it.',
       remedy: 'Suspend BitLocker first, or have the recovery key at hand. Add a new TPM on KVM.',
     },
     forgetful.length > 0 && {

@@ -28,7 +28,7 @@ export interface Card {
   pciSlot: number | undefined;
 }
 
-/** A VM of VMware, whichever file has described it. */
+/** A VM of another hypervisor, whichever file has described it. */
 export interface Machine {
   /** As the admin has named it: any text. */
   name: string;
@@ -75,6 +75,28 @@ const driveSlots = Object.entries({ scsi: [4, 65], sata: [4, 30], nvme: [4, 64],
     upTo(controllers).flatMap((controller) => upTo(units).map((unit) => `${bus}${controller}:${unit}`)),
 );
 
+/** Where a VM may have drives and cards, in their order. */
+export interface Slots {
+  drives: readonly string[];
+  cards: readonly string[];
+}
+
+const cardSlots = (count: number): string[] => upTo(count).map((index) => `ethernet${index}`);
+
+const vmwareSlots: Slots = { drives: driveSlots, cards: cardSlots(10) };
+
+/** The slots of a package. It lists its devices, and its maker may allow more of them than VMware does. */
+export function slotsOf(drives: readonly string[], cards: number): Slots {
+  const buses = ['scsi', 'sata', 'nvme', 'ide'];
+  const rank = (slot: string): number => buses.findIndex((bus) => slot.startsWith(bus));
+  return {
+    drives: drives
+      .filter((slot) => rank(slot) >= 0)
+      .sort((a, b) => rank(a) - rank(b) || a.localeCompare(b, 'en', { numeric: true })),
+    cards: cardSlots(Math.max(cards, vmwareSlots.cards.length)),
+  };
+}
+
 const small = (vmx: Vmx, key: string): string | undefined => vmx.get(key)?.trim().toLowerCase() || undefined;
 
 /** `scsi0` for `scsi0:1`. */
@@ -94,8 +116,8 @@ function diskAt(vmx: Vmx, slot: string): MachineDisk {
   return { slot, file: vmx.get(`${slot}.fileName`) ?? '', controller };
 }
 
-export const cdDrivesOf = (vmx: Vmx): MachineDisk[] =>
-  driveSlots.filter((slot) => kindOfDrive(vmx, slot) === 'cd').map((slot) => diskAt(vmx, slot));
+export const cdDrivesOf = (vmx: Vmx, slots = vmwareSlots): MachineDisk[] =>
+  slots.drives.filter((slot) => kindOfDrive(vmx, slot) === 'cd').map((slot) => diskAt(vmx, slot));
 
 function networkOf(vmx: Vmx, slot: string): string {
   const type = small(vmx, `${slot}.connectionType`) ?? 'bridged';
@@ -132,9 +154,9 @@ function amount(vmx: Vmx, key: string, usual: number, most: number): number {
 }
 
 /** Throws `invalid-input` if its memory or its processors make no sense. */
-export function machineOf(vmx: Vmx): Machine {
+export function machineOf(vmx: Vmx, slots = vmwareSlots): Machine {
   const name = unescaped(vmx.get('displayName') ?? '', '%').trim() || 'vm';
-  const drives = (kind: string): string[] => driveSlots.filter((slot) => kindOfDrive(vmx, slot) === kind);
+  const drives = (kind: string): string[] => slots.drives.filter((slot) => kindOfDrive(vmx, slot) === kind);
   const disks = drives('disk');
   const preferred = small(vmx, 'bios.hddOrder')?.split(',') ?? [];
   const firmware = small(vmx, 'firmware') === 'efi' ? 'efi' : 'bios';
@@ -155,9 +177,7 @@ export function machineOf(vmx: Vmx): Machine {
     disks: disks.map((slot) => diskAt(vmx, slot)),
     bootDisk: preferred.map((slot) => slot.trim()).find((slot) => disks.includes(slot)) ?? usual,
     hasCdDrive: drives('cd').length > 0,
-    cards: upTo(10)
-      .map((index) => `ethernet${index}`)
-      .flatMap((slot) => (isOn(vmx, `${slot}.present`) ? cardAt(vmx, slot) : [])),
+    cards: slots.cards.flatMap((slot) => (isOn(vmx, `${slot}.present`) ? cardAt(vmx, slot) : [])),
     findings: leftBehind(vmx, name, { disks, others: drives('other') }),
   };
 }

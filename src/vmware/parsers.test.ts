@@ -69,7 +69,7 @@ it('takes the size of a disk from a property', () => {
 
 it.each([
   ['several VMs', sampleOvf().replace('</Envelope>', '<VirtualSystem/></Envelope>')],
-  ['a place that VMware does not have', sampleOvf().replace('Parent>2<', 'Parent>99<')],
+  ['described like a CD', sampleOvf('ovf:href="web.iso"')],
   ['neither a file nor a size', sampleOvf().replace('fileRef="f"', 'fileRef="g"')],
 ])('refuses an .ovf rather than lose a part of it: %s', (cause, text) => {
   expect(() => parseOvf(Buffer.from(text))).toThrow(

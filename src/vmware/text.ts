@@ -57,7 +57,7 @@ export const unreadable = (what: string, cause: string): MinimeError =>
     kind: 'invalid-input',
     message: `${what} cannot be read.`,
     cause,
-    remedy: 'Check that VMware can open the VM, and copy or export it again.',
+    remedy: 'Check that the program that made the VM can open it, and copy or export it again.',
   });
 
 /** `key = "value"`, with or without quotes. Undefined for a comment or any other line. */

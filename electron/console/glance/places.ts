@@ -90,7 +90,7 @@ for folder; do
     [ -d "$1" ] && [ -w "$1" ] || echo "$0 unfit"
     stat -f -c "$0 free %a %S" "$1"
     find "$1/" -xdev -maxdepth 3 ${fitsInLine} -name repository.json -type f -size -2 -exec grep -q "format.:" {} \\; -exec echo "$0 marker" {} \\;
-    find "$1/" -xdev -maxdepth 3 ${fitsInLine} -type f -regextype posix-extended -iregex ".*[.](vmx|vmtx|ovf|ova)" -printf "$0 import %p\\n" | grep -a --line-buffered -m ${mostFolders} ^
+    find "$1/" -xdev -maxdepth 3 ${fitsInLine} -type f -regextype posix-extended -iregex ".*[.](vmx|vmtx|ovf|ova|vhdx?|vdi)" -printf "$0 import %p\\n" | grep -a --line-buffered -m ${mostFolders} ^
   ' $i "$folder" 2>/dev/null &
   i=$((i + 1))
 done

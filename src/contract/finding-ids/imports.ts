@@ -1,5 +1,7 @@
 /** Findings about what an import or a move to KVM changes or leaves behind. */
 export type ImportFindingId =
+  | 'import-format-in-doubt'
+  | 'import-hardware-assumed'
   | 'vmware-card-renamed'
   | 'vmware-card-replaced'
   | 'vmware-card-unconnected'

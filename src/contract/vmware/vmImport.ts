@@ -5,14 +5,22 @@ import { vmUuidSchema } from '../vm/vm.ts';
 import { kvmNetworkSchema } from './vmwareSettings.ts';
 
 const bytes = z.number().int().nonnegative();
+const memoryRule = 'Enter a size from 16 MiB to 32 TiB with its unit, e.g. 8 GiB.';
+const vcpusRule = 'Enter a whole number from 1 to 1024.';
 
-/** A VM of VMware in files of a host, and what it is to become there. */
+/** The bytes in a typed size such as `8G` or `512 MiB`. NaN without a unit, since programs differ in theirs. */
+export function memoryIn(text: string): number {
+  const [, amount, unit = ''] = /^(\d+(?:\.\d+)?) *([MGT])(?:i?B)?$/i.exec(text.trim()) ?? [];
+  return Math.ceil(Number(amount) * 1024 ** 'MGT'.indexOf(unit.toUpperCase())) * 2 ** 20;
+}
+
+/** A VM of another hypervisor in files of a host, and what it is to become there. */
 export const vmImportSchema = z.object({
-  /** A `.vmx`, `.ovf` or `.ova`, or a folder with one of them. */
+  /** A `.vmx`, `.ovf`, `.ova` or disk image, or a folder with one of them. */
   path: folderSchema,
   /** For its disks. */
   folder: folderSchema,
-  /** Default: its name in VMware. */
+  /** Default: the name in its files, or that of its disk image. */
   name: z
     .string()
     .trim()
@@ -24,6 +32,17 @@ export const vmImportSchema = z.object({
   unconnected: z.array(z.string().max(1000)).max(100).optional(),
   /** Default: what its files name, or else what its disk needs. */
   firmware: z.enum(['bios', 'efi']).optional(),
+  /** Bytes, in whole MiB. Default: what its files say, or 4 GiB for a disk image. */
+  memory: z
+    .number(memoryRule)
+    .min(16 * 2 ** 20, memoryRule)
+    .max(2 ** 45, memoryRule)
+    .multipleOf(2 ** 20, memoryRule)
+    .optional(),
+  /** Default: what its files say, or 2 for a disk image. */
+  vcpus: z.number(vcpusRule).int(vcpusRule).min(1, vcpusRule).max(1024, vcpusRule).optional(),
+  /** Only for a disk image: how it is attached. Default: SATA. */
+  bus: z.enum(['sata', 'virtio', 'ide'], 'Choose sata, virtio or ide.').optional(),
   /** It gets a new UUID and new MAC addresses, so that it can run beside the original. */
   asCopy: z.boolean().optional(),
 });
@@ -48,6 +67,8 @@ export const importedVmSchema = z.object({
   vcpus: z.number().int(),
   /** What it boots with. */
   firmware: z.enum(['bios', 'efi']),
+  /** True if it is made from a disk image alone, so that its hardware is chosen or assumed. */
+  isBareDisk: z.boolean().optional(),
   /** `size`: bytes, as the guest sees it. `snapshots`: how many are merged into it. `files`: what it is read from. */
   disks: z.array(driveSchema),
   /** The images in its CD drives, if there are any. */

@@ -1,6 +1,6 @@
 import type { Finding } from '../../contract/finding.ts';
 import { importedMachineOf, listOf } from '../imported.ts';
-import type { Machine } from '../machine.ts';
+import { type Machine, slotsOf } from '../machine.ts';
 import { vmxOf } from '../vmx.ts';
 import { deviceSettings, type Item, itemsOf, ofKind } from './items.ts';
 import { oVirtSettings } from './oVirt.ts';
@@ -88,7 +88,7 @@ function findingsOf(
     keys.length > 0 && {
       id: 'vmware-ovf-properties',
       severity: 'warning',
-      title: `${name} does not get the settings that VMware asks for when it deploys it: ${listOf(keys)}.`,
+      title: `${name} does not get the settings that its package asks for when it is deployed: ${listOf(keys)}.`,
       remedy: 'Make them in the guest, or see what its maker offers for KVM.',
     },
     sizes.length > 1 && {
@@ -115,6 +115,12 @@ function findingsOf(
   ];
   return all.flatMap((finding) => (finding === false ? [] : { ...finding, subject: name }));
 }
+
+/** Only VMware writes `%2f` for a character of a name. In the names of other programs, a `%` is itself. */
+const withPlainName = ([key, value]: Setting): Setting => [
+  key,
+  /^displayName$|\.networkName$/.test(key) ? value.replaceAll('%', '%25') : value,
+];
 
 /** The one VM in an `.ovf`. Its findings name whatever was not read. Throws `invalid-input`. */
 export function parseOvf(bytes: Uint8Array): Ovf {
@@ -153,9 +159,19 @@ export function parseOvf(bytes: Uint8Array): Ovf {
       .one('References')
       ?.all('File')
       .map((file) => file.get('href')) ?? [];
-  const machine = importedMachineOf(vmxOf(settings), envelope.unread());
+  const isOfVmware =
+    virtualBox === undefined &&
+    /^$|vmx/i.test(hardware.offered('System')[0]?.offered('VirtualSystemType')[0]?.text ?? '');
+  const slots = slotsOf(
+    drives.map(({ slot }) => slot),
+    cards.length,
+  );
+  const vmx = vmxOf(isOfVmware ? settings : settings.map(withPlainName));
+  const machine = importedMachineOf(vmx, envelope.unread(), slots);
   if (machine.disks.length < ofKind(items, 'disk').length)
-    throw unreadableOvf('A disk is at a place that VMware does not have.');
+    throw unreadableOvf(
+      'One of its disks is described like a CD, or is on a controller that is switched off.',
+    );
   const keys = [...resources.properties.keys()].map((key) => key.slice(0, 100));
   const findings = findingsOf(machine, { keys, sizes, maker: virtualBox ? 'VirtualBox' : oVirt && 'oVirt' });
   return {

@@ -81,9 +81,10 @@ function controllersIn(items: readonly Item[]): Map<string, { name: string; mode
   for (const item of ofKind(items, 'ide', 'scsi', 'controller')) {
     const { part, id, model } = item;
     const bus = busOf(item);
-    const wanted = wholeNumber(part.field('Address') || part.field('BusNumber')) ?? 0;
-    const names = [wanted, 0, 1, ...(bus === 'ide' ? [] : [2, 3])].map((number) => `${bus}${number}`);
-    const name = names.find((one) => !taken.has(one)) ?? `${bus}${wanted}`;
+    let number = wholeNumber(part.field('Address') || part.field('BusNumber')) ?? 0;
+    if (taken.has(`${bus}${number}`) || (bus === 'ide' && number > 1)) number = 0;
+    while (taken.has(`${bus}${number}`)) number++;
+    const name = `${bus}${number}`;
     taken.add(name);
     if (!controllers.has(id)) controllers.set(id, { name, model });
   }
@@ -92,6 +93,8 @@ function controllersIn(items: readonly Item[]): Map<string, { name: string; mode
 
 /** oVirt lists no controllers, and names the interface of each disk. */
 const byInterface = new Map(Object.entries({ virtio: 'scsi2', 'virtio-scsi': 'scsi3', ide: 'ide0' }));
+
+const idePlaces = ['ide0:0', 'ide0:1', 'ide1:0', 'ide1:1'];
 
 /** Disks, CD and floppy drives, in the slots that a `.vmx` would have for them. */
 export function drivesIn(items: readonly Item[], resources: Resources): Drive[] {
@@ -106,7 +109,10 @@ export function drivesIn(items: readonly Item[], resources: Resources): Drive[] 
     const prefix = kind === 'floppy' ? kind : `${name}:`;
     let unit = wholeNumber(part.field('AddressOnParent')) ?? 0;
     while (drives.has(`${prefix}${unit}`)) unit++;
-    const slot = `${prefix}${unit}`;
+    // A channel of IDE has two places, and oVirt does not say on which of the two channels a disk is.
+    const other =
+      prefix.startsWith('ide') && unit > 1 ? idePlaces.find((one) => !drives.has(one)) : undefined;
+    const slot = other ?? `${prefix}${unit}`;
     const values =
       kind === 'disk'
         ? { deviceType: 'disk', fileName: '(empty)' }

@@ -118,4 +118,15 @@ export const vmwareShots: readonly Shot[] = [
       await press(page, 'Preview');
     },
   },
+  {
+    name: 'vmware-import-disk',
+    scenario: 'vmware',
+    hash: `#/clusters/${CLUSTER}/vms`,
+    act: async (page) => {
+      await press(page, 'Import a VM…');
+      await page.getByLabel('Files of the VM').fill('/mnt/old/files.vhdx');
+      await page.getByLabel('Folder for its disks').fill('/srv/vms');
+      await press(page, 'Preview');
+    },
+  },
 ];

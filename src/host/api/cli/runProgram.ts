@@ -25,7 +25,9 @@ export const backupCommand = (program: Command): Command =>
 export const importCommand = (program: Command): Command =>
   program
     .command('import <path>')
-    .description('make a VM of this host from a VMware VM that is off: a .vmx, .ovf or .ova, or its folder');
+    .description(
+      'make a VM of this host from a VM that is off: a .vmx, .ovf, .ova or disk image, or its folder',
+    );
 
 /**
  * Names come from guests, repositories and other hosts, and a terminal obeys escape sequences in them. So all text

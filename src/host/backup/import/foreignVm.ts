@@ -27,13 +27,15 @@ export interface ForeignDisk {
   use: <T>(reading: Reading, work: (content: SourceDisk) => Promise<T>) => Promise<T>;
 }
 
-/** A VM in files of VMware. */
+/** A VM in files of another hypervisor. */
 export interface ForeignVm {
   machine: Machine;
   disks: ForeignDisk[];
   /** The images in its CD drives. */
   media: ForeignDisk[];
   findings: Finding[];
+  /** No file describes its hardware. */
+  isBareDisk?: boolean;
 }
 
 /** Opens what is in the drives. A VM can do without a CD that cannot be opened, so that is only a finding. */

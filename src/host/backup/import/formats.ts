@@ -14,17 +14,35 @@ const marks = [
   ['VHD', 0, 'conectix'],
   ['VHDX', 0, 'vhdxfile'],
   ['VDI', 64, '\x7f\x10\xda\xbe'],
+  ['Parallels', 0, 'WithoutFreeSpace'],
+  ['Parallels', 0, 'WithouFreSpacExt'],
+  ['VMA', 0, 'VMA\0'],
   ['tar', 257, 'ustar'],
   ['gzip', 0, '\x1f\x8b\x08'],
   ['bzip2', 4, '1AY&SY'],
   ['xz', 0, '\xfd7zXZ'],
   ['zstd', 0, '\x28\xb5\x2f\xfd'],
+  ['lzop', 0, '\x89LZO'],
   ['zip', 0, 'PK\x03\x04'],
   ['7z', 0, '7z\xbc\xaf'],
 ] as const;
 
+export type Mark = (typeof marks)[number][0];
+
+const diskFormats = ['VMDK', 'qcow2', 'VHD', 'VHDX', 'VDI', 'raw'] as const;
+export type DiskFormat = (typeof diskFormats)[number];
+
+export const isDiskFormat = (format: string | undefined): format is DiskFormat =>
+  diskFormats.some((one) => one === format);
+
+/** Without its zeros, since an editor may have saved it as UTF-16. */
+export const isDescriptor = (head: Buffer): boolean =>
+  /createType|Disk DescriptorFile/i.test(head.toString('latin1', 0, headBytes).replaceAll('\0', ''));
+
+export const hasBootSector = (head: Buffer): boolean => head.toString('hex', 510, 512) === '55aa';
+
 /** The format that the first bytes of a file show. */
-export const markIn = (head: Buffer): (typeof marks)[number][0] | undefined =>
+export const markIn = (head: Buffer): Mark | undefined =>
   marks.find(([, at, mark]) => head.toString('latin1', at, at + mark.length) === mark)?.[0];
 
 /** oVirt refers to an article about the byte. */
@@ -36,23 +54,22 @@ export const isSurelyRaw = (disk: OvfDisk, size: number): boolean =>
   isCalledRaw(disk) && size === disk.capacity;
 
 /** By the first bytes, since packages often declare a wrong format. Throws `unsupported`, with the name of any other. */
-export function formatOf(disk: OvfDisk, head: Buffer): 'VMDK' | 'qcow2' | 'raw' {
+export function formatOf(disk: OvfDisk, head: Buffer): DiskFormat {
   const { file = '', format } = disk;
   // A VHD of fixed size has its mark at the end.
-  const mark = markIn(head) ?? (/\.vhd$/i.test(file) ? 'VHD' : undefined);
-  if (mark === 'VMDK' || mark === 'qcow2') return mark;
+  const mark = markIn(head) ?? (/\.vhd(?:\.gz)?$/i.test(file) ? 'VHD' : undefined);
+  if (isDiskFormat(mark)) return mark;
   if (mark !== undefined) {
-    const remedy = /^[QV]/.test(mark) ? convertIt : 'Unpack it, and name the result in the .ovf.';
-    throw cannotBeRead(file, `Its format is ${mark}. Minime reads VMDK, qcow2 and raw disks.`, remedy);
+    const remedy = ['QED', 'Parallels'].includes(mark)
+      ? convertIt
+      : 'Unpack it, and name the result in the .ovf.';
+    throw cannotBeRead(file, `Its format is ${mark}. Minime reads ${diskFormats.join(', ')}.`, remedy);
   }
-  // Zeros: an editor may have saved it as UTF-16.
-  if (/createType|Disk DescriptorFile/i.test(head.toString('latin1', 0, headBytes).replaceAll('\0', '')))
-    return 'VMDK';
-  const hasBootSector = head.toString('hex', 510, 512) === '55aa';
-  if (isCalledRaw(disk) || (hasBootSector && !/vmdk|qcow/i.test(format))) return 'raw';
+  if (isDescriptor(head)) return 'VMDK';
+  if (isCalledRaw(disk) || (hasBootSector(head) && !/vmdk|qcow/i.test(format))) return 'raw';
   throw cannotBeRead(
     file,
-    'It begins neither like a VMDK disk nor like a qcow2 image.',
+    'It begins like no disk image that Minime knows.',
     'Copy or export the VM again. If it is a raw disk, give it ovf:format="raw" in the .ovf.',
   );
 }

@@ -21,8 +21,8 @@ import {
   type SourceFiles,
 } from '../../adapters/vmware/vmdk/sourceFile.ts';
 import { type ForeignDisk, type ForeignVm, type Reading, withDrives } from './foreignVm.ts';
-import { formatOf, headOf, isSurelyRaw, markIn, openRaw } from './formats.ts';
-import { openQcow2 } from './qcow2.ts';
+import { formatOf, headOf, isSurelyRaw, markIn } from './formats.ts';
+import { readers } from './readers.ts';
 import { beginningWith, joined, NotYetUnpacked, packedHeadBytes, unpacked, unpackedHead } from './unpack.ts';
 import { UsedFiles } from './usedFiles.ts';
 
@@ -110,11 +110,8 @@ async function contentOf(from: Package, disk: OvfDisk | undefined, isMedium: boo
     // Nothing in a raw file shows that its end is missing.
     if (!isPacked) file.mustHave(0, disk.fileSize);
   }
-  const open = async (whole: SourceFile, vmdk = used.vmdk.bind(used)): Promise<SourceDisk> => {
-    if (format === 'raw') return openRaw(whole);
-    if (format === 'qcow2') return await openQcow2(whole);
-    return await vmdk(whole);
-  };
+  const open = async (whole: SourceFile, vmdk = used.vmdk.bind(used)): Promise<SourceDisk> =>
+    format === 'VMDK' ? await vmdk(whole) : await readers[format](whole);
   const mayBeCut = format === 'raw' && disk.fileSize === 0 && file.size < disk.capacity;
   if (!isPacked) return { ...ready(await open(file)), mayBeCut };
   if (format === 'VMDK' && markIn(head) === undefined && head.length < packedHeadBytes)

@@ -28,20 +28,23 @@ async function signOfRunning({ place, names }: SourceFiles): Promise<string | un
   return undefined;
 }
 
+export async function mustNotRun(files: SourceFiles, vm: string): Promise<void> {
+  const sign = await signOfRunning(files);
+  if (sign === undefined) return;
+  throw new MinimeError({
+    kind: 'conflict',
+    message: `${vm} is running, or was when its files were copied.`,
+    cause: `Its folder has ${sign}.`,
+    remedy: 'Shut it down first. If it is off, and that was left by a crash, remove it.',
+  });
+}
+
 /** A VM as ESXi and Workstation keep it. Rejects with `conflict` unless it is off. */
 export async function fromVmx(files: SourceFiles, name: string): Promise<ForeignVm> {
   const used = new UsedFiles(files, false);
   const vmx = parseVmx(await (await used.open(name)).whole(limits.vmxFile));
   const machine = importedMachineOf(vmx);
-  const sign = await signOfRunning(files);
-  if (sign !== undefined) {
-    throw new MinimeError({
-      kind: 'conflict',
-      message: `${machine.name} is running, or was when its files were copied.`,
-      cause: `Its folder has ${sign}.`,
-      remedy: 'Shut it down first. If it is off, and that was left by a crash, remove it.',
-    });
-  }
+  await mustNotRun(files, machine.name);
   if (vmx.get('checkpoint.vmState')) {
     throw new MinimeError({
       kind: 'conflict',

@@ -198,8 +198,6 @@ describe('a folder with a .vmx', () => {
   it('may be a template, with very long notes', async () => {
     fs.rmSync(join(from, 'web.vmx'));
     makeVmdk('web.vmdk', 'monolithicSparse');
-    await expectRefusal('It has web.vmdk');
-    await expectRefusal('Its format is VMDK', imported({ path: join(from, 'web.vmdk') }));
     put('web.vmtx', Buffer.concat([sampleVmx(), Buffer.from(`annotation = "${'|22'.repeat(345_000)}"`)]));
     expect(await said(imported())).toContain('annotation after 16384 characters');
     expectSameAs('../raw');
@@ -374,11 +372,18 @@ describe('the disk of a package', () => {
     ['-f qcow2 -F raw -b ../raw', 'builds on a backing file'],
     ['-f qcow2 -o data_file=../data', 'takes its data from another file'],
     ['-f qcow2 -o compression_type=zstd', 'zstd'],
-    ['-f vdi', 'format is VDI'],
-    ['-f vpc', 'format is VHD'],
+    ['-f qed', 'format is QED'],
   ])('is refused with the reason (%s)', async (options, reason) => {
     run('qemu-img', 'create', ...options.split(' '), 'disk', '8M');
     await expectRefusal(reason);
+  });
+
+  it.each(['vdi', 'vhdx', 'vpc -o force_size=on'])('may have the format %s, also packed', async (format) => {
+    convert('-O', ...format.split(' '));
+    await imported({}, { preview: true });
+    put('disk', gzipSync(get('disk')));
+    await imported();
+    expectSameAs('../raw');
   });
 
   it('is refused if it is cut short or damaged', async () => {
@@ -545,7 +550,7 @@ describe('the disk of a package', () => {
 
   it('is unpacked only if its header fits, and its zeros take no room', async () => {
     put('disk', gzipSync(Buffer.alloc(64 * mib)));
-    await expectRefusal('begins neither like', imported({}, { preview: true }));
+    await expectRefusal('begins like no disk image', imported({}, { preview: true }));
     put('web.ovf', rawOvf());
     pack();
     run('mount', '-t', 'tmpfs', '-o', 'size=2060m', 'tmpfs', into);

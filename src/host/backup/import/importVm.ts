@@ -14,6 +14,7 @@ import { type Patches, writePatches } from '../restore/patches.ts';
 import { copyDisk } from './copyDisk.ts';
 import type { Seen } from './firmware.ts';
 import type { FolderFiles } from './folderFiles.ts';
+import type { ForeignVm } from './foreignVm.ts';
 import { defineImported, mustBeNew } from './mustBeNew.ts';
 import { withSource } from './openSource.ts';
 import { identityOf, type Place, type Plan, planOf } from './plan.ts';
@@ -104,13 +105,13 @@ async function copyDrives(
 }
 
 /**
- * Makes a VM of this host from the files of a VMware VM, which stay as they are. It is left off. If this rejects, nothing
+ * Makes a VM of this host from the files of another hypervisor's VM, which stay as they are. It is left off. If this rejects, nothing
  * of it remains.
  */
 export async function importVm(place: Place, wanted: VmImport, options: ImportOptions): Promise<ImportedVm> {
   const { host, images } = place;
   const { signal, preview = false, newUuid = randomUUID() } = options;
-  return await withSource(images.at(wanted.path), signal, async (source, from) => {
+  const work = async (source: ForeignVm, from: FolderFiles): Promise<ImportedVm> => {
     const plan = await planOf(place, source, wanted, newUuid);
     await mustTakeNoDisk(place, from);
     if (preview) {
@@ -140,5 +141,6 @@ export async function importVm(place: Place, wanted: VmImport, options: ImportOp
     const { obstacles, notes } = await trialStart(host, result.vm.uuid, signal);
     const untried = notes.map((title): Finding => ({ id: 'vm-not-proved', severity: 'info', title }));
     return { ...result, findings: [...result.findings, ...changes, ...untried], obstacles };
-  });
+  };
+  return await withSource(images.at(wanted.path), signal, work, wanted);
 }

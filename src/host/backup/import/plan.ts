@@ -69,7 +69,13 @@ export async function planOf(
   newUuid: string,
 ): Promise<Plan> {
   const { folder, unconnected = [] } = wanted;
-  const machine: Machine = { ...source.machine, name: wanted.name ?? source.machine.name };
+  const {
+    name: named = source.machine.name,
+    memory = source.machine.memory,
+    vcpus = source.machine.vcpus,
+  } = wanted;
+  const machine: Machine = { ...source.machine, name: named, memory, vcpus };
+  if (wanted.bus !== undefined && source.isBareDisk !== true) throw hasOwnBus(named);
   const obstacle = machine.findings.find(({ severity }) => severity === 'error');
   if (obstacle !== undefined)
     throw new MinimeError({ kind: 'unsupported', message: obstacle.title, remedy: obstacle.remedy });
@@ -102,6 +108,7 @@ export async function planOf(
       memory: machine.memory,
       vcpus: machine.vcpus,
       firmware,
+      ...(source.isBareDisk === true ? { isBareDisk: true } : {}),
       disks: source.disks.map(shown),
       ...(source.media.length === 0 ? {} : { media: source.media.map(shown) }),
       cards: cards.map(({ network, mac }) => {
@@ -122,6 +129,13 @@ export async function planOf(
     firmware: (seen) => firmwareFor(machine, wanted.firmware, seen).firmware,
   };
 }
+
+const hasOwnBus = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'invalid-input',
+    message: `The files of ${name} say which controllers its disks are on.`,
+    remedy: 'Choose a bus only for a disk image that comes by itself.',
+  });
 
 const becomesCopy = (name: string): Finding => ({
   id: 'vmware-imported-as-copy',

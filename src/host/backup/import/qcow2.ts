@@ -9,7 +9,7 @@ import { damagedFile, type SourceFile } from '../../adapters/vmware/vmdk/sourceF
  */
 
 export const convertIt =
-  'If you trust the package, convert the disk with "qemu-img convert -O qcow2", and name the result in the .ovf.';
+  'If you trust the file, convert it with "qemu-img convert -O qcow2". Import the result, or name it in the .ovf.';
 
 const features = { dirty: 1, corrupt: 2, dataFile: 4, zstd: 8, subclusters: 16 };
 const flags = { zeros: 1n, compressed: 1n << 62n };

@@ -31,7 +31,7 @@ export class UsedFiles {
       throw new MinimeError({
         kind: 'conflict',
         message: `The drives of the VM use two files that are called ${name}, or one file twice.`,
-        remedy: `Give each its own name in ${this.#files.place}, and in the .vmx or .vmdk that refers to it.`,
+        remedy: `Give each its own name in ${this.#files.place}, and in the file that refers to it.`,
       });
     }
     const file = await this.#files.open(name);

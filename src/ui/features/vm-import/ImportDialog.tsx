@@ -1,6 +1,12 @@
 import { Fragment, useState } from 'react';
 import { MinimeError } from '../../../contract/errors.ts';
-import { type ImportedVm, type VmImport, vmImportSchema } from '../../../contract/vmware/vmImport.ts';
+import {
+  type ImportedVm,
+  memoryIn,
+  type VmImport,
+  vmImportSchema,
+} from '../../../contract/vmware/vmImport.ts';
+import { GiB } from '../../../util/units.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { type ClusterDialogProps } from '../../components/dialogs/dialogProps.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
@@ -35,6 +41,14 @@ interface Fields {
   name?: string;
   firmware?: string;
   asCopy: boolean;
+  /** Present once a preview has shown that the path is a disk image, until the path changes. */
+  hardware?: Hardware | undefined;
+}
+
+interface Hardware {
+  memory: string;
+  vcpus: string;
+  bus: string;
 }
 
 /** An earlier host program ignores the choices that it does not know. */
@@ -49,7 +63,7 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
   const [fields, setFields] = useState<Fields>({ node: cluster.viewFrom.name, path: '', asCopy: false });
   const [problems, setProblems] = useState<Partial<Record<PropertyKey, string>>>({});
   const [preview, setPreview] = useState<{ of: string; vm: ImportedVm }>();
-  const { node, path, name, firmware = '', asCopy } = fields;
+  const { node, path, name, firmware = '', asCopy, hardware } = fields;
   const usualFolder = useVmFolder(cluster, node);
   const folder = fields.folder ?? usualFolder;
   const cards = preview?.vm.cards ?? [];
@@ -62,8 +76,9 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
     setFields({ ...fields, ...part });
     setProblems({});
   };
-  const entered = JSON.stringify([node, path, folder, name, firmware, asCopy, networks.edits]);
-  const isSeen = preview?.of === entered;
+  const entered = (chosen: Hardware | undefined): string =>
+    JSON.stringify([node, path, folder, name, firmware, asCopy, chosen, networks.edits]);
+  const isSeen = preview?.of === entered(hardware);
   const submit = async (): Promise<boolean> => {
     const changed = networks.read();
     const connected = Object.entries(changed ?? {}).filter(([, to]) => to !== null);
@@ -72,6 +87,11 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
       networks: Object.fromEntries(connected),
       unconnected: Object.entries(changed ?? {}).flatMap(([group, to]) => (to === null ? group : [])),
       firmware: firmware || undefined,
+      ...(hardware && {
+        memory: memoryIn(hardware.memory),
+        vcpus: Number(hardware.vcpus),
+        bus: hardware.bus,
+      }),
     });
     setProblems(
       Object.fromEntries(read.error?.issues.map((issue) => [issue.path[0] ?? '', issue.message]) ?? []),
@@ -81,7 +101,11 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
     if (!isSeen) {
       const vm = await call('vmware.previewImport', { clusterId, node, from });
       if (!follows(vm, from)) throw new MinimeError({ kind: 'unsupported', ...words.tooOld(node) });
-      setPreview({ of: entered, vm });
+      const assumed = { memory: `${vm.memory / GiB} GiB`, vcpus: String(vm.vcpus), bus: 'sata' };
+      const shown = vm.isBareDisk === true ? (hardware ?? assumed) : undefined;
+      // The admin may have typed on while the host answered.
+      setFields((now) => (now.path === path ? { ...now, hardware: now.hardware ?? shown } : now));
+      setPreview({ of: entered(shown), vm });
       return false;
     }
     const { vm } = preview.vm;
@@ -109,7 +133,7 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
         use="import"
         {...{ label: words.path, help: words.pathHelp, value: path, problem: problems['path'] }}
         isRequired
-        onChange={(value) => change({ path: value })}
+        onChange={(value) => change({ path: value, hardware: undefined })}
       />
       <FolderField
         on={{ clusterId, node }}
@@ -122,6 +146,31 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
         {...{ label: words.name, help: words.nameHelp, value: name ?? '', problem: problems['name'] }}
         onChange={(value) => change({ name: value })}
       />
+      {hardware === undefined ? null : (
+        <>
+          <TextField
+            {...{
+              label: words.memory,
+              help: words.memoryHelp,
+              value: hardware.memory,
+              problem: problems['memory'],
+            }}
+            isRequired
+            onChange={(memory) => change({ hardware: { ...hardware, memory } })}
+          />
+          <TextField
+            {...{ label: words.vcpus, value: hardware.vcpus, problem: problems['vcpus'] }}
+            isRequired
+            onChange={(vcpus) => change({ hardware: { ...hardware, vcpus } })}
+          />
+          <SelectField
+            label={words.bus}
+            value={hardware.bus}
+            options={Object.entries(words.buses)}
+            onChange={(bus) => change({ hardware: { ...hardware, bus } })}
+          />
+        </>
+      )}
       <SelectField
         label={words.firmware}
         value={firmware}

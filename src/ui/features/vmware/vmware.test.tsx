@@ -49,7 +49,8 @@ const handlers: Handlers = {
   'vmware.remove': done,
   'hosts.places': () => ({ folders: [], networks: [{ kind: 'bridge', name: 'br7' }] }),
   'vm.power': () => ({ operationId: 'x' }),
-  'vmware.previewImport': () => fixtures.importPreview,
+  'vmware.previewImport': ({ from }) =>
+    from.path.endsWith('.vhdx') ? fixtures.diskPreview(from) : fixtures.importPreview,
   'backups.ask': () => ({ id: 'task' }),
   'backups.points': () => ({
     damaged: [],
@@ -236,6 +237,25 @@ it('imports only what was previewed', async () => {
   const from = { path: '/mnt/shop.ova', networks: { DMZ: { kind: 'bridge', name: 'br1' } } };
   expect(orders().at(-1)?.input).toMatchObject({ request: { kind: 'import', vm: { name: 'shop' }, from } });
   expect(screen.getByText('Import of shop')).toBeTruthy();
+});
+
+it('asks for the memory and processors of a disk image', async () => {
+  const { orders } = await show(fixtures.vmware(), (cluster) => <ImportButton cluster={cluster} />);
+  await click(screen.getByText('Import a VM…'));
+  type(/^Files of the VM/, '/mnt/files.vhdx');
+  type(/^Folder for its disks/, '/srv/vms');
+  await confirm('Preview');
+  type(/^Memory/, '16');
+  await confirm('Preview');
+  expect(dialog().getByText(/^Enter a size from 16 MiB/)).toBeTruthy();
+  type(/^Memory/, '16 GB');
+  type(/^Processors/, '6');
+  type('Disk bus', 'virtio');
+  await confirm('Preview');
+  await confirm('Import');
+  expect(orders().at(-1)?.input).toMatchObject({
+    request: { from: { memory: 2 ** 34, vcpus: 6, bus: 'virtio' } },
+  });
 });
 
 it('imports with the chosen firmware, and not on a host that ignores the choice', async () => {

@@ -1,7 +1,7 @@
 import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
 import { foundAt, restorePoints, sharedDisks, storedIn } from '../fixtures/backups.ts';
-import { importPreview } from '../fixtures/vmware.ts';
+import { diskPreview, importPreview } from '../fixtures/vmware.ts';
 import type { Handlers } from '../scriptedBridge.ts';
 import { guestScreen } from './guestScreen.ts';
 import { moveToNow } from './moveToNow.ts';
@@ -65,7 +65,7 @@ export const backupHandlers: Handlers = {
         ? ['kvm3 is off. If it has old-wiki, that copy becomes outdated, even if its data is newer.']
         : [],
   }),
-  'vmware.previewImport': () => importPreview,
+  'vmware.previewImport': ({ from }) => (from.path.endsWith('.vhdx') ? diskPreview(from) : importPreview),
   'backups.installFileTools': () => ({}),
   'backups.keep': () => ({}),
   'backups.delete': () => ({}),

@@ -91,7 +91,7 @@ export async function openVmdk(
     count.extents += descriptor.extents.length;
     if (count.extents <= limits.vmExtents.value) return await extentsOf(link, descriptor, open);
     const cause = `The disks and snapshots of the VM have more than ${limits.vmExtents.value} extents.`;
-    throw cannotBeRead(top.name, cause, 'Delete snapshots in VMware first.');
+    throw cannotBeRead(top.name, cause, 'Delete snapshots of the VM first.');
   };
   // The oldest first.
   let extents = await ofLink();

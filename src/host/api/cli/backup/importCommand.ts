@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { inSentences } from '../../../../contract/finding.ts';
 import { printable, printableLine } from '../../../../contract/printable.ts';
-import { type ImportedVm, vmImportSchema } from '../../../../contract/vmware/vmImport.ts';
+import { type ImportedVm, memoryIn, vmImportSchema } from '../../../../contract/vmware/vmImport.ts';
 import { count, formatBytes } from '../../../../util/words.ts';
 import type { Networks } from '../../../../vmware/cards.ts';
 import { libvirtPaths } from '../../../adapters/linux/libvirt/paths.ts';
@@ -19,6 +19,9 @@ interface ImportFlags extends JsonFlag {
   network?: Networks;
   unconnected?: string[];
   firmware?: string;
+  memory?: number;
+  vcpus?: number;
+  bus?: string;
   asCopy?: boolean;
   preview?: boolean;
 }
@@ -40,7 +43,7 @@ function firmwareIn(text: string): string {
 export function addImportCommand(program: Command, context: BackupContext): void {
   importCommand(program)
     .option('--to <folder>', 'where its disks go', libvirtPaths.images)
-    .option('--name <name>', 'what it is called here; default: as in VMware')
+    .option('--name <name>', 'what it is called here; default: as in its files')
     .option(
       '--network <portgroup=bridge>',
       'connect the cards of a port group to a bridge, or with =network:NAME to a network of libvirt; can be repeated',
@@ -56,6 +59,9 @@ export function addImportCommand(program: Command, context: BackupContext): void
       'either bios or efi; default: what its files name, or else what its disk needs',
       firmwareIn,
     )
+    .option('--memory <size>', 'such as 8G; default: what its files say, or 4G for a disk image', memoryIn)
+    .option('--vcpus <number>', 'its processors; default: what its files say, or 2 for a disk image', Number)
+    .option('--bus <kind>', 'how a disk image is attached: sata, virtio or ide; default: sata')
     .option('--as-copy', 'give it a new UUID and new MAC addresses')
     .option('--preview', 'only show what it would become')
     .option(...jsonOption)
@@ -68,11 +74,14 @@ export function addImportCommand(program: Command, context: BackupContext): void
         networks,
         unconnected,
         firmware,
+        memory: flags.memory,
+        vcpus: flags.vcpus,
+        bus: flags.bus,
         asCopy,
       });
       if (!wanted.success) {
         const [issue] = wanted.error.issues;
-        const message = `The ${String(issue?.path[0])} cannot be used.`;
+        const message = `The ${String(issue?.path[0]).replace('vcpus', 'number of processors')} cannot be used.`;
         throw new MinimeError({ kind: 'invalid-input', message, remedy: issue?.message });
       }
       const onProgress = progressLines(context, flags);

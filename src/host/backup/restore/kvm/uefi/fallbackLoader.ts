@@ -53,7 +53,7 @@ export async function fallbackLoader(
   name: string,
 ): Promise<{ patches: Patches | undefined; finding: Finding } | undefined> {
   const disk = new PatchedDisk(from);
-  const cause = 'Its boot entries stay behind in VMware.';
+  const cause = 'Its boot entries stay behind in its old firmware.';
   try {
     const partition =
       from.size < 2 * sector ? undefined : (await partitionsOf(disk)).find(({ isSystem }) => isSystem);
