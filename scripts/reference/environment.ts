@@ -16,7 +16,7 @@ export const variables: Readonly<Record<string, readonly [readBy: string, meanin
   ],
   VMCL_LOG: [
     '`vmcl`',
-    'The same for the host program, whose services log to the journal. Default: `info`. A terminal gets sentences instead of JSON unless this is set.',
+    'The same for the host program, whose services log to the journal. Default: `info`. Commands log in sentences. They log JSON if this is set, or with `--json` and no terminal.',
   ],
   VMCL_SELF_TEST: [
     '`vmcl agent`',

@@ -5,7 +5,7 @@ import type { DestinationStream } from 'pino';
 import { toErrorInfo } from '../contract/errors.ts';
 import { printable } from '../contract/printable.ts';
 import type { Log } from './host.ts';
-import { logLineInWords } from './util/logLineInWords.ts';
+import { isReadByAdmin, logLineInWords } from './util/logLineInWords.ts';
 
 /**
  * sshd sends the standard error of `vmcl dispatch` to the calling host, but this log belongs in this host's
@@ -75,8 +75,7 @@ function openLog(): Log {
 function destination(toError: DestinationStream): DestinationStream {
   if (process.argv[2] === 'dispatch') return withPriority(journalOfDispatch());
   if (isUnit) return withPriority(toError);
-  // Programs that read standard error get JSON, as do admins who have asked for the log.
-  return isatty(2) && process.env.VMCL_LOG === undefined ? inWords(toError) : toError;
+  return isReadByAdmin(process.argv.slice(2), process.env, isatty(2)) ? inWords(toError) : toError;
 }
 
 let opened: Log | undefined;

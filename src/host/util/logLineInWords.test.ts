@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { logLineInWords } from './logLineInWords.ts';
+import { isReadByAdmin, logLineInWords } from './logLineInWords.ts';
 
 it.each([
   [{ level: 30, time: 1, msg: 'synced' }, 'vmcl: note: synced.'],
@@ -15,4 +15,15 @@ it.each([
   ],
 ])('a terminal gets %j as a sentence', (line, words) => {
   expect(logLineInWords(`${JSON.stringify(line)}\n`)).toBe(words);
+});
+
+it.each([
+  ['backup restore web --replace', {}, true],
+  ['backup restore web --replace --json', {}, false],
+  ['backup restore web --replace', { VMCL_LOG: 'info' }, false],
+  ['backup run web', { JOURNAL_STREAM: '8:1' }, false],
+  ['backup work restore', {}, false],
+  ['autostart restore', {}, false],
+])('without a terminal, "%s" with %j logs in sentences: %s', (line, env, isInWords) => {
+  expect(isReadByAdmin(line.split(' '), env, false)).toBe(isInWords);
 });

@@ -17,3 +17,22 @@ export function logLineInWords(json: string): string {
   const sentences = [msg.replace(/\.?$/, '.'), error?.message, error?.cause];
   return `vmcl: ${kind}: ${subject}${sentences.filter(Boolean).join(' ')}`;
 }
+
+/** Minime's own programs start these, and read their standard error or send it to the journal. */
+const isForPrograms = /^(?:serve|screen|disk|autostart|backup (?:work|browse|serve\S*))(?: |$)/;
+
+/**
+ * True if the log of a command is to be sentences. Without a terminal too, an admin reads it: over SSH, through `tee`, or
+ * in a mail from cron. Pure.
+ */
+export function isReadByAdmin(
+  argv: readonly string[],
+  env: Readonly<Record<string, string | undefined>>,
+  isTerminal: boolean,
+): boolean {
+  if (env['VMCL_LOG'] !== undefined) return false;
+  if (isTerminal) return true;
+  return (
+    env['JOURNAL_STREAM'] === undefined && !argv.includes('--json') && !isForPrograms.test(argv.join(' '))
+  );
+}
