@@ -31,3 +31,11 @@ export function count(number: number, singular: string, plural = `${singular}s`)
 export const compareNames = (a: string, b: string): number =>
   (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
 let collator: Intl.Collator | undefined;
+
+/** Words that have a capital only because they begin a sentence. Any other may be a name, such as that of a VM. */
+const ordinaryStart =
+  /^(?:An?|The|Th(?:is|at|ese|ose|ere|ey|eir)|Its?|No(?:ne|thing|t)?|One|Only|All|Another|Some|Each|Neither|In|On|At|You|Permission)(?= )/;
+
+/** A reason that may be a whole sentence, fit to follow "because" or to stand in brackets. */
+export const asClause = (reason: string): string =>
+  reason.replace(ordinaryStart, (word) => word.toLowerCase()).replace(/\.$/, '');

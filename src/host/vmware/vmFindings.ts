@@ -1,5 +1,6 @@
 import type { Finding } from '../../contract/finding.ts';
 import { datastoreOf, type VmwareState, type VmwareVm } from '../../contract/vmware/vmwareState.ts';
+import { asClause } from '../../util/words.ts';
 import { obstacleOf, whyLeftOut } from '../cluster/vmware-access/obstacles.ts';
 import { ownSnapshots } from '../cluster/vmware-access/ownThings.ts';
 import { sameUuid } from '../cluster/vmware-access/reach.ts';
@@ -68,7 +69,7 @@ export function vmFindings(
   }
   for (const disk of obstacle === undefined ? vm.disks : []) {
     const why = whyLeftOut(vm, disk);
-    const title = `The disk ${disk.slot} of ${vm.name} is not backed up, because ${why}.`;
+    const title = `The disk ${disk.slot} of ${vm.name} is not backed up, because ${asClause(why)}.`;
     if (why !== undefined) found.push({ ...of, id: 'vmware-disk-left-out', severity: 'warning', title });
   }
   const hasSnapshots = vm.snapshots.length > ownSnapshots(prefix, vm).length;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
+import { asClause } from '../../../util/words.ts';
 import { folderOfTest } from '../../adapters/linux/self-test/linuxSelfTests.ts';
 import type { DiskImage } from '../../backup/images/image.ts';
 import { testBoot } from '../../backup/restore/kvm/boot/testBoot.ts';
@@ -88,7 +89,7 @@ export class BackupSteps {
     const read = (await this.#backUp()).point.manifest.disks[0]?.read;
     if (read?.what === 'changes') return;
     throw failed(
-      `The second backup had to read the whole disk: ${read?.why ?? 'its changes are not known'}.`,
+      `The second backup had to read the whole disk: ${asClause(read?.why ?? 'its changes are not known')}.`,
       `Backups work, but take longer. ${sendReport}`,
     );
   }

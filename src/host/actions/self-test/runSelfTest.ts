@@ -1,6 +1,7 @@
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { stepTitle, type VmAbilities } from '../../../contract/host-api/selfTest.ts';
+import { asClause } from '../../../util/words.ts';
 import { LibvirtHypervisor } from '../../adapters/linux/libvirt/libvirtHypervisor.ts';
 import { removalOf } from '../../adapters/linux/self-test/linuxSelfTests.ts';
 import {
@@ -60,7 +61,9 @@ async function unlessInterrupted(host: Host, options: Options): Promise<SelfTest
   } catch (error) {
     const { kind, message } = toErrorInfo(error);
     const interrupted =
-      kind === 'cancelled' ? `The self-test ended early, because ${why ?? 'it was cancelled'}.` : message;
+      kind === 'cancelled'
+        ? `The self-test ended early, because ${asClause(why ?? 'it was cancelled')}.`
+        : message;
     await showProgress(host, { interrupted });
     throw kind === 'cancelled' ? new MinimeError({ kind: 'busy', message: interrupted }) : error;
   }

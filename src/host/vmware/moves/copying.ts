@@ -3,6 +3,7 @@ import { isGap, leftOutText } from '../../../contract/backups/leftOut.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import type { KvmMove } from '../../../contract/host-api/kvmMove.ts';
 import { MiB, minuteMs } from '../../../util/units.ts';
+import { asClause } from '../../../util/words.ts';
 import { trackingMissed } from '../../backup/run/readDisks.ts';
 import { whyLeftOut } from '../../cluster/vmware-access/obstacles.ts';
 import { vmIn, withHost } from '../../cluster/vmware-access/reach.ts';
@@ -111,7 +112,7 @@ export async function copy(step: Step): Promise<void> {
     const notes = [
       ...(readsAll === undefined
         ? []
-        : [`Its disks are read whole while it is down, because ${readsAll.replace(/\.$/, '')}.`]),
+        : [`Its disks are read whole while it is down, because ${asClause(readsAll)}.`]),
       ...(hasMissed
         ? [
             'Its change tracking had missed changes. So the switch reads its disks whole again, before the shutdown.',

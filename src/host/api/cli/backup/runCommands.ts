@@ -6,7 +6,7 @@ import { inClearText, leftOutText } from '../../../../contract/backups/leftOut.t
 import { sameDiskWarnings } from '../../../../contract/backups/sameDisk.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { MiB } from '../../../../util/units.ts';
-import { firstOf, size } from '../../../../util/words.ts';
+import { asClause, firstOf, size } from '../../../../util/words.ts';
 import { backUp } from '../../../backup/run/backUp.ts';
 import { mergeParts } from '../../../backup/run/merger.ts';
 import { libvirtSource } from '../../../backup/sources/libvirt/libvirtSource.ts';
@@ -150,7 +150,9 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
         ...(storage === undefined
           ? []
           : [`${storage.state === 'not-encrypted' ? 'warning: ' : ''}${encryptionText(storage)}`]),
-        ...(whyCrash === undefined ? [] : [`The point is as after a power cut, because ${whyCrash}`]),
+        ...(whyCrash === undefined
+          ? []
+          : [`The point is as after a power cut, because ${asClause(whyCrash)}.`]),
         ...[
           ...warnings,
           ...unmerged,
@@ -182,4 +184,4 @@ const notHere = (place: string): MinimeError =>
   });
 
 const describeReading = ({ target, read, via }: Manifest['disks'][number]): string =>
-  `  ${target}${via === undefined ? '' : ` (${via})`}: ${read.what === 'changes' ? 'changes only' : `read whole, because ${read.why ?? 'its changes are not known'}`}`;
+  `  ${target}${via === undefined ? '' : ` (${via})`}: ${read.what === 'changes' ? 'changes only' : `read whole, because ${asClause(read.why ?? 'its changes are not known')}`}`;

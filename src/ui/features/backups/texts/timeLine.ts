@@ -1,5 +1,5 @@
 import type { RetentionRule } from '../../../../contract/backups/retention.ts';
-import { count } from '../../../../util/words.ts';
+import { asClause, count } from '../../../../util/words.ts';
 
 export type LaneKind = 'consistent' | 'verified' | 'boots' | 'kept' | RetentionRule;
 
@@ -29,7 +29,7 @@ export const timeLine = {
     `${lane}: ${good} of ${all}${bad === 0 ? '' : `, ${bad} failed`}`,
   facts: { guest: 'Guest', blocks: 'Blocks', boot: 'Boot', keeping: 'Kept' },
   leftOut: 'Left out',
-  because: (why: string) => `Because ${why.replace(/\.$/, '')}.`,
+  because: (why: string) => `Because ${asClause(why)}.`,
   notTested: 'not tested',
   storedOf: (stored: string, size: string) => `${stored} stored, of ${size}`,
   permanent: 'Permanently',

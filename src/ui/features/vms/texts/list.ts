@@ -1,4 +1,4 @@
-import { count } from '../../../../util/words.ts';
+import { asClause, count } from '../../../../util/words.ts';
 
 export const vmViews = ['all', 'running', 'down', 'paused', 'away', 'unprotected', 'not-current'] as const;
 
@@ -43,7 +43,7 @@ const columns: Record<VmColumn, string> = {
 /** A VM in the list. */
 const row = {
   choose: (vm: string) => `Select ${vm}`,
-  because: (reason: string) => `because ${reason}`,
+  because: (reason: string) => `because ${asClause(reason)}`,
   noReason: 'its host gives no reason',
   andMore: (reason: string, more: number) => `${reason} (and ${more} more)`,
   movedFrom: (host: string, when: string) => `moved from ${host}, ${when}`,

@@ -1,4 +1,4 @@
-import { count, firstOf } from '../../../../util/words.ts';
+import { asClause, count, firstOf } from '../../../../util/words.ts';
 
 export const protect = {
   open: 'Protect…',
@@ -30,7 +30,7 @@ export const places = {
   on: (hosts: readonly string[]) => firstOf(hosts, 4),
   onceBack: (hosts: readonly string[]) => `${firstOf(hosts, 4)}, once back`,
   off: (host: string) => `Failover is off for ${host}.`,
-  because: (reason: string) => `Because ${reason}.`,
+  because: (reason: string) => `Because ${asClause(reason)}.`,
   notOn: (hosts: readonly string[], reason: string) => `Not on ${firstOf(hosts, 4)}: ${reason}.`,
   alone: 'no other host is protected',
   kvm: (host: string) => `${host} (KVM)`,

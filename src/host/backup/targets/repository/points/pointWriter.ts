@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { timeOf } from '../../../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
+import { asClause } from '../../../../../util/words.ts';
 import { hostTimeZone } from '../../../../util/timeZone.ts';
 import { pieceBytes } from '../../../images/blocks.ts';
 import { threads } from '../../../images/jobs/threads.ts';
@@ -194,7 +195,7 @@ export class PointWriter {
     const base = this.#draft.bases.get(target);
     if (base === undefined || !('why' in base)) return [];
     return [
-      `${target} was stored anew, since the last restore point could not be used (${base.why.replace(/\.$/, '')}). Verify the earlier ones.`,
+      `${target} was stored anew, since the last restore point could not be used (${asClause(base.why)}). Verify the earlier ones.`,
     ];
   }
 
