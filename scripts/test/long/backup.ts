@@ -160,8 +160,8 @@ export const backupSuites: readonly LongSuite[] = [
   {
     name: 'guest-files',
     needs: ['lab', 'guestfish'],
-    runs: [lab('pointFiles')],
-    minutes: 2,
+    runs: [lab('pointFiles'), lab('unreadableFiles')],
+    minutes: 5,
     guards: ['src/host/backup/restore/files'],
   },
   {

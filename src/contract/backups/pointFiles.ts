@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import type { Finding } from '../finding.ts';
+import { printableLine } from '../printable.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { repositoryPlaceSchema } from './backup.ts';
 import { pointNameSchema } from './pointPlace.ts';
@@ -35,16 +37,22 @@ const nameSchema = z
   .regex(/^[^/\0]+$/)
   .refine((name) => name !== '.' && name !== '..');
 
+/** Why something of a guest cannot be read here, and what to do instead. */
+const unreadableSchema = z.object({ cause: z.string(), remedy: z.string().optional() });
+export type Unreadable = z.infer<typeof unreadableSchema>;
+
 export const volumeSchema = z.object({
   /** Device name inside the VM: /dev/vda1, /dev/vg0/root. */
   name: z.string(),
-  /** File system type: ext4, ntfs, … */
+  /** File system type: ext4, ntfs, …, or unknown. */
   type: z.string(),
   label: z.string(),
   /** Absent if it is part of another volume, such as a btrfs subvolume. */
   size: bytes.optional(),
-  /** False if it is encrypted. */
+  /** False if it is encrypted, has no files, or libguestfs cannot read it. */
   canOpen: z.boolean(),
+  /** Why it cannot be opened. Earlier host programs do not say. */
+  unreadable: unreadableSchema.optional(),
 });
 export type Volume = z.infer<typeof volumeSchema>;
 
@@ -59,6 +67,8 @@ export const fileEntrySchema = z.object({
   size: bytes,
   /** Unix milliseconds. Absent if unknown. */
   changedAt: z.number().optional(),
+  /** Present if its content cannot be had here, although the VM has some. */
+  unreadable: unreadableSchema.optional(),
 });
 export type FileEntry = z.infer<typeof fileEntrySchema>;
 
@@ -72,6 +82,14 @@ export type Listing = z.infer<typeof listingSchema>;
 /** Files and folders to download, all from one folder. */
 export const fileChoiceSchema = filePlaceSchema.extend({ names: z.array(nameSchema).min(1) });
 export type FileChoice = z.infer<typeof fileChoiceSchema>;
+
+/** What an archive lacks. `first`: some of it, by paths in the archive. `note`: the file in it that has the list. */
+const lacksSchema = z.object({
+  count: z.number().int().positive(),
+  first: z.array(unreadableSchema.extend({ path: z.string() })),
+  note: z.string(),
+});
+export type Lacks = z.infer<typeof lacksSchema>;
 
 export const inPointSchema = z.object({
   folder: repositoryPlaceSchema,
@@ -88,8 +106,8 @@ export const pointFileCalls = {
    * file.
    */
   begin: { params: fileChoiceSchema, result: z.object({ name: z.string(), size: bytes.optional() }) },
-  /** The next part of the download in base64. Empty at the end. */
-  read: { params: nothing, result: z.object({ data: z.string() }) },
+  /** The next part of the download in base64. Empty at the end, where `lacks` may come with it. */
+  read: { params: nothing, result: z.object({ data: z.string(), lacks: lacksSchema.optional() }) },
   /** Cancels a download. */
   end: { params: nothing, result: nothing },
 } as const;
@@ -97,6 +115,25 @@ export const pointFileCalls = {
 export type PointFileCall = keyof typeof pointFileCalls;
 export type PointFileParams<K extends PointFileCall> = z.infer<(typeof pointFileCalls)[K]['params']>;
 export type PointFileResult<K extends PointFileCall> = z.infer<(typeof pointFileCalls)[K]['result']>;
+
+/** What the admin reads about a download that is not whole. */
+export function lacksFinding({ count, first, note }: Lacks): Finding {
+  const named = first.slice(0, 5).map(({ path }) => printableLine(path));
+  const more = count > named.length ? ` and ${count - named.length} more` : '';
+  const examples = first.filter(
+    ({ cause }, index) => first.findIndex((one) => one.cause === cause) === index,
+  );
+  return {
+    id: 'download-incomplete',
+    severity: 'warning',
+    title: `The archive lacks ${named.join(', ')}${more}.`,
+    cause: examples.map(({ cause, path }) => `${printableLine(path)}: ${cause}`).join(' '),
+    remedy: [
+      ...new Set(first.flatMap(({ remedy }) => remedy ?? [])),
+      `${note} in the archive has the list.`,
+    ].join(' '),
+  };
+}
 
 /** The message of an error to which the console offers the remedy. Earlier host programs use the same words. */
 export const noLibguestfs = 'libguestfs is not installed on this host.';

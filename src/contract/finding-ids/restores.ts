@@ -1,2 +1,2 @@
 /** Findings about restores and the recovery of a site. */
-export type RestoreFindingId = 'restore-not-started' | 'restore-unfinished';
+export type RestoreFindingId = 'download-incomplete' | 'restore-not-started' | 'restore-unfinished';

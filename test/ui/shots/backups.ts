@@ -249,6 +249,18 @@ export const backupsShots: readonly Shot[] = [
     },
   },
   {
+    name: 'backups-files-lacking',
+    scenario: 'backedUp',
+    hash: `#/clusters/${CLUSTER}/backups/Backups/uuid-erp-db`,
+    act: async (page) => {
+      await openFiles(page);
+      await page.getByRole('button', { name: '/dev/vda2' }).click();
+      await page.getByRole('checkbox', { name: 'Select all' }).check();
+      await page.getByRole('button', { name: 'Download' }).click();
+      await page.getByText('Saved as').waitFor();
+    },
+  },
+  {
     name: 'backups-files-missing',
     scenario: 'backedUp',
     fail: 'files',

@@ -42,3 +42,26 @@ it('deletes the partial file and notifies the host when cancelled', async () => 
   expect(before).toEqual(['disk.img', expect.stringMatching(/^disk\.img\.\w+\.part$/)]);
   expect(await readdir(folder)).toEqual([]);
 });
+
+it('reports what the archive lacks, and keeps it', async () => {
+  const lacks = {
+    count: 7,
+    first: [{ path: 'User/OneDrive', cause: 'OneDrive manages it.' }],
+    note: 'MISSING-FILES.txt',
+  };
+  const answers = [{ name: 'User.tar.gz' }, { data: 'AAAA' }, { data: '', lacks }];
+  const point = { call: async () => answers.shift() } as unknown as Pick<OpenedPoint, 'call'>;
+  const titles: string[] = [];
+  await download(
+    point,
+    { volume: '/dev/vda', folders: [], names: ['User'] },
+    { folder, host: 'n1' },
+    {
+      signal: new AbortController().signal,
+      step: () => undefined,
+      finding: ({ title }) => void titles.push(title),
+    },
+  );
+  expect(titles).toEqual(['The archive lacks User/OneDrive and 6 more.']);
+  expect(await readdir(folder)).toEqual(['User.tar.gz']);
+});

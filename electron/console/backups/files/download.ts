@@ -1,4 +1,4 @@
-import type { FileChoice } from '../../../../src/contract/backups/pointFiles.ts';
+import { type FileChoice, lacksFinding } from '../../../../src/contract/backups/pointFiles.ts';
 import type { OperationContext } from '../../operations/operations.ts';
 import { NewFile } from './newFile.ts';
 import type { OpenedPoint } from './openedPoint.ts';
@@ -13,7 +13,7 @@ export async function download(
   point: Pick<OpenedPoint, 'call'>,
   choice: FileChoice,
   { folder, host }: { folder: string; host: string },
-  { signal, step }: OperationContext,
+  { signal, step, finding }: OperationContext,
 ): Promise<void> {
   const { name, size } = await point.call('begin', choice);
   let file: NewFile | undefined;
@@ -24,7 +24,9 @@ export async function download(
     let reportedAt = performance.now();
     for (;;) {
       signal.throwIfAborted();
-      const data = Buffer.from((await point.call('read', {})).data, 'base64');
+      const { data: text, lacks } = await point.call('read', {});
+      if (lacks !== undefined) finding(lacksFinding(lacks));
+      const data = Buffer.from(text, 'base64');
       if (data.length === 0) break;
       await file.write(data);
       done += data.length;

@@ -1,7 +1,15 @@
 import { once } from 'node:events';
 import type { Command } from 'commander';
-import type { FileEntry, FilePlace, Volume } from '../../../../contract/backups/pointFiles.ts';
+import {
+  type FileEntry,
+  type FilePlace,
+  type Lacks,
+  lacksFinding,
+  type Unreadable,
+  type Volume,
+} from '../../../../contract/backups/pointFiles.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { inSentences } from '../../../../contract/finding.ts';
 import { printableLine } from '../../../../contract/printable.ts';
 import { size } from '../../../../util/words.ts';
 import { bytesOf } from '../../../backup/restore/files/byteNames.ts';
@@ -32,22 +40,23 @@ export function addFilesCommand(backup: Command, context: BackupContext): void {
     .option(...jsonOption)
     .action(async (vm: string, name: string, path: string | undefined, flags: FilesFlags) => {
       const { point, points } = await findPoint(platform, flags, vm, name);
-      await untilStopped(async (signal) => {
+      const lacks = await untilStopped(async (signal) => {
         const files = await open({ images: platform.images, point, points, signal });
         try {
-          if (flags.get === true) await write(files, path, terminal.output, signal);
-          else
-            await printListing(
-              files,
-              path,
-              flags.json === true,
-              (text) => void terminal.output.write(`${text}\n`),
-            );
+          if (flags.get === true) return await write(files, path, terminal.output, signal);
+          await printListing(
+            files,
+            path,
+            flags.json === true,
+            (text) => void terminal.output.write(`${text}\n`),
+          );
+          return undefined;
         } finally {
           await files.close();
         }
       });
-      finish(exitCodes.done);
+      if (lacks !== undefined) terminal.error.write(`${inSentences(lacksFinding(lacks))}\n`);
+      finish(lacks === undefined ? exitCodes.done : exitCodes.partly);
     });
 }
 
@@ -62,7 +71,7 @@ export async function printListing(
     say(json ? JSON.stringify({ volumes }) : volumes.map(describeVolume).join('\n'));
     return;
   }
-  const { entries, left } = await files.list(placeOf(volumes, path));
+  const { entries, left } = await files.list(await placeOf(files, path));
   say(json ? JSON.stringify({ entries, left }) : entries.map(describeEntry).join('\n'));
   if (!json && left > 0) say(`and ${left} more`);
 }
@@ -72,34 +81,49 @@ async function write(
   path: string | undefined,
   output: NodeJS.WritableStream,
   signal: AbortSignal,
-): Promise<void> {
-  const { volume, folders } = placeOf(files.volumes, path ?? '');
-  const name = folders.at(-1);
-  // A whole file system is extracted by naming everything in its top folder.
-  const names =
-    name === undefined ? (await files.list({ volume, folders })).entries.map((entry) => entry.name) : [name];
-  const { data } = await files.read({ volume, folders: folders.slice(0, -1), names });
+): Promise<Lacks | undefined> {
+  const { volume, folders } = await placeOf(files, path ?? '');
+  const { data, lacks } = await files.read({
+    volume,
+    folders: folders.slice(0, -1),
+    names: folders.slice(-1),
+  });
   for await (const chunk of data) {
     signal.throwIfAborted();
     try {
       if (!output.write(chunk)) await once(output, 'drain');
     } catch (error) {
       // The reader has all that it wants.
-      if ((error as NodeJS.ErrnoException).code === 'EPIPE') return;
+      if ((error as NodeJS.ErrnoException).code === 'EPIPE') return undefined;
       throw error;
     }
   }
+  return lacks?.();
 }
 
 /** `path`: name of the file system in the VM, followed by the path inside it. */
-function placeOf(volumes: readonly Volume[], path: string): FilePlace {
-  const volume = volumes.find(({ name }) => `${path}/`.startsWith(`${name}/`));
-  if (volume !== undefined) {
-    const folders = path
-      .slice(volume.name.length)
+async function placeOf(files: PointFiles, path: string): Promise<FilePlace> {
+  const { volumes } = files;
+  const placeIn = (volume: string, whole: string): FilePlace => ({
+    volume,
+    folders: whole
+      .slice(volume.length)
       .split('/')
-      .filter((part) => part !== '' && part !== '.');
-    return { volume: volume.name, folders };
+      .filter((part) => part !== '' && part !== '.'),
+  });
+  // The name of a btrfs subvolume begins with that of its partition, whose top folder may or may not lead to it.
+  const [outer, ...inner] = volumes
+    .map(({ name }) => name)
+    .filter((name) => `${path}/`.startsWith(`${name}/`))
+    .sort((a, b) => a.length - b.length);
+  const subvolume = inner.at(-1);
+  if (outer !== undefined) {
+    if (subvolume === undefined) return placeIn(outer, path);
+    const leadsThere = await files.list(placeIn(outer, subvolume)).then(
+      ({ entries }) => entries.length > 0,
+      () => false,
+    );
+    return placeIn(leadsThere ? outer : subvolume, path);
   }
   throw new MinimeError({
     kind: 'not-found',
@@ -108,14 +132,17 @@ function placeOf(volumes: readonly Volume[], path: string): FilePlace {
   });
 }
 
-const describeVolume = ({ name, type, label, size: bytes, canOpen }: Volume): string =>
-  [name, type, ...(bytes === undefined ? [] : [size(bytes)]), label, ...(canOpen ? [] : ['encrypted'])]
+const note = (why: Unreadable | undefined): string =>
+  why === undefined ? '' : `(${[why.cause, why.remedy ?? []].flat().join(' ')})`;
+
+const describeVolume = ({ name, type, label, size: bytes, unreadable }: Volume): string =>
+  [name, type, ...(bytes === undefined ? [] : [size(bytes)]), label, note(unreadable)]
     .filter((part) => part !== '')
     .map(printableLine)
     .join('  ');
 
 /** Always one line, whatever characters the name contains. */
-const describeEntry = ({ name, kind, size: bytes, changedAt }: FileEntry): string =>
+const describeEntry = ({ name, kind, size: bytes, changedAt, unreadable }: FileEntry): string =>
   [
     changedAt === undefined
       ? ''.padEnd(16)
@@ -124,4 +151,5 @@ const describeEntry = ({ name, kind, size: bytes, changedAt }: FileEntry): strin
     bytesOf(name)
       .toString()
       .replace(/\p{Cc}/gu, '?') + (kind === 'folder' ? '/' : ''),
+    ...(unreadable === undefined ? [] : [note(unreadable)]),
   ].join('  ');

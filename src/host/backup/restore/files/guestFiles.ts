@@ -6,20 +6,32 @@ import type {
   FileEntry,
   FilePlace,
   Listing,
+  Unreadable,
   Volume,
 } from '../../../../contract/backups/pointFiles.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
+import { packed } from './archive.ts';
 import { textOf } from './byteNames.ts';
 import { byKindAndName, cutLists, kindOf, pathOf } from './entries.ts';
+import { passesFor } from './exclusions.ts';
 import type { Guestfish } from './guestfish.ts';
-import { notMounted, onlyMember, readStats, wordList } from './guestfishWords.ts';
+import { notMounted, readStats, wordList } from './guestfishWords.ts';
 import type { Content, PointFiles } from './pointFiles.ts';
+import {
+  mountPointsIn,
+  notStated,
+  reparseLinkSizes,
+  stubInode,
+  subvolumeStub,
+  whyReparsed,
+} from './unreadable.ts';
 import type { Mountable } from './volumeNames.ts';
 
 /** More than anyone reads. To see the rest, download the folder. */
 const shownEntries = 10_000;
 /** Linux allows 128 KiB for one argument. */
 const listBytes = 100_000;
+const fstabBytes = 65_536;
 /** A fast level: sending the data over the network takes the smaller part of the time. */
 const compression = { level: 3 };
 
@@ -29,7 +41,7 @@ export class GuestFiles implements PointFiles {
   readonly #guestfish: Guestfish;
   readonly #mountables: readonly Mountable[];
   readonly #release: () => Promise<void>;
-  #mounted: string | undefined;
+  #mounted: (Mountable & { mountPoints: Map<string, Unreadable> }) | undefined;
 
   constructor(
     guestfish: Guestfish,
@@ -50,8 +62,11 @@ export class GuestFiles implements PointFiles {
 
   async read(choice: FileChoice): Promise<Content> {
     await this.#mount(choice.volume);
-    const [name = '', ...others] = choice.names;
-    const [entry] = others.length === 0 ? await this.#entries(choice, [name]) : [];
+    const [name = ''] = choice.names;
+    const isOne = choice.names.length === 1;
+    const [entry] = isOne ? await this.#entries(choice, [name]) : [];
+    if (isOne && entry?.unreadable === notStated) mustAllExist(choice, await this.#names(choice));
+    if (entry?.unreadable !== undefined && entry.kind !== 'folder') throw notHere(name, entry.unreadable);
     return entry === undefined || entry.kind === 'folder'
       ? await this.#archive(choice)
       : await this.#file(entry, pathOf(choice, name));
@@ -72,22 +87,41 @@ export class GuestFiles implements PointFiles {
   }
 
   async #archive(choice: FileChoice): Promise<Content> {
-    const wanted = new Set(choice.names);
-    // Packs the whole folder and excludes everything not wanted: that way tar itself preserves names, owners,
-    // permissions and links.
-    const excludes = wordList(
-      (await this.#names(choice)).filter((name) => !wanted.has(name)).map(onlyMember),
-    );
-    if (excludes.length > listBytes) throw tooManyOthers();
+    const all = await this.#names(choice);
+    mustAllExist(choice, all);
+    const lists = choice.names.length === 0 ? [[]] : passesFor(all, choice.names, listBytes);
+    if (lists === undefined) throw tooManyOthers();
     const name = (choice.names.length === 1 ? choice.names : choice.folders).at(-1) ?? 'files';
-    const tar = this.#guestfish.stream((file) => [
-      ...['tar-out', pathOf(choice), file, 'numericowner:true', 'xattrs:true', 'acls:true'],
-      ...(excludes === '' ? [] : [`excludes:${excludes}`]),
-    ]);
+    const isNtfs = this.#mounted?.type === 'ntfs';
+    // tar-out has no option for holes. ntfs-3g cannot say where they are, and the unpackers of Windows lack the format.
+    // A libguestfs that refuses this command packs the zeros, which only takes longer.
+    await this.#guestfish
+      .run(['debug', 'setenv', `TAR_OPTIONS ${isNtfs ? '--format=posix' : '--sparse'}`])
+      .catch(() => '');
+    const pass = (excludes: readonly string[]) => () =>
+      this.#guestfish.stream((file) => [
+        ...['tar-out', pathOf(choice), file, 'numericowner:true', 'xattrs:true', 'acls:true'],
+        ...(excludes.length === 0 ? [] : [`excludes:${wordList(excludes)}`]),
+      ]);
+    const { data, lacks } = packed({
+      passes: lists.map(pass),
+      isNtfs,
+      standIns: (paths) => this.#standIns(choice, paths),
+    });
     const gzip = createGzip(compression);
     // The reader gets the error.
-    pipeline(Readable.from(tar), gzip).catch(() => undefined);
-    return { name: `${name}.tar.gz`, data: gzip };
+    pipeline(Readable.from(data), gzip).catch(() => undefined);
+    return { name: `${name}.tar.gz`, data: gzip, lacks };
+  }
+
+  /** Of these empty folders below a place, those whose files are in another file system. */
+  async #standIns(place: FilePlace, paths: readonly string[]): Promise<Map<string, Unreadable>> {
+    const { type, mountPoints } = this.#mounted ?? {};
+    const suspects = paths.filter((path) => type === 'btrfs' || mountPoints?.has(pathOf(place, path)));
+    const entries = await this.#entries(place, suspects);
+    return new Map(
+      entries.flatMap(({ name, unreadable }) => (unreadable === undefined ? [] : [[name, unreadable]])),
+    );
   }
 
   async #names(place: FilePlace): Promise<string[]> {
@@ -101,21 +135,65 @@ export class GuestFiles implements PointFiles {
   async #entries(place: FilePlace, all: readonly string[]): Promise<FileEntry[]> {
     const entries: FileEntry[] = [];
     for (const names of cutLists(all, listBytes)) {
-      const text = await this.#guestfish.run(['lstatnslist', pathOf(place), wordList(names)]);
-      for (const [index, stat] of readStats(text).entries()) {
-        const { st_ino: inode, st_mode: mode = 0, st_size: size = 0, st_mtime_sec: seconds = 0 } = stat;
-        const name = names[index];
+      const stats = readStats(await this.#guestfish.run(['lstatnslist', pathOf(place), wordList(names)]));
+      const targets = await this.#reparseTargets(place, names, stats);
+      for (const [index, name] of names.entries()) {
+        const {
+          st_ino: inode = -1,
+          st_mode: mode = 0,
+          st_size: size = 0,
+          st_mtime_sec: seconds = 0,
+        } = stats[index] ?? {};
+        if (inode === -1) {
+          entries.push({ name, kind: 'other', size: 0, unreadable: notStated });
+          continue;
+        }
+        const kind = kindOf(mode);
+        const unreadable =
+          kind === 'folder' ? await this.#whyEmpty(place, name, inode) : whyReparsed(targets.get(name) ?? '');
         // On a damaged file system even these values may be impossible.
-        const entry = { size: Math.max(0, size), changedAt: seconds * 1000 };
-        if (name !== undefined && inode !== -1) entries.push({ name, kind: kindOf(mode), ...entry });
+        entries.push({
+          name,
+          kind,
+          size: Math.max(0, size),
+          changedAt: seconds * 1000,
+          ...(unreadable && { unreadable }),
+        });
       }
     }
     return entries;
   }
 
+  /** The targets of the links that may stand for reparse points. */
+  async #reparseTargets(
+    place: FilePlace,
+    names: readonly string[],
+    stats: readonly Record<string, number>[],
+  ): Promise<Map<string, string | undefined>> {
+    const links = names.filter((_name, index) => {
+      const { st_mode: mode = 0, st_size: size = 0 } = stats[index] ?? {};
+      return kindOf(mode) === 'link' && reparseLinkSizes.includes(size);
+    });
+    if (this.#mounted?.type !== 'ntfs' || links.length === 0) return new Map();
+    // One line for each: Windows allows no line break in a name.
+    const lines = (await this.#guestfish.run(['readlinklist', pathOf(place), wordList(links)])).split('\n');
+    return new Map(links.map((name, index) => [name, lines[index]]));
+  }
+
+  /** Undefined unless this folder is empty only because its files are in another file system. */
+  async #whyEmpty(place: FilePlace, name: string, inode: number): Promise<Unreadable | undefined> {
+    const mounts = this.#mounted?.mountPoints.get(pathOf(place, name));
+    if (this.#mounted?.type === 'btrfs' && inode === stubInode) return mounts ?? subvolumeStub;
+    if (mounts === undefined) return undefined;
+    const inside = await this.#names({ ...place, folders: [...place.folders, name] });
+    return inside.length === 0 ? mounts : undefined;
+  }
+
   /** Mounts one file system at a time, at /, so that absolute links in it resolve correctly. */
   async #mount(name: string): Promise<void> {
-    if (this.#mounted === name) return;
+    if (this.#mounted?.name === name) return;
+    const closed = this.volumes.find((each) => each.name === name)?.unreadable;
+    if (closed !== undefined) throw notHere(name, closed);
     const found = this.#mountables.find((each) => each.name === name);
     if (found === undefined) throw noVolume(name);
     await this.#guestfish.run(['umount-all']);
@@ -123,9 +201,31 @@ export class GuestFiles implements PointFiles {
     await this.#guestfish.run(['mount-ro', found.device, '/']).catch((error: unknown) => {
       throw notMounted(found, error);
     });
-    this.#mounted = name;
+    this.#mounted = { ...found, mountPoints: mountPointsIn(await this.#fstab()) };
+  }
+
+  /** Empty if this file system has none that can be read. Reading a pipe of that name would never end. */
+  async #fstab(): Promise<string> {
+    const isFile = await this.#guestfish.run(['is-file', '/etc/fstab']).catch(() => '');
+    if (isFile.trim() !== 'true') return '';
+    return await this.#guestfish.run(['pread', '/etc/fstab', String(fstabBytes), '0']).catch(() => '');
   }
 }
+
+/** Otherwise the archive would be without that name, and seem whole. */
+function mustAllExist(choice: FileChoice, all: readonly string[]): void {
+  const present = new Set(all);
+  const missing = choice.names.find((name) => !present.has(name));
+  if (missing === undefined) return;
+  throw new MinimeError({
+    kind: 'not-found',
+    message: `${choice.volume} has no ${pathOf(choice, missing)} in this restore point.`,
+    remedy: 'List its folder, or look at an earlier restore point.',
+  });
+}
+
+const notHere = (name: string, why: Unreadable): MinimeError =>
+  new MinimeError({ kind: 'unsupported', message: `${name} cannot be opened here.`, ...why });
 
 const noVolume = (name: string): MinimeError =>
   new MinimeError({ kind: 'not-found', message: `The restore point has no file system ${name}.` });

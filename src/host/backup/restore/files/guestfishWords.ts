@@ -1,5 +1,6 @@
 import { MinimeError } from '../../../../contract/errors.ts';
 import { reasonOf } from '../../targets/repository/points/points.ts';
+import { restoreInstead } from './unreadable.ts';
 import { type Mountable } from './volumeNames.ts';
 
 /**
@@ -14,13 +15,6 @@ function quoted(word: string): string {
   const start = word.slice(0, word.length - end.length);
   return `'${start.replaceAll("'", "\\'")}'${end}`;
 }
-
-/**
- * A tar pattern that matches only this member of the packed folder. A pattern cannot contain a line break; "a
- * control character" is the closest match.
- */
-export const onlyMember = (name: string): string =>
-  `./${name.replace(/[\\*?[\]]/g, '\\$&').replaceAll('\n', '[[:cntrl:]]')}`;
 
 /** Parses the output of `lstatnslist`: the stat(2) fields of each name, in the order of the names. */
 export function readStats(text: string): Record<string, number>[] {
@@ -60,10 +54,11 @@ export function failed(said: string, diskError?: unknown): MinimeError {
   });
 }
 
-const restoreInstead = 'Restore the disk, or the VM as a new one, and take the files from there.';
+/** Debian and Fedora pack these drivers of libguestfs apart. */
+const inOwnPackage = ['gfs2', 'hfsplus', 'jfs', 'nilfs2', 'reiserfs', 'ufs', 'xfs'];
 
 /** Its kind is `unsupported` if the file system may be intact, and only this host cannot read it. */
-export function notMounted({ name, type }: Mountable, error: unknown): MinimeError {
+export function notMounted({ name, type, mayBePart }: Mountable, error: unknown): MinimeError {
   const cause = error instanceof MinimeError ? (error.info.details ?? error.message) : String(error);
   const message = `The file system on ${name} (${type}) cannot be read.`;
   // Red Hat's patch "Reject use of libguestfs-winsupport features except for virt-* tools".
@@ -76,13 +71,17 @@ export function notMounted({ name, type }: Mountable, error: unknown): MinimeErr
       remedy: restoreInstead,
       details: cause,
     });
-  const isUnknown = cause.includes('unknown filesystem type');
-  return new MinimeError({
-    kind: isUnknown ? 'unsupported' : 'storage',
-    message,
-    cause,
-    remedy: isUnknown
-      ? `This host has no driver for it. ${restoreInstead} Or install the package libguestfs-${type}, if your distribution has one.`
-      : 'It may have been damaged in the VM already. Look at an earlier restore point.',
-  });
+  if (cause.includes('unknown filesystem type')) {
+    const install = inOwnPackage.includes(type)
+      ? ` Or install the package libguestfs-${type.replace('nilfs2', 'nilfs')}, if your distribution has one.`
+      : '';
+    const remedy = `This host has no driver for it. ${restoreInstead}${install}`;
+    return new MinimeError({ kind: 'unsupported', message, cause, remedy });
+  }
+  if (mayBePart === true) {
+    const remedy = `It may be only a part of a volume that spans several disks. ${restoreInstead}`;
+    return new MinimeError({ kind: 'unsupported', message, cause, remedy });
+  }
+  const remedy = 'It may have been damaged in the VM already. Look at an earlier restore point.';
+  return new MinimeError({ kind: 'storage', message, cause, remedy });
 }

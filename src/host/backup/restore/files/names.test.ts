@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { bytesOf, textOf } from './byteNames.ts';
 import { cutLists, kindOf, pathOf } from './entries.ts';
-import { failed, notMounted, onlyMember, readStats, wordList } from './guestfishWords.ts';
+import { failed, notMounted, readStats, wordList } from './guestfishWords.ts';
 import { readMountables } from './volumeNames.ts';
 
 describe('names in guests', () => {
@@ -19,11 +19,6 @@ describe('names in guests', () => {
 
   it('are quoted so that guestfish can parse the list', () => {
     expect(wordList(['a b', "it's", 'end\\', '\\'])).toBe(String.raw`'a b' 'it\'s' 'end'\ ''\ `.trim());
-  });
-
-  it('are not treated as tar patterns', () => {
-    expect(onlyMember('a*[b]?\\')).toBe(String.raw`./a\*\[b\]\?\\`);
-    expect(onlyMember('a\nb')).toBe('./a[[:cntrl:]]b');
   });
 
   it('are passed in lists of limited length', () => {
@@ -53,9 +48,11 @@ describe('the output of libguestfs', () => {
       '/dev/sda1: ext4\n/dev/sda2: swap\n/dev/sdb: ntfs\n/dev/vg0/root: xfs\nbtrfsvol:/dev/sda3/home: btrfs\n/dev/sda4: unknown\n';
     expect(readMountables(text, ['vda', 'sda']).map(({ name, type }) => `${name} ${type}`)).toEqual([
       '/dev/vda1 ext4',
+      '/dev/vda2 swap',
       '/dev/sda ntfs',
       '/dev/vg0/root xfs',
       '/dev/vda3/home btrfs',
+      '/dev/vda4 unknown',
     ]);
   });
 });

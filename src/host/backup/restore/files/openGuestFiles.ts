@@ -1,4 +1,3 @@
-import type { Volume } from '../../../../contract/backups/pointFiles.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { lacksKvm } from '../../../adapters/linux/machine/kvm.ts';
 import type { Machine } from '../../../ports/machine.ts';
@@ -14,7 +13,7 @@ import { GuestFiles } from './guestFiles.ts';
 import { Guestfish } from './guestfish.ts';
 import { launch } from './launch.ts';
 import type { OpenPointFiles } from './pointFiles.ts';
-import { type Mountable, readMountables } from './volumeNames.ts';
+import { findVolumes } from './volumes.ts';
 
 /** The appliance needs 1.3 GB; the rest stays free for the VMs. */
 const neededMemory = 2 * 2 ** 30;
@@ -53,10 +52,11 @@ export const openGuestFiles =
       }
       guestfish = await launch(prepare, { mayUseKvm: !(await lacksKvm(runner)), signal });
       const targets = point.manifest.disks.map(({ target }) => target);
-      const mountables = readMountables(await guestfish.run(['list-filesystems']), targets);
-      const volumes: Volume[] = [];
-      for (const each of mountables) volumes.push(await describe(guestfish, each));
-      return new GuestFiles(guestfish, { volumes, mountables }, release);
+      return new GuestFiles(
+        guestfish,
+        await findVolumes(guestfish, targets, point.manifest.leftOut),
+        release,
+      );
     } catch (error) {
       await guestfish?.close();
       await release();
@@ -89,15 +89,6 @@ async function showDisk(
   }
   if (!repository.isHere) return await serveDisk(await repository.openDisk(disk), onError);
   return await serveImage(runner, disk.image, 'r', ['--read-only', `--shared=${connections}`]);
-}
-
-async function describe(guestfish: Guestfish, { device, type, name }: Mountable): Promise<Volume> {
-  // A file system without a readable label is identified by its name.
-  const label = await guestfish.run(['vfs-label', device]).catch(() => '');
-  const size = device.startsWith('/')
-    ? { size: Number(await guestfish.run(['blockdev-getsize64', device])) }
-    : {};
-  return { name, type, label: label.trim(), ...size, canOpen: type !== 'crypto_LUKS' };
 }
 
 const shortOfMemory = (free: number): MinimeError =>

@@ -1,4 +1,10 @@
-import type { FileChoice, FilePlace, Listing, Volume } from '../../../../contract/backups/pointFiles.ts';
+import type {
+  FileChoice,
+  FilePlace,
+  Lacks,
+  Listing,
+  Volume,
+} from '../../../../contract/backups/pointFiles.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 
 /** A download. */
@@ -9,12 +15,15 @@ export interface Content {
   size?: number;
   /** Rejects at its end if part of the data is missing. To cancel the download, stop reading. */
   data: AsyncIterable<Buffer>;
+  /** What an archive lacks. It is known once `data` has ended. */
+  lacks?: () => Lacks | undefined;
 }
 
 /** The file systems of a restore point, opened for reading. Calls must not overlap. */
 export interface PointFiles {
   readonly volumes: readonly Volume[];
   list(place: FilePlace): Promise<Listing>;
+  /** Without names, it packs the whole folder. */
   read(choice: FileChoice): Promise<Content>;
   close(): Promise<void>;
 }

@@ -25,7 +25,7 @@ it('answers each line with one line, whatever characters names contain, and clos
       const data = async function* () {
         for (let at = 0; at < content.length; at += 65_536) yield content.subarray(at, at + 65_536);
       };
-      return { name: 'a', data: data() };
+      return { name: 'a', data: data(), lacks: () => ({ count: 1, first: [], note: 'list' }) };
     },
     close: async () => {
       isOpen = false;
@@ -57,6 +57,7 @@ it('answers each line with one line, whatever characters names contain, and clos
     pieces.push(piece);
   }
   expect(Buffer.concat(pieces).equals(content)).toBe(true);
+  expect(await ask('read', {})).toMatchObject({ result: { data: '', lacks: { count: 1 } } });
   input.end();
   await served;
   expect(isOpen).toBe(false);

@@ -40,6 +40,7 @@ export async function serveFiles(
   const gone = new AbortController();
   let files: PointFiles | undefined;
   let download: AsyncIterator<Buffer> | undefined;
+  let lacks: Content['lacks'];
   const opened = (): PointFiles => {
     if (files === undefined) throw notOpen();
     return files;
@@ -57,11 +58,15 @@ export async function serveFiles(
     list: (place) => opened().list(place),
     begin: async (choice) => {
       await endDownload();
-      const { data, ...about }: Content = await opened().read(choice);
+      const { data, lacks: lacksOfIt, ...about } = await opened().read(choice);
+      lacks = lacksOfIt;
       download = data[Symbol.asyncIterator]();
       return about;
     },
-    read: async () => ({ data: (await nextPiece(download)).toString('base64') }),
+    read: async () => {
+      const data = (await nextPiece(download)).toString('base64');
+      return { data, lacks: data === '' ? lacks?.() : undefined };
+    },
     end: async () => {
       await endDownload();
       return {};

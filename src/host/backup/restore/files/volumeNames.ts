@@ -1,12 +1,11 @@
-/** Types that are not file systems with files. */
-const withoutFiles = new Set(['swap', 'unknown', 'LVM2_member', 'linux_raid_member']);
-
 export interface Mountable {
   /** Name in libguestfs. */
   device: string;
   type: string;
   /** Name in the VM. */
   name: string;
+  /** libguestfs does not count it as a file system, as with a partition of a dynamic disk of Windows. */
+  mayBePart?: boolean;
 }
 
 /**
@@ -17,13 +16,13 @@ export function readMountables(text: string, targets: readonly string[]): Mounta
   return text.split('\n').flatMap((line) => {
     // The guest chooses the names of btrfs subvolumes, so they may contain anything.
     const [, device, type] = /^((?:btrfsvol:)?\/dev\/.+): (\S+)$/.exec(line) ?? [];
-    if (device === undefined || type === undefined || withoutFiles.has(type)) return [];
+    if (device === undefined || type === undefined) return [];
     return [{ device, type, name: nameOf(device, targets) }];
   });
 }
 
 /** The libguestfs appliance calls the disks /dev/sda, /dev/sdb, …, whatever their names in the VM. */
-function nameOf(device: string, targets: readonly string[]): string {
+export function nameOf(device: string, targets: readonly string[]): string {
   const [, disk = '', rest = ''] = /^(?:btrfsvol:)?\/dev\/sd([a-z]+)(.*)$/.exec(device) ?? [];
   const target = targets[indexOf(disk)];
   return target === undefined ? device.replace(/^btrfsvol:/, '') : `/dev/${target}${rest}`;

@@ -2,6 +2,7 @@ import { Button } from '@patternfly/react-core';
 import type { Operation } from '../../../../contract/console-api/operation.ts';
 import { CopyButton } from '../../../components/CopyButton.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
+import { FindingList } from '../../../components/findings/FindingLine.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -14,16 +15,19 @@ const words = texts.download;
 export function DownloadState({ operation }: { operation: Operation }) {
   const call = useCall();
   const cancel = useAction(() => call('operations.cancel', { operationId: operation.id }));
-  const { state, error, title } = operation;
+  const { state, error, title, findings } = operation;
   const [step] = operation.steps;
   if (error !== undefined) return <ErrorNotice error={error} />;
   if (state === 'cancelled') return <Status tone="refused">{words.cancelled(title)}</Status>;
   if (state === 'done') {
     return (
-      <div className="mm-bar">
-        <Status tone="ok">{words.savedAs(step?.title ?? '')}</Status>
-        <CopyButton label={words.copyPath} text={step?.title ?? ''} />
-      </div>
+      <>
+        {findings.length === 0 ? null : <FindingList findings={findings} hideHost />}
+        <div className="mm-bar">
+          <Status tone={findings.length === 0 ? 'ok' : 'warning'}>{words.savedAs(step?.title ?? '')}</Status>
+          <CopyButton label={words.copyPath} text={step?.title ?? ''} />
+        </div>
+      </>
     );
   }
   return (

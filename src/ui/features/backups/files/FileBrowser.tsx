@@ -22,6 +22,7 @@ import { DownloadState } from './DownloadState.tsx';
 import { FolderTable } from './FolderTable.tsx';
 import { shownName, volumeWord } from './fileWords.ts';
 import { useListing } from './usePointFiles.ts';
+import { WhyUnreadable } from './WhyUnreadable.tsx';
 
 const words = texts.files;
 
@@ -196,9 +197,9 @@ function VolumesTable({ volumes, open }: VolumesTableProps) {
       label={words.volumes}
       columns={[columns.name, columns.label, columns.type, [columns.size, 'figure']]}
     >
-      {volumes.map(({ name, label, type, size, canOpen }) => (
+      {volumes.map(({ name, label, type, size, canOpen, unreadable }) => (
         <Tr key={name}>
-          <Td dataLabel={columns.name}>
+          <Td dataLabel={columns.name} modifier="breakWord" width={60}>
             {canOpen ? (
               <Button variant="link" isInline onClick={() => open(name)}>
                 {shownName(name)}
@@ -206,9 +207,10 @@ function VolumesTable({ volumes, open }: VolumesTableProps) {
             ) : (
               shownName(name)
             )}
+            <WhyUnreadable why={unreadable} />
           </Td>
           <Td dataLabel={columns.label}>{shownName(label)}</Td>
-          <Td dataLabel={columns.type}>{canOpen ? type : words.encrypted}</Td>
+          <Td dataLabel={columns.type}>{canOpen || unreadable !== undefined ? type : words.encrypted}</Td>
           <Td dataLabel={columns.size} className="mm-figure">
             {size === undefined ? '' : formatBytes(size)}
           </Td>

@@ -46,6 +46,16 @@ describe('the files of a restore point', () => {
     expect(screen.getByRole('button', { name: 'Download' })).toHaveProperty('disabled', true);
   });
 
+  it('say why a partition or a folder cannot be opened, and what a download lacks', async () => {
+    await open();
+    expect(screen.getByText(/^It is encrypted with LUKS. Restore the VM/)).toBeTruthy();
+    await click('button', '/dev/vda2');
+    expect(screen.getByText(/^The VM mounts .dev.vg0.data here/)).toBeTruthy();
+    await click('checkbox', 'Select all');
+    await click('button', 'Download');
+    expect(screen.getByText(/^The archive lacks srv/)).toBeTruthy();
+  });
+
   it('can be restored with their disk if the host cannot read their file system', async () => {
     const refusal = new MinimeError({ kind: 'unsupported', message: 'It cannot be read.' });
     await open(null, { 'files.list': () => Promise.reject(refusal) });

@@ -7,6 +7,7 @@ import { formatBytes } from '../../../../util/words.ts';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { texts } from '../texts/index.ts';
 import { shownName } from './fileWords.ts';
+import { WhyUnreadable } from './WhyUnreadable.tsx';
 
 const words = texts.files;
 const { columns } = words;
@@ -79,8 +80,10 @@ export function FolderTable({ entries, left, chosen, isDisabled, choose, open }:
   );
 }
 
-/** Devices, pipes and sockets have nothing to download. */
+/** Devices, pipes and sockets have nothing to download. What cannot be read stays selectable, so that the archive names it. */
 const canSelect = ({ kind }: FileEntry): boolean => kind !== 'other';
+
+const notes: Partial<Record<FileEntry['kind'], string>> = { link: words.link, other: words.special };
 
 interface EntryCellsProps {
   entry: FileEntry;
@@ -88,19 +91,24 @@ interface EntryCellsProps {
   open: (name: string) => void;
 }
 
-function EntryCells({ entry: { name, kind, size, changedAt }, isDisabled, open }: EntryCellsProps) {
+function EntryCells({
+  entry: { name, kind, size, changedAt, unreadable },
+  isDisabled,
+  open,
+}: EntryCellsProps) {
+  const note = unreadable === undefined ? notes[kind] : words.unreadable;
   return (
     <>
       <Td dataLabel={columns.name} modifier="breakWord">
-        {kind === 'folder' ? (
+        {kind === 'folder' && unreadable === undefined ? (
           <Button variant="link" isInline isDisabled={isDisabled} onClick={() => open(name)}>
             {shownName(name)}/
           </Button>
         ) : (
           shownName(name)
         )}
-        {kind === 'link' ? <span className="mm-after mm-dim">{words.link}</span> : null}
-        {kind === 'other' ? <span className="mm-after mm-dim">{words.special}</span> : null}
+        {note === undefined ? null : <span className="mm-after mm-dim">{note}</span>}
+        <WhyUnreadable why={unreadable} />
       </Td>
       <Td dataLabel={columns.size} className="mm-figure">
         {kind === 'file' ? formatBytes(size) : ''}

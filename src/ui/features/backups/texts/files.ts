@@ -28,6 +28,7 @@ export const files = {
   selectAll: 'Select all',
   select: (name: string) => `Select ${name}`,
   link: 'link',
+  unreadable: 'not available here',
   special: 'device, pipe or socket',
   more: (entries: number) => `Show more (${entries})`,
   notListed: (entries: number) =>
