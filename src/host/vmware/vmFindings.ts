@@ -69,8 +69,9 @@ export function vmFindings(
   }
   for (const disk of obstacle === undefined ? vm.disks : []) {
     const why = whyLeftOut(vm, disk);
+    if (why === undefined) continue;
     const title = `The disk ${disk.slot} of ${vm.name} is not backed up, because ${asClause(why)}.`;
-    if (why !== undefined) found.push({ ...of, id: 'vmware-disk-left-out', severity: 'warning', title });
+    found.push({ ...of, id: 'vmware-disk-left-out', severity: 'warning', title });
   }
   const hasSnapshots = vm.snapshots.length > ownSnapshots(prefix, vm).length;
   if (isWorkstation && datastoreOf(state, vm.vmx) === undefined) {

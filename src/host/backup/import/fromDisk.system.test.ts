@@ -133,7 +133,7 @@ it.each([
       for (const [place, at, byte] of edits) fs.writeSync(file, Buffer.of(byte), 0, 1, place + at);
       await withSource(from, signal, async ({ disks }) =>
         disks[0]?.content?.overlay(Buffer.alloc(mib), 0),
-      ).catch((error: unknown) => expect(error).toBeInstanceOf(MinimeError));
+      ).catch((error: unknown) => (error instanceof MinimeError ? undefined : Promise.reject(error)));
       for (const [place, at] of edits) fs.writeSync(file, whole, place + at, 1, place + at);
     }),
   );
