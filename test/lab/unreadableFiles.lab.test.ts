@@ -2,9 +2,10 @@ import { createWriteStream } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { printListing } from '../../src/host/api/cli/backup/filesCommand.ts';
+import { printListing, writeFiles } from '../../src/host/api/cli/backup/filesCommand.ts';
 import { openGuestFiles } from '../../src/host/backup/restore/files/openGuestFiles.ts';
 import type { PointFiles } from '../../src/host/backup/restore/files/pointFiles.ts';
 import { images, runner, SampleRepository, signal } from '../../src/host/backup/testing/sampleRepository.ts';
@@ -116,6 +117,17 @@ test('two files can be picked from 3,000, and so can every second one', async ()
       lacks: undefined,
     });
   }
+});
+
+test.each([
+  ['/dev/vda1/Projects', 6, 'The archive lacks Projects/'],
+  ['/dev/vg/root/srv', 6, 'The archive lacks srv.'],
+  ['/dev/vg/root', 0, 'The archive lacks srv.'],
+  ['/dev/vg/root/etc', 0, 'nothing'],
+])('--get %s exits with %i', async (path, exitCode, said) => {
+  const terminal = { output: new PassThrough().resume(), error: new PassThrough() };
+  expect(await writeFiles(files, path, terminal, signal)).toBe(exitCode);
+  expect(String(terminal.error.read() ?? 'nothing')).toContain(said);
 });
 
 test('a name that is not there is an error, not an empty archive', async () => {

@@ -38,7 +38,12 @@ const nameSchema = z
   .refine((name) => name !== '.' && name !== '..');
 
 /** Why something of a guest cannot be read here, and what to do instead. */
-const unreadableSchema = z.object({ cause: z.string(), remedy: z.string().optional() });
+const unreadableSchema = z.object({
+  cause: z.string(),
+  remedy: z.string().optional(),
+  /** It is an empty folder at which the VM mounts another file system. */
+  isMountPoint: z.boolean().optional(),
+});
 export type Unreadable = z.infer<typeof unreadableSchema>;
 
 export const volumeSchema = z.object({
@@ -88,6 +93,8 @@ const lacksSchema = z.object({
   count: z.number().int().positive(),
   first: z.array(unreadableSchema.extend({ path: z.string() })),
   note: z.string(),
+  /** How many of them are mount points, which hold nothing of this file system. */
+  mountPoints: z.number().int().nonnegative().optional(),
 });
 export type Lacks = z.infer<typeof lacksSchema>;
 

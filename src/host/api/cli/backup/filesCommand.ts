@@ -3,7 +3,6 @@ import type { Command } from 'commander';
 import {
   type FileEntry,
   type FilePlace,
-  type Lacks,
   lacksFinding,
   type Unreadable,
   type Volume,
@@ -15,6 +14,7 @@ import { size } from '../../../../util/words.ts';
 import { bytesOf } from '../../../backup/restore/files/byteNames.ts';
 import { openGuestFiles } from '../../../backup/restore/files/openGuestFiles.ts';
 import type { PointFiles } from '../../../backup/restore/files/pointFiles.ts';
+import type { Terminal } from '../context.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
 import { anyKeyOption, type BackupContext, jsonOption, repositoryCommand } from './context.ts';
@@ -40,23 +40,22 @@ export function addFilesCommand(backup: Command, context: BackupContext): void {
     .option(...jsonOption)
     .action(async (vm: string, name: string, path: string | undefined, flags: FilesFlags) => {
       const { point, points } = await findPoint(platform, flags, vm, name);
-      const lacks = await untilStopped(async (signal) => {
+      const exitCode = await untilStopped(async (signal) => {
         const files = await open({ images: platform.images, point, points, signal });
         try {
-          if (flags.get === true) return await write(files, path, terminal.output, signal);
+          if (flags.get === true) return await writeFiles(files, path, terminal, signal);
           await printListing(
             files,
             path,
             flags.json === true,
             (text) => void terminal.output.write(`${text}\n`),
           );
-          return undefined;
+          return exitCodes.done;
         } finally {
           await files.close();
         }
       });
-      if (lacks !== undefined) terminal.error.write(`${inSentences(lacksFinding(lacks))}\n`);
-      finish(lacks === undefined ? exitCodes.done : exitCodes.partly);
+      finish(exitCode);
     });
 }
 
@@ -76,12 +75,13 @@ export async function printListing(
   if (!json && left > 0) say(`and ${left} more`);
 }
 
-async function write(
+/** Resolves with the exit code. */
+export async function writeFiles(
   files: PointFiles,
   path: string | undefined,
-  output: NodeJS.WritableStream,
+  { output, error: errors }: Pick<Terminal, 'output' | 'error'>,
   signal: AbortSignal,
-): Promise<Lacks | undefined> {
+): Promise<number> {
   const { volume, folders } = await placeOf(files, path ?? '');
   const { data, lacks } = await files.read({
     volume,
@@ -94,11 +94,16 @@ async function write(
       if (!output.write(chunk)) await once(output, 'drain');
     } catch (error) {
       // The reader has all that it wants.
-      if ((error as NodeJS.ErrnoException).code === 'EPIPE') return undefined;
+      if ((error as NodeJS.ErrnoException).code === 'EPIPE') return exitCodes.done;
       throw error;
     }
   }
-  return lacks?.();
+  const lacking = lacks?.();
+  if (lacking === undefined) return exitCodes.done;
+  errors.write(`${inSentences(lacksFinding(lacking))}\n`);
+  // Most guests mount something below their root. A script that fetches the root has got what it asked for.
+  const isWhole = lacking.mountPoints === lacking.count && lacking.first[0]?.path !== folders.at(-1);
+  return isWhole ? exitCodes.done : exitCodes.partly;
 }
 
 /** `path`: name of the file system in the VM, followed by the path inside it. */

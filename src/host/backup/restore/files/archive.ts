@@ -24,10 +24,12 @@ export interface Packing {
 class Gaps {
   readonly #byCause = new Map<string, { why: Unreadable; paths: Set<string> }>();
   #count = 0;
+  #mountPoints = 0;
   #room = mostBytes;
 
   add(path: string, why: Unreadable): void {
     this.#count++;
+    if (why.isMountPoint === true) this.#mountPoints++;
     if (this.#room < costOf(path) || (this.#byCause.size >= mostCauses && !this.#byCause.has(why.cause)))
       return;
     this.#room -= costOf(path);
@@ -48,7 +50,9 @@ class Gaps {
       )
       .sort((a, b) => a.rank - b.rank);
     const first = named.slice(0, namedInAnswer).map(({ entry }) => entry);
-    return this.#count === 0 ? undefined : { count: this.#count, first, note };
+    return this.#count === 0
+      ? undefined
+      : { count: this.#count, first, note, mountPoints: this.#mountPoints };
   }
 
   text(): string {

@@ -110,6 +110,7 @@ export function mountPointsIn(fstab: string): Map<string, Unreadable> {
       const what = /(?:^|,)subvol=([^,]+)/.exec(options)?.[1] ?? source;
       const isShare = /^(?:nfs|cifs|smb|ceph|glusterfs|virtiofs|9p|fuse\.)/.test(type);
       const why = {
+        isMountPoint: true,
         cause: `The VM mounts ${printableLine(what.slice(0, 200))} here.`,
         remedy: isShare
           ? 'That is not on its disks. Look in the backup of the machine that shares it.'
