@@ -55,6 +55,14 @@ describe('the output of libguestfs', () => {
       '/dev/vda4 unknown',
     ]);
   });
+
+  it('about subvolumes may have the letter of another disk', () => {
+    const text = '/dev/sda6: btrfs\nbtrfsvol:/dev/sdb6/@/home: btrfs\n';
+    expect(readMountables(text, ['vda', 'vdb'])[1]).toMatchObject({
+      device: 'btrfsvol:/dev/sda6/@/home',
+      name: '/dev/vda6/@/home',
+    });
+  });
 });
 
 it('a failed guestfish command reports why a disk could not be read, if known', () => {

@@ -13,12 +13,26 @@ export interface Mountable {
  * libguestfs got them.
  */
 export function readMountables(text: string, targets: readonly string[]): Mountable[] {
-  return text.split('\n').flatMap((line) => {
+  const found: Mountable[] = [];
+  let partition = '';
+  for (const line of text.split('\n')) {
     // The guest chooses the names of btrfs subvolumes, so they may contain anything.
-    const [, device, type] = /^((?:btrfsvol:)?\/dev\/.+): (\S+)$/.exec(line) ?? [];
-    if (device === undefined || type === undefined) return [];
-    return [{ device, type, name: nameOf(device, targets) }];
-  });
+    const [, written, type] = /^((?:btrfsvol:)?\/dev\/.+): (\S+)$/.exec(line) ?? [];
+    if (written === undefined || type === undefined) continue;
+    if (written.startsWith('/')) partition = type === 'btrfs' ? written : '';
+    const device = onPartition(written, partition);
+    found.push({ device, type, name: nameOf(device, targets) });
+  }
+  return found;
+}
+
+/**
+ * The kernel of the appliance finds the disks in any order. libguestfs corrects their letters in all that it takes and
+ * prints, except in the subvolumes that it lists after their partition.
+ */
+function onPartition(device: string, partition: string): string {
+  if (!/^\/dev\/sd[a-z]+\d*$/.test(partition)) return device;
+  return device.replace(/^btrfsvol:\/dev\/sd[a-z]+\d*(?=\/)/, `btrfsvol:${partition}`);
 }
 
 /** The libguestfs appliance calls the disks /dev/sda, /dev/sdb, …, whatever their names in the VM. */
