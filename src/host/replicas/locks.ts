@@ -69,6 +69,24 @@ export const goingFirst = <T>(
     exclusivelyOr(host, lock, { waitS: waitForPassS, occupied }, work),
   );
 
+/** Held while an admin's start waits for the backup of a VMware VM that is off, which then ends. */
+export const startWantedLock = (uuid: string): Lock => `backup-${uuid}-start`;
+const waitForBackupS = 20;
+
+/** VMware cannot start a VM while its own disks are read. If other work keeps the lock, `start` is tried all the same. */
+export async function beforeBackups(
+  host: Host,
+  { uuid, name }: { uuid: string; name: string },
+  start: () => Promise<void>,
+): Promise<void> {
+  const occupied = disksInUse(name);
+  const startAlone = (): Promise<void> =>
+    exclusivelyOr(host, disksLock(uuid), { waitS: waitForBackupS, occupied }, start);
+  await exclusivelyOr(host, startWantedLock(uuid), { waitS: 2, occupied }, startAlone).catch(
+    (error: unknown) => (error === occupied ? start() : Promise.reject(error)),
+  );
+}
+
 export const disksInUse = (name: string): MinimeError =>
   new MinimeError({
     kind: 'busy',

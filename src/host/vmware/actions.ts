@@ -21,7 +21,7 @@ import { mustBeTheVm, startOnVmware } from '../copies/gate.ts';
 import { locateCopies } from '../copies/locate.ts';
 import { mustHaveNoOrder } from '../copies/order.ts';
 import type { Host } from '../host.ts';
-import { disksInUse, disksLock, goingFirst } from '../replicas/locks.ts';
+import { beforeBackups, disksInUse, disksLock, goingFirst } from '../replicas/locks.ts';
 import { getsPasses } from '../replicas/settings.ts';
 import { vmwareCopyId, vmxOfCopy } from '../store/register/entry.ts';
 import { knownCopies } from '../store/register/entryFiles.ts';
@@ -175,7 +175,7 @@ async function mustBeStartable({ host, known }: Reached, vm: VmwareVm): Promise<
 async function start(reached: Reached, vm: VmwareVm): Promise<void> {
   await mustBeStartable(reached, vm);
   if (vm.power === 'on') return;
-  await startOnVmware(reached, vm, { thorough: true });
+  await beforeBackups(reached.host, vm, () => startOnVmware(reached, vm, { thorough: true }));
   await dropRestarts(reached.host, [vm.uuid], ({ vmx }) => vmx !== vm.vmx);
   await mustBeSeenRunning(reached, vm);
 }

@@ -7,6 +7,8 @@ import { obstacleOf, whyLeftOut } from '../../../cluster/vmware-access/obstacles
 import { mustHaveProved, type Reached, type VmwareRef, vmIn } from '../../../cluster/vmware-access/reach.ts';
 import { mustHaveRoom } from '../../../cluster/vmware-access/room.ts';
 import type { Area } from '../../../ports/vmware.ts';
+import { startWantedLock } from '../../../replicas/locks.ts';
+import { isLocked } from '../../../util/exclusively.ts';
 import { blockBytes } from '../../images/blocks.ts';
 import { sweep } from '../../images/deadBuffers.ts';
 import { mustNotDelayFailover, mustProgress } from '../guards.ts';
@@ -173,6 +175,8 @@ function reading(
         mustProgress(host.clock, Math.max(lastProgress(), readers.clonedAt));
         await mustStillBeKeeper(host);
         await mustNotDelayFailover(host);
+        if (snapshot === undefined && (await isLocked(host, startWantedLock(vm.uuid))))
+          throw gaveWay(vm.name);
         await confirm();
         room.check((await vmware.state()).datastores, host.clock.elapsed(), readers.clonesOn?.id);
       }
@@ -197,4 +201,11 @@ const changed = (name: string, cause: string): MinimeError =>
     message: `The disks of ${name} could not be read as they were at one moment. There is no new restore point.`,
     cause,
     remedy: 'Back it up again.',
+  });
+
+const gaveWay = (name: string): MinimeError =>
+  new MinimeError({
+    kind: 'busy',
+    message: `The backup of ${name} was ended because the VM is being started. There is no new restore point.`,
+    remedy: 'Run the backup again.',
   });
