@@ -51,7 +51,9 @@ async function openForVm(storage: Storage, name: string, signal: AbortSignal): P
   // Every block is compared with that list, so the VM gets what the admin has trusted, or nothing.
   if (hashes !== undefined && disk.hashes.sha256 !== hashes)
     throw damaged(at.point, `The disk ${target}`, 'it has changed since the VM was restored');
-  const stored = storedDisk(points, point, disk);
+  // That checksum is of the whole list, and does not vouch for what the manifest says of its used pages.
+  const trusted = hashes === undefined ? disk : { ...disk, hashes: { ...disk.hashes, used: undefined } };
+  const stored = storedDisk(points, point, trusted);
   let reported = '';
   const onWait = (error: unknown): void => {
     const { message } = toErrorInfo(error);

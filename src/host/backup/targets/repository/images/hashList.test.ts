@@ -70,3 +70,21 @@ it('a part of the list that could not be read once is read again', async () => {
   await expect(list.at(3, 2)).rejects.toThrow('EIO');
   expect((await list.at(3, 2)).equals(stored.subarray(0, 2 * hashBytes))).toBe(true);
 });
+
+it('only the used pages of a list are read, and they must be what was written', async () => {
+  const page = Buffer.alloc(pageBlocks * hashBytes, 7);
+  const read = [];
+  const from = {
+    hashes: async (first) => {
+      read.push(first / pageBlocks);
+      return page;
+    },
+  };
+  const used = { pages: Buffer.from([0, 2]).toString('base64'), sha256: sha256(page) };
+  const disk = { size: 2 ** 41, hashes: { path: '', sha256: '', used } };
+  const list = await HashList.open(from, disk);
+  expect([read, (await list.at(0, 1))[0]]).toEqual([[9], 0]);
+  expect((await list.at(9 * pageBlocks, 1))[0]).toBe(7);
+  page[0] = 8;
+  await expect(HashList.open(from, disk)).rejects.toThrow('not the one that was written');
+});

@@ -51,15 +51,15 @@ export async function mustBeWhole(disk: StoredDisk): Promise<void> {
 const keptPages = 64;
 
 /**
- * The hash list of a disk. It may be too large for memory, so it is read twice: once to check the whole list,
+ * The hash list of a disk. It may be too large for memory, so it is read twice: once to check its used pages,
  * and then page by page, each compared with what the first pass saw. So a storage server cannot get away with
  * returning two different lists.
  */
 export class HashList {
   readonly #from: Pick<DiskReader, 'hashes'>;
   readonly #blocks: number;
-  /** Checksums of the pages from the first pass. Empty for a page of zeros. */
-  readonly #seen: string[] = [];
+  /** Checksums of the pages from the first pass. All others count as zeros, whatever the file has there. */
+  readonly #seen = new Map<number, string>();
   /** Recently used pages: concurrent readers are close to each other. */
   readonly #pages = new Map<number, Promise<Buffer>>();
 
@@ -77,19 +77,19 @@ export class HashList {
   ): Promise<HashList> {
     const list = new HashList(from, blockCount(size));
     const all = createHash('sha256');
-    for (let page = 0; page * pageBlocks < list.#blocks; page++) {
+    for (const page of usedPages({ size, hashes })) {
       const bytes = await list.#read(page);
       all.update(bytes);
-      list.#seen.push(isZero(bytes) ? '' : sha256(bytes));
+      if (!isZero(bytes)) list.#seen.set(page, sha256(bytes));
     }
-    if (all.digest('hex') !== hashes.sha256) throw notWritten();
+    if (all.digest('hex') !== (hashes.used ?? hashes).sha256) throw notWritten();
     return list;
   }
 
   /** Hashes of consecutive blocks, which must all be in one page. The caller must not change them. */
   async at(first: number, count: number): Promise<Buffer> {
     const page = Math.floor(first / pageBlocks);
-    if (this.#seen[page] === '') return emptyPage.subarray(0, count * hashBytes);
+    if (!this.#seen.has(page)) return emptyPage.subarray(0, count * hashBytes);
     let bytes = this.#pages.get(page);
     if (bytes === undefined) {
       bytes = this.#checked(page);
@@ -108,7 +108,7 @@ export class HashList {
 
   async #checked(page: number): Promise<Buffer> {
     const bytes = await this.#read(page);
-    if (sha256(bytes) !== this.#seen[page]) throw notWritten();
+    if (sha256(bytes) !== this.#seen.get(page)) throw notWritten();
     return bytes;
   }
 
