@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
-import { dayMs } from '../../util/units.ts';
+
 import { backupDefaults } from './defaults.ts';
 import { bytesToCome, gapsOf, keptBytes } from './retentionSpace.ts';
 
+const dayMs = 86_400_000;
 const aWeek = { last: 0, days: 7, weeks: 0, months: 0, years: 0 };
 
 it('counts each point once, whichever rules keep it', () => {

@@ -1,5 +1,6 @@
-import { dayMs } from '../../util/units.ts';
 import type { Retention } from './backup.ts';
+
+const dayMs = 86_400_000;
 
 /** The days between two points that each rule keeps. `last` depends on the schedule. */
 const daysOf = (intervalDays: number): Record<keyof Retention, number> => ({
