@@ -13,7 +13,7 @@ import { FakeHost } from '../../testing/fakeHost.ts';
 import { BackupMemory } from '../schedule/memory.ts';
 import { BackupScheduler } from '../schedule/scheduler.ts';
 import { setBackupSettings } from '../schedule/settings.ts';
-import { RepositoryUsers } from './repositoryUsers.ts';
+import { RepositoryUsers, useOf } from './repositoryUsers.ts';
 
 const [web, db] = ['6f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6e', '7f2d3c1a-0b7e-4a51-9d3e-5a1f0c2b4d6f'];
 const pointName = '2026-12-17T02-00-00Z';
@@ -164,6 +164,8 @@ describe('the hooks of a job', () => {
     await scheduler.look();
     await untilClosed();
     expect((await logged()).at(-1)).toBe('after-job done elsewhere');
+    expect(await useOf(fake.host, 'Main')).toBe('elsewhere');
+    expect(await useOf({ ...fake.host, config }, 'Main')).toBe('here');
   });
 });
 

@@ -14,6 +14,20 @@ const document = new SharedDocument(
   'The list of the hosts that use backup repositories',
 );
 
+async function usedByOthers(host: Host, hosts: Record<string, string[]>): Promise<string[]> {
+  const self = await nodeNameOf(host);
+  // A host that has died cannot withdraw its entry.
+  const { members } = await host.engine.state();
+  return members.flatMap(({ name, online }) => (name !== self && online ? (hosts[name] ?? []) : []));
+}
+
+/** The value of `BACKUP_IN_USE` for a hook that an admin runs by hand, perhaps during a job. */
+export async function useOf(host: Host, repository: string): Promise<'here' | 'elsewhere' | 'no'> {
+  const { hosts } = await document.read(host.engine);
+  if (hosts[await nodeNameOf(host)]?.includes(repository) === true) return 'here';
+  return (await usedByOthers(host, hosts)).includes(repository) ? 'elsewhere' : 'no';
+}
+
 /** What hosts with hooks tell each other, so that none switches a repository off under another. */
 export class RepositoryUsers {
   /** As of the last call that the cluster has answered. */
@@ -43,9 +57,7 @@ export class RepositoryUsers {
       });
       this.switched = switched;
       this.isAnnounced = own.length > 0;
-      // A host that has died cannot withdraw its entry.
-      const { members } = await engine.state();
-      return members.flatMap(({ name, online }) => (name !== self && online ? (hosts[name] ?? []) : []));
+      return await usedByOthers(this.#host, hosts);
     } catch (error) {
       log.warn({ error }, 'cannot tell the cluster which backup repositories this host uses');
       return undefined;

@@ -2,6 +2,7 @@ import { Argument, type Command } from 'commander';
 import { type HookPhase, hookPhases, isClosing } from '../../../../contract/backups/hooks.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { hostPaths } from '../../../../contract/hostPaths.ts';
+import { useOf } from '../../../backup/hooks/repositoryUsers.ts';
 import { runPhase } from '../../../backup/hooks/runPhase.ts';
 import {
   jobVariables,
@@ -84,7 +85,7 @@ async function variablesOf(host: Host, phase: HookPhase, flags: RunFlags): Promi
     ...jobVariables(await nodeNameOf(host), job, settings),
     ...(phase.endsWith('vm') && vmVariables(await vmOf(host, flags.vm))),
     ...(isClosing(phase) && outcomeVariables({ result: 'done' })),
-    ...(phase === 'after-job' && { BACKUP_IN_USE: 'no' }),
+    ...(phase === 'after-job' && { BACKUP_IN_USE: await useOf(host, job.repository) }),
   };
 }
 
