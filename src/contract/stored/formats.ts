@@ -111,7 +111,7 @@ export const storedFormats = {
   repositoryMarker: 'repository/repository.json',
   repositoryReadme: 'repository/README.txt',
   pointInUse: 'repository/.in-use/*',
-  pointManifest: 'repository/*/*/manifest.{json,hmac}',
+  pointManifest: 'repository/*/*/{manifest.json,manifest.hmac,part.json}',
   pointDisk: 'repository/*/*/*.{raw,qcow2,hashes}',
   pointDomain: 'repository/*/*/domain.xml',
   pointNvram: 'repository/*/*/nvram.fd',

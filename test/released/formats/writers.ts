@@ -91,6 +91,8 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
       'pointVmware',
     ],
     'src/host/backup/targets/repository/folder/folderRepository.ts': [2, 'pointKept'],
+    'src/host/backup/images/qcow2/fold/openFolding.ts': [1, 'temporary'],
+    'src/host/backup/targets/repository/folder/merging.ts': [4, 'pointManifest', 'temporary'],
     'src/host/backup/targets/repository/folder/place.ts': [2, 'repositoryMarker', 'repositoryReadme'],
     'src/host/backup/targets/repository/folder/turns.ts': [2, 'temporary'],
     'src/host/backup/targets/repository/folder/uses.ts': [1, 'pointInUse'],

@@ -88,6 +88,26 @@ it('the retention keeps a chain as short as itself, and never writes a second wh
   ]);
 });
 
+it('the latest point is found although the retention has deleted the points of a disk that was replaced', async () => {
+  await backUp();
+  disks.set('vdb', new MemoryDisk(mib));
+  await backUp();
+  disks.delete('vda');
+  const { manifest } = await backUp();
+  await workers(platform).delete({
+    folder: site.folder,
+    vm: uuid,
+    point: (await site.points()).good[1].manifest.name,
+  });
+  await workers(platform).delete({
+    folder: site.folder,
+    vm: uuid,
+    point: (await site.points()).good[0].manifest.name,
+  });
+  const { vms } = await workers(platform).survey({ folder: site.folder });
+  expect(vms).toMatchObject([{ points: 1, last: { name: manifest.name } }]);
+});
+
 it('a job deletes points that it did not make only on the word of an admin, and records its retention', async () => {
   const others = [await backUp(), await backUp()].map(({ manifest }) => manifest.name);
   const job = { retention: keeping(1), prunesOthers: false };

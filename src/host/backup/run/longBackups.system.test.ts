@@ -230,6 +230,16 @@ describe('a first backup', () => {
     ]);
   });
 
+  it('is not the only one in slices: so is the whole read after a check has failed', async () => {
+    vm.afterSnapshot = () => undefined;
+    await backUp();
+    disks.get('vda').content.fill(7, 0, 512);
+    vm.isCrowded = true;
+    const { point, warnings } = await backUp();
+    expect([vm.snapshots > 3, await holdsLastSnapshot(point)]).toEqual([true, true]);
+    expect(warnings).toEqual([expect.stringContaining('not tracked')]);
+  });
+
   it('ends although its tracking is lost after each slice', async () => {
     Object.assign(vm, { isCrowded: true, tracks: false });
     expect([await holdsLastSnapshot((await backUp()).point), vm.snapshots]).toEqual([true, 2]);
@@ -258,6 +268,12 @@ describe('a first backup', () => {
         true,
         [point.manifest.name],
       ]);
+    });
+
+    it('gives its room back when the repository is full', async () => {
+      vm.onRead = () => Promise.reject(Object.assign(new Error('no space'), { code: 'ENOSPC' }));
+      await expect(backUp()).rejects.toThrow('is full');
+      expect(await folders()).toEqual([]);
     });
 
     it('can be deleted', async () => {

@@ -28,8 +28,10 @@ export function mergerOf(host: Host, repository: Repository, options: MergeOptio
         const done = step++;
         return { signal, onProgress: (share) => onProgress((done + share) / steps) };
       };
-      for (const name of parts.slice(0, -1))
+      for (const name of parts.slice(0, -1)) {
+        signal.throwIfAborted();
         await foldSlice(place, before, name, nextStep()).catch((error: unknown) => errors.push(error));
+      }
       for (const name of [...parts.reverse(), ...names.filter((each) => !parts.includes(each))]) {
         signal.throwIfAborted();
         const points = await pointsOf(repository, uuid, place.keys);

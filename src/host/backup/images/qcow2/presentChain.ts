@@ -1,4 +1,4 @@
-import type { FileHandle } from 'node:fs/promises';
+import { type FileHandle, lstat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
 import { isMissing } from '../../../util/filesIfThere.ts';
 import { openRegular } from '../../../util/unfollowing.ts';
@@ -13,6 +13,12 @@ export interface OpenLayer extends Layer, Pick<ImageFile, 'format'> {}
 
 /** The raw image that replaces an overlay once that is merged into a raw one. */
 export const rawBeside = (path: string): string => path.replace(/\.qcow2$/, '.raw');
+
+/**
+ * This empty file says that the image below holds all of an overlay, and only has to be renamed over it. Linux's client of
+ * SMB removes the target of a rename that fails because someone has it open.
+ */
+export const mergedMarkOf = (overlay: string): string => `${overlay}.merged`;
 
 export const closeLayers = async (layers: readonly { file: FileHandle }[]): Promise<void> =>
   void (await Promise.allSettled(layers.map(({ file }) => file.close())));
@@ -49,7 +55,10 @@ async function openUnlessMerged(image: ImageFile, above: Layer | undefined): Pro
   try {
     return raw ?? (await openLayer(image));
   } catch (error) {
-    if (isMissing(error) && above?.tables !== undefined && !names(above.tables, image)) return undefined;
+    if (!isMissing(error)) throw error;
+    if (above?.tables !== undefined && !names(above.tables, image)) return undefined;
+    if (mayBeRaw && (await lstat(mergedMarkOf(image.path)).catch(unlessMissing)) !== undefined)
+      return undefined;
     throw error;
   }
 }

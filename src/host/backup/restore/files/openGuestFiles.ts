@@ -74,7 +74,7 @@ async function showDisk(
   disk: StoredDisk,
   onError: (error: unknown) => void,
 ): Promise<Pick<Served, 'socket' | 'close'>> {
-  if (disk.image.backing !== undefined) {
+  if (disk.image.backing !== undefined || !repository.isHere) {
     // Only its hashes tell whether a merge has moved what is read.
     const reader = await openRenewable(repository, disk);
     const checked = new CheckedDisk(reader, disk);
@@ -87,7 +87,7 @@ async function showDisk(
       onError,
     );
   }
-  if (!repository.isHere) return await serveDisk(await repository.openDisk(disk), onError);
+  // QEMU's lock keeps merges away from this file.
   return await serveImage(runner, disk.image, 'r', ['--read-only', `--shared=${connections}`]);
 }
 

@@ -14,7 +14,8 @@ import { tidyBitmaps } from './tidyBitmaps.ts';
 /** libvirt sends no event for a snapshot, so we watch the files in which it describes them. */
 export function linuxBitmaps(host: Host, runner: Runner): VmBitmaps {
   const virsh = new Virsh(runner);
-  const snapshots = join(libvirtPaths.state, 'snapshot');
+  const { state } = libvirtPaths;
+  const snapshots = join(state, 'snapshot');
   const listeners = new Set<() => void>();
   const watchers = new Map<string, FSWatcher>();
   const follow = (folder: string, ending: string): void => {

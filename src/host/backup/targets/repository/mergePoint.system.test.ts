@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { FakeHost } from '../../../testing/fakeHost.ts';
+import { nofollowFiles } from '../../../util/unfollowing.ts';
 import { blockBytes } from '../../images/blocks.ts';
 import { LockedFile } from '../../images/qcow2/fold/lockedFile.ts';
 import { CheckedDisk } from '../../restore/kvm/served/checkedDisk.ts';
@@ -363,3 +364,35 @@ it.each([
     expect(await chain.faults(folder)).toEqual([]);
   },
 );
+
+it('nothing is lost if a file server removes the overlay and then refuses to rename the merged image', async () => {
+  const chain = await chainOf(3);
+  const { rename } = nofollowFiles;
+  const likeSmb = vi.spyOn(nofollowFiles, 'rename').mockImplementation(async (from, to) => {
+    if (!to.endsWith('.qcow2')) return await rename(from, to);
+    await rm(to, { force: true });
+    throw Object.assign(new Error('ENOENT'), { code: 'ENOENT' });
+  });
+  await expect(pruned(chain, 1)).rejects.toThrow('cannot be replaced now');
+  chain.contents.delete(chain.names[0]);
+  expect(await chain.site.verdicts()).toEqual([true, true]);
+  likeSmb.mockRestore();
+  await chain.backUp();
+  expect([await pruned(chain, 3), await chain.faults(folder)]).toEqual([0, []]);
+  expect(await readdir(join(chain.site.folder, uuid))).toEqual(chain.names);
+});
+
+it('a raw image that has moved is not deleted with the next point while its manifest does not name it yet', async () => {
+  await writeFile(join(folder, 'clones'), '');
+  const opener = (there) =>
+    openFolder({ ...images, clones: async () => existsSync(join(folder, 'clones')) }, there);
+  const chain = await chainOf(1, { opener });
+  await rm(join(folder, 'clones'));
+  for (let count = 0; count < 2; count++) await chain.backUp();
+  const { repository } = chain.site.place;
+  const merging = { ...repository.merging, revise: () => Promise.reject(new Error('cut')) };
+  await expect(chain.merge(chain.names[0], {}, { ...repository, merging })).rejects.toThrow('cut');
+  await expect(chain.merge(chain.names[1])).rejects.toThrow('is not finished');
+  chain.contents.delete(chain.names[0]);
+  expect([await pruned(chain, 2), await pruned(chain, 1), await chain.faults(folder)]).toEqual([0, 1, []]);
+});

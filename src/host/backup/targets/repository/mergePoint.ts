@@ -4,7 +4,7 @@ import { limits } from '../../../../contract/limits.ts';
 import { isMissing } from '../../../util/filesIfThere.ts';
 import type { SigningKeys } from './key.ts';
 import type { Manifest } from './points/manifest.ts';
-import { heirsOf, type Point, type Points, placeOfPoint, storedDisk } from './points/points.ts';
+import { heirsOf, type Point, type Points, placeOfPoint, pointsBelow, storedDisk } from './points/points.ts';
 import { revise } from './points/revise.ts';
 import type { MergeOptions, Merging, Repository } from './repository.ts';
 
@@ -33,8 +33,13 @@ export async function mergePoint(
   await place.repository.willDelete?.(placeOfPoint(point));
   const { nowRaw } = await place.merging.fold(placeOfPoint(point), stored, options);
   const later = points.good.filter(({ manifest }) => manifest.number > number);
-  const forget = (manifest: Manifest): void => forgetPoint(manifest, point.manifest, nowRaw);
-  await pMap(later, (each) => revise(place, placeOfPoint(each), forget), {
+  const forget = (each: Point) => (manifest: Manifest) => {
+    // A disk that the heir lacks may have led to points that nothing needs any more.
+    if (manifest.needs?.includes(name) === true)
+      manifest.needs = pointsBelow(points.good, each).filter((other) => other !== name);
+    forgetParent(manifest, point.manifest, nowRaw);
+  };
+  await pMap(later, (each) => revise(place, placeOfPoint(each), forget(each)), {
     concurrency: limits.pointsAtOnce.value,
     stopOnError: false,
   }).catch((error: AggregateError) => Promise.reject(error.errors[0]));
@@ -55,6 +60,8 @@ export async function foldSlice(
   const [heirs, point] = [heirsOf(points, name), all.find(({ manifest }) => manifest.name === name)];
   const heir = points.leaving?.find(({ manifest }) => manifest.name === heirs[0]);
   if (point === undefined || heir === undefined || heirs.length > 1) return;
+  // The next slice would become raw too, which its manifest could not tell.
+  if (point.manifest.disks.some(({ image }) => image.format === 'raw')) return;
   const stored = heir.manifest.disks.flatMap((disk) =>
     disk.image.parent === name ? storedDisk(all, heir, disk) : [],
   );
@@ -65,8 +72,7 @@ export async function foldSlice(
 }
 
 /** Edits the manifest of a later point. `nowRaw`: the disks of the heir that have become raw images. */
-function forgetPoint(manifest: Manifest, deleted: Manifest, nowRaw: readonly string[]): void {
-  if (manifest.needs !== undefined) manifest.needs = manifest.needs.filter((name) => name !== deleted.name);
+function forgetParent(manifest: Manifest, deleted: Manifest, nowRaw: readonly string[]): void {
   for (const { target, image } of manifest.disks) {
     if (image.parent !== deleted.name) continue;
     image.parent = deleted.disks.find((disk) => disk.target === target)?.image.parent ?? null;

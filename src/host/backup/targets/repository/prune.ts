@@ -149,20 +149,22 @@ export async function deletePoint(
   const folder = join(repository.folder, uuid, name);
   const use = (await repository.uses()).find(({ point }) => point === folder);
   if (use !== undefined) throw inUse(name, use);
-  const unfinished = unfinishedOf(points).map(placeOfPoint);
-  if (unfinished.some((slice) => slice.name === name)) {
-    for (const slice of unfinished.reverse()) {
-      await repository.willDelete?.(slice);
-      await repository.remove(slice);
-    }
-    return;
-  }
+  if (unfinishedOf(points).some(({ manifest }) => manifest.name === name))
+    return await deleteSlices(repository, points);
   if (heirs.length === 0) {
     await repository.willDelete?.(at);
     return await repository.remove(at);
   }
   const merged = await finishMerges(points, merger, [name]);
   if (!merged.includes(name)) throw cannotMerge(name, heirs);
+}
+
+/** Removes what a backup that is not finished has stored. */
+export async function deleteSlices(repository: Repository, points: Points): Promise<void> {
+  for (const slice of unfinishedOf(points).map(placeOfPoint).reverse()) {
+    await repository.willDelete?.(slice);
+    await repository.remove(slice);
+  }
 }
 
 const inUse = (name: string, { user, mark }: PointUse): MinimeError =>

@@ -5,11 +5,12 @@ import { MiB } from '../../../../../util/units.ts';
 import type { Pace } from '../../../../adapters/linux/ssh/ssh.ts';
 import type { Runner } from '../../../../ports/runner.ts';
 import { diskSteps } from '../../../../util/atomicFile.ts';
-import { rename } from '../../../../util/files.ts';
+import { rename, rm, stat } from '../../../../util/files.ts';
+import { isMissing } from '../../../../util/filesIfThere.ts';
 import { blockBytes } from '../../blocks.ts';
 import type { ImageFile } from '../../image.ts';
 import { flushEvery } from '../../pacedImage.ts';
-import { closeLayers, type OpenLayer, openLayers, rawBeside } from '../presentChain.ts';
+import { closeLayers, mergedMarkOf, type OpenLayer, openLayers, rawBeside } from '../presentChain.ts';
 import { Qcow2File } from '../qcow2File.ts';
 import { readChain } from '../readChain.ts';
 import { EditedImage } from './editedImage.ts';
@@ -40,12 +41,21 @@ export async function openFolding(
   const layers = await openLayers(overlay);
   const files: LockedFile[] = [];
   const close = async (): Promise<void> => {
-    await Promise.allSettled([closeLayers(layers), ...files.map((file) => file.close())]);
+    await Promise.allSettled([closeLayers(layers), ...files.splice(0).map((file) => file.close())]);
   };
   try {
     const [top, below] = layers;
-    if (top === undefined || below === undefined || below.path !== overlay.backing?.path) {
+    const lowerPath = overlay.backing?.path ?? '';
+    if (top?.path === lowerPath) {
       await close();
+      return { run: () => replace(overlay.path, lowerPath), close };
+    }
+    if (top === undefined || below === undefined || below.path !== lowerPath) {
+      await close();
+      // The folder of the lower image is about to go, so nothing that is read may lie in it or be on its way there.
+      const isNeeded = layers.some(({ path }) => dirname(path) === dirname(lowerPath));
+      if (isNeeded || (await exists(mergedMarkOf(lowerPath)))) throw unfinished(lowerPath);
+      await rm(mergedMarkOf(overlay.path), { force: true });
       return undefined;
     }
     for (const { path, format, tables } of layers)
@@ -56,14 +66,17 @@ export async function openFolding(
     files.push(lower);
     return {
       run: async ({ roundBytes = pace === undefined ? usualRoundBytes : flushEvery, ...options }) => {
+        await rm(mergedMarkOf(top.path), { force: true });
         const into =
           below.format === 'raw'
             ? new LowerRaw(lower)
             : new LowerQcow2(await edited(lower), surroundings(overlay, layers));
         await fold(await edited(upper), into, { ...options, roundBytes });
         await options.mustGoOn();
-        await (below.format === 'raw' ? moveRaw(below.path, top.path) : rename(below.path, top.path));
-        await diskSteps.flushFolder(dirname(top.path));
+        if (below.format === 'qcow2') await diskSteps.writeAndFlush(mergedMarkOf(top.path), '');
+        // File servers rename no file that is open, or not in one step.
+        await close();
+        await (below.format === 'raw' ? moveRaw(below.path, top.path) : replace(top.path, below.path));
       },
       close,
     };
@@ -96,7 +109,39 @@ const surroundings = (overlay: ImageFile, layers: readonly OpenLayer[]): Surroun
 async function moveRaw(from: string, overlay: string): Promise<void> {
   const to = rawBeside(overlay);
   await link(from, to).catch(() => rename(from, to));
+  await diskSteps.flushFolder(dirname(overlay));
 }
+
+async function replace(overlay: string, lower: string): Promise<void> {
+  await diskSteps.flushFolder(dirname(overlay));
+  await rename(lower, overlay).catch((error: NodeJS.ErrnoException) => {
+    throw ['ENOENT', 'EACCES', 'EBUSY'].includes(error.code ?? '') ? notReplaced(overlay, error) : error;
+  });
+  await diskSteps.flushFolder(dirname(overlay));
+  await rm(mergedMarkOf(overlay), { force: true });
+}
+
+const exists = (path: string): Promise<boolean> =>
+  stat(path).then(
+    () => true,
+    (error: unknown) => (isMissing(error) ? false : Promise.reject(error)),
+  );
+
+const notReplaced = (path: string, error: Error): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${path} cannot be replaced now. Its restore point can be read all the same.`,
+    cause: 'A file server refuses that while a restore or another program has the file open.',
+    remedy: 'The next backup finishes the merge.',
+    details: String(error),
+  });
+
+const unfinished = (path: string): MinimeError =>
+  new MinimeError({
+    kind: 'conflict',
+    message: `${dirname(path)} is not merged yet, because the merge of the point before it is not finished.`,
+    remedy: 'The next backup finishes both.',
+  });
 
 const foreign = (path: string): MinimeError =>
   new MinimeError({

@@ -15,7 +15,7 @@ import {
   type StoredDisk,
 } from '../repository.ts';
 import { encodeManifest, type Manifest, type ManifestDisk, sha256, sign } from './manifest.ts';
-import { type Point, parentsOf, pointsOf, storedDisk } from './points.ts';
+import { type Point, pointsBelow, pointsOf, storedDisk } from './points.ts';
 import { trustedSlice, withSlices } from './sliceParts.ts';
 import { changedIn, changedSinceOrigin } from './slowToClone.ts';
 
@@ -153,9 +153,7 @@ export class PointWriter {
     const name = await this.#draft.freeName(at);
     const files = [...definition];
     const sums = files.map(({ path, bytes }) => ({ path, sha256: sha256(bytes) }));
-    const below = this.last === undefined ? [] : (this.last.manifest.needs ?? parentsOf(this.last.manifest));
-    const parents = parentsOf({ disks });
-    const needs = parents.length === 0 ? [] : [...new Set([...below, ...parents])];
+    const needs = pointsBelow(this.#points, { leaving: this.last?.leaving ?? [], manifest: { disks } });
     const sizes = [
       ...disks.map(({ takes, stored }) => takes ?? stored),
       ...files.map(({ bytes }) => inPieces(bytes.length)),

@@ -219,6 +219,26 @@ export const heirsOf = (points: Points, name: string): string[] => [
 export const parentsOf = ({ disks }: Pick<Manifest, 'disks'>): string[] =>
   disks.flatMap(({ image }) => (image.parent === null ? [] : [image.parent]));
 
+/** Names of all points on whose images this one builds, as far as they can be followed. Oldest first. */
+export function pointsBelow(
+  points: readonly Point[],
+  point: Pick<Point, 'leaving'> & { manifest: Pick<Manifest, 'disks'> },
+): string[] {
+  const byName = new Map(
+    [...points, ...(point.leaving ?? [])].map(({ manifest }) => [manifest.name, manifest]),
+  );
+  const found = new Set<string>();
+  for (const { target, image } of point.manifest.disks) {
+    const seen = new Set<string>();
+    for (let name = image.parent; name !== null && !seen.has(name); ) {
+      seen.add(name);
+      found.add(name);
+      name = byName.get(name)?.disks.find((disk) => disk.target === target)?.image.parent ?? null;
+    }
+  }
+  return [...found].sort();
+}
+
 /** Throws `storage` if a point that the disk builds on is missing or damaged. */
 export const storedDisk = (points: readonly Point[], point: Point, disk: ManifestDisk): StoredDisk => ({
   point: point.manifest.name,
