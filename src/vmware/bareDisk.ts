@@ -22,13 +22,12 @@ export function bareMachine(
     wanted.vcpus === undefined ? '2 processors' : [],
     wanted.bus === undefined ? 'its disk on SATA' : [],
     'one network card with a new MAC address',
-    'a clock in UTC',
   ].flat();
   const finding: Finding = {
     id: 'import-hardware-assumed',
     severity: 'info',
     subject: name,
-    title: `${name} gets ${assumed.join(', ')}.`,
+    title: `${name} gets ${assumed.join(', ')}, and a clock in UTC.`,
     cause: 'A disk image does not say what hardware its VM had.',
     remedy:
       'State what it needs (vmcl: --memory, --vcpus, --bus). A cloud image may need virtio. For Windows, set the clock to local time in libvirt.',

@@ -158,6 +158,13 @@ export const backupSuites: readonly LongSuite[] = [
     guards: ['src/host/backup/sources/libvirt'],
   },
   {
+    name: 'import',
+    needs: ['lab'],
+    runs: [lab('importDisk')],
+    minutes: 2,
+    guards: ['src/host/backup/import'],
+  },
+  {
     name: 'guest-files',
     needs: ['lab', 'guestfish'],
     runs: [lab('pointFiles'), lab('unreadableFiles')],
