@@ -73,7 +73,10 @@ export const goingFirst = <T>(
 export const startWantedLock = (uuid: string): Lock => `backup-${uuid}-start`;
 const waitForBackupS = 20;
 
-/** VMware cannot start a VM while its own disks are read. If other work keeps the lock, `start` is tried all the same. */
+/**
+ * VMware cannot start a VM while its own disks are read. If other work keeps the lock, `start` is tried all
+ * the same.
+ */
 export async function beforeBackups(
   host: Host,
   { uuid, name }: { uuid: string; name: string },
