@@ -22,6 +22,9 @@ const harmless: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'src/host/adapters/vmware/esxi/vms/power.ts': { '| grep -F': 'the log only explains a failure' },
   'src/host/backup/sources/libvirt/imageDamage.ts': { '| grep -m 1': 'silence refuses the image' },
+  'src/host/backup/sources/libvirt/media/readMedia.ts': {
+    '| head -c': 'what was read is unpacked and counted',
+  },
   'src/provision/serialPorts.ts': { '-lname': 'find fails whenever a process ends meanwhile' },
 };
 

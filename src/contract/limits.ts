@@ -27,6 +27,15 @@ export const limits = {
     128 * MiB,
     'The UEFI variables or one TPM file in a restore point. A larger one counts as damaged.',
   ),
+  medium: bytes(
+    128 * MiB,
+    'A CD, floppy, kernel or other medium that a restore point keeps. A larger one is left out, and named.',
+  ),
+  packedMedia: bytes(
+    8 * MiB,
+    'All media of a restore point, compressed. The largest are left out, and named. In a vault they count towards the seal.',
+  ),
+  media: count(32, 'Media that a restore point keeps. More are left out, and named.'),
   pointsAtOnce: count(16, 'Restore points of a VM that are read at the same time. The others wait.'),
   backupSettingsInput: bytes(4 * MiB, 'The input of `vmcl backup settings --set`. More is refused.'),
   backupHooks: count(32, 'Files in the folder of backup hooks. With more, none is run, which is a warning.'),

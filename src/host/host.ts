@@ -14,6 +14,7 @@ import type { QuorumDisks } from './ports/quorumDisks.ts';
 import { type SelfTests } from './ports/selfTests.ts';
 import { type VmBitmaps } from './ports/vmBitmaps.ts';
 import type { VmwareHosts } from './ports/vmware.ts';
+import type { Volumes } from './ports/volumes.ts';
 
 /** Where this program keeps its own files. */
 export interface StatePaths {
@@ -90,6 +91,8 @@ export interface Host {
   selfTests?: SelfTests;
   /** Loaded on first use. Undefined on embedded hosts, whose bitmaps are in nobody's way. */
   bitmaps?(): Promise<VmBitmaps>;
+  /** Undefined on embedded hosts, which have only files. */
+  volumes?: Volumes;
   config(): Promise<HostConfig | undefined>;
   clusterKey(): Promise<Buffer>;
   /**

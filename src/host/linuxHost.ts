@@ -9,6 +9,7 @@ import { fencedRun, linuxHeartbeats } from './adapters/linux/heartbeats/linuxHea
 import { linuxHooks } from './adapters/linux/hooks/linuxHooks.ts';
 import { configAtStart, readClusterKey, readHostConfig } from './adapters/linux/hostConfig.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './adapters/linux/libvirt/libvirtHypervisor.ts';
+import { linuxVolumes } from './adapters/linux/libvirt/storage/linuxVolumes.ts';
 import { agentBySocket } from './adapters/linux/machine/agentSocket.ts';
 import { LinuxMachine } from './adapters/linux/machine/linuxMachine.ts';
 import { linuxMessenger } from './adapters/linux/machine/linuxMessenger.ts';
@@ -99,6 +100,7 @@ export function linuxHost(
     selfTests: linuxSelfTests(runner, hypervisor),
     bitmaps: async () =>
       (await import('./backup/sources/libvirt/linuxBitmaps.ts')).linuxBitmaps(host, runner),
+    volumes: linuxVolumes(runner),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),
     agent: agentBySocket,

@@ -4,6 +4,7 @@ import { diskKindTests } from './backup/diskKinds.ts';
 import { faultTests } from './backup/faults.ts';
 import { qemuUserTests } from './backup/qemuUser.ts';
 import { ballastBytes, ballastOf, Recorder, recordsOf } from './backup/recorder.ts';
+import { restorePlaceTests } from './backup/restorePlaces.ts';
 import { type Backup, BackupSite } from './backup/site.ts';
 
 const vm = 'recorder';
@@ -57,6 +58,7 @@ test('every restore point holds what the guest had written, restored by Minime o
 
 faultTests(() => ({ site, guest }));
 diskKindTests(() => site);
+restorePlaceTests(() => site);
 describe('with QEMU as its own user', () => {
   qemuUserTests(() => site);
 });

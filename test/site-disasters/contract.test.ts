@@ -7,7 +7,7 @@ import { actions } from './actions/all.ts';
 const exemptOnHosts = {
   'it changes nothing': `hello member.prove member.check status subscribe load.history fence.devices manifest.verify
     failover.get drill.rehearse vm.needs vm.snapshots vm.targets vm.startTargets backupDisk.list backup.survey
-    backup.sshKey backup.points backup.changes backup.screen backup.previewRestore backup.previewImport vmware.key
+    backup.sshKey backup.points backup.changes backup.screen backup.previewRestore backup.previewImport backup.pools vmware.key
     vmware.testBoard vmware.rehearse copies.preview vm.states`,
   'it works on a VM or a definition of its own':
     'quorumDisk.roundTrip trial.check selfTest.start selfTest.cancel vmware.probe',

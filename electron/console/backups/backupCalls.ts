@@ -71,6 +71,7 @@ export function createBackupCalls({ sessions, editor }: { sessions: Sessions; ed
       askMember(sessions, clusterId, node, 'backup.changes', part),
     'backups.screen': ({ clusterId, node, ...point }) =>
       askMember(sessions, clusterId, node, 'backup.screen', point),
+    'backups.pools': ({ clusterId, node }) => askMember(sessions, clusterId, node, 'backup.pools', {}),
     'backups.previewRestore': ({ clusterId, node, ...restore }) =>
       askMember(sessions, clusterId, node, 'backup.previewRestore', restore),
     async 'backups.installFileTools'({ clusterId, node }) {

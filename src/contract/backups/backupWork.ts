@@ -18,6 +18,7 @@ import { replicaWork } from './replicaWork.ts';
 import { sameDiskSchema } from './sameDisk.ts';
 import { libvirtObjectSchema, mostObjects, offeredObjectSchema, siteRecordSchema } from './site.ts';
 import { vaultWork } from './vaultWork.ts';
+import { diskPlaceSchema } from './volumes.ts';
 
 /**
  * All access to a repository. Its storage may hang, so a host does this work in a separate process (`vmcl
@@ -153,6 +154,8 @@ export const pointViewSchema = pointSummarySchema.extend({
   /** See the manifest. */
   whyCrash: z.string().optional(),
   warnings: z.array(z.string()).optional(),
+  /** The small media that it holds: the targets of their drives, or words such as `kernel`. */
+  media: z.array(z.string()).optional(),
   disks: z.array(
     z.object({
       target: z.string(),
@@ -185,6 +188,9 @@ export type DiskFormat = (typeof diskFormats)[number];
 /** Targets of the disks to restore. Absent to restore all. */
 const wantedDisks = z.array(z.string()).min(1).optional();
 
+/** The disks that go to block devices or storage pools. Earlier releases ignore this, and have no `backup.pools`. */
+const places = z.array(diskPlaceSchema).max(1000).optional();
+
 /** True if encrypted disks are to come back without encryption. */
 const decrypt = z.boolean().optional();
 
@@ -211,6 +217,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
     disks: wantedDisks,
     /** Folder for the restored disks. Default: where each disk is now, or was when it was backed up. */
     folder: folderSchema.optional(),
+    places,
     start: startSchema,
     decrypt,
     ...onOtherHost,
@@ -225,6 +232,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
     kind: z.literal('new-vm'),
     name: vmNameSchema,
     folder: folderSchema.optional(),
+    places,
     start: startSchema,
     decrypt,
     ...onOtherHost,

@@ -5,7 +5,7 @@ export const leftOutSchema = z.object({
   /** Its name in the VM: vdb, sda, … Other devices are numbered: filesystem0, memory0, hostdev0. */
   target: z.string().max(100),
   /**
-   * `excluded`: an admin chose that. `medium`: a CD or a floppy. `unsupported`: no backup can hold such a disk.
+   * `excluded`: an admin chose that. `medium`: a CD, floppy or boot file that is not kept. `unsupported`: no backup can hold such a disk.
    * `unreadable`: this backup could not read it. `device`: one that may or may not hold data.
    */
   kind: z.string().max(100),

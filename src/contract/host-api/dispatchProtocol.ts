@@ -211,6 +211,14 @@ export const dispatchCalls = {
     params: z.object({ reread: z.string().startsWith('/dev/').optional() }),
     result: hostDisksSchema,
   },
+  /** How this host uses a block device that the caller is about to overwrite. Each answer follows "it is". */
+  'disk.uses': {
+    params: z.object({
+      path: z.string().startsWith('/dev/').max(500),
+      identity: z.string().max(500).optional(),
+    }),
+    result: z.object({ uses: z.array(z.string()) }),
+  },
   /**
    * Like `vm.expect`, for the VM of the caller's self-test. Returns what this host can run. Rejects with `busy` while it has
    * work for real VMs.

@@ -5,6 +5,7 @@ import { backupRequestSchema } from '../backups/backupRequest.ts';
 import { backupWork } from '../backups/backupWork.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
 import { spareDiskSchema, vaultPlanSchema, wantedVaultSchema } from '../backups/vaultWork.ts';
+import { volumePoolsSchema } from '../backups/volumes.ts';
 import { newAcknowledgementSchema } from '../cluster/acknowledgement.ts';
 import { watchdogTestSchema } from '../cluster/clusterState.ts';
 import { drillSchema, rehearsalSchema } from '../cluster/drill.ts';
@@ -355,6 +356,8 @@ export const hostCalls = {
   'backup.changes': backupWork.changes,
   'backup.screen': backupWork.screen,
   'backup.previewRestore': backupWork['preview-restore'],
+  /** The pools in which a restore can create volumes. Absent if this host can restore only to files. */
+  'backup.pools': { params: empty, result: volumePoolsSchema },
   'backup.previewImport': backupWork['preview-import'],
   'backup.keep': backupWork.keep,
   'backup.delete': backupWork.delete,

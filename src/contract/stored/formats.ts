@@ -118,6 +118,8 @@ export const storedFormats = {
   pointTpm: 'repository/*/*/tpm/**',
   pointDevices: 'repository/*/*/devices.json',
   pointAttached: 'repository/*/*/attached.xml',
+  pointMediaList: 'repository/*/*/media/list.json',
+  pointMedium: 'repository/*/*/media/*.gz',
   pointObjects: 'repository/*/*/libvirt.json',
   pointSite: 'repository/*/*/site.json',
   pointVmware: 'repository/*/*/vmware/*.{vmx,nvram,vmdk,uuid}',

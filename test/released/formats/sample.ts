@@ -26,7 +26,10 @@ export function hostAt({ files, identity, at }: Moment, folder: string): Host {
   };
   return {
     paths: { state: join(folder, 'state'), history: join(folder, 'state/history'), run: join(folder, 'run') },
-    config: async () => identity?.config ?? hostConfigSchema.parse(JSON.parse(text('etc/host.json'))),
+    // A host that is not set up has no such file, and can still make backups.
+    config: async () =>
+      identity?.config ??
+      ('etc/host.json' in files ? hostConfigSchema.parse(JSON.parse(text('etc/host.json'))) : undefined),
     clusterKey: async () => Buffer.from(identity?.key ?? text('etc/cluster.key').trim(), 'hex'),
     engine: { documents },
     machine: { identity: async () => ({ bootId: 'a later boot' }) },

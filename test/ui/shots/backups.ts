@@ -196,6 +196,22 @@ export const backupsShots: readonly Shot[] = [
         .click(),
   },
   {
+    name: 'backups-restore-device',
+    scenario: 'backedUp',
+    hash: `#/clusters/${CLUSTER}/backups/Backups/uuid-erp-db`,
+    act: async (page) => {
+      await page
+        .getByRole('button', { name: /^Restore/ })
+        .first()
+        .click();
+      await page.getByLabel('Roll back erp-db').check();
+      await page.getByLabel('Storage for its disks').selectOption('devices');
+      await page.getByLabel('Device for vda').fill('/dev/vg0/erp-new');
+      await page.getByText('overwrites all of').waitFor();
+      await page.getByLabel('Overwrite /dev/vg0/erp-new').scrollIntoViewIfNeeded();
+    },
+  },
+  {
     name: 'backups-images',
     scenario: 'backedUp',
     hash: `#/clusters/${CLUSTER}/backups/Backups/uuid-erp-db`,

@@ -9,6 +9,7 @@ import {
   inPointSchema,
   pointFileCalls,
 } from '../../backups/pointFiles.ts';
+import { volumePoolsSchema } from '../../backups/volumes.ts';
 import { errorInfoSchema } from '../../errors.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
 import { hostAddressSchema } from '../inventory.ts';
@@ -129,6 +130,7 @@ export const backupCalls = {
     input: ofNode.extend(backupWork['preview-restore'].params.shape),
     output: backupWork['preview-restore'].result,
   },
+  'backups.pools': { input: ofNode, output: volumePoolsSchema },
   /** Installs libguestfs on `node`, which `files.open` needs. */
   'backups.installFileTools': { input: ofNode, output: nothing },
   'backups.keep': { input: ofNode.extend(backupWork.keep.params.shape), output: nothing },

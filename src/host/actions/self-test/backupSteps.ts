@@ -103,7 +103,10 @@ export class BackupSteps {
   async #restore(): Promise<void> {
     const into = join(this.#folder, 'restored');
     await mkdir(into, { recursive: true, mode: 0o700 });
-    const plan = await planImages(await this.#source(), into, { ...this.#options, format: 'qcow2' });
+    const plan = await planImages(this.#context.host, await this.#source(), into, {
+      ...this.#options,
+      format: 'qcow2',
+    });
     await plan.carryOut();
     await this.#compare(plan.result.disks);
   }

@@ -30,6 +30,7 @@ import { readStartStates } from '../../actions/vms/startStates.ts';
 import { stopCopy } from '../../actions/vms/stopCopy.ts';
 import { migrationTargets } from '../../actions/vms/targets.ts';
 import { verifyManifest } from '../../adapters/linux/machine/verify.ts';
+import { devicePools } from '../../backup/restore/kvm/volumes/placeDisks.ts';
 import {
   addBackupDisk,
   listBackupDisks,
@@ -193,6 +194,7 @@ export function consoleHandlers(
     'backup.screen': (params, { signal }) => host.backupWork.do('screen', params, { signal }),
     'backup.previewRestore': (params, { signal }) =>
       host.backupWork.do('preview-restore', params, { signal }),
+    'backup.pools': async () => ({ pools: await devicePools(host) }),
     'backup.previewImport': (params, { signal }) => host.backupWork.do('preview-import', params, { signal }),
     'backup.keep': (params, { signal }) => host.backupWork.do('keep', params, { signal }),
     'backup.delete': (params, { signal }) => host.backupWork.do('delete', params, { signal }),

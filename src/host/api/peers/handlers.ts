@@ -137,6 +137,9 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
       return { locked, leaseS: nfs?.leaseS };
     },
     'disk.list': ({ reread }) => listDisks(host, reread),
+    'disk.uses': async (device) => ({
+      uses: (await host.volumes?.usesOfShared(device, await host.hypervisor.vms())) ?? [],
+    }),
     'failover.record': async ({ record }) => {
       await storeRecord(host, record);
       return {};

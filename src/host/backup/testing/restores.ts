@@ -1,4 +1,7 @@
+import type { Host } from '../../host.ts';
 import { planImages, planNewVm } from '../restore/kvm/restore.ts';
+import type { RestoreOptions } from '../restore/kvm/restorePlan.ts';
+import type { Source } from '../targets/repository/images/readChecked.ts';
 
 const carriedOut =
   <A extends unknown[], T>(plan: (...args: A) => Promise<{ result: T; carryOut: () => Promise<void> }>) =>
@@ -8,5 +11,7 @@ const carriedOut =
     return result;
   };
 
-export const restoreDisks = carriedOut(planImages);
+/** Files in a folder need nothing of the host. */
+export const restoreDisks = (source: Source, into: string, options: RestoreOptions) =>
+  carriedOut(planImages)({} as Host, source, into, options);
 export const restoreAsNew = carriedOut(planNewVm);

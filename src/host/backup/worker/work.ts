@@ -33,6 +33,7 @@ import { copyLatest } from '../run/copyPoint.ts';
 import { leaveQueue } from '../run/inTurn.ts';
 import { mergerOf, mergeWaits } from '../run/merger.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
+import { mediaAmong } from '../sources/libvirt/media/keptMedia.ts';
 import { allPoints, findSource, missing } from '../targets/findPoints.ts';
 import { onSameDisk, storageOfRepository } from '../targets/onSameDisk.ts';
 import { folderHere, openRepository } from '../targets/openRepository.ts';
@@ -83,6 +84,7 @@ export function workers(platform: Platform): Workers {
       ? { format: to.format }
       : {
           format: images.vmFormat,
+          places: to.places,
           decrypt: to.decrypt,
           basicHardware: to.basicHardware,
           recreate: to.recreate,
@@ -322,6 +324,7 @@ export function workers(platform: Platform): Workers {
 
 async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointView> {
   const { manifest, kept, folder, verified } = point;
+  const media = mediaAmong(manifest.files);
   const [boot, needs] = await Promise.all([readBoot(point), needsOf(point)]);
   return {
     ...summaryOf(point),
@@ -329,6 +332,7 @@ async function viewOf(point: Point, uses: readonly PointUse[]): Promise<PointVie
     timeZones: timeZonesOf(manifest),
     whyCrash: manifest.whyCrash,
     warnings: manifest.warnings,
+    media: media.length === 0 ? undefined : media,
     ofVmware: isOfVmware(point) || undefined,
     kept,
     needs,

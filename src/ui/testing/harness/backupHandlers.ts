@@ -59,11 +59,16 @@ export const backupHandlers: Handlers = {
   }),
   'backups.restoreHost': () => ({ host: 'kvm2', others: [] }),
   'backups.screen': () => ({ png: guestScreen() }),
-  'backups.previewRestore': ({ vm }) => ({
+  'backups.pools': () => ({ pools: [{ name: 'vg0', type: 'logical', free: 1.4 * 2 ** 40 }] }),
+  'backups.previewRestore': ({ vm, to }) => ({
     notes:
       vm === 'uuid-old-wiki'
         ? ['kvm3 is off. If it has old-wiki, that copy becomes outdated, even if its data is newer.']
-        : [],
+        : ('places' in to ? (to.places ?? []) : []).flatMap((place) =>
+            'device' in place
+              ? `${place.disk} overwrites all of ${place.device} (200 GiB), which holds ext4 "scratch". That cannot be undone.`
+              : [],
+          ),
   }),
   'vmware.previewImport': ({ from }) => (from.path.endsWith('.vhdx') ? diskPreview(from) : importPreview),
   'backups.installFileTools': () => ({}),

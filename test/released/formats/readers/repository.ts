@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { plainImages } from '../../../../src/embedded/backup/plainImages.ts';
+import { mediaOf } from '../../../../src/host/backup/restore/kvm/media.ts';
 import { attachedOf, contentOf } from '../../../../src/host/backup/restore/kvm/pointContent.ts';
+import { sumOf, unpacked } from '../../../../src/host/backup/sources/libvirt/media/keptMedia.ts';
 import { vmwareFiles } from '../../../../src/host/backup/sources/vmware/vmFiles.ts';
 import { openRepository } from '../../../../src/host/backup/targets/openRepository.ts';
 import { readMarker } from '../../../../src/host/backup/targets/repository/folder/place.ts';
@@ -70,6 +72,13 @@ export const repositoryReaders = {
     await attachedOf(await pointOf(sample)),
     [...sample.text.matchAll(/<target dev=.(\w+)/g)].map(([, target]) => ({ target })),
   ],
+  pointMediaList: ofPoint(async (point) => ({ media: await mediaOf(point) })),
+  pointMedium: async (sample) => {
+    const kept = (await mediaOf(await pointOf(sample))).find(
+      ({ name }) => `${name}.gz` === sample.names.at(-1),
+    );
+    return [kept, await sumOf(unpacked(sample.bytes, kept?.size ?? 0))];
+  },
   pointObjects: ofPoint(objectsOf),
   pointSite: ofPoint(async (point) => (await sitesOf([point]))[0]),
   pointVmware: bytesOfPoint(async (point, path) => {

@@ -8,12 +8,14 @@ import { recordCluster } from './clusterRun.ts';
 import { recordConsole } from './consoleRun.ts';
 import { recordEmbedded } from './embeddedRun.ts';
 import { recordHost } from './hostRun.ts';
+import { recordMedia } from './mediaRun.ts';
 
 const runs: Record<string, () => Promise<Recording>> = {
   console: recordConsole,
   embedded: recordEmbedded,
   host: recordHost,
   cluster: recordCluster,
+  media: recordMedia,
 };
 
 const [name, ...chosen] = process.argv.slice(2);

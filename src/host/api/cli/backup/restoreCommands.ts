@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
 import { type DiskFormat, diskFormats } from '../../../../contract/backups/backupWork.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
@@ -22,10 +21,10 @@ import {
   toNumber,
 } from './context.ts';
 import { type FindOptions, findPoint } from './findPoints.ts';
+import { type PlaceFlags, placesOf } from './placeFlags.ts';
 
-interface RestoreFlags extends FindOptions {
+interface RestoreFlags extends FindOptions, PlaceFlags {
   point?: string;
-  into?: string;
   as?: string;
   replace?: boolean;
   yes?: boolean;
@@ -48,12 +47,20 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
   )
     .option('--point <name>', 'which one; default: the last')
     .option('--into <folder>', 'where the disks go; nothing there is overwritten')
+    .option(
+      '--pool <[disk=]pool...>',
+      'disks go to new volumes of this storage pool of libvirt: vg0, or vdb=vg0 for one disk',
+    )
+    .option(
+      '--device <[disk=]path...>',
+      'a disk overwrites this block device, which nothing may use: vda=/dev/vg0/new. Needs --yes',
+    )
     .option('--as <name>', 'create a new VM with this name and these disks')
     .option(
       '--replace',
       'roll back the VM itself, or bring it back if it is gone; its present disks are left as they are',
     )
-    .option('--yes', 'with --replace: do it; without this it is only shown')
+    .option('--yes', 'with --replace or --device: do it; without this it is only shown')
     .option('--disk <target...>', 'only these disks: vda, …')
     .option(
       '--at-once',
@@ -73,12 +80,16 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
     .option(...jsonOption)
     .action(async (vm: string, flags: RestoreFlags) => {
       const found = await findPoint(platform, flags, vm, flags.point);
-      const to = targetOf(flags);
       const { disk: disks, atOnce: instant } = flags;
-      const preview = to.kind === 'in-place' && flags.yes !== true;
+      const targets = disks ?? found.point.manifest.disks.map(({ target }) => target);
+      const { folder, places } = await placesOf(host, flags, targets);
+      const to = targetOf(flags, folder, places.length > 0);
+      const destroys = to.kind === 'in-place' || places.some((place) => 'device' in place);
+      const preview = destroys && flags.yes !== true;
       const format = instant === true ? 'qcow2' : flags.format;
       const options = {
         disks,
+        places,
         instant,
         format,
         preview,
@@ -192,10 +203,14 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
     });
 }
 
-function targetOf({ into, as: name, replace, atOnce }: RestoreFlags): RestoreTo {
-  const folder = into && resolve(into);
+function targetOf(
+  { as: name, replace, atOnce }: RestoreFlags,
+  folder: string | undefined,
+  hasPlaces: boolean,
+): RestoreTo {
   if (replace === true && name === undefined) return { kind: 'in-place', folder };
-  if (folder === undefined || replace === true || (name === undefined && atOnce === true)) throw unclear();
+  const isNowhere = folder === undefined && !hasPlaces;
+  if (isNowhere || replace === true || (name === undefined && atOnce === true)) throw unclear();
   return name === undefined ? { kind: 'images', folder } : { kind: 'new-vm', folder, name };
 }
 
@@ -220,5 +235,5 @@ const unclear = (): MinimeError =>
     kind: 'invalid-input',
     message: 'It is not clear what is to be restored.',
     remedy:
-      'Disks only: --into FOLDER. A new VM: --into FOLDER --as NAME. The VM itself, rolled back to this point: --replace.',
+      'Disks only: --into FOLDER. A new VM: --into FOLDER --as NAME. The VM itself, rolled back to this point: --replace. In place of a folder: --pool POOL, or --device DISK=DEVICE.',
   });

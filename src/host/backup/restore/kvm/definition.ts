@@ -37,6 +37,8 @@ interface NewDisk {
   below?: ServedImage | undefined;
   /** The `<secret>` with which LUKS encrypts it. */
   encryptedWith?: XmlElement | undefined;
+  /** Set if `path` is a block device. */
+  device?: object;
 }
 
 /** How long QEMU tries to connect again, in seconds. libvirt before 9.1 ignores it. */
@@ -86,7 +88,7 @@ export function asNewVm(domain: XmlElement, { uuid, name }: { uuid: string; name
 /** What the definition says about the old image (its chain, a key, a pool) does not apply to the new one. */
 function replaceDisk(
   disk: XmlElement,
-  { path, format, below, encryptedWith }: NewDisk,
+  { path, format, below, encryptedWith, device }: NewDisk,
   isPatient: boolean,
 ): XmlElement {
   const waits = isPatient && below !== undefined;
@@ -94,7 +96,7 @@ function replaceDisk(
   const policy = driver.attributes.error_policy ?? (waits ? 'stop' : undefined);
   return withChildren(
     withAttributes(without(disk, 'source', 'backingStore', 'mirror', 'auth', 'encryption', 'shareable'), {
-      type: 'file',
+      type: device === undefined ? 'file' : 'block',
       device: 'disk',
       rawio: undefined,
       sgio: undefined,
@@ -105,7 +107,7 @@ function replaceDisk(
         : withAttributes(without(driver, 'metadata_cache'), { discard_no_unref: undefined }),
       { type: format, error_policy: policy },
     ),
-    element('source', { file: path }, [
+    element('source', { [device === undefined ? 'file' : 'dev']: path }, [
       encryptedWith && element('encryption', { format: 'luks' }, [encryptedWith]),
     ]),
     ...(below === undefined ? [] : [servedBelow(below, waits)]),

@@ -5,6 +5,8 @@ import { type Disk, disksIn, pathOf } from '../../../adapters/linux/libvirt/defi
 export interface DiskSituation {
   /** Targets of the disks that get new files. */
   restored: readonly string[];
+  /** Targets of the drives whose media are restored. */
+  media?: readonly string[];
   leftOut: readonly LeftOut[];
   /** The disks as the VM had them while it was backed up. Empty if it was off. */
   attached: readonly Disk[];
@@ -25,11 +27,12 @@ export function fitDisks(
   domain: XmlElement,
   situation: DiskSituation,
 ): { domain: XmlElement; notes: string[] } {
-  const { restored, attached } = situation;
+  const { restored, attached, media = [] } = situation;
   const defined = disksIn(domain);
   const notes: string[] = [];
   const note = (text: string): void => void notes.push(text);
   const kept = defined.map((disk) => {
+    if (media.includes(disk.target)) return disk.element;
     if (!restored.includes(disk.target)) return notRestored(disk, situation, note);
     if (disk.isShareable)
       note(`${disk.target} is not shared any more: other VMs keep the disk that they have.`);

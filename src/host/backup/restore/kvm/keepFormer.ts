@@ -17,6 +17,8 @@ export async function keepFormer(images: Images, folder: string, content: VmCont
     bytes: Buffer.from(xml),
   }));
   await withExplainedErrors(dirname(real), async () => {
+    // A host that has only block devices may lack libvirt's folder for images.
+    await mkdir(dirname(real), { recursive: true, mode: 0o711 });
     await mkdir(real, { mode: 0o700 });
     const folders = new Set([real, dirname(real)]);
     for (const { path, bytes } of [...filesOf(content), ...snapshots]) {

@@ -4,26 +4,37 @@ import { child, writeXml } from '../../../../util/xml.ts';
 import { disksIn, pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import { stat } from '../../../util/files.ts';
 import type { Images } from '../../images/images.ts';
+import { withMediaMoved } from '../../sources/libvirt/media/namedMedia.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { storedDisk } from '../../targets/repository/points/points.ts';
 import type { DiskFile } from '../diskFiles.ts';
 import { type Change, changeDefinition, storedDomain } from './definition.ts';
 import { fitDisks } from './fitDisks.ts';
+import { isKeptAs, type MediumFile } from './media.ts';
 import { attachedOf } from './pointContent.ts';
 import { separateNewVm } from './separateNewVm.ts';
+
+interface NewFiles {
+  files: readonly DiskFile[];
+  media: readonly MediumFile[];
+}
 
 /** The definition of a restored VM. `notes`: all that differs from what the admin would expect, in sentences. */
 export async function restoredDefinition(
   { point, images }: Source,
   { xml, presentXml }: { xml: string; presentXml: string | undefined },
-  { files, ...change }: Omit<Change, 'disks' | 'isPatient'> & { files: readonly DiskFile[] },
+  { files, media, ...change }: Omit<Change, 'disks' | 'isPatient'> & NewFiles,
 ): Promise<{ xml: string; notes: string[] }> {
-  const stored = storedDomain(xml);
+  const stored = withMediaMoved(
+    storedDomain(xml),
+    (medium) => media.find(({ kept }) => isKeptAs(medium, kept))?.path,
+  );
   const present = presentXml === undefined ? [] : disksIn(presentXml);
   const paths = [...disksIn(stored), ...present].flatMap(({ source }) => pathOf(source) ?? []);
   const isNewVm = change.copy !== undefined;
   const fitted = fitDisks(stored, {
     restored: files.map(({ disk }) => disk.target),
+    media: media.map(({ kept }) => kept.name),
     leftOut: point.manifest.leftOut ?? [],
     attached: await attachedOf(point),
     present,
@@ -70,6 +81,8 @@ export async function withEncryption(
       disk.target === target ? (child(disk.encryption, 'secret') ?? []) : [],
     )[0];
     if (encryptedWith === undefined) files.push(file);
+    else if (file.device !== undefined && (!decrypt || (await holdsCiphertext(source, file))))
+      throw notOnDevice(target);
     else if (await holdsCiphertext(source, file))
       files.push({
         ...file,
@@ -107,6 +120,13 @@ async function holdsCiphertext({ points, point }: Source, { disk }: DiskFile): P
     await reader.close();
   }
 }
+
+const notOnDevice = (target: string): MinimeError =>
+  new MinimeError({
+    kind: 'unsupported',
+    message: `The disk ${target} is encrypted, and Minime can encrypt only files. Nothing was changed.`,
+    remedy: 'Restore it to a folder, or to the device without encryption (vmcl: --decrypt).',
+  });
 
 const noSecret =
   (target: string) =>

@@ -5,6 +5,7 @@ import { parseDomain } from '../../../adapters/linux/libvirt/definitions/domainX
 import type { VmContent } from '../../../ports/hypervisor.ts';
 import { parseJson } from '../../../util/json.ts';
 import { libvirtFiles } from '../../sources/libvirt/definition.ts';
+import { mediaFolder } from '../../sources/libvirt/media/keptMedia.ts';
 import { damaged, type Point, readPointFile } from '../../targets/repository/points/points.ts';
 import { filesOfVm } from '../../targets/repository/points/siteFiles.ts';
 import { isLost } from '../../targets/repository/trouble.ts';
@@ -22,7 +23,9 @@ export async function contentOf(point: Point): Promise<VmContent> {
       remedy: 'Update the host program, or restore only its disks.',
     });
   }
-  const files = await filesOfVm(point);
+  // Media are read only when they are needed, and their damage must not cost the VM.
+  const others = point.manifest.files.filter(({ path }) => !path.startsWith(mediaFolder));
+  const files = await filesOfVm({ ...point, manifest: { ...point.manifest, files: others } });
   const [xml, nvram, devices] = [libvirtFiles.xml, libvirtFiles.nvram, libvirtFiles.devices].map(
     (name) => files.find(({ path }) => path === name)?.bytes,
   );

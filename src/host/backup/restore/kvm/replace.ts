@@ -31,7 +31,7 @@ export async function planReplacement(
   const { files, planned } = layout;
   await mustBeAccepted(host, source.images, { name: vm.name, xml: planned.xml }, options);
   if (options.preview === true) await mustHaveDevices(host, vm, planned);
-  const made = files.map(({ path }) => path);
+  const made = [...files, ...layout.media].map(({ path }) => path);
   const missing = present === undefined && !isArriving ? await missingAtStart(source, planned.xml, made) : [];
   const former = await formerPathOf(source, situation, layout);
   const replaced = await replacedFiles(source, present, { xml: planned.xml, files });

@@ -2,14 +2,16 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { inClearText, leftOutText } from '../../../../contract/backups/leftOut.ts';
 import { type OfferedObject } from '../../../../contract/backups/site.ts';
+import { MinimeError } from '../../../../contract/errors.ts';
 import { libvirtPaths } from '../../../adapters/linux/libvirt/paths.ts';
 import { mustAcceptVms } from '../../../copies/gate.ts';
 import { clusterHosts, type Host } from '../../../host.ts';
 import { mustBeMounted } from '../../../replicas/mountPoints.ts';
 import { readdir } from '../../../util/files.ts';
+import { mediaAmong } from '../../sources/libvirt/media/keptMedia.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
-import { type DiskFile, fileExists, noFolder, restoreConflict, restoreFiles } from '../diskFiles.ts';
+import { fileExists, noFolder, restoreConflict } from '../diskFiles.ts';
 import { restoredDefinition } from './planVm.ts';
 import { type Recreate, recreateObjects } from './recreate.ts';
 import { mustBeAccepted } from './refusal.ts';
@@ -20,17 +22,22 @@ import {
   folderOf,
   forVm,
   freePath,
+  homeOf,
+  mediaFor,
   type Plan,
   type Restored,
   type RestoreOptions,
+  sideFolder,
   wantedDisks,
 } from './restorePlan.ts';
 import { useRestored } from './useRestored.ts';
 import { contentHere } from './vmwareContent.ts';
+import { type Destination, type Placed, type Placing, placeDisks } from './volumes/placeDisks.ts';
+import { DiskWriting } from './volumes/writeDisks.ts';
 
 /** What a point is restored to. `folder`: where its disks go. */
 export type RestoreTo =
-  | { kind: 'images'; folder: string }
+  | { kind: 'images'; folder?: string | undefined }
   | { kind: 'new-vm'; folder?: string | undefined; name: string }
   | { kind: 'in-place'; folder?: string | undefined };
 
@@ -48,7 +55,7 @@ export async function restore(
   const { notes = [], lacking = [] } = isWholeVm ? await recreateObjects(source, { recreate, preview }) : {};
   if (preview && to.folder !== undefined) await mustBeThere(source, to.folder, lacking);
   const { result, carryOut } = await (to.kind === 'images'
-    ? planImages(source, to.folder, options)
+    ? planImages(host, source, to.folder, options)
     : to.kind === 'new-vm'
       ? planNewVm(host, source, { into: to.folder, name: to.name }, options)
       : planReplacement(host, source, to.folder, { ...options, preview }));
@@ -76,18 +83,30 @@ async function mustBeThere(
   if (!mayCome) await readdir(images.at(folder)).catch(noFolder(folder));
 }
 
-/** Restores disks of a point to a folder, and overwrites nothing there. */
-export async function planImages(source: Source, into: string, options: RestoreOptions): Promise<Plan> {
+/** Restores disks of a point without a VM. It overwrites nothing in a folder. */
+export async function planImages(
+  host: Host,
+  source: Source,
+  into: string | undefined,
+  options: RestoreOptions,
+): Promise<Plan> {
   const { vm, leftOut = [] } = source.point.manifest;
-  const files = await newFiles(source, into, options, vm.name);
+  const byDefault: Placing['byDefault'] = async ({ target }) => {
+    if (into === undefined) throw noPlace(target);
+    return { folder: into };
+  };
+  const { files, notes: placed } = await newDisks(host, source, { name: vm.name, byDefault }, options);
+  const media = mediaAmong(source.point.manifest.files);
   const encrypted = files.flatMap(({ disk }) => (disk.encrypted === true ? disk.target : []));
   const notes = [
+    ...placed,
     ...leftOut.map(leftOutText),
+    ...(media.length === 0 ? [] : [`Its media (${media.join(', ')}) come back only with a VM.`]),
     ...(encrypted.length === 0 ? [] : [`${inClearText(encrypted)} So do these images.`]),
   ];
   return {
     result: { disks: files.map(describe), notes },
-    carryOut: () => restoreFiles(source, files, options.onProgress),
+    carryOut: () => new DiskWriting(host, source, files).write(options.onProgress),
   };
 }
 
@@ -98,27 +117,25 @@ export async function planImages(source: Source, into: string, options: RestoreO
 export async function planNewVm(
   host: Host,
   source: Source,
-  { into: wanted, name, uuid = randomUUID() }: { into?: string | undefined; name: string; uuid?: string },
+  { into, name, uuid = randomUUID() }: { into?: string | undefined; name: string; uuid?: string },
   options: RestoreOptions,
 ): Promise<Plan<Restored & Required<Pick<Restored, 'vm'>>>> {
   if ((await host.hypervisor.vms()).some((vm) => vm.name === name))
     throw restoreConflict(`There is a VM ${name} already.`);
-  const into = wanted ?? (await folderOfFirst(host, source));
+  const byDefault: Placing['byDefault'] = async ({ target }) =>
+    into === undefined ? await besideOriginal(host, source, target) : { folder: into };
+  const placed = await newDisks(host, source, { name, byDefault }, options);
   const here = await contentHere(host, source, options);
   const { content } = here;
-  const { files, notes } = await forVm(
-    host,
-    source,
-    await newFiles(source, into, options, name),
-    { here },
-    options,
-  );
+  const { files, notes } = await forVm(host, source, placed.files, { here }, options);
   const vm = { uuid, name };
   const nvramPath = await freePath(source, libvirtPaths.nvram, `${name}_VARS`, 'fd');
+  const folder = sideFolder(files, into);
+  const { media, notes: ofMedia } = await mediaFor(source, { name, folder, xml: content.xml, isNewVm: true });
   const { xml, notes: more } = await restoredDefinition(
     source,
     { xml: content.xml, presentXml: undefined },
-    { copy: vm, files, nvramPath },
+    { copy: vm, files, media, nvramPath },
   );
   await mustBeAccepted(host, source.images, { name, xml }, options);
   // It has no device or disk of the original that these would identify.
@@ -126,32 +143,47 @@ export async function planNewVm(
   const carryOut = async (): Promise<void> => {
     const disks = {
       files,
+      media,
       vm: { ...vm, cluster: await clusterHosts(host) },
       xml,
       onProgress: options.onProgress,
     };
     await useRestored(host, source, disks, (define) => define(restored));
   };
-  return { result: { disks: files.map(describe), vm, notes: [...more, ...notes] }, carryOut };
+  return {
+    result: { disks: files.map(describe), vm, notes: [...placed.notes, ...more, ...ofMedia, ...notes] },
+    carryOut,
+  };
 }
 
-async function folderOfFirst(host: Host, source: Source): Promise<string> {
+/** `name`: of the VM that they are for. */
+function newDisks(
+  host: Host,
+  source: Source,
+  { name, byDefault }: Pick<Placing, 'name' | 'byDefault'>,
+  options: RestoreOptions,
+): Promise<Placed> {
+  const { format, places } = options;
+  const inFolder: Placing['inFolder'] = async (disk, folder) => {
+    const file = `${name}-${disk.target}.${format}`;
+    const present = await readdir(source.images.at(folder)).catch(noFolder(folder));
+    if (present.includes(file)) throw fileExists(join(folder, file));
+    return { disk, format, path: join(folder, file) };
+  };
+  return placeDisks(host, { name, disks: wantedDisks(source, options), places, byDefault, inFolder });
+}
+
+/** All disks of a new VM go beside the first of the original. If that is no file, each goes beside its own. */
+async function besideOriginal(host: Host, source: Source, target: string): Promise<Destination> {
   const { vm, disks } = source.point.manifest;
   const present = (await host.hypervisor.vms()).find(({ uuid }) => uuid === vm.uuid);
-  return await folderOf(source, present, disks[0]?.target ?? '');
+  const folder = await folderOf(source, present, disks[0]?.target ?? '');
+  return folder === undefined ? await homeOf(host, source, present, target) : { folder };
 }
 
-async function newFiles(
-  source: Source,
-  into: string,
-  options: RestoreOptions,
-  name: string,
-): Promise<DiskFile[]> {
-  const { format } = options;
-  const present = new Set(await readdir(source.images.at(into)).catch(noFolder(into)));
-  return wantedDisks(source, options).map((disk) => {
-    const file = `${name}-${disk.target}.${format}`;
-    if (present.has(file)) throw fileExists(join(into, file));
-    return { disk, format, path: join(into, file) };
+const noPlace = (target: string): MinimeError =>
+  new MinimeError({
+    kind: 'invalid-input',
+    message: `No place is named for the disk ${target}.`,
+    remedy: 'Name a folder, a pool or a device for it, or restore only the other disks (vmcl: --disk).',
   });
-}

@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
+import { pathOf } from '../../../adapters/linux/libvirt/definitions/disk.ts';
 import type { Host } from '../../../host.ts';
 import { type VmContent } from '../../../ports/hypervisor.ts';
 import { rm } from '../../../util/files.ts';
@@ -9,8 +10,10 @@ import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { placeOfPoint } from '../../targets/repository/points/points.ts';
 import type { PointUse } from '../../targets/repository/repository.ts';
 import { writable } from '../../targets/repository/repository.ts';
-import { type DiskFile, restoreFiles } from '../diskFiles.ts';
+import type { DiskFile } from '../diskFiles.ts';
+import { type MediumFile, makeMediaFolders } from './media.ts';
 import { imageBelow, mustBeServed } from './served/imageBelow.ts';
+import { DiskWriting } from './volumes/writeDisks.ts';
 
 /**
  * With `instant`, the disks get no data of their own, and read from the restore point. Not so those that QEMU cannot copy
@@ -35,6 +38,7 @@ export async function onPoint(
 
 interface RestoredDisks {
   files: readonly DiskFile[];
+  media: readonly MediumFile[];
   vm: PointUse['user'];
   /** Its definition with these disks. */
   xml: string;
@@ -53,14 +57,17 @@ export type Define = (content: VmContent) => Promise<void>;
 export async function useRestored(
   host: Host,
   source: Source,
-  { files, vm, xml, onProgress, isRepeated = false }: RestoredDisks,
+  { files, media, vm, xml, onProgress, isRepeated = false }: RestoredDisks,
   work: (define: Define) => Promise<void>,
 ): Promise<void> {
   const at = placeOfPoint(source.point);
   const { repository } = source.point;
   const { images } = source;
   // Before hours of copying, and before a VM is shut down.
-  for (const folder of new Set(files.map(({ path }) => dirname(path))))
+  const devices = files.flatMap(({ path, device }) => (device === undefined ? [] : path));
+  const plain = [...files, ...media].map(({ path }) => path).filter((path) => !devices.includes(path));
+  await makeMediaFolders(source, media);
+  for (const folder of new Set(plain.map((path) => dirname(path))))
     await images.forVms?.mustReach(xml, images.at(folder));
   await mustBeServed(
     images,
@@ -86,12 +93,15 @@ export async function useRestored(
       throw new MinimeError({ ...info, remedy: `${info.remedy ?? ''} ${kept}`.trim() });
     });
   try {
-    await restoreFiles(source, files, onProgress);
+    const writing = new DiskWriting(host, source, files);
+    await writing.write(onProgress, media);
     await handOverFor(
       { host, images },
-      { uuid: () => vm.uuid, xml, paths, before, onKept, mustStay: () => isRefused },
+      { uuid: () => vm.uuid, xml, paths: plain, devices, before, onKept, mustStay: () => isRefused },
       () => work(define),
-    );
+    ).catch(async (error: unknown) => {
+      throw isUsed || isRefused ? error : await writing.undo(error);
+    });
   } catch (error) {
     if (isNoted && !isUsed) await writable(repository).endUse(at, vm.uuid);
     throw error;
@@ -103,6 +113,8 @@ interface NewDisks {
   uuid: () => string;
   xml: string;
   paths: readonly string[];
+  /** Its new block devices. libvirt gives it these when it starts, and they are never deleted here. */
+  devices?: readonly string[];
   /** The files that the VM had until now. */
   before: readonly string[];
   /** Called if they stay although the work has failed. */
@@ -114,7 +126,7 @@ interface NewDisks {
 /** Gives new files to a VM, then runs `work`, which defines it. If that fails, deletes them unless the VM may have them. */
 export async function handOverFor(
   { host, images }: { host: Host; images: Images },
-  { uuid, xml, paths, before, onKept, mustStay }: NewDisks,
+  { uuid, xml, paths, devices = [], before, onKept, mustStay }: NewDisks,
   work: () => Promise<void>,
 ): Promise<void> {
   try {
@@ -124,7 +136,8 @@ export async function handOverFor(
     if (mustStay?.() === true) throw error;
     // The hypervisor may have the new definition all the same, if its answer was lost or a later step has failed.
     const now = await diskFilesOf(host, uuid()).catch(() => undefined);
-    if (now === undefined || paths.some((path) => now.includes(path) && !before.includes(path))) onKept?.();
+    const isInUse = (path: string): boolean => now?.includes(path) === true && !before.includes(path);
+    if (now === undefined || [...paths, ...devices].some(isInUse)) onKept?.();
     else for (const path of paths) await rm(images.at(path), { force: true });
     throw error;
   }
@@ -133,5 +146,5 @@ export async function handOverFor(
 /** Empty if this host does not have the VM. */
 async function diskFilesOf({ hypervisor }: Host, uuid: string): Promise<string[]> {
   const vm = (await hypervisor.vms()).find((each) => each.uuid === uuid);
-  return (vm?.spec.disks ?? []).flatMap(({ source }) => (source?.kind === 'file' ? [source.path] : []));
+  return (vm?.spec.disks ?? []).flatMap(({ source }) => pathOf(source) ?? []);
 }

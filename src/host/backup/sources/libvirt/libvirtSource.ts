@@ -12,6 +12,7 @@ import type { BackupSource, DiskSnapshot } from '../source.ts';
 import { hypervisorVms } from './definition.ts';
 import { mustHaveRoom } from './guard.ts';
 import { readStoppedTracked } from './imageBitmaps.ts';
+import { withMedia } from './media/readMedia.ts';
 import { mustReach } from './mustReach.ts';
 import { beginJob, type Scratch } from './runningVm.ts';
 import { readStopped } from './stoppedVm.ts';
@@ -29,12 +30,12 @@ export function libvirtSource(host: Host, runner: Runner, scratch: Partial<Scrat
   return {
     ...hypervisorVms(host.hypervisor),
     snapshot: async ({ uuid, name, state }, options) => {
-      if (isOff(state))
-        return await (options.alwaysTracks === true ? readStoppedTracked : readStopped)(
-          { host, runner, virsh },
-          { uuid, name },
-          options,
+      if (isOff(state)) {
+        const read = options.alwaysTracks === true ? readStoppedTracked : readStopped;
+        return await withMedia(runner, uuid, options, () =>
+          read({ host, runner, virsh }, { uuid, name }, options),
         );
+      }
       const folder = scratch.folder ?? (await scratchDisk(host));
       await mustHaveRoom(folder ?? libvirtPaths.state, reserve);
       const begin = async (): Promise<DiskSnapshot> => {
@@ -50,7 +51,7 @@ export function libvirtSource(host: Host, runner: Runner, scratch: Partial<Scrat
         host,
         `snapshots-${uuid}`,
         { waitS: moveWaitS, occupied: leaving(name) },
-        begin,
+        () => withMedia(runner, uuid, options, begin),
       );
     },
   };

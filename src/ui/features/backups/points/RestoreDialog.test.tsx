@@ -6,6 +6,7 @@ import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { restorePoints } from '../../../testing/fixtures/backups.ts';
 import { CLUSTER_ID } from '../../../testing/fixtures/cluster.ts';
 import { healthy } from '../../../testing/fixtures/scenarios.ts';
+import { backupHandlers } from '../../../testing/harness/backupHandlers.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { holdTimers, previewed } from '../../../testing/steps.ts';
 import { RestoreDialog } from './RestoreDialog.tsx';
@@ -31,7 +32,11 @@ const open = async (isEmbedded: boolean, isGone = false, point = latest) => {
       }}
     />
   );
-  const shown = await act(() => renderConsole(dialog, healthy(), { 'backups.ask': () => ({ id: 'task' }) }));
+  const { 'backups.pools': pools, 'backups.previewRestore': preview } = backupHandlers;
+  const handlers = { 'backups.pools': pools, 'backups.previewRestore': preview };
+  const shown = await act(() =>
+    renderConsole(dialog, healthy(), { ...handlers, 'backups.ask': () => ({ id: 'task' }) }),
+  );
   return { ...shown, close };
 };
 const chooseImages = () => act(async () => fireEvent.click(screen.getByLabelText('Disk images only')));
@@ -54,6 +59,41 @@ it('rolls a VM back if the admin selected that', async () => {
   await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Roll back erp-db' })));
   expect(bridge.calls.find(({ name }) => name === 'backups.ask')?.input).toMatchObject({
     request: { to: { kind: 'in-place', start: 'when-complete' } },
+  });
+});
+
+const enter = (label: string, value: string) =>
+  act(async () => fireEvent.change(screen.getByLabelText(label), { target: { value } }));
+
+it('rolls a VM back to new volumes of a pool', async () => {
+  holdTimers();
+  const { bridge } = await open(false);
+  await act(async () => fireEvent.click(screen.getByLabelText('Roll back erp-db')));
+  await enter('Storage for its disks', 'pool:vg0');
+  await previewed();
+  await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Roll back erp-db' })));
+  expect(bridge.calls.find(({ name }) => name === 'backups.ask')?.input).toMatchObject({
+    request: { to: { kind: 'in-place', places: [{ pool: 'vg0' }] } },
+  });
+});
+
+it('overwrites a device only after a preview and a confirmation of that very device', async () => {
+  holdTimers();
+  const { bridge } = await open(false);
+  const button = () => screen.getByRole<HTMLButtonElement>('button', { name: 'Create the VM' });
+  const confirm = () => act(async () => fireEvent.click(screen.getByLabelText(/^Overwrite \/dev/)));
+  await enter('Storage for its disks', 'devices');
+  await enter('Device for vda', '/dev/sdb');
+  await confirm();
+  expect(button().disabled).toBe(true);
+  await enter('Device for vda', '/dev/sdc');
+  await previewed();
+  expect(screen.getByText(/vda overwrites all of \/dev\/sdc/)).toBeDefined();
+  expect(button().disabled).toBe(true);
+  await confirm();
+  await act(async () => fireEvent.click(button()));
+  expect(bridge.calls.find(({ name }) => name === 'backups.ask')?.input).toMatchObject({
+    request: { to: { kind: 'new-vm', places: [{ disk: 'vda', device: '/dev/sdc' }] } },
   });
 });
 

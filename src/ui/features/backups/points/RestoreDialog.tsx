@@ -38,6 +38,10 @@ export function RestoreDialog({ mayStartElsewhere, close, ...subject }: RestoreD
   const awaitsPreview =
     (preview.isPending || preview.error?.kind === 'conflict') &&
     (kind === 'in-place' || kind === 'esxi-in-place');
+  // Only the preview shows what a device holds.
+  const overwrites = form.overwritten.length > 0;
+  const awaitsConsent =
+    overwrites && (preview.isPending || preview.error !== undefined || !form.storage.isConfirmed);
   const submit = async () => {
     if ('problems' in read) {
       form.setProblems(read.problems);
@@ -55,8 +59,10 @@ export function RestoreDialog({ mayStartElsewhere, close, ...subject }: RestoreD
       title={words.title(vm.name, form.moment)}
       action={choice?.action ?? ''}
       size="medium"
-      isDanger={form.isRollback}
-      isDisabled={awaitsPreview || choice?.isDisabled === true || (form.hasDisks && disks.length === 0)}
+      isDanger={form.isRollback || overwrites}
+      isDisabled={
+        awaitsPreview || awaitsConsent || choice?.isDisabled === true || (form.hasDisks && disks.length === 0)
+      }
       notice={{ label: words.notes, content: <RestoreNotes point={point} preview={{ ...preview, notes }} /> }}
       submit={submit}
       close={close}

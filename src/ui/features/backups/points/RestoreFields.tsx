@@ -13,6 +13,7 @@ import { texts } from '../texts/index.ts';
 import { EsxiPlaceFields } from './EsxiPlaceFields.tsx';
 import { isToEsxi } from './restoreForm.ts';
 import { StartChoice } from './StartChoice.tsx';
+import { StorageFields } from './StorageFields.tsx';
 import type { RestoreFormState, RestoreSubject } from './useRestoreForm.ts';
 
 const words = texts.restore;
@@ -52,7 +53,11 @@ export function RestoreFields({ subject, form }: FieldsProps) {
         />
       ) : null}
       {kind === 'images' ? <FormatSelect subject={subject} form={form} /> : null}
-      {form.canBePlaced ? <HostAndFolder subject={subject} form={form} /> : null}
+      {form.canBePlaced ? (
+        <HostSelect label={words.host} value={form.node} hosts={subject.hosts} onChange={form.setHost} />
+      ) : null}
+      <StorageFields subject={subject} form={form} />
+      {form.hasFolder ? <Folder subject={subject} form={form} /> : null}
       {isToEsxi(kind) ? <EsxiPlaceFields place={form.esxi} needed={bytesOf(subject)} /> : null}
       {form.isToKvm ? <KvmFields subject={subject} form={form} /> : null}
     </>
@@ -96,26 +101,24 @@ function FormatSelect({ subject: { isEmbedded }, form }: FieldsProps) {
 }
 
 /** Where on a Linux host the disks are written. */
-function HostAndFolder({ subject, form }: FieldsProps) {
-  const { clusterId, vm, point, isGone, hosts } = subject;
+function Folder({ subject, form }: FieldsProps) {
+  const { clusterId, vm, point, isGone } = subject;
   const { hasKvmPlace } = platformAbilities(point);
   const isImages = form.values.kind === 'images';
-  const helpForVm = hasKvmPlace ? words.folderHelp(vm.name, isGone) : words.kvmFolderHelp;
+  const isOptional = hasKvmPlace && !form.isRollback;
+  const helpForVm = isOptional ? words.folderHelp(vm.name, isGone) : words.kvmFolderHelp;
   return (
-    <>
-      <HostSelect label={words.host} value={form.node} hosts={hosts} onChange={form.setHost} />
-      <FolderField
-        on={{ clusterId, node: form.node }}
-        needed={bytesOf(subject)}
-        proposes={!hasKvmPlace}
-        label={isImages ? words.imagesFolder : words.folder}
-        isRequired={isImages || !hasKvmPlace}
-        value={form.values.folder}
-        problem={form.problems.folder}
-        help={isImages ? words.imagesFolderHelp : helpForVm}
-        onChange={(folder) => form.change({ folder })}
-      />
-    </>
+    <FolderField
+      on={{ clusterId, node: form.node }}
+      needed={bytesOf(subject)}
+      proposes={!hasKvmPlace}
+      label={isImages ? words.imagesFolder : words.folder}
+      isRequired={isImages || !isOptional}
+      value={form.values.folder}
+      problem={form.problems.folder}
+      help={isImages ? words.imagesFolderHelp : helpForVm}
+      onChange={(folder) => form.change({ folder })}
+    />
   );
 }
 

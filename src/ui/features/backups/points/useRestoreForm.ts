@@ -13,6 +13,7 @@ import { type EsxiPlace, portGroupsOf, useEsxiPlace } from './esxiRestore.ts';
 import { restoreChoices } from './restoreChoices.ts';
 import {
   hasDiskChoice,
+  hasFolder,
   hasPlaceChoice,
   isToEsxi,
   type RestoreForm,
@@ -20,6 +21,7 @@ import {
   readRestore,
 } from './restoreForm.ts';
 import { useOtherHost } from './useOtherHost.tsx';
+import { devicesIn, useStorage } from './useStorage.ts';
 
 /** The VM, the restore point and the hosts that a restore is about. */
 export interface RestoreSubject {
@@ -68,7 +70,10 @@ export function useRestoreForm(subject: RestoreSubject) {
   // A copy may have the IP address of the VM, and do its work a second time.
   const start = chosenStart ?? (isBesideVm ? 'no' : 'when-complete');
   const of = { targets, isGone, needsFolder: !hasKvmPlace };
-  const values = { ...fields, kind, start, esxi: { host: esxi.host, datastore: esxi.datastore } };
+  const isRollback = kind === 'in-place' && !isGone;
+  const { pools, chosen, ...storage } = useStorage(subject, { node: host.node, isToKvm, isRollback });
+  const values = { ...fields, ...chosen, kind, start, esxi: { host: esxi.host, datastore: esxi.datastore } };
+  const read = readRestore({ ...values, ...otherHost.chosen }, of);
   return {
     ...host,
     values,
@@ -80,10 +85,20 @@ export function useRestoreForm(subject: RestoreSubject) {
     otherHost,
     isToKvm,
     isBesideVm,
-    isRollback: kind === 'in-place' && !isGone,
+    isRollback,
+    pools,
+    overwritten: 'value' in read ? devicesIn(read.value) : [],
+    storage: {
+      ...storage,
+      change: (part: typeof chosen) => {
+        storage.change(part);
+        setProblems({});
+      },
+    },
+    hasFolder: hasFolder(values, of),
     hasDisks: hasDiskChoice(values, of),
     networks: !hasKvmPlace && isToKvm ? networks : undefined,
-    read: readRestore({ ...values, ...otherHost.chosen }, of),
+    read,
     setProblems,
     setStart,
     setKind: (to: RestoreForm['kind']) => {

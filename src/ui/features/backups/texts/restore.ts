@@ -40,6 +40,19 @@ export const restore = {
     'An existing folder on this host. Nothing in it is overwritten, and nothing is written if there is too little free space.',
   folder: 'Folder for its disks',
   kvmFolderHelp: 'An existing folder of that host.',
+  storage: {
+    title: 'Storage for its disks',
+    asBefore: 'A folder, or beside the original disks',
+    besidePresent: 'Beside its current disks',
+    folder: 'Files in a folder',
+    pool: (name: string, free: string) => `New volumes in the pool ${name}, ${free} free`,
+    devices: 'Block devices that nothing uses',
+    deviceFor: (target: string) => `Device for ${target}`,
+    deviceHelp: (size: string, hasOthers: boolean) =>
+      `At least ${size}, e.g. /dev/vg0/new.${hasOthers ? ' Leave empty to keep this disk on its usual storage.' : ''}`,
+    confirm: (devices: readonly string[], host: string) => `Overwrite ${devices.join(', ')} on ${host}`,
+    confirmMeaning: 'All data there is lost. That cannot be undone.',
+  },
   onKvm: (label: string) => `${label} on KVM`,
   esxi: {
     bringBack: (vm: string) => `Bring ${vm} back on VMware`,

@@ -28,6 +28,7 @@ export const timeLine = {
   marked: (lane: string, good: number, bad: number, all: number) =>
     `${lane}: ${good} of ${all}${bad === 0 ? '' : `, ${bad} failed`}`,
   facts: { guest: 'Guest', blocks: 'Blocks', boot: 'Boot', keeping: 'Kept' },
+  medium: 'Medium, stored whole',
   leftOut: 'Left out',
   because: (why: string) => `Because ${asClause(why)}.`,
   notTested: 'not tested',

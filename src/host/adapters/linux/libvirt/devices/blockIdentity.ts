@@ -21,7 +21,7 @@ export async function identityOfBlock(path: string, sys = '/sys'): Promise<strin
 }
 
 /** Linux packs both numbers into one. */
-const numberOf = (device: number): string =>
+export const numberOf = (device: number): string =>
   `${(device >> 8) & 0xfff}:${(device & 0xff) | ((device >> 12) & 0xfff00)}`;
 
 /** Multipath prefixes the identifier of a disk with its type: 3 for NAA. */

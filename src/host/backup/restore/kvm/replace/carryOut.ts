@@ -68,7 +68,7 @@ async function mustComeUpAgain(
   { source, situation, layout }: Decided,
   { xml }: VmContent,
 ): Promise<void> {
-  const made = layout.files.map(({ path }) => path);
+  const made = [...layout.files, ...layout.media].map(({ path }) => path);
   if (situation.turnOff) await mustStartAgain(host, source.images, { ...situation.vm, xml, made });
 }
 
@@ -91,6 +91,7 @@ async function restoreAndSwitch(
     });
   const disks = {
     files: layout.files,
+    media: layout.media,
     vm: { ...vm, cluster: await clusterHosts(host) },
     xml: layout.planned.xml,
     onProgress: options.onProgress,

@@ -5,9 +5,11 @@ import type { Host } from '../../../../host.ts';
 import type { VmContent, VmRecord } from '../../../../ports/hypervisor.ts';
 import type { Source } from '../../../targets/repository/images/readChecked.ts';
 import { type DiskFile, mustHaveRoom } from '../../diskFiles.ts';
+import type { MediumFile } from '../media.ts';
 import { missingOf, restoredDefinition } from '../planVm.ts';
-import { folderOf, forVm, freePath, wantedDisks } from '../restorePlan.ts';
+import { forVm, freePath, homeOf, mediaFor, sideFolder, wantedDisks } from '../restorePlan.ts';
 import { contentHere } from '../vmwareContent.ts';
+import { type Placed, placeDisks } from '../volumes/placeDisks.ts';
 import type { Situation } from './check.ts';
 import type { ReplacementOptions } from './replacement.ts';
 
@@ -17,6 +19,9 @@ type NotedContent = VmContent & { notes: string[] };
 /** The files and the definition that a replacement gives the VM. */
 export interface Layout {
   files: readonly DiskFile[];
+  media: readonly MediumFile[];
+  /** For what is written beside the disks. */
+  folder: string;
   /** What the admin would not expect of the files and the hardware, in sentences. */
   notes: string[];
   /** The definition as it was calculated before any disk was restored. */
@@ -37,7 +42,7 @@ export async function layOut(
   options: ReplacementOptions,
 ): Promise<Layout> {
   const { vm, present, partly, cause } = situation;
-  const wanted = await newDiskFiles(source, situation, into, options);
+  const { files: wanted, notes: placed } = await newDisks(host, source, situation, into, options);
   if (cause !== 'restore' && options.preview === true)
     await mustHaveRoom(
       source,
@@ -59,31 +64,56 @@ export async function layOut(
     { here: partly ? { ...here, notes: [] } : here, presentXml },
     options,
   );
+  const folder = sideFolder(files, into);
+  const { media, notes: ofMedia } = partly
+    ? { media: [], notes: [] }
+    : await mediaFor(source, { name: vm.name, folder, xml: here.content.xml, isNewVm: false });
   const nvramPath = await nvramPathOf(source, situation);
+  const isNewDevice = (at: string): boolean => files.some(({ path, device }) => device && path === at);
   const definitionNow = async (): Promise<NotedContent> => {
     const now = await presentContent();
     const content = (partly ? now : undefined) ?? here.content;
     return {
       ...content,
-      ...(await restoredDefinition(source, { xml: content.xml, presentXml: now?.xml }, { files, nvramPath })),
+      // A volume may have the path of a deleted one, and is not that disk.
+      ...(content.devices && { devices: content.devices.filter(({ at }) => !isNewDevice(at)) }),
+      ...(await restoredDefinition(
+        source,
+        { xml: content.xml, presentXml: now?.xml },
+        { files, media, nvramPath },
+      )),
     };
   };
-  return { files, notes, planned: await definitionNow(), definitionNow };
+  return {
+    files,
+    media,
+    folder,
+    notes: [...placed, ...ofMedia, ...notes],
+    planned: await definitionNow(),
+    definitionNow,
+  };
 }
 
-async function newDiskFiles(
+function newDisks(
+  host: Host,
   source: Source,
   { vm, present }: Situation,
   into: string | undefined,
   options: ReplacementOptions,
-): Promise<DiskFile[]> {
-  const { format } = options;
-  const files: DiskFile[] = [];
-  for (const disk of wantedDisks(source, options)) {
-    const folder = into ?? (await folderOf(source, present, disk.target));
-    files.push({ disk, format, path: await freePath(source, folder, `${vm.name}-${disk.target}`, format) });
-  }
-  return files;
+): Promise<Placed> {
+  const { format, places } = options;
+  return placeDisks(host, {
+    name: vm.name,
+    disks: wantedDisks(source, options),
+    places,
+    byDefault: async ({ target }) =>
+      into === undefined ? await homeOf(host, source, present, target) : { folder: into },
+    inFolder: async (disk, folder) => ({
+      disk,
+      format,
+      path: await freePath(source, folder, `${vm.name}-${disk.target}`, format),
+    }),
+  });
 }
 
 /** Returns the file for the UEFI variables. It is a new one, unless only some disks are rolled back. */
@@ -102,11 +132,9 @@ async function nvramPathOf(source: Source, { vm, present, partly }: Situation): 
 export const formerPathOf = async (
   source: Source,
   { vm, present, partly }: Situation,
-  { files }: Layout,
+  { folder }: Layout,
 ): Promise<string | undefined> =>
-  partly || present === undefined
-    ? undefined
-    : await freePath(source, dirname(files[0]?.path ?? '.'), `${vm.name}-before`, 'vm');
+  partly || present === undefined ? undefined : await freePath(source, folder, `${vm.name}-before`, 'vm');
 
 /** Returns the disk files that the VM has now and will no longer have, without those that are lost. */
 export async function replacedFiles(

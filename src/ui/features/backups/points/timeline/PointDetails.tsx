@@ -109,6 +109,11 @@ export function PointDetails({ vm, slot, rules, of, actions }: PointDetailsProps
               )}
             </Fact>
           ))}
+          {point.media?.map((name) => (
+            <Fact key={name} name={name}>
+              {words.medium}
+            </Fact>
+          ))}
           {point.leftOut?.map((each) => (
             <Fact key={each.target} name={each.target}>
               {isGap(each) ? <Status tone="warning">{words.leftOut}</Status> : words.leftOut}
