@@ -73,10 +73,11 @@ const titles: Readonly<Record<BackupTask['kind'], string>> = {
 function describe(task: BackupTask): string {
   const { id, kind, isImport, vm, repository, state, share, waitsFor, result, error, warnings = [] } = task;
   const progress = share === undefined ? '' : ` (${Math.floor(100 * share)} %)`;
-  return [
+  const text = [
     `${id.slice(0, shownId)}  ${vm.name}: ${isImport === true ? 'import' : titles[kind]}, ${repository}: ${state}${progress}`,
-    ...[waitsFor, result, error?.message, ...warnings].filter((text) => text !== undefined),
+    ...[waitsFor, result, error?.message].filter((part) => part !== undefined),
   ].join('. ');
+  return [text, ...warnings].join(' ');
 }
 
 const stillEnding = (id: string): MinimeError =>
