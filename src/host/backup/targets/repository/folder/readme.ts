@@ -9,6 +9,7 @@ You need nothing but qemu-img (Debian: apt-get install qemu-utils) to get a VM b
       manifest.json               name of the VM, its disks, what was read
       domain.xml                  definition of the VM for libvirt
       nvram.fd, tpm/              its UEFI variables and TPM, if it has them
+      media/*.gz                  its small CDs and boot files, packed with gzip
       libvirt.json                its virtual networks, network filters and storage pools
       site.json                   all VMs, jobs and priorities of that moment
       vda.raw or vda.qcow2        the disk vda
