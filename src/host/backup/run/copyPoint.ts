@@ -22,7 +22,7 @@ import { noteVerified, readVerified } from '../targets/repository/points/verifie
 import { whileKept } from '../targets/repository/prune.ts';
 import type { ReadableRepository, Repository } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
-import { inTurn, ownerOf, writerOf } from './inTurn.ts';
+import { hasDiedHere, inTurn, ownerOf, writerOf } from './inTurn.ts';
 import { type Limiter, limiterOf } from './limiter.ts';
 
 export interface CopyTaskOptions {
@@ -97,7 +97,13 @@ export async function copyLatest(
       // a whole image together once too many build on each other.
       const writeKept = (): Promise<CopyTaskReport> => whileKept(point, host.clock.now(), write);
       const { maxConcurrent, signal } = options;
-      const turn = { clock: host.clock, writer: await writerOf(host, 'copy'), maxConcurrent, signal };
+      const turn = {
+        clock: host.clock,
+        writer: await writerOf(host, 'copy'),
+        maxConcurrent,
+        signal,
+        isDead: hasDiedHere(host, uuid, ['merge']),
+      };
       return await withExplainedErrors(to, () => inTurn(to, uuid, turn, writeKept));
     },
     0,

@@ -2,8 +2,9 @@ import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { settle } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { isLocked } from '../../util/exclusively.ts';
 import { sha256 } from '../targets/repository/points/manifest.ts';
-import type { Repository } from '../targets/repository/repository.ts';
+import type { OtherWriter, Repository } from '../targets/repository/repository.ts';
 
 const renewMs = 20_000;
 /** Much longer than that: NFS may show old times for a minute. A backup ends if its storage is silent for two. */
@@ -14,11 +15,15 @@ const lookMs = 500;
 /** Many backups take only seconds. One that gives up is asked again much later, and its place stays unused until then. */
 const looks = 20;
 
+type Work = 'backup' | 'copy' | 'merge';
+
 interface Options {
   clock: Pick<Clock, 'sleep'>;
   /** See `writerOf`. */
   writer: string;
   signal: AbortSignal;
+  /** True for another writer that is known to be dead, and need not be watched. */
+  isDead?: (writer: string) => Promise<boolean>;
   /** How many backups may be written to the repository at a time, by all hosts. Default: any number. */
   maxConcurrent?: number | undefined;
 }
@@ -27,9 +32,19 @@ interface Options {
  * Names a writer of restore points. For each VM, a host runs only one backup, one copy and one merge at a time
  * (`exclusively`). So what a writer of the same name has left is from one that is dead.
  */
-export async function writerOf(host: Host, work: 'backup' | 'copy' | 'merge'): Promise<string> {
+export async function writerOf(host: Host, work: Work): Promise<string> {
   return sha256(Buffer.from([await ownerOf(host), await nodeNameOf(host), work].join('\n'))).slice(0, 32);
 }
+
+/** An `isDead` for these kinds of work: on this host, a writer holds a lock for as long as it lives. */
+export const hasDiedHere =
+  (host: Host, vm: string, works: readonly Work[]) =>
+  async (writer: string): Promise<boolean> => {
+    for (const work of works)
+      if ((await writerOf(host, work)) === writer)
+        return !(await isLocked(host, work === 'backup' ? `backup-${vm}` : `backup-${work}-${vm}`));
+    return false;
+  };
 
 /** The cluster of this host, or the host itself if it has none. */
 export const ownerOf = async (host: Host): Promise<string> =>
@@ -85,10 +100,14 @@ export async function inTurn<T>(
 async function untilAlone(
   repository: Repository,
   vm: string,
-  { clock, writer, signal }: Omit<Options, 'maxConcurrent'>,
+  { clock, writer, signal, isDead }: Omit<Options, 'maxConcurrent'>,
 ): Promise<void> {
   try {
-    let { others = [] } = await repository.takeTurn(vm, writer);
+    let others: OtherWriter[] = [];
+    for (const other of (await repository.takeTurn(vm, writer)).others ?? []) {
+      if ((await isDead?.(other.writer)) === true) await repository.endTurn(vm, other.writer);
+      else others.push(other);
+    }
     for (let watched = 0; others.length > 0 && watched < goneMs; watched += renewMs) {
       await clock.sleep(renewMs, signal);
       const now = (await repository.takeTurn(vm, writer)).others ?? [];

@@ -7,7 +7,7 @@ import { type Point, pointsOf } from '../targets/repository/points/points.ts';
 import { finishMerges, type Merger } from '../targets/repository/prune.ts';
 import { type MergeOptions, type Repository, writable } from '../targets/repository/repository.ts';
 import { withExplainedErrors } from '../targets/repository/trouble.ts';
-import { inTurn, writerOf } from './inTurn.ts';
+import { hasDiedHere, inTurn, writerOf } from './inTurn.ts';
 
 /** Undefined if points cannot be merged there. */
 export function mergerOf(host: Host, repository: Repository, options: MergeOptions): Merger | undefined {
@@ -50,7 +50,12 @@ export function mergerOf(host: Host, repository: Repository, options: MergeOptio
       if (errors.length > 0) throw errors[0];
       return merged;
     };
-    const turn = { clock: host.clock, writer: await writerOf(host, 'merge'), signal };
+    const turn = {
+      clock: host.clock,
+      writer: await writerOf(host, 'merge'),
+      signal,
+      isDead: hasDiedHere(host, uuid, ['backup', 'copy']),
+    };
     return await exclusivelyOr(host, `backup-merge-${uuid}`, { waitS: 0, occupied }, () =>
       inTurn(repository, uuid, turn, mergeAll),
     );
