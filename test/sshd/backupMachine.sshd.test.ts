@@ -8,6 +8,7 @@ import { memorySecrets } from '../../electron/console/secrets/memorySecrets.ts';
 import { createSshLinks, type SshLinks } from '../../electron/console/sessions/sshLink.ts';
 import { TestSshd } from '../../electron/console/ssh/testing/sshd.ts';
 import { TestHome, TestUser } from '../../electron/console/ssh/testing/users.ts';
+import { inlineZstd } from '../../scripts/build/hostProgram.ts';
 import { formatMachinePlace, type MachinePlace } from '../../src/contract/backups/machinePlace.ts';
 import { addMachine, removeMachine } from '../../src/host/backup/targets/remote/machines.ts';
 import { reachOverSsh } from '../../src/host/backup/targets/remote/reachOverSsh.ts';
@@ -34,7 +35,7 @@ describe('a machine that keeps backups, and a real sshd', () => {
     user = new TestUser();
     home = new TestHome();
     base = await mkdtemp(join(tmpdir(), 'minime-machine-'));
-    await new ServingProgram().build(base);
+    await new ServingProgram().build(base, [inlineZstd]);
     program = await readFile(join(base, 'vmcl.cjs'));
     fake = new FakeHost(base);
     fake.config = undefined;

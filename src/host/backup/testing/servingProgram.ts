@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { build } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { openProcess, type Transport } from '../../adapters/linux/ssh/ssh.ts';
 import { failuresOf } from '../targets/remote/failures.ts';
 import { repositoryCalls } from '../targets/remote/protocol.ts';
@@ -19,7 +19,7 @@ export class ServingProgram {
   readonly #running: Transport[] = [];
   #path = '';
 
-  async build(folder: string): Promise<void> {
+  async build(folder: string, plugins: Plugin[] = []): Promise<void> {
     this.#path = join(folder, 'vmcl.cjs');
     await build({
       entryPoints: [join(import.meta.dirname, '../../main.ts')],
@@ -28,6 +28,7 @@ export class ServingProgram {
       platform: 'node',
       format: 'cjs',
       alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
+      plugins,
       define: { VMCL_VERSION: '"0"' },
     });
   }

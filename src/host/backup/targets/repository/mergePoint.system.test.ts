@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import { link, mkdir, mkdtemp, open, readdir, readFile, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { nofollowFiles } from '../../../util/unfollowing.ts';
@@ -14,9 +13,7 @@ import { CheckedDisk } from '../../restore/kvm/served/checkedDisk.ts';
 import { mergerOf } from '../../run/merger.ts';
 import { SampleChain } from '../../testing/sampleChain.ts';
 import { images, mib, SampleRepository, signal, uuid } from '../../testing/sampleRepository.ts';
-import { failuresOf } from '../remote/failures.ts';
-import { openWithin } from '../remote/openWithin.ts';
-import { serveRepository } from '../remote/serveRepository.ts';
+import { openServed } from '../../testing/servingProgram.ts';
 import { openFolder } from './folder/folderRepository.ts';
 import { readChecked } from './images/readChecked.ts';
 import { openRenewable } from './images/renewable.ts';
@@ -87,16 +84,9 @@ const inSteps = (chain, onStep = async () => undefined) =>
     chain.site.folder,
   );
 
-const overTheWire = async (there) => {
-  const [input, output] = [new PassThrough(), new PassThrough()];
-  const ended = serveRepository(() => openFolder(images, there), input, output).then(() => '');
-  const transport = { input, output, ended, stop: () => input.end() };
-  return await openWithin(transport, { name: 'far', failures: failuresOf('far'), onBroken: () => undefined });
-};
-
 it.each([
   ['in a folder', undefined],
-  ['on another machine', overTheWire],
+  ['on another machine', openServed],
 ])(`any point %s can be deleted, also after the disk was resized (seed ${seed})`, async (_where, opener) => {
   const chain = await chainOf(3, { opener });
   for (let night = 0; night < 12; night++) {
@@ -342,7 +332,7 @@ it('a damaged frame is named by a verification, and does not stop the retention'
 
 it.each([
   ['in a folder', undefined],
-  ['on another machine', overTheWire],
+  ['on another machine', openServed],
 ])(
   'points %s are compressed unless that is switched off, and small changes stay small',
   async (_where, opener) => {
@@ -367,7 +357,7 @@ it.each([
 
 it('nothing is lost if a file server removes the overlay and then refuses to rename the merged image', async () => {
   const chain = await chainOf(3);
-  const { rename } = nofollowFiles;
+  const rename = nofollowFiles.rename.bind(nofollowFiles);
   const likeSmb = vi.spyOn(nofollowFiles, 'rename').mockImplementation(async (from, to) => {
     if (!to.endsWith('.qcow2')) return await rename(from, to);
     await rm(to, { force: true });

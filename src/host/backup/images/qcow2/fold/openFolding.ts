@@ -73,7 +73,7 @@ export async function openFolding(
             : new LowerQcow2(await edited(lower), surroundings(overlay, layers));
         await fold(await edited(upper), into, { ...options, roundBytes });
         await options.mustGoOn();
-        if (below.format === 'qcow2') await diskSteps.writeAndFlush(mergedMarkOf(top.path), '');
+        if (below.format === 'qcow2') await diskSteps.writeAndFlush(mergedMarkOf(top.path), Buffer.alloc(0));
         // File servers rename no file that is open, or not in one step.
         await close();
         await (below.format === 'raw' ? moveRaw(below.path, top.path) : replace(top.path, below.path));
