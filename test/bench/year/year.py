@@ -181,12 +181,12 @@ class Nights:
             if is_last:
                 return
 
-    def restore(self, point):
+    def restore(self, point, folder=None):
         """Returns the seconds that it took, and whether the disk is what the guest had then."""
         into = f'{WORK}/restored'
         os.mkdir(into)
         start = time.monotonic()
-        result = self.work('restore', {'point': point, 'to': {'kind': 'images', 'folder': into, 'format': 'raw'}})
+        result = self.work('restore', {'folder': folder or self.folder, 'point': point, 'to': {'kind': 'images', 'folder': into, 'format': 'raw'}})
         seconds = time.monotonic() - start
         is_right = result is not None and sum_of(result['disks'][0]) == self.sums[point]
         shutil.rmtree(into)
@@ -194,8 +194,11 @@ class Nights:
         sh(f'rm -f {self.folder}/*/{point}/keep')
         return seconds, is_right
 
-    def restore_seconds(self):
-        return statistics.median(self.restore(list(self.sums)[-1])[0] for _ in range(3))
+    def restore_seconds(self, first_folder):
+        """Medians for the first point, which that repository holds, and the last. They take turns, so both meet the same load."""
+        first, *_, last = self.sums
+        pairs = [(self.restore(first, first_folder)[0], self.restore(last)[0]) for _ in range(5)]
+        return [statistics.median(seconds) for seconds in zip(*pairs)]
 
     def wrong_points(self):
         """Restores every point with Minime and with qemu-img alone. Returns how many are wrong, and how many there are."""
@@ -224,13 +227,15 @@ def year(given):
     guest = Guest('year', f'{WORK}/real.raw', 'qcow2')
     nights = Nights(given, guest)
     nights.night(given['retention'])
-    first, first_seconds = used_bytes() - nights.before, nights.restore_seconds()
+    first = used_bytes() - nights.before
+    sh(f'cp -a {nights.folder} {WORK}/first')
     while nights.day < given['nights']:
         nights.night(given['retention'])
-    last_seconds, (wrong, kept) = nights.restore_seconds(), nights.wrong_points()
+    sh(f'mv {WORK}/first {MOUNT}/first; sync')
+    seconds, (wrong, kept) = nights.restore_seconds(f'{MOUNT}/first'), nights.wrong_points()
     guest.remove()
     return {'data': guest.data, 'first': first, 'peak': nights.peak, 'reads': nights.reads, 'missed': nights.missed,
-            'wrong': wrong, 'kept': kept, 'restoreSeconds': [first_seconds, last_seconds]}
+            'wrong': wrong, 'kept': kept, 'restoreSeconds': seconds}
 
 
 def raw(given):
