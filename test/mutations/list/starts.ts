@@ -192,7 +192,7 @@ export const starts: Mutation[] = [
     name: 'esxi-start-by-admin',
     promise: 'An admin can start a VM on ESXi.',
     file: 'src/host/vmware/actions.ts',
-    from: 'await startOnVmware(reached, vm, { thorough: true })',
+    from: 'await beforeBackups(reached.host, vm, () => startOnVmware(reached, vm, { thorough: true }))',
     to: 'undefined',
     caughtBy: {
       file: 'test/scenarios/recordOfCopies.test.ts',

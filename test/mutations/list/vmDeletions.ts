@@ -259,7 +259,7 @@ export const vmDeletions: Mutation[] = [
     name: 'restored-disks-in-use',
     promise: 'A restore that fails keeps the disks that the VM already has.',
     file: 'src/host/backup/restore/kvm/useRestored.ts',
-    from: 'now === undefined || paths.some((path) => now.includes(path) && !before.includes(path))',
+    from: 'now === undefined || [...paths, ...devices].some(isInUse)',
     to: 'false',
     caughtBy: {
       file: 'src/host/backup/restore/restore.system.test.ts',

@@ -1,7 +1,6 @@
 import { Button } from '@patternfly/react-core';
 import { useState } from 'react';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
-import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { useAction } from '../../components/useAction.ts';
 import { useCall, useConsole } from '../../store/ConsoleContext.tsx';
@@ -29,9 +28,6 @@ export function SupportPanel() {
         </div>
         {save.error === null ? null : <ErrorNotice error={save.error} />}
         {operation === undefined ? null : <DownloadState operation={operation} />}
-        {operation === undefined || operation.findings.length === 0 ? null : (
-          <FindingList findings={operation.findings} />
-        )}
       </div>
     </Panel>
   );
