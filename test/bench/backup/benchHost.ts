@@ -100,7 +100,10 @@ export class BenchHost {
   }
 
   async #inHost(name: string, given: object): Promise<unknown> {
-    const argv = ['python3', `${sharedMountPoint}/inHost.py`, name];
+    // This variable can hide the processor's SHA instructions, and does not reach a lab host by itself.
+    const hidden = process.env.OPENSSL_ia32cap;
+    const environment = hidden === undefined ? [] : ['env', `OPENSSL_ia32cap=${hidden}`];
+    const argv = [...environment, 'python3', `${sharedMountPoint}/inHost.py`, name];
     return JSON.parse(await this.site.lab.exec(this.site.host, argv, { stdin: JSON.stringify(given) }));
   }
 }
