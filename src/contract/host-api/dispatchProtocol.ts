@@ -377,6 +377,8 @@ export const dispatchCalls = {
     params: z.object({ repository: repositoryIdSchema, after: z.string() }),
     result: z.object({ vms: z.array(knownPointsSchema).max(vmsPerCall) }),
   },
+  /** The highest format of a restore point's manifest that this host reads. Releases that lack this call know format 1. */
+  'points.formats': { params: z.object({}), result: z.object({ manifest: z.number() }) },
   /** Whether this host is copying to a vault. Those that are share its upload limit. */
   'vault.sends': { params: z.object({ name: vaultNameSchema }), result: z.object({ sends: z.boolean() }) },
 } as const;

@@ -7,13 +7,14 @@ import { withUnknownFields } from './unknownFields.ts';
  * one wrote from damage, leaves that alone, and keeps fields that it does not know when it writes.
  */
 
-/** The highest `format` of any stored document. Those without the field have format 1. */
-const knownFormat = 1;
-
 export type Stored<T> = { state: 'good'; value: T } | { state: 'newer' | 'damaged'; cause: string };
 
-/** A document is newer if it has a higher format, or is only invalid because of kinds that this release lacks. */
-export function readStored<T>(json: unknown, schema: z.ZodType<T>): Stored<T> {
+/**
+ * A document is newer if it has a higher format than `knownFormat`, or is only invalid because of kinds that this release
+ * lacks. Those without the field have format 1.
+ */
+export function readStored<T>(json: unknown, schema: z.ZodType<T>, knownFormat = 1): Stored<T> {
+  const isNewerFormat = (value: unknown): value is number => typeof value === 'number' && value > knownFormat;
   const parsed = schema.safeParse(json);
   if (parsed.success && !isNewerFormat(valueAt(json, ['format'])))
     return { state: 'good', value: parsed.data };
@@ -34,8 +35,6 @@ export function readStored<T>(json: unknown, schema: z.ZodType<T>): Stored<T> {
   if (other !== undefined) return { state: 'damaged', cause: `${other.path.join('.')}: ${other.message}` };
   return { state: 'newer', cause: `This release does not know its value of ${issues[0]?.path.join('.')}.` };
 }
-
-const isNewerFormat = (value: unknown): value is number => typeof value === 'number' && value > knownFormat;
 
 const valueAt = (json: unknown, path: readonly PropertyKey[]): unknown =>
   path.reduce((value, key) => (value as Record<PropertyKey, unknown> | null | undefined)?.[key], json);

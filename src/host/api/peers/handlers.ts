@@ -22,6 +22,7 @@ import { beginPause, takeStep } from '../../actions/pause/steps.ts';
 import { expectTestVm, isTestVmLeaving, testsOf } from '../../actions/self-test/calls.ts';
 import { joinSiteStop } from '../../actions/shutdown/stopSite.ts';
 import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
+import { manifestFormat } from '../../backup/targets/repository/points/manifest.ts';
 import { sendingLock } from '../../backup/targets/vault/otherHosts.ts';
 import { keepEvents, readJournal } from '../../cluster/history/journal.ts';
 import { getRecord, listRecords, storeRecord, versionOf } from '../../cluster/history/store.ts';
@@ -191,6 +192,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'replica.migrated': (vm) => noteMigrated(host, asker, vm).then(() => ({})),
     'points.note': ({ repository, vm }) => mergeKnownPoints(host, repository, [vm]).then(() => ({})),
     'points.list': async ({ repository, after }) => ({ vms: await listKnownPoints(host, repository, after) }),
+    'points.formats': async () => ({ manifest: manifestFormat }),
     'vault.sends': async ({ name }) => ({
       sends: await host.exclusively(sendingLock(name), async () => false, 0).catch(() => true),
     }),

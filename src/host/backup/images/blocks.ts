@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { digestOf, type HashKind } from './hashes/hashKind.ts';
 
 /** Bytes covered by one hash. libvirt tracks changes in the same unit. */
 export const blockBytes = 64 * 1024;
@@ -20,15 +20,15 @@ export function isZero(bytes: Uint8Array): boolean {
   return true;
 }
 
-/** SHA-256 of a block; 32 zero bytes for a block of zeros. The last block of a disk may be shorter. */
-export const hashOf = (block: Uint8Array): Buffer =>
-  isZero(block) ? noHash : createHash('sha256').update(block).digest();
+/** The hash of a block; 32 zero bytes for a block of zeros. The last block of a disk may be shorter. */
+export const hashOf = (block: Uint8Array, kind: HashKind = 'sha256'): Buffer =>
+  isZero(block) ? noHash : digestOf(kind, block);
 
 /** The hashes of consecutive blocks, one after the other. */
-export function hashesOf(blocks: Buffer): Buffer {
+export function hashesOf(blocks: Buffer, kind?: HashKind): Buffer {
   const hashes: Buffer[] = [];
   for (let at = 0; at < blocks.length; at += blockBytes)
-    hashes.push(hashOf(blocks.subarray(at, at + blockBytes)));
+    hashes.push(hashOf(blocks.subarray(at, at + blockBytes), kind));
   return Buffer.concat(hashes);
 }
 

@@ -63,6 +63,6 @@ export async function blocksMatch(
   const known = async (some: readonly number[]): Promise<Known> => ({
     hashes: (await to.known(some)).hashes,
   });
-  await transfer(from, { known, write: compare }, sections, options);
+  await transfer(from, { known, write: compare, hashKind: to.hashKind }, sections, options);
   return matches;
 }

@@ -11,6 +11,7 @@ import { isChanged, type JobTarget } from '../images/jobs/job.ts';
 import { type TransferOptions, transfer } from '../images/jobs/transfer.ts';
 import { HashList } from '../targets/repository/images/hashList.ts';
 import type { Source } from '../targets/repository/images/readChecked.ts';
+import { hashKindOf } from '../targets/repository/points/manifest.ts';
 import { storedDisk } from '../targets/repository/points/points.ts';
 
 /**
@@ -47,7 +48,9 @@ export async function compareVmware(
           file,
           { id: `compare-${vm.uuid}`, size, signal },
           async (reader) =>
-            reader.size === size ? await differentBytes(reader, list, { signal, onRead }) : size,
+            reader.size === size
+              ? await differentBytes(reader, list, { signal, onRead, hashKind: hashKindOf(disk) })
+              : size,
         );
         if (bytes > 0) different.push({ target, bytes });
       } finally {
@@ -58,10 +61,15 @@ export async function compareVmware(
   });
 }
 
-async function differentBytes(reader: DiskReader, list: HashList, options: TransferOptions): Promise<number> {
+async function differentBytes(
+  reader: DiskReader,
+  list: HashList,
+  { hashKind, ...options }: TransferOptions & Pick<JobTarget, 'hashKind'>,
+): Promise<number> {
   const { size } = reader;
   let different = 0;
   const to: JobTarget = {
+    hashKind,
     // Jobs of consecutive blocks divide a page of hashes.
     known: async (blocks) => ({ hashes: Buffer.from(await list.at(blocks[0] ?? 0, blocks.length)) }),
     write: async ({ marks }) => {

@@ -9,7 +9,7 @@ import { mustNotDelayFailover } from '../sources/guards.ts';
 import { openForReading, openRepository, type Storage } from '../targets/openRepository.ts';
 import { DamagedDisk, readChecked, type Source } from '../targets/repository/images/readChecked.ts';
 import { type SigningKeys, signingKeys } from '../targets/repository/key.ts';
-import type { Manifest, ManifestDisk } from '../targets/repository/points/manifest.ts';
+import { hashKindOf, type Manifest, type ManifestDisk } from '../targets/repository/points/manifest.ts';
 import {
   type Point,
   placeOfPoint,
@@ -76,7 +76,12 @@ export async function copyLatest(
         return { point: before, read: 0, made: false };
       const write = async (): Promise<CopyTaskReport> => {
         const place = { repository: to, uuid, keys };
-        const writer = await PointWriter.begin(place, { compress: options.compress, signal: options.signal });
+        const writer = await PointWriter.begin(place, {
+          compress: options.compress,
+          signal: options.signal,
+          like: point.manifest.disks,
+          mayUseFormat2: async () => point.manifest.format === 2,
+        });
         try {
           // Another host may have copied it while this one waited.
           if (writer.last !== undefined && isCopied(point, writer.last, host.clock.now()))
@@ -160,8 +165,9 @@ async function copyInto(
   let done = 0;
   for (const disk of disks) {
     const base = writer.base(disk.target);
-    const to = await writer.disk(disk.target, disk.size);
+    const to = await writer.disk(disk.target, disk.size, () => hashKindOf(disk));
     await readChecked({ repository: point.repository, signal }, storedDisk(points, point, disk), to.sink, {
+      // Hashes of different kinds never match, so then all data is read, and still only its changes are stored.
       select: async (first, hashes) =>
         differentBlocks(await to.sink.hashes(first, hashes.length / hashBytes), hashes),
       limiter,

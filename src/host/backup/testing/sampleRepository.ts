@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { ChildRunner } from '../../adapters/linux/runner/childRunner.ts';
 import { systemClock } from '../../ports/clock.ts';
 import type { VmContent } from '../../ports/hypervisor.ts';
+import type { HashKind } from '../images/hashes/hashKind.ts';
 import { qemuImages } from '../images/images.ts';
 import { plainTarget } from '../images/writers/imageWriter.ts';
 import { copyDisk } from '../run/copyDisk.ts';
@@ -33,6 +34,8 @@ export class SampleRepository {
   /** Beside those of `content`. */
   moreFiles: PointFile[] = [];
   target = 'vda';
+  /** The kind of hashes that a new disk gets. Without one, the other hosts know only manifests of format 1. */
+  hashKind: HashKind | undefined;
   keys: SigningKeys = [randomBytes(32)];
   /** Time of the last point. Each is made an hour after the one before. */
   at = Date.parse('2026-12-17T02:00:00Z');
@@ -60,7 +63,12 @@ export class SampleRepository {
   }
 
   async backUp(what: 'changes' | 'all' = 'all', options: Partial<PointOptions> = {}): Promise<Point> {
-    const writer = await PointWriter.begin(this.place, { full: false, signal, ...options });
+    const writer = await PointWriter.begin(this.place, {
+      full: false,
+      signal,
+      mayUseFormat2: async () => this.hashKind !== undefined,
+      ...options,
+    });
     try {
       return await this.publish(writer, await this.fill(writer, what));
     } finally {
@@ -70,7 +78,7 @@ export class SampleRepository {
 
   async fill(writer: PointWriter, what: 'changes' | 'all'): Promise<ManifestDisk> {
     const from = this.disk.view(what);
-    const to = await writer.disk(this.target, from.size);
+    const to = await writer.disk(this.target, from.size, () => this.hashKind ?? 'sha256');
     await copyDisk(from, to.sink, what, { signal });
     this.disk.mark();
     return { ...(await to.finish()), read: { what } };

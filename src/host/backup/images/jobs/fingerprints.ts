@@ -1,8 +1,8 @@
 import { hkdfSync } from 'node:crypto';
 import { copyBytes } from '../../../util/copyBytes.ts';
 import { blockBytes, hashBytes, pieceBytes } from '../blocks.ts';
+import { loadNh, type Nh } from '../hashes/nh.ts';
 import { piecesInBlock } from './job.ts';
-import { loadNh, type Nh } from './nh.ts';
 
 const printBytes = 16;
 const printsBytes = piecesInBlock * printBytes;
@@ -14,7 +14,7 @@ const places = { old: 8192, now: 9216, seal: 10_240, block: blockBytes };
 
 /**
  * Tells which pieces of a block have changed, without the old data. The entry of a block holds a fingerprint of each
- * piece, and a seal over these and the block's SHA-256. So an entry that is stale, torn, damaged or made with another
+ * piece, and a seal over these and the block's hash. So an entry that is stale, torn, damaged or made with another
  * seed is never used. Guests do not know the seed, and cannot make two pieces look alike.
  */
 export class Fingerprints {
@@ -58,7 +58,7 @@ export class Fingerprints {
     let different = 0;
     for (let piece = 0; piece < piecesInBlock; piece++) {
       const at = piece * printBytes;
-      this.#nh.hash(places.block + piece * pieceBytes, pieceBytes, places.now + at);
+      this.#nh.run(places.block + piece * pieceBytes, pieceBytes, places.now + at);
       if (this.#differ(places.now + at, places.old + at)) different |= 1 << piece;
     }
     this.#seal(places.now, hash, places.now + printsBytes);
@@ -68,7 +68,7 @@ export class Fingerprints {
 
   #seal(entry: number, hash: Uint8Array, out: number): void {
     this.#bytes.set(hash, entry - hashBytes);
-    this.#nh.hash(entry - hashBytes, hashBytes + printsBytes, out);
+    this.#nh.run(entry - hashBytes, hashBytes + printsBytes, out);
   }
 
   #differ(one: number, other: number): boolean {

@@ -1,4 +1,5 @@
 import { blockBytes, pieceBytes } from '../blocks.ts';
+import type { HashKind } from '../hashes/hashKind.ts';
 
 /** The most blocks in a job: 4 MiB. */
 export const jobBlocks = 64;
@@ -47,6 +48,8 @@ export interface JobTarget {
   /** Without it, the target is empty, and gets every block that is not zeros. `areZeros` describes the source. */
   known?: ((blocks: readonly number[], areZeros?: boolean) => Promise<Known>) | undefined;
   write(job: Job): Promise<void>;
+  /** The kind of the hashes that it knows and gets. Without one, a disk is hashed with SHA-256, and a point with its own kind. */
+  readonly hashKind?: HashKind | undefined;
   /** It copies each job in progress, so more of them would cost twice the memory. */
   copiesJobs?: boolean;
 }

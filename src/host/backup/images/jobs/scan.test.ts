@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { blockBytes, hashBytes, pieceBytes } from '../blocks.ts';
+import { loadNh } from '../hashes/nh.ts';
 import { entryBytes } from './fingerprints.ts';
 import { marks } from './job.ts';
-import { loadNh } from './nh.ts';
 import { scan } from './scan.ts';
 
 const seed = randomBytes(32);
@@ -17,7 +17,7 @@ it('the WebAssembly computes NH as RFC 4418 defines it', () => {
   const memory = Buffer.from(nh.memory.buffer);
   randomBytes(memory.length).copy(memory);
   const [at, out] = [8192, 16_384];
-  nh.hash(at, pieceBytes, out);
+  nh.run(at, pieceBytes, out);
   for (const pass of [0, 1]) {
     const word = (byte: number) =>
       BigInt((memory.readUInt32LE(at + byte) + memory.readUInt32LE(32 * pass + byte)) >>> 0);

@@ -1,4 +1,5 @@
 import { blockBytes, blockCount, hashBytes, hashOf, isZero, pieceBytes } from '../blocks.ts';
+import type { HashKind } from '../hashes/hashKind.ts';
 import { entryBytes, Fingerprints } from './fingerprints.ts';
 import { type Known, marks, type Scanned } from './job.ts';
 
@@ -9,7 +10,7 @@ const recordOf = (all: Uint8Array, index: number, bytes: number): Uint8Array =>
   new Uint8Array(all.buffer, all.byteOffset + index * bytes, Math.min(bytes, all.length - index * bytes));
 
 /** The one loop that looks at the data of disks: hashes the blocks of a job, and finds what a target lacks of them. */
-export function scan(data: Uint8Array, known: Known | undefined): Scanned {
+export function scan(data: Uint8Array, known: Known | undefined, kind?: HashKind): Scanned {
   const count = blockCount(data.length);
   const found: Scanned = {
     hashes: Buffer.alloc(count * hashBytes),
@@ -20,7 +21,7 @@ export function scan(data: Uint8Array, known: Known | undefined): Scanned {
   const prints = known?.cache && Fingerprints.with(known.cache.seed);
   for (let index = 0; index < count; index++) {
     const block = recordOf(data, index, blockBytes);
-    const hash = hashOf(block);
+    const hash = hashOf(block, kind);
     found.hashes.set(hash, index * hashBytes);
     if (known === undefined) {
       found.marks[index] = isZero(hash) ? 0 : marks.pieces;

@@ -3,12 +3,13 @@
 import { writeSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 import { blockBytes, hashBytes } from '../blocks.ts';
+import { type HashKind, quickestHash } from '../hashes/hashKind.ts';
 import { entryBytes, seedBytes } from './fingerprints.ts';
 import type { Known, Scanned, Span } from './job.ts';
 import { scan } from './scan.ts';
 
 export type ThreadRequest = { data: Uint8Array } & (
-  | { known: Known | undefined }
+  | { known: Known | undefined; kind: HashKind | undefined }
   | { fd: number; spans: readonly Span[] }
 );
 
@@ -19,7 +20,7 @@ export interface Answer {
 }
 
 function carryOut(request: ThreadRequest): Answer {
-  if ('known' in request) return { scanned: scan(request.data, request.known) };
+  if ('known' in request) return { scanned: scan(request.data, request.known, request.kind) };
   for (const { at, length, position } of request.spans) {
     // On a disk that becomes full, a write stores only a part, and is no error.
     for (let done = 0; done < length; )
@@ -32,7 +33,8 @@ function carryOut(request: ThreadRequest): Answer {
 function warmUp(): void {
   const data = new Uint8Array(blockBytes).fill(1);
   const cache = { seed: Buffer.alloc(seedBytes), entries: Buffer.alloc(entryBytes) };
-  for (let count = 0; count < 200; count++) scan(data, { hashes: Buffer.alloc(hashBytes, 1), cache });
+  const kind = quickestHash();
+  for (let count = 0; count < 200; count++) scan(data, { hashes: Buffer.alloc(hashBytes, 1), cache }, kind);
 }
 
 warmUp();

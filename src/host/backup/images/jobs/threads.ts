@@ -1,6 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { blockBytes } from '../blocks.ts';
+import type { HashKind } from '../hashes/hashKind.ts';
 import { writeAll } from '../rawImage.ts';
 import { jobBlocks, type Known, type Scanned, type Span } from './job.ts';
 import { scan } from './scan.ts';
@@ -73,9 +74,9 @@ export class Threads {
     return result;
   }
 
-  async scan(data: Buffer, known: Known | undefined): Promise<Scanned> {
-    const { scanned } = (await this.#leastBusy()?.ask({ data, known })) ?? {};
-    if (scanned === undefined) return scan(data, known);
+  async scan(data: Buffer, known: Known | undefined, kind?: HashKind): Promise<Scanned> {
+    const { scanned } = (await this.#leastBusy()?.ask({ data, known, kind })) ?? {};
+    if (scanned === undefined) return scan(data, known, kind);
     return {
       ...scanned,
       hashes: Buffer.from(scanned.hashes.buffer),

@@ -20,7 +20,7 @@ const readers = 2;
 
 export interface JobSource extends Pick<Image, 'size' | 'read'> {
   pace?: Pace | undefined;
-  /** Only if the other machine can tell: what `hashesOf` would make of these bytes. */
+  /** Only if the other machine can tell: what `hashesOf` would make of these bytes with SHA-256. */
   hashes?: ((offset: number, length: number) => Promise<Buffer>) | undefined;
 }
 
@@ -86,7 +86,7 @@ export async function transfer(
         await inTurn(() => (errors.length > 0 ? undefined : readBlocks(from, blocks, data).catch(fail)));
       else data.fill(0);
       if (errors.length > 0) throw errors[0];
-      const job = { blocks, data, ...(await threads.scan(data, known)) };
+      const job = { blocks, data, ...(await threads.scan(data, known, to.hashKind)) };
       return (await allSucceed([to.write(job).then(progress), prepare()]))[1];
     });
   };
@@ -136,7 +136,7 @@ export async function readBlocks(from: JobSource, blocks: readonly number[], dat
 
 /** A source that hashes by itself need not send what the target has. */
 async function withoutSame({ size, hashes }: JobSource, to: JobTarget, next: Next): Promise<Next> {
-  if (hashes === undefined || next.known === undefined) return next;
+  if (hashes === undefined || next.known === undefined || to.hashKind === 'blake3') return next;
   const ask = async ({ first, count }: Run): Promise<Buffer> => {
     const length = Math.min(count * blockBytes, size - first * blockBytes);
     const got = await hashes(first * blockBytes, length);

@@ -9,10 +9,12 @@ import { jobBlocks } from '../../images/jobs/job.ts';
 import { writerSchema } from '../repository/folder/turns.ts';
 import {
   changedParts,
+  hashKindSchema,
+  hasItsSum,
   insideSchema,
+  listSumsShape,
   sha256Schema,
   targetSchema,
-  usedPagesSchema,
   writtenDiskSchema,
 } from '../repository/points/manifest.ts';
 import { notes } from '../repository/repository.ts';
@@ -53,7 +55,7 @@ const storedDiskSchema = z.object({
   target: targetSchema,
   size,
   image: imageSchema,
-  hashes: z.object({ path, sha256: sha256Schema, used: usedPagesSchema.optional() }),
+  hashes: z.object({ path, ...listSumsShape }).refine(hasItsSum),
 });
 
 const target = z.object({ target: targetSchema });
@@ -70,6 +72,8 @@ export const repositoryCalls = {
       folder: path,
       /** Whether this program has `merge.fold` and `merge.revise`. */
       merges: z.boolean().optional(),
+      /** The highest format of a manifest whose disks this program can read and write. Default: 1. */
+      manifestFormat: count.optional(),
     }),
   },
   room: {
@@ -177,7 +181,7 @@ export const repositoryCalls = {
     result: nothing,
   },
   'draft.finish': {
-    params: diskInDraft,
+    params: diskInDraft.extend({ kind: hashKindSchema.optional() }),
     result: writtenDiskSchema,
   },
   'draft.freeName': {

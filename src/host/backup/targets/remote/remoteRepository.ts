@@ -1,18 +1,25 @@
+import { MinimeError } from '../../../../contract/errors.ts';
 import { copyBytes } from '../../../util/copyBytes.ts';
-import type { Draft, DraftDisk, Merging, Repository } from '../repository/repository.ts';
+import type { Draft, DraftDisk, Merging, Repository, StoredDisk } from '../repository/repository.ts';
+import { setUpAgain } from './failures.ts';
 import { remoteSink } from './remoteSink.ts';
 import type { RepositoryConnection } from './repositoryConnection.ts';
 import { giveBack } from './spareMemory.ts';
 
 /** A repository on another machine. `name`: shown to admins. */
 export async function openRemote(connection: RepositoryConnection, name: string): Promise<Repository> {
-  const { id, folder, merges = false } = await connection.hello();
+  const { id, folder, merges = false, manifestFormat = 1 } = await connection.hello();
   const ask = connection.ask.bind(connection);
+  const known = (disk: StoredDisk): StoredDisk => {
+    if (disk.hashes.kind !== undefined && manifestFormat < 2) throw tooOld(name, disk);
+    return disk;
+  };
   return {
     id,
     folder,
     name,
     isHere: false,
+    knowsOnlyFormat1: manifestFormat < 2,
     room: () => ask('room', {}),
     encryption: async () =>
       (await ask('room', { withEncryption: true })).encryption ?? {
@@ -34,11 +41,11 @@ export async function openRemote(connection: RepositoryConnection, name: string)
     endTurn: async (uuid, writer) => void (await ask('endTurn', { uuid, writer })),
     changes: async (lists, part) => (await ask('changes', { lists: [...lists], part })).changed,
     verify: async (disk, { signal, onRead }) =>
-      void (await ask('verify', { disk }, { signal, onProgress: onRead })),
-    cloneAhead: async (last) => void (await ask('cloneAhead', { last: [...last] })),
+      void (await ask('verify', { disk: known(disk) }, { signal, onProgress: onRead })),
+    cloneAhead: async (last) => void (await ask('cloneAhead', { last: last.map(known) })),
     merging: merges ? mergingOf(ask) : undefined,
     openDisk: async (stored) => {
-      const { disk, size } = await ask('disk.open', { disk: stored });
+      const { disk, size } = await ask('disk.open', { disk: known(stored) });
       return {
         size,
         read: async (offset, length, into) => {
@@ -54,11 +61,23 @@ export async function openRemote(connection: RepositoryConnection, name: string)
       };
     },
     begin: async (uuid, { last, signal, ...options }) => {
-      const { draft, bases } = await ask('draft.begin', { uuid, last: [...last], ...options }, { signal });
+      const { draft, bases } = await ask(
+        'draft.begin',
+        { uuid, last: last.map(known), ...options },
+        { signal },
+      );
       return draftOf(ask, draft, new Map(bases.map(({ target, base }) => [target, base])));
     },
   };
 }
+
+const tooOld = (name: string, { point }: StoredDisk): MinimeError =>
+  new MinimeError({
+    kind: 'unsupported',
+    message: `The program on the machine of ${name} cannot read the restore point ${point}.`,
+    cause: 'It is of an earlier release than the one that wrote this point.',
+    remedy: setUpAgain,
+  });
 
 const mergingOf = (ask: RepositoryConnection['ask']): Merging => ({
   fold: (at, disks, options) => ask('merge.fold', { ...at, disks: [...disks] }, options),
@@ -71,7 +90,7 @@ const draftOf = (ask: RepositoryConnection['ask'], draft: number, bases: Draft['
     const { takesJobs = false } = await ask('draft.disk', { draft, target, size });
     return {
       sink: remoteSink(ask, { draft, target }, takesJobs),
-      finish: () => ask('draft.finish', { draft, target }),
+      finish: (kind) => ask('draft.finish', { draft, target, kind }),
     };
   },
   freeName: async (at) => (await ask('draft.freeName', { draft, at })).name,

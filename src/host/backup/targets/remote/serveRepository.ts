@@ -4,6 +4,7 @@ import { pointOfFile } from '../../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { isZero } from '../../images/blocks.ts';
 import type { ImageFile } from '../../images/image.ts';
+import { manifestFormat } from '../repository/points/manifest.ts';
 import type { DiskReader, Draft, Repository, StoredDisk } from '../repository/repository.ts';
 import { REPOSITORY_PROTOCOL, repositoryCalls } from './protocol.ts';
 import { done, type Handlers, type Streams, serveCalls } from './serveCalls.ts';
@@ -50,7 +51,7 @@ class Session {
     return {
       hello: async () => {
         const { id, folder, merging } = await there();
-        return { protocol: REPOSITORY_PROTOCOL, id, folder, merges: merging !== undefined };
+        return { protocol: REPOSITORY_PROTOCOL, id, folder, merges: merging !== undefined, manifestFormat };
       },
       room: async ({ withEncryption }) => {
         const repository = await there();
@@ -132,7 +133,7 @@ class Session {
       'draft.known': async (params) => ({ bytes: await this.#made(params).known(params.blocks) }),
       'draft.job': (params) => done(this.#made(params).job(params)),
       'draft.write': (params, { signal }) => done(this.#made(params).blocks(params, signal)),
-      'draft.finish': async (disk) => await this.#made(disk).disk.finish(),
+      'draft.finish': async ({ kind, ...disk }) => await this.#made(disk).disk.finish(kind),
       'draft.freeName': async ({ draft, at }) => ({ name: await this.#draft(draft).freeName(at) }),
       'draft.add': ({ draft, path, bytes }) => done(this.#draft(draft).add(path, bytes)),
       'draft.publish': ({ draft, name }) => done(this.#draft(draft).publish(name)),

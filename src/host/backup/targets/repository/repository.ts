@@ -2,6 +2,7 @@ import type { StorageEncryption } from '../../../../contract/backups/encryption.
 import type { ClusterHosts } from '../../../../contract/backups/pointPlace.ts';
 import { type SealView } from '../../../../contract/backups/vault.ts';
 import { type ErrorInfo, MinimeError } from '../../../../contract/errors.ts';
+import type { HashKind } from '../../images/hashes/hashKind.ts';
 import type { Image, ImageFile } from '../../images/image.ts';
 import type { JobTarget, Known } from '../../images/jobs/job.ts';
 import { type Pace } from '../../images/jobs/transfer.ts';
@@ -93,6 +94,8 @@ export interface Repository extends ReadableRepository {
   cloneAhead(last: readonly StoredDisk[]): Promise<void>;
   /** Undefined on embedded hosts, whose points are all whole, and if another machine runs an earlier release. */
   readonly merging?: Merging | undefined;
+  /** True if the program on another machine is of an earlier release, which knows only manifests of format 1. */
+  readonly knowsOnlyFormat1?: boolean;
 }
 
 /** The steps of `mergePoint`. Only for the one who has the turn to write for the VM. */
@@ -193,8 +196,11 @@ export interface DraftOptions {
 
 export interface DraftDisk {
   sink: BlockSink;
-  /** Resolves when the disk is complete and on stable storage. Without this call, the point does not get the disk. */
-  finish(): Promise<WrittenDisk>;
+  /**
+   * Resolves when the disk is complete and on stable storage. Without this call, the point does not get the disk. With
+   * the `kind` of its hashes, their list gets the sums of format 2.
+   */
+  finish(kind?: HashKind): Promise<WrittenDisk>;
 }
 
 /**

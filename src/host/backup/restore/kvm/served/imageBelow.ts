@@ -5,7 +5,7 @@ import type { ServedImage } from '../../../images/image.ts';
 import type { Images } from '../../../images/images.ts';
 import { NbdClient } from '../../../images/nbd/client.ts';
 import { signingKeys } from '../../../targets/repository/key.ts';
-import type { ManifestDisk } from '../../../targets/repository/points/manifest.ts';
+import { listId, type ManifestDisk } from '../../../targets/repository/points/manifest.ts';
 import { imageOf, type Point, placeOfPoint, readPoint } from '../../../targets/repository/points/points.ts';
 import { isLost } from '../../../targets/repository/trouble.ts';
 import { nameOfDisk } from './diskName.ts';
@@ -40,7 +40,7 @@ export async function imageBelow(
       vm: manifest.vm.uuid,
       point: manifest.name,
       target: disk.target,
-      ...(isOurs ? {} : { hashes: disk.hashes.sha256 }),
+      ...(isOurs ? {} : { hashes: listId(disk.hashes) }),
     },
     keys,
   );

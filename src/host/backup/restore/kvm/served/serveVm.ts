@@ -9,6 +9,7 @@ import { failuresOf } from '../../../targets/remote/failures.ts';
 import { openWithin } from '../../../targets/remote/openWithin.ts';
 import { openRenewable } from '../../../targets/repository/images/renewable.ts';
 import { signingKeys } from '../../../targets/repository/key.ts';
+import { listId } from '../../../targets/repository/points/manifest.ts';
 import { damaged, storedDisk } from '../../../targets/repository/points/points.ts';
 import type { ReadableRepository } from '../../../targets/repository/repository.ts';
 import { CheckedDisk } from './checkedDisk.ts';
@@ -49,10 +50,13 @@ async function openForVm(storage: Storage, name: string, signal: AbortSignal): P
   const disk = point.manifest.disks.find((each) => each.target === target);
   if (disk === undefined) throw missing(`${at.point} with a disk ${target}`, undefined);
   // Every block is compared with that list, so the VM gets what the admin has trusted, or nothing.
-  if (hashes !== undefined && disk.hashes.sha256 !== hashes)
+  if (hashes !== undefined && listId(disk.hashes) !== hashes)
     throw damaged(at.point, `The disk ${target}`, 'it has changed since the VM was restored');
-  // That checksum is of the whole list, and does not vouch for what the manifest says of its used pages.
-  const trusted = hashes === undefined ? disk : { ...disk, hashes: { ...disk.hashes, used: undefined } };
+  // In format 1 that checksum is of the whole list, and does not vouch for what the manifest says of its used pages.
+  const trusted =
+    hashes === undefined || disk.hashes.kind !== undefined
+      ? disk
+      : { ...disk, hashes: { ...disk.hashes, used: undefined } };
   const stored = storedDisk(points, point, trusted);
   let reported = '';
   const onWait = (error: unknown): void => {

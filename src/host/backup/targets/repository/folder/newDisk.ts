@@ -10,8 +10,7 @@ import { DiskWriter } from '../images/diskWriter.ts';
 import { FingerprintCache } from '../images/fingerprintCache.ts';
 import { HashFile } from '../images/hashFile.ts';
 import { type Reading, readChecked } from '../images/readChecked.ts';
-import type { WrittenDisk } from '../points/manifest.ts';
-import type { StoredDisk } from '../repository.ts';
+import type { DraftDisk, StoredDisk } from '../repository.ts';
 import { takeClone } from './nextImages.ts';
 
 export interface NewPlace {
@@ -35,7 +34,7 @@ export interface Wanted {
 export interface NewDisk extends Wanted {
   sink: DiskWriter;
   file: ImageFile;
-  finish(): Promise<WrittenDisk>;
+  finish: DraftDisk['finish'];
   discard(): Promise<void>;
 }
 
@@ -60,8 +59,8 @@ export async function beginDisk(place: NewPlace, wanted: Wanted): Promise<NewDis
     const cache = images.fill && (await FingerprintCache.open(dirname(folder), target));
     const sink = new DiskWriter(image, hashes, cache);
     open.splice(0, 1, sink);
-    const finish = async (): Promise<WrittenDisk> => {
-      const sums = await sink.finish();
+    const finish: NewDisk['finish'] = async (kind) => {
+      const sums = await sink.finish(kind);
       await sink.close();
       const { path, format, backing } = file;
       const isClone = format === 'raw' && begunAs !== undefined;

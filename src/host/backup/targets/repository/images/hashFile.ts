@@ -4,9 +4,11 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { oneAtATime } from '../../../../../util/queue.ts';
 import { openRegular } from '../../../../util/unfollowing.ts';
 import { differentBytes, hashBytes, isZero } from '../../../images/blocks.ts';
+import type { HashKind } from '../../../images/hashes/hashKind.ts';
 import { isChanged, type Job } from '../../../images/jobs/job.ts';
 import { copyResized } from '../../../images/makeImage.ts';
 import { RawImage, writeAll } from '../../../images/rawImage.ts';
+import type { ListSums } from '../points/manifest.ts';
 import type { StoredDisk } from '../repository.ts';
 import { blocksIn, emptyPage, pageBlocks, pageCount, readHashes, usedPages } from './hashList.ts';
 
@@ -97,11 +99,11 @@ export class HashFile {
     });
   }
 
-  /** Resolves with the checksums of the list, once all hashes are on stable storage. */
-  finish(): Promise<Omit<StoredDisk['hashes'], 'path'>> {
+  /** Resolves with the checksums of the list, once all hashes are on stable storage. `kind`: only for format 2. */
+  finish(kind?: HashKind): Promise<ListSums> {
     return this.#inTurn(async () => {
       for (const number of [...this.#pages.keys()]) await this.#putAway(number);
-      return (await Promise.all([this.#sums(), this.#file.sync()]))[0];
+      return (await Promise.all([this.#sums(kind), this.#file.sync()]))[0];
     });
   }
 
@@ -120,20 +122,20 @@ export class HashFile {
     }
   }
 
-  async #sums(): Promise<Omit<StoredDisk['hashes'], 'path'>> {
-    const [all, used] = [createHash('sha256'), createHash('sha256')];
+  async #sums(kind: HashKind | undefined): Promise<ListSums> {
+    const [all, used] = [kind === undefined ? createHash('sha256') : undefined, createHash('sha256')];
     const bits = Buffer.alloc(Math.ceil(pageCount(this.#blocks) / 8));
     for (let page = 0; page < pageCount(this.#blocks); page++) {
       // The empty pages of 2 TiB take a second, in which the snapshot is to end.
-      if (page % 8 === 7) await nextTurn();
+      if (all !== undefined && page % 8 === 7) await nextTurn();
       const hashes = this.#used.has(page) ? await this.#readPage(page) : undefined;
-      all.update(hashes ?? emptyPage.subarray(0, blocksIn(page, this.#blocks) * hashBytes));
+      all?.update(hashes ?? emptyPage.subarray(0, blocksIn(page, this.#blocks) * hashBytes));
       if (hashes === undefined || isZero(hashes)) continue;
       used.update(hashes);
       bits[page >> 3] = (bits[page >> 3] ?? 0) | (1 << (page & 7));
     }
     return {
-      sha256: all.digest('hex'),
+      ...(all === undefined ? { kind } : { sha256: all.digest('hex') }),
       used: { pages: bits.toString('base64'), sha256: used.digest('hex') },
     };
   }

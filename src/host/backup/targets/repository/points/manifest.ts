@@ -8,6 +8,7 @@ import { MinimeError } from '../../../../../contract/errors.ts';
 import { NewerError, readStored } from '../../../../../contract/stored/stored.ts';
 import { vmUuidSchema } from '../../../../../contract/vm/vm.ts';
 import { parseJson } from '../../../../util/json.ts';
+import { type HashKind, hashKinds } from '../../../images/hashes/hashKind.ts';
 import type { SigningKeys } from '../key.ts';
 
 /** A path below the folder of a point. No part of it is `..` or hidden. */
@@ -31,6 +32,25 @@ export const usedPagesSchema = z.object({
   sha256: sha256Schema,
 });
 
+export const hashKindSchema = z.enum(hashKinds);
+
+/** The highest format of a manifest that this release reads. */
+export const manifestFormat = 2;
+
+/** What tells that a list of hashes is the one that was written. */
+export const listSumsShape = {
+  /** The hash of the blocks. Only in format 2; without it, that is SHA-256. */
+  kind: hashKindSchema.optional(),
+  /** The SHA-256 of the whole file. A list with a `kind` lacks it, since it takes seconds for each empty TiB. */
+  sha256: sha256Schema.optional(),
+  /** Spares a reader the empty parts of this file. Absent in points of 0.2.0 and before. */
+  used: usedPagesSchema.optional(),
+};
+export type ListSums = z.infer<z.ZodObject<typeof listSumsShape>>;
+
+export const hasItsSum = ({ kind, sha256, used }: ListSums): boolean =>
+  (kind === undefined ? sha256 : used) !== undefined;
+
 export const diskSchema = z.object({
   /** Name of the disk in the VM: vda, sdb, … */
   target: targetSchema,
@@ -45,15 +65,14 @@ export const diskSchema = z.object({
     format: z.enum(['raw', 'qcow2']),
     parent: pointNameSchema.nullable(),
   }),
-  /** File with the SHA-256 of each 64 KiB, one after the other. A block of zeros has 32 zero bytes. */
-  hashes: z.object({
-    /** Its name in the folder of the point. */
-    file: insideSchema,
-    /** Of the whole file. */
-    sha256: sha256Schema,
-    /** Spares the next backup the empty parts of this file. Absent in points of 0.2.0 and before. */
-    used: usedPagesSchema.optional(),
-  }),
+  /** File with the hash of each 64 KiB, one after the other. A block of zeros has 32 zero bytes. */
+  hashes: z
+    .object({
+      /** Its name in the folder of the point. */
+      file: insideSchema,
+      ...listSumsShape,
+    })
+    .refine(hasItsSum),
   /**
    * `changes`: only what libvirt's dirty bitmap or VMware's CBT named was read. `all`: the whole disk was read, for the
    * reason in `why`.
@@ -108,8 +127,8 @@ export const writtenDiskSchema = diskSchema.pick({
 export type WrittenDisk = z.infer<typeof writtenDiskSchema>;
 
 export const manifestSchema = z.object({
-  /** Version of this format. */
-  format: z.literal(1),
+  /** Version of this format: 2 if a list of hashes has a `kind`. */
+  format: z.literal([1, manifestFormat]),
   /** Name of the folder of the point. A point that was moved is refused. */
   name: pointNameSchema,
   /** Increases with every point of a VM. Orders the points, since clocks may be set back. */
@@ -167,6 +186,13 @@ export type Manifest = z.infer<typeof manifestSchema>;
 export type ManifestDisk = z.infer<typeof diskSchema>;
 
 export const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex');
+
+export const hashKindOf = ({ hashes }: { hashes: ListSums }): HashKind => hashes.kind ?? 'sha256';
+
+/** Equal only for equal lists, and the same in every release. Of a list without a `kind`, it does not vouch for `used`. */
+export const listId = ({ kind, sha256: whole = '', used }: ListSums): string =>
+  kind === undefined ? whole : sha256(Buffer.from(`${kind} ${used?.pages} ${used?.sha256}`));
+
 /** The prefix separates these signatures from other uses of the same key. */
 export const sign = (bytes: Buffer, key: Buffer): string =>
   createHmac('sha256', key).update('minime backup\n').update(bytes).digest('hex');
@@ -206,7 +232,7 @@ export function readManifest(
       'If it comes from another cluster or host, and no one else can write to this repository, use --any-key, or sign its points with "vmcl backup trust".',
     );
   }
-  const manifest = readStored(parseJson(bytes.toString()), manifestSchema);
+  const manifest = readStored(parseJson(bytes.toString()), manifestSchema, manifestFormat);
   if (manifest.state === 'newer')
     throw new NewerError(`The restore point ${place.name} of ${place.uuid}`, manifest.cause, 'storage');
   if (manifest.state !== 'good') throw refuse('its manifest cannot be understood');

@@ -4,17 +4,26 @@ import { MinimeError } from '../../../../../contract/errors.ts';
 import { asClause } from '../../../../../util/words.ts';
 import { hostTimeZone } from '../../../../util/timeZone.ts';
 import { pieceBytes } from '../../../images/blocks.ts';
+import { type HashKind, quickestHash } from '../../../images/hashes/hashKind.ts';
 import { threads } from '../../../images/jobs/threads.ts';
 import type { SigningKeys } from '../key.ts';
 import {
+  type BlockSink,
   type Draft,
-  type DraftDisk,
   type NoBase,
   partManifest,
   type Repository,
   type StoredDisk,
 } from '../repository.ts';
-import { encodeManifest, type Manifest, type ManifestDisk, sha256, sign } from './manifest.ts';
+import {
+  encodeManifest,
+  hashKindOf,
+  type Manifest,
+  type ManifestDisk,
+  sha256,
+  sign,
+  type WrittenDisk,
+} from './manifest.ts';
 import { type Point, pointsBelow, pointsOf, storedDisk } from './points.ts';
 import { trustedSlice, withSlices } from './sliceParts.ts';
 import { changedIn, changedSinceOrigin } from './slowToClone.ts';
@@ -34,6 +43,16 @@ export interface PointOptions {
   /** Default: true. */
   compress?: boolean | undefined;
   longestChain?: number;
+  /** Tells whether all hosts that may need the point can read a manifest of format 2. Default: they cannot. */
+  mayUseFormat2?: () => Promise<boolean>;
+  /** For a copy: the disks of its source, whose kinds of hashes it takes, so that their lists can be compared. */
+  like?: readonly ManifestDisk[];
+}
+
+/** A disk of the point that is being made. Its `sink` names the kind of its hashes. */
+export interface WritingDisk {
+  sink: BlockSink;
+  finish(): Promise<WrittenDisk>;
 }
 
 /**
@@ -55,6 +74,7 @@ export class PointWriter {
   /** Why a disk that is missing in `#bases` starts from scratch. */
   readonly #why: string;
   readonly #bases: ReadonlyMap<string, { size: number } | NoBase>;
+  readonly #isFormat2: boolean;
 
   private constructor(
     place: Place,
@@ -64,7 +84,8 @@ export class PointWriter {
       number,
       why,
       lost,
-    }: { good: readonly Point[]; number: number; why: string; lost: [string, NoBase][] },
+      isFormat2,
+    }: { good: readonly Point[]; number: number; why: string; lost: [string, NoBase][]; isFormat2: boolean },
   ) {
     this.#place = place;
     this.#draft = draft;
@@ -73,6 +94,7 @@ export class PointWriter {
     this.#number = number;
     this.#why = why;
     this.#bases = new Map([...draft.bases, ...lost]);
+    this.#isFormat2 = isFormat2;
   }
 
   static async begin(
@@ -90,12 +112,21 @@ export class PointWriter {
       : good.length === 0 && bad.length > 0
         ? 'no earlier restore point can be trusted'
         : 'no earlier restore point has it';
+    // Whoever must read the last point can read the next one.
+    const isFormat2 =
+      repository.knowsOnlyFormat1 !== true &&
+      (last?.manifest.format === 2 || (await options.mayUseFormat2?.()) === true);
     const disks: StoredDisk[] = [];
     const lost: [string, NoBase][] = [];
     if (!full && last !== undefined) {
       for (const disk of last.manifest.disks) {
         if (isDamaged(good, disk)) {
           lost.push([disk.target, { why: 'it is damaged in the last restore point' }]);
+          continue;
+        }
+        const source = options.like?.find(({ target }) => target === disk.target);
+        if (isFormat2 && source !== undefined && hashKindOf(source) !== hashKindOf(disk)) {
+          lost.push([disk.target, { why: 'its source was stored anew, with another kind of hashes' }]);
           continue;
         }
         try {
@@ -119,7 +150,7 @@ export class PointWriter {
     const { longestChain = defaultChain[repository.merging === undefined ? 'without' : 'withMerges'] } =
       options;
     const draft = await repository.begin(uuid, { last: disks, longestChain, compresses, signal });
-    return new PointWriter(place, draft, { good, number, why, lost });
+    return new PointWriter(place, draft, { good, number, why, lost, isFormat2 });
   }
 
   /** The size of the disk in the last point, on which the new one builds, or why it cannot build on it. */
@@ -136,9 +167,16 @@ export class PointWriter {
     return 0;
   }
 
-  /** Starts the image of a disk with its content in the last point, or with zeros. */
-  disk(target: string, size: number): Promise<DraftDisk> {
-    return this.#draft.disk(target, size);
+  /**
+   * Starts the image of a disk with its content in the last point, whose kind of hashes it keeps. Otherwise it starts with
+   * zeros, and has the `wanted` kind if the format allows that.
+   */
+  async disk(target: string, size: number, wanted: () => HashKind = quickestHash): Promise<WritingDisk> {
+    const { sink, finish } = await this.#draft.disk(target, size);
+    const last = this.last?.manifest.disks.find((disk) => disk.target === target);
+    const isNew = last === undefined || 'why' in this.base(target);
+    const hashKind = isNew ? (this.#isFormat2 ? wanted() : 'sha256') : hashKindOf(last);
+    return { sink: { ...sink, hashKind }, finish: () => finish(this.#isFormat2 ? hashKind : undefined) };
   }
 
   async publish(
@@ -161,7 +199,7 @@ export class PointWriter {
     const damage = disks.flatMap(({ target }) => this.#damageOf(target));
     const warnings = [...new Set([...(before?.warnings ?? []), ...(facts.warnings ?? []), ...damage])];
     const content: Manifest = {
-      format: 1,
+      format: disks.some(({ hashes }) => hashes.kind !== undefined) ? 2 : 1,
       name,
       number,
       ...rest,

@@ -240,13 +240,16 @@ export function pointsBelow(
 }
 
 /** Throws `storage` if a point that the disk builds on is missing or damaged. */
-export const storedDisk = (points: readonly Point[], point: Point, disk: ManifestDisk): StoredDisk => ({
-  point: point.manifest.name,
-  target: disk.target,
-  size: disk.size,
-  image: imageOf(points, point, disk),
-  hashes: { path: join(point.folder, disk.hashes.file), sha256: disk.hashes.sha256, used: disk.hashes.used },
-});
+export function storedDisk(points: readonly Point[], point: Point, disk: ManifestDisk): StoredDisk {
+  const { file, ...sums } = disk.hashes;
+  return {
+    point: point.manifest.name,
+    target: disk.target,
+    size: disk.size,
+    image: imageOf(points, point, disk),
+    hashes: { path: join(point.folder, file), ...sums },
+  };
+}
 
 /**
  * The image of a disk, with those it builds on. Throws `storage` if one of their points is missing or

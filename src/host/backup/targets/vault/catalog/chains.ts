@@ -7,7 +7,7 @@ import { dayMs } from '../../../../../util/units.ts';
 import { partKey } from '../../../../../vault/names.ts';
 import type { Listed, ObjectVersion } from '../../../../../vault/objectStore.ts';
 import type { Manifest } from '../../repository/points/manifest.ts';
-import { sha256 } from '../../repository/points/manifest.ts';
+import { listId, sha256 } from '../../repository/points/manifest.ts';
 import { type Part, type Seal } from '../format/seal.ts';
 
 /** A seal with a valid signature. */
@@ -66,7 +66,7 @@ export const contentOf = ({ name, disks, files }: Manifest): string =>
     Buffer.from(
       JSON.stringify([
         name,
-        disks.map(({ target, hashes }) => [target, hashes.sha256]),
+        disks.map(({ target, hashes }) => [target, listId(hashes)]),
         files.map((file) => file.sha256),
       ]),
     ),

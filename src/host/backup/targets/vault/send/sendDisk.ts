@@ -6,9 +6,9 @@ import type { TransferOptions } from '../../../images/jobs/transfer.ts';
 import { compared } from '../../../images/writers/imageWriter.ts';
 import { HashList, pageBlocks } from '../../repository/images/hashList.ts';
 import { mustMatch, readChecked, type Select, type Source } from '../../repository/images/readChecked.ts';
-import type { ManifestDisk } from '../../repository/points/manifest.ts';
+import { hashKindOf, listId, type ManifestDisk } from '../../repository/points/manifest.ts';
 import { storedDisk } from '../../repository/points/points.ts';
-import type { DiskReader } from '../../repository/repository.ts';
+import type { DiskReader, StoredDisk } from '../../repository/repository.ts';
 import { isDamage } from '../../repository/trouble.ts';
 import type { Sealed } from '../catalog/chains.ts';
 import type { Vault } from '../catalog/vault.ts';
@@ -30,7 +30,7 @@ export interface Sending {
 /** A disk as the vault has it. `local`: the same in the source repository, if that still has it. */
 interface Base {
   list: HashList;
-  local?: DiskReader;
+  local?: { reader: DiskReader; stored: StoredDisk };
 }
 
 /** Sends what the vault lacks of a disk, and of its list of hashes. Each block is checked first. */
@@ -102,7 +102,7 @@ export async function sendDisk(
       data: await sendFile(upload, name, sendData),
     };
   } finally {
-    await base?.local?.close();
+    await base?.local?.reader.close();
   }
 }
 
@@ -112,23 +112,25 @@ const unlessDamaged = <T>(work: Promise<T>): Promise<T | undefined> =>
 
 async function baseOf(
   { vault, chain, source: { points } }: Sending,
-  { target, size }: ManifestDisk,
+  disk: ManifestDisk,
 ): Promise<Base | undefined> {
+  const { target, size } = disk;
   const last = chain.at(-1)?.manifest?.disks.find((each) => each.target === target);
-  if (last?.size !== size) return undefined;
+  if (last?.size !== size || hashKindOf(last) !== hashKindOf(disk)) return undefined;
   const listOf = (reader: DiskReader): Promise<HashList> =>
     HashList.open(reader, { size, hashes: { ...last.hashes, path: '' } });
   const inSource = async (): Promise<Base | undefined> => {
     for (const point of points) {
       const same = point.manifest.disks.find(
-        (each) => each.size === size && each.hashes.sha256 === last.hashes.sha256,
+        (each) => each.size === size && listId(each.hashes) === listId(last.hashes),
       );
       if (same === undefined) continue;
-      const local = await point.repository.openDisk(storedDisk(points, point, same));
+      const stored = storedDisk(points, point, same);
+      const reader = await point.repository.openDisk(stored);
       try {
-        return { local, list: await listOf(local) };
+        return { local: { reader, stored }, list: await listOf(reader) };
       } catch (error) {
-        await local.close();
+        await reader.close();
         throw error;
       }
     }
@@ -143,9 +145,9 @@ async function narrowed(job: Job, base: Base | undefined): Promise<Job> {
   if (base?.local === undefined) return job;
   const { local, list } = base;
   const read = async (offset: number, length: number): Promise<Buffer> => {
-    const old = await local.read(offset, length);
+    const old = await local.reader.read(offset, length);
     const first = offset / blockBytes;
-    mustMatch({ point: '', target: '' }, first, old, await list.at(first, blockCount(length)));
+    mustMatch(local.stored, first, old, await list.at(first, blockCount(length)));
     return old;
   };
   return (await unlessDamaged(compared({ read }, job))) ?? job;
