@@ -63,6 +63,20 @@ describe('a copy', () => {
     expect(await latest(site)).toEqual(sumsOf(site.disks));
   });
 
+  test('sends a disk whole once its hashes are of another kind, and after that only its changes', async () => {
+    const site = await afterFirstCopy();
+    const sentWith = async (hashKind) => {
+      site.hashKind = hashKind;
+      nextDay(site);
+      return (await site.copy()).sent;
+    };
+    expect(await sentWith('sha256')).toBeLessThan(8192);
+    expect(await sentWith('blake3')).toBeGreaterThan(2 * MiB);
+    expect(await sentWith('blake3')).toBeLessThan(8192);
+    const { good } = await site.stored();
+    expect(await Promise.all(good.map(restored))).toEqual([...site.images.values()].map(sumsOf));
+  });
+
   test('of a damaged point is not sealed', async () => {
     const site = await afterFirstCopy();
     site.images.get(nextDay(site)).vda[8192] ^= 1;

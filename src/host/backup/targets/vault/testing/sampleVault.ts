@@ -4,10 +4,12 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { keysForHosts, newSheetKey } from '../../../../../vault/keys.ts';
 import { hashBytes, hashesOf } from '../../../images/blocks.ts';
+import type { HashKind } from '../../../images/hashes/hashKind.ts';
 import { plainTarget } from '../../../images/writers/imageWriter.ts';
 import { nameAt } from '../../repository/folder/folderDraft.ts';
 import { readChecked } from '../../repository/images/readChecked.ts';
-import { type Manifest, sha256 } from '../../repository/points/manifest.ts';
+import { pageCount } from '../../repository/images/hashList.ts';
+import { type ListSums, type Manifest, sha256 } from '../../repository/points/manifest.ts';
 import { type Point, type Points, pointsOf, storedDisk } from '../../repository/points/points.ts';
 import type { ReadableRepository } from '../../repository/repository.ts';
 import type { Vault } from '../catalog/vault.ts';
@@ -38,6 +40,8 @@ export class SampleVault {
   readonly store = new MemoryStore();
   sheetKey = newSheetKey();
   disks: Disks = {};
+  /** Of the next points. Without one, they have format 1. */
+  hashKind: HashKind | undefined;
   /** Those of the repository. */
   points: Point[] = [];
   /** What it has stored, by the name of the point. */
@@ -68,7 +72,7 @@ export class SampleVault {
       Object.entries(this.disks).map(([target, bytes]) => [target, Buffer.from(bytes)]),
     );
     this.images.set(name, images);
-    this.points.push(pointOf(name, images));
+    this.points.push(pointOf(name, images, this.hashKind));
     return name;
   }
 
@@ -104,10 +108,16 @@ export async function restored(point: Point): Promise<Record<string, string>> {
   return sumsOf(disks);
 }
 
-function pointOf(name: string, images: Disks): Point {
-  const lists = new Map(Object.entries(images).map(([target, bytes]) => [target, hashesOf(bytes)]));
+function sumsOfList(list: Buffer, kind: HashKind | undefined): ListSums {
+  if (kind === undefined) return { sha256: sha256(list) };
+  const pages = Buffer.alloc(Math.ceil(pageCount(list.length / hashBytes) / 8), 0xff);
+  return { kind, used: { pages: pages.toString('base64'), sha256: sha256(list) } };
+}
+
+function pointOf(name: string, images: Disks, kind: HashKind | undefined): Point {
+  const lists = new Map(Object.entries(images).map(([target, bytes]) => [target, hashesOf(bytes, kind)]));
   const manifest: Manifest = {
-    format: 1,
+    format: kind === undefined ? 1 : 2,
     name,
     number: 1,
     vm,
@@ -119,7 +129,7 @@ function pointOf(name: string, images: Disks): Point {
       target,
       size: bytes.length,
       image: { file: `${target}.raw`, format: 'raw', parent: null },
-      hashes: { file: `${target}.hashes`, sha256: sha256(lists.get(target) as Buffer) },
+      hashes: { file: `${target}.hashes`, ...sumsOfList(lists.get(target) as Buffer, kind) },
       read: { what: 'all' },
       stored: 0,
       changed: [],
