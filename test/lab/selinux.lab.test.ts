@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import type { RestoreStart } from '../../src/contract/backups/backupWork.ts';
+import type { RestoreStart } from '../../src/contract/backups/restoreTarget.ts';
 import { must } from './command.ts';
 import { backUp, carryOut, endedTask, repository } from './machines/backingUp.ts';
 import { untilEnded } from './machines/deploying.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { RestoreTarget } from '../../src/contract/backups/backupWork.ts';
+import type { RestoreTarget } from '../../src/contract/backups/restoreTarget.ts';
 import { MinimeError } from '../../src/contract/errors.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
 import { register } from '../../src/embedded/esxi/registry.ts';

@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { seenGenerationSchema } from '../vm/copies.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { vmImportSchema } from '../vmware/vmImport.ts';
-import { restoreTargetSchema } from './backupWork.ts';
 import { pointNameSchema } from './pointPlace.ts';
+import { restoreTargetSchema } from './restoreTarget.ts';
 
 const ofVm = z.object({
   vm: z.object({ uuid: vmUuidSchema, name: z.string() }),

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import type { BackupRequest } from '../../../src/contract/backups/backupRequest.ts';
-import type { RestoreStart, RestoreTarget } from '../../../src/contract/backups/backupWork.ts';
+import type { RestoreStart, RestoreTarget } from '../../../src/contract/backups/restoreTarget.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { repository, vmFolder } from '../../../src/embedded/testing/vmwareSite.ts';
 import { localFolder } from '../../../src/embedded/world/sharedStorage.ts';

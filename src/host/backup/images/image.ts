@@ -1,4 +1,4 @@
-import type { DiskFormat } from '../../../contract/backups/backupWork.ts';
+import type { DiskFormat } from '../../../contract/backups/restoreTarget.ts';
 import { type Extent } from './blocks.ts';
 
 /** The content of a virtual disk, whatever the file format. */

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander';
-import { type DiskFormat, diskFormats } from '../../../../contract/backups/backupWork.ts';
+import { type DiskFormat, diskFormats } from '../../../../contract/backups/restoreTarget.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { testBoot } from '../../../backup/restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../../../backup/restore/kvm/finishRestore.ts';

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import type { DiskFormat } from '../../../../contract/backups/backupWork.ts';
+import type { DiskFormat } from '../../../../contract/backups/restoreTarget.ts';
 import type { DiskPlace } from '../../../../contract/backups/volumes.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { disksIn } from '../../../adapters/linux/libvirt/definitions/disk.ts';

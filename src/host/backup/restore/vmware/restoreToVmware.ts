@@ -1,10 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import type {
-  BackupWorkResult,
-  RestoreTarget,
-  WorkProgress,
-} from '../../../../contract/backups/backupWork.ts';
+import type { BackupWorkResult, WorkProgress } from '../../../../contract/backups/backupWork.ts';
 import { leftOutText } from '../../../../contract/backups/leftOut.ts';
+import type { RestoreTarget } from '../../../../contract/backups/restoreTarget.ts';
 import { MinimeError, toErrorInfo } from '../../../../contract/errors.ts';
 import type { Datastore, VmwareState } from '../../../../contract/vmware/vmwareState.ts';
 import type { DiskIdentity } from '../../../../vmware/diskIdentity.ts';

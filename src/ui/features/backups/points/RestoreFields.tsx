@@ -1,6 +1,6 @@
 import { FormGroup } from '@patternfly/react-core';
 import { useId } from 'react';
-import { diskFormats } from '../../../../contract/backups/backupWork.ts';
+import { diskFormats } from '../../../../contract/backups/restoreTarget.ts';
 import { platformAbilities } from '../../../../health/site/abilities.ts';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { HostSelect } from '../../../components/fields/HostSelect.tsx';

@@ -1,4 +1,4 @@
-import type { RestoreStart } from '../../../../contract/backups/backupWork.ts';
+import type { RestoreStart } from '../../../../contract/backups/restoreTarget.ts';
 import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { texts } from '../texts/index.ts';
 

@@ -4,7 +4,7 @@ import {
   type RestoreStart,
   type RestoreTarget,
   restoreTargetSchema,
-} from '../../../../contract/backups/backupWork.ts';
+} from '../../../../contract/backups/restoreTarget.ts';
 import { type LibvirtObject } from '../../../../contract/backups/site.ts';
 import { type DiskPlace, devicePathSchema } from '../../../../contract/backups/volumes.ts';
 

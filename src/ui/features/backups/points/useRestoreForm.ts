@@ -1,5 +1,6 @@
 import { useState } from 'react';
-import type { PointView, RestoreStart } from '../../../../contract/backups/backupWork.ts';
+import type { PointView } from '../../../../contract/backups/backupWork.ts';
+import type { RestoreStart } from '../../../../contract/backups/restoreTarget.ts';
 import { platformAbilities } from '../../../../health/site/abilities.ts';
 import type { ClusterVmware } from '../../../../health/site/vmware.ts';
 import { formatSpan } from '../../../components/format.ts';

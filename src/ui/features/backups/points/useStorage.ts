@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import type { RestoreTarget } from '../../../../contract/backups/backupWork.ts';
+import type { RestoreTarget } from '../../../../contract/backups/restoreTarget.ts';
 import { useAnswer } from '../../../components/useAnswer.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import type { RestoreForm } from './restoreForm.ts';

@@ -1,4 +1,4 @@
-import type { DiskFormat, RestoreStart } from '../../../../contract/backups/backupWork.ts';
+import type { DiskFormat, RestoreStart } from '../../../../contract/backups/restoreTarget.ts';
 
 export const restore = {
   title: (vm: string, moment: string) => `Restore ${vm} as of ${moment}`,
