@@ -22,6 +22,15 @@ export interface StoreClock {
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
+/** An object that is too large for memory. Each iteration reads it from its beginning, into buffers of its own. */
+export interface LargeContent extends AsyncIterable<Buffer> {
+  bytes: number;
+  /** Whoever made it knows these, so that it is read only once for each attempt. */
+  digests: Record<'md5' | 'sha256', Buffer>;
+}
+
+export type Content = readonly Buffer[] | LargeContent;
+
 export interface PutOptions {
   lockUntil?: number | undefined;
   /** Of the content, in hex, if that is known. */
@@ -37,11 +46,13 @@ export interface PutOptions {
 export interface ObjectStore {
   /** Of USB disks that take turns: the UUID of this one. */
   readonly disk?: string | undefined;
+  /** The most bytes that it takes in one object, if that is less than a part may have. */
+  readonly largestObject?: number;
   /** Bytes. Only a folder or a disk of this host tells. */
   free?(): Promise<number>;
   now(): Promise<number>;
   /** Rejects with `unsupported` if it says that it has no locks. Some only pretend. One without versions may refuse a known name with `conflict`. */
-  put(key: string, content: readonly Buffer[], options?: PutOptions): Promise<ObjectVersion>;
+  put(key: string, content: Content, options?: PutOptions): Promise<ObjectVersion>;
   /** Exactly these bytes. */
   get(object: ObjectVersion, start: number, end: number): Promise<Buffer>;
   /** All versions and delete markers below a folder. */
@@ -54,8 +65,8 @@ export interface ObjectStore {
   remove(object: ObjectVersion): Promise<boolean>;
 }
 
-export const bytesOf = (content: readonly Uint8Array[]): number =>
-  content.reduce((sum, { length }) => sum + length, 0);
+export const bytesOf = (content: Content): number =>
+  'bytes' in content ? content.bytes : content.reduce((sum, { length }) => sum + length, 0);
 
 /** For a `put` of a name that may be there already. */
 export function unlessTaken(error: unknown): void {

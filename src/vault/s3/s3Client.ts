@@ -11,7 +11,7 @@ import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { limits } from '../../contract/limits.ts';
 import { connectToServer, timedOut, tunnelTo, unreachable } from '../../network/connectToServer.ts';
 import { timeLimit } from '../../util/timeLimit.ts';
-import { bytesOf, type PutOptions, type StoreClock } from '../objectStore.ts';
+import { bytesOf, type Content, type PutOptions, type StoreClock } from '../objectStore.ts';
 import { type S3Answer, s3Error } from './s3Errors.ts';
 
 export interface S3Request extends Pick<PutOptions, 'pace' | 'sha256'> {
@@ -20,7 +20,7 @@ export interface S3Request extends Pick<PutOptions, 'pace' | 'sha256'> {
   key: string;
   query?: Record<string, string>;
   headers?: Record<string, string>;
-  content?: readonly Buffer[];
+  content?: Content;
   /** The size of the answer, if it may exceed the usual limit. */
   expected?: number;
   /** Refusals that the caller deals with. */
@@ -41,7 +41,7 @@ export class S3Client {
   readonly #signal: AbortSignal | undefined;
   readonly #pace: PutOptions['pace'];
   readonly #agent: Agent;
-  readonly #inTurn = pLimit(8);
+  readonly #inTurn = pLimit(16);
   #waitsS = firstWaitsS;
 
   /** `pace`: for all data, in both directions. */
@@ -76,7 +76,7 @@ export class S3Client {
     outgoing.setTimeout(silenceMs, () => outgoing.destroy(timedOut()));
     const paceAll = this.#pace;
     const paced = async function* (): AsyncGenerator<Buffer> {
-      for (const chunk of content) {
+      for await (const chunk of content) {
         await pace?.(chunk.length);
         await paceAll?.(chunk.length);
         yield chunk;
@@ -102,8 +102,10 @@ export class S3Client {
     const { address, region, accessKey, secretKey } = this.#bucket;
     const { host } = new URL(address);
     const names = [address.split('/')[3] ?? '', ...(key === '' ? [] : key.split('/'))];
-    const digest = (algorithm: string): Buffer =>
-      (content ?? []).reduce((hash, chunk) => hash.update(chunk), createHash(algorithm)).digest();
+    const digest = (algorithm: 'md5' | 'sha256'): Buffer =>
+      content !== undefined && 'digests' in content
+        ? content.digests[algorithm]
+        : (content ?? []).reduce((hash, chunk) => hash.update(chunk), createHash(algorithm)).digest();
     const { path, headers } = aws4.sign(
       {
         service: 's3',

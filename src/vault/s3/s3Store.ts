@@ -1,6 +1,6 @@
 import type { Bucket } from '../../contract/backups/vault.ts';
 import { MinimeError } from '../../contract/errors.ts';
-import type { Listed, ObjectStore, ObjectVersion, PutOptions } from '../objectStore.ts';
+import type { Content, Listed, ObjectStore, ObjectVersion, PutOptions } from '../objectStore.ts';
 import { agreedTime, type StoreClock } from '../objectStore.ts';
 import { S3Client, type S3Request } from './s3Client.ts';
 import { codeOf, type S3Answer, s3Error } from './s3Errors.ts';
@@ -37,7 +37,7 @@ export class S3Store implements ObjectStore {
 
   async put(
     key: string,
-    content: readonly Buffer[],
+    content: Content,
     { lockUntil, pace, sha256 }: PutOptions = {},
   ): Promise<ObjectVersion> {
     const locked = lockUntil !== undefined && {

@@ -7,6 +7,7 @@ import { stepsOn } from '../../../../../files/replaceFile.ts';
 import { dayMs } from '../../../../../util/units.ts';
 import { sealsFolder } from '../../../../../vault/names.ts';
 import {
+  type Content,
   type Listed,
   type ObjectStore,
   type ObjectVersion,
@@ -20,7 +21,7 @@ import { explainError, isDamage, withExplainedErrors } from '../../repository/tr
 
 const marker = 'vault.json';
 /** Nothing hidden, so no key names the date of a lock. */
-const keyPattern = /^(README\.txt|(seals|data|drafts|probes)(\/\w[\w.-]{0,120}){1,3})$/;
+const keyPattern = /^(README(-2)?\.txt|(seals|data|drafts|probes)(\/\w[\w.-]{0,120}){1,3})$/;
 /** A little more than the settings allow. */
 const longestLockMs = 2600 * dayMs;
 
@@ -76,11 +77,7 @@ export class FolderStore implements ObjectStore {
     return this.#there(() => statfs(this.#folder).then(({ bavail, bsize }) => bavail * bsize));
   }
 
-  async put(
-    key: string,
-    content: readonly Buffer[],
-    { lockUntil, pace }: PutOptions = {},
-  ): Promise<ObjectVersion> {
+  async put(key: string, content: Content, { lockUntil, pace }: PutOptions = {}): Promise<ObjectVersion> {
     const [path, object] = [this.#pathOf(key), { key, version: 'null' }];
     if (lockUntil !== undefined && !this.#mayLock(lockUntil))
       throw new MinimeError({ kind: 'unsupported', message: `${this.#folder} sets no such lock.` });
@@ -89,7 +86,7 @@ export class FolderStore implements ObjectStore {
       try {
         const file = await localFiles.open(temporary, 'wx', 0o600);
         try {
-          for (const chunk of content) {
+          for await (const chunk of content) {
             await pace?.(chunk.length);
             await file.writeFile(chunk);
           }

@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import pMap from 'p-map';
+import { limits } from '../../../../../contract/limits.ts';
 import { allSucceed, oneAtATime } from '../../../../../util/queue.ts';
 import { agreedTime, type ObjectStore } from '../../../../../vault/objectStore.ts';
 import { type Transport } from '../../../../adapters/linux/ssh/ssh.ts';
@@ -25,12 +26,14 @@ export const remoteStore = (
     const ask = connection.ask.bind(connection);
     return {
       disk: (await ask('store.now', {})).disk,
+      // The other end gathers an object in its memory.
+      largestObject: limits.vaultSeal.value,
       now: async () => agreedTime(name, (await ask('store.now', {})).now, clock),
       put: (key, content, { lockUntil, pace } = {}) =>
         putting(async () => {
           let length = 0;
           const pieces = async function* (): AsyncGenerator<{ at: number; bytes: Buffer }> {
-            for (const chunk of content)
+            for await (const chunk of content)
               for (const { start, end } of split([{ start: 0, end: chunk.length }], 128 * 1024)) {
                 await pace?.(end - start);
                 length += end - start;

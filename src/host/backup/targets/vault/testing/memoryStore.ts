@@ -1,5 +1,11 @@
 import { MinimeError } from '../../../../../contract/errors.ts';
-import type { Listed, ObjectStore, ObjectVersion, PutOptions } from '../../../../../vault/objectStore.ts';
+import type {
+  Content,
+  Listed,
+  ObjectStore,
+  ObjectVersion,
+  PutOptions,
+} from '../../../../../vault/objectStore.ts';
 import { sha256 } from '../../repository/points/manifest.ts';
 
 export interface Kept extends Listed {
@@ -21,13 +27,11 @@ export class MemoryStore implements ObjectStore {
     return this.time;
   }
 
-  async put(
-    key: string,
-    content: readonly Buffer[],
-    { lockUntil = 0 }: PutOptions = {},
-  ): Promise<ObjectVersion> {
+  async put(key: string, content: Content, { lockUntil = 0 }: PutOptions = {}): Promise<ObjectVersion> {
+    const chunks: Buffer[] = [];
+    for await (const chunk of content) chunks.push(chunk);
     this.onStep();
-    const { version } = this.#add(key, Buffer.concat(content), lockUntil);
+    const { version } = this.#add(key, Buffer.concat(chunks), lockUntil);
     this.onStep();
     return { key, version };
   }
