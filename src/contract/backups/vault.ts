@@ -154,6 +154,8 @@ export const sealViewSchema = z.object({
   isLocked: z.boolean(),
   /** Noted outside the site, it proves after an intrusion that this point and the earlier ones are genuine. */
   fingerprint: z.string(),
+  /** The bytes that a restore of all its disks downloads, at most. Absent up to 0.4.1. */
+  download: z.number().nonnegative().optional(),
 });
 export type SealView = z.infer<typeof sealViewSchema>;
 

@@ -36,7 +36,7 @@ export const embeddedStores =
     const mortal = portIn(life, bucket);
     // A listing only reads, and is no promise.
     return new Proxy(mortal, {
-      get: (_target, name: keyof ObjectStore) => (name === 'list' ? bucket.list.bind(bucket) : mortal[name]),
+      get: (_target, name: keyof FolderStore) => (name === 'list' ? bucket.list.bind(bucket) : mortal[name]),
     });
   };
 

@@ -2,6 +2,7 @@ import type { StorageEncryption } from '../../../../contract/backups/encryption.
 import type { ClusterHosts } from '../../../../contract/backups/pointPlace.ts';
 import { type SealView } from '../../../../contract/backups/vault.ts';
 import { type ErrorInfo, MinimeError } from '../../../../contract/errors.ts';
+import type { Range } from '../../images/blocks.ts';
 import type { HashKind } from '../../images/hashes/hashKind.ts';
 import type { Image, ImageFile } from '../../images/image.ts';
 import type { JobTarget, Known } from '../../images/jobs/job.ts';
@@ -176,6 +177,13 @@ export interface StoredDisk {
 
 export interface DiskReader extends Pick<Image, 'size' | 'read' | 'close'> {
   pace?: Pace;
+  /** Announces the ranges of bytes that will be read next, in this order. A vault then downloads ahead. */
+  expect?(ranges: readonly Range[]): void;
+  /**
+   * Only in a vault. From now on, `read` and `hashes` leave out what is damaged or gone, and give what lies below it. Only
+   * the hashes of the blocks then tell what is wrong.
+   */
+  skipDamage?(): void;
   /** Hashes as stored there, unchecked. Beyond the end of the list they are zeros. */
   hashes(firstBlock: number, count: number): Promise<Buffer>;
 }

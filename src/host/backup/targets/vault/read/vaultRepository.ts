@@ -104,8 +104,9 @@ export function vaultRepository(
         await unmarkDamaged(vault, seal);
     },
     sealOf: async (at) => {
-      const { seal, until } = await find(at);
-      return { until, isLocked: seal.isLocked, fingerprint: shortFingerprint(seal) };
+      const { seal, chain, until } = await find(at);
+      const download = chain.reduce((sum, each) => sum + storedBy(each), 0);
+      return { until, isLocked: seal.isLocked, fingerprint: shortFingerprint(seal), download };
     },
     openDisk: async (disk) => vaultDisk(vault, (await pointWith(disk)).chain, disk),
     verify: async (disk, { signal, onRead }) => {
