@@ -7,6 +7,7 @@ import type { Clock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import type { Heartbeats } from './ports/heartbeats.ts';
 import type { Hypervisor } from './ports/hypervisor.ts';
+import type { Logins } from './ports/logins.ts';
 import type { Machine } from './ports/machine.ts';
 import type { Messenger } from './ports/messenger.ts';
 import type { Peers } from './ports/peers.ts';
@@ -91,6 +92,8 @@ export interface Host {
   selfTests?: SelfTests;
   /** Loaded on first use. Undefined on embedded hosts, whose bitmaps are in nobody's way. */
   bitmaps?(): Promise<VmBitmaps>;
+  /** Loaded on first use. Undefined on embedded hosts, which reach no other machine. */
+  logins?(): Promise<Logins>;
   /** Undefined on embedded hosts, which have only files. */
   volumes?: Volumes;
   config(): Promise<HostConfig | undefined>;

@@ -100,6 +100,7 @@ export function linuxHost(
     selfTests: linuxSelfTests(runner, hypervisor),
     bitmaps: async () =>
       (await import('./backup/sources/libvirt/linuxBitmaps.ts')).linuxBitmaps(host, runner),
+    logins: async () => (await import('./backup/targets/remote/ordinaryLogins.ts')).ordinaryLogins(runner),
     volumes: linuxVolumes(runner),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),

@@ -31,6 +31,7 @@ describe('vaults of a cluster', { concurrent: false }, () => {
   };
   let lab, console_, server, gateway, bucket, clusterId, vm;
   let host = 'n3';
+  const farPort = 2299;
 
   const addVault = async (name, store, more = {}) => {
     const { key } = await console_.call('vault.newSheet', store);
@@ -136,14 +137,20 @@ describe('vaults of a cluster', { concurrent: false }, () => {
   });
 
   test('a machine over SSH proves its lock, and gives a VM back', async () => {
-    const { address, sshPort: port } = console_.host('n1');
-    const machine = { address, port, user: 'root', identityFile: lab.sshKeyPath };
-    const made = await console_.call('backups.prepareMachine', {
-      clusterId,
-      machine,
-      folder: '/srv/vault',
-      isVault: true,
-    });
+    const { address, sshPort } = console_.host('n1');
+    const prepare = (port, path) => {
+      const machine = { address, port, user: 'root', identityFile: lab.sshKeyPath };
+      return console_.call('backups.prepareMachine', { clusterId, machine, folder: path, isVault: true });
+    };
+    const own = await prepare(sshPort, '/srv/own');
+    await expect(addVault('own', { address: own.folder })).rejects.toThrow('cannot be on a host');
+    // The lab has no machine outside the cluster. An sshd with another host key stands in for one.
+    await lab.exec('n1', [
+      'sh',
+      '-ec',
+      `ssh-keygen -qN '' -t ed25519 -f /srv/far-key; systemd-run /usr/sbin/sshd -D -f /dev/null -o UsePAM=yes -p ${farPort} -h /srv/far-key; until ssh-keyscan -p ${farPort} ${address}; do sleep 1; done`,
+    ]);
+    const made = await prepare(farPort, '/srv/vault');
     expect(await addVault('machine', { address: made.folder })).toMatchObject({ mode: 'locked' });
     const { name: point } = await untilIn('machine');
     const to = { kind: 'images', folder: sharedMountPoint, format: 'raw' };
@@ -153,15 +160,17 @@ describe('vaults of a cluster', { concurrent: false }, () => {
   });
 
   test('a shell adds such a vault, and takes the key of the hosts away again', async () => {
-    const { address, sshPort = 22 } = console_.host('n1');
-    const place = `ssh://root@${address}:${sshPort}/srv/second`;
+    const { address } = console_.host('n1');
+    const place = `ssh://root@${address}:${farPort}/srv/second`;
     const backup = (args, stdin = '') => lab.exec('n1', ['vmcl', 'backup', ...args, '--yes'], { stdin });
     await lab.exec('n1', [
       'sh',
       '-ec',
-      `cd /root/.ssh; ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub >>authorized_keys; ssh-keyscan -p ${sshPort} ${address} >>known_hosts`,
+      `cd /root/.ssh; ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub >>authorized_keys; ssh-keyscan -p ${farPort} ${address} >>known_hosts`,
     ]);
-    await backup(['vault', 'add', 'second', place], JSON.stringify({ sheetKey: newSheetKey() }));
+    expect(
+      await backup(['vault', 'add', 'second', place], JSON.stringify({ sheetKey: newSheetKey() })),
+    ).toContain('root on n1 can log in');
     await expect(backup(['remove-machine', place])).rejects.toThrow('That is the vault second');
     expect(await backup(['vault', 'remove', 'second'])).toContain('remove-machine');
     await backup(['remove-machine', place]);

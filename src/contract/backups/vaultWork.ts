@@ -43,6 +43,8 @@ export type WantedVault = z.infer<typeof wantedVaultSchema>;
 export const vaultPlanSchema = vaultViewSchema.extend({
   /** Why the store does not count as locked. */
   flaw: z.string().optional(),
+  /** Of a vault over SSH: which logins of the hosts were refused there, or could not be tried. */
+  logins: z.string().optional(),
   /** Those that are there, and how many of them may be an intruder's. */
   points: count,
   unproven: count,
@@ -102,6 +104,7 @@ export const vaultWork = {
       checks: z.boolean(),
       probes: z.boolean(),
     }),
-    result: z.object({ problems: z.array(z.string()) }),
+    /** `untried`: why the probe is incomplete. */
+    result: z.object({ problems: z.array(z.string()), untried: z.string().optional() }),
   },
 } as const;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { backupsSectionSchema } from '../backups/backupStatus.ts';
 import { knownPointsSchema, repositoryIdSchema, vmsPerCall } from '../backups/knownPoints.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
+import { loginReportSchema } from '../backups/vaultLogins.ts';
 import { watchdogTestSchema } from '../cluster/clusterState.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
@@ -381,6 +382,8 @@ export const dispatchCalls = {
   'points.formats': { params: z.object({}), result: z.object({ manifest: z.number() }) },
   /** Whether this host is copying to a vault. Those that are share its upload limit. */
   'vault.sends': { params: z.object({ name: vaultNameSchema }), result: z.object({ sends: z.boolean() }) },
+  /** Whether root of this host can log in to the machine of a vault over SSH. Absent up to 0.4.1. */
+  'vault.logins': { params: z.object({ address: z.string().max(6000) }), result: loginReportSchema },
 } as const;
 
 /** Output of `vmcl peers --json`: for every other host, whether it answers this one, and how long it took. */

@@ -15,6 +15,7 @@ export function vaultPlanText(plan: VaultPlan): string[] {
   const why = usbDisksOf(address).length > 0 ? ' while it is plugged in' : `, since ${flaw}`;
   const found = [
     `${shownPlace(address)} is ${vaultModeTexts[mode]}${flaw === undefined ? '' : why}.`,
+    ...(plan.logins === undefined ? [] : [`${plan.logins}.`]),
     ...(plan.leaves === undefined ? [] : [`The locks in ${shownPlace(plan.leaves)} are no longer extended.`]),
     ...(points === 0 && plan.leaves === undefined ? [] : [`It has ${count(points, 'restore point')}.`]),
     ...(unproven === 0

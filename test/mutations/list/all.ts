@@ -16,6 +16,7 @@ import { replicas } from './replicas.ts';
 import { routine } from './routine.ts';
 import { starts } from './starts.ts';
 import { stores } from './stores.ts';
+import { vaultLogins } from './vaultLogins.ts';
 import { verification } from './verification.ts';
 import { vmCleanUps } from './vmCleanUps.ts';
 import { vmDeletions } from './vmDeletions.ts';
@@ -36,6 +37,7 @@ const changes: Mutation[] = [
   ...protection,
   ...verification,
   ...locks,
+  ...vaultLogins,
   ...allIsWell,
   ...routine,
 ];

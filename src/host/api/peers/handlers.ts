@@ -24,6 +24,7 @@ import { joinSiteStop } from '../../actions/shutdown/stopSite.ts';
 import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
 import { manifestFormat } from '../../backup/targets/repository/points/manifest.ts';
 import { sendingLock } from '../../backup/targets/vault/otherHosts.ts';
+import { tryLogins } from '../../backup/targets/vault/otherLogins.ts';
 import { keepEvents, readJournal } from '../../cluster/history/journal.ts';
 import { getRecord, listRecords, storeRecord, versionOf } from '../../cluster/history/store.ts';
 import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
@@ -196,6 +197,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'vault.sends': async ({ name }) => ({
       sends: await host.exclusively(sendingLock(name), async () => false, 0).catch(() => true),
     }),
+    'vault.logins': ({ address }) => tryLogins(host, address),
     'backup.status': async () => {
       const status = await readBackupStatus(host);
       return status === undefined ? {} : { status: { vms: status.vms, repositories: status.repositories } };

@@ -82,14 +82,14 @@ export class Vaults {
   shown(view: RepositoryView): RepositoryView {
     if (!isVaultPlace(view.folder)) return view;
     const { name, folder, id, size: stored, error } = view;
-    const { checkedAt, disks, disk } = this.#memory.vault(name);
+    const { checkedAt, probedAt, disks, disk } = this.#memory.vault(name);
     const settings = this.#known.get(name)?.settings;
     return {
       name,
       folder,
       id,
       error,
-      vault: settings && { ...viewOfVault(settings), stored, checkedAt, disks, disk: id && disk },
+      vault: settings && { ...viewOfVault(settings), stored, checkedAt, probedAt, disks, disk: id && disk },
     };
   }
 
@@ -124,13 +124,19 @@ export class Vaults {
     const probes = checks && this.#isOlder(before.probedAt, probeMs);
     const now = clock.now();
     const found = await backupWork.do('tend-vault', { ...what, checks, probes }, { signal }).then(
-      ({ problems }): VaultMemory => ({
-        problems: problems.slice(0, shownProblems),
+      ({ problems, untried }): VaultMemory => ({
+        problems: [
+          ...problems,
+          // A host may be off for some days, which is no reason for an alarm.
+          ...(untried !== undefined && this.#isOlder(before.probedAt, 2 * probeMs)
+            ? [`Its lock is not confirmed. ${untried}.`]
+            : []),
+        ].slice(0, shownProblems),
         tendedAt: now,
         failingSince: undefined,
         checkedAt: checks ? now : undefined,
         // A lock that has failed is probed until it holds.
-        probedAt: probes && problems.length === 0 ? now : before.probedAt,
+        probedAt: probes && problems.length === 0 && untried === undefined ? now : before.probedAt,
       }),
       (error: unknown): VaultMemory => {
         const { failingSince = now } = before;

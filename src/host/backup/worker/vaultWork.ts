@@ -8,6 +8,7 @@ import { shownPlace } from '../../../contract/backups/machinePlace.ts';
 import { usbDisksOf } from '../../../contract/backups/vault.ts';
 import { type VaultPlan, type WantedVault } from '../../../contract/backups/vaultWork.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { type Host } from '../../host.ts';
 import { openForReading, type Storage } from '../targets/openRepository.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { survey } from '../targets/repository/survey.ts';
@@ -15,6 +16,12 @@ import { type Catalog, isBadObject } from '../targets/vault/catalog/catalog.ts';
 import { removeExpired } from '../targets/vault/catalog/upkeep.ts';
 import { checkVault, sampleParts } from '../targets/vault/checkVault.ts';
 import { estimateCopies } from '../targets/vault/estimate.ts';
+import {
+  flawAtSetUp,
+  type LoginVerdict,
+  loginProblem,
+  loginsFromSite,
+} from '../targets/vault/otherLogins.ts';
 import { planVault, wantedStore } from '../targets/vault/planVault.ts';
 import { vaultRepository } from '../targets/vault/read/vaultRepository.ts';
 import { Sealing } from '../targets/vault/send/sealing.ts';
@@ -61,11 +68,22 @@ export async function setVaultSettings(
         ((place.address !== before?.store.address && wanted.intruder === undefined) || place.kind === 'usb'),
     },
   );
+  const isSamePlace = shownPlace(before?.store.address ?? '') === shownPlace(place.address);
+  let logins: LoginVerdict | undefined;
+  const otherFlaw = async (): Promise<string | undefined> => {
+    logins = await loginsFromSite(host, place);
+    return flawAtSetUp(logins, {
+      isNew: !isSamePlace && wanted.intruder === undefined,
+      wasLocked: isSamePlace && before?.mode === 'locked',
+    });
+  };
   const { settings, plan } = await planVault(
     { store, notesOf: (keys) => notesOf(host, keys, store.disk ?? place.address) },
     wanted,
     before,
+    otherFlaw,
   );
+  plan.logins = logins?.refused ?? logins?.untried;
   if (wanted.from !== undefined && plan.mode !== 'read-only')
     plan.estimate = await estimateCopies(await openForReading(storage, wanted.from), host, store, plan);
   if (plan.estimate !== undefined) plan.estimate.free = await store.free?.();
@@ -116,5 +134,12 @@ export async function tendVault(
   const each = (uuid: string, catalog: Catalog): Promise<void> =>
     attempt(() => removeExpired(vault, uuid, catalog));
   const found = checks ? (await checkVault(vault, { probes, each })).problems : [];
-  return { problems: [...found, ...failures] };
+  const logins = checks && probes ? await loginsAgain(storage.host, name) : undefined;
+  return { problems: [...loginProblem(logins), ...found, ...failures], untried: logins?.untried };
+}
+
+/** Undefined unless the vault is on a machine over SSH, and counts as locked. */
+export async function loginsAgain(host: Host, name: string): Promise<LoginVerdict | undefined> {
+  const settings = await readVaultSettings(host, name);
+  return settings?.mode === 'locked' ? await loginsFromSite(host, settings.store) : undefined;
 }

@@ -7,6 +7,7 @@ import { vaultModeTexts } from '../../../../vault/setup/vaultPlanText.ts';
 import { recoverySheetOf } from '../../../../vault/sheet.ts';
 import { viewOfVault } from '../../../backup/targets/vault/catalog/vault.ts';
 import { checkVault, type VmInVault } from '../../../backup/targets/vault/checkVault.ts';
+import { loginProblem } from '../../../backup/targets/vault/otherLogins.ts';
 import {
   noSuchVault,
   openVault,
@@ -15,6 +16,7 @@ import {
   vaultNames,
 } from '../../../backup/targets/vault/settings.ts';
 import { FolderStore } from '../../../backup/targets/vault/stores/folderStore.ts';
+import { loginsAgain } from '../../../backup/worker/vaultWork.ts';
 import { type Host } from '../../../host.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { answer, type BackupContext, type HostContext, type JsonFlag } from './context.ts';
@@ -49,9 +51,15 @@ export async function check(
   flags: JsonFlag,
 ): Promise<void> {
   const found = await checkVault(await openVault(context.platform, name), { probes: true });
+  const logins = await loginsAgain(context.host, name);
+  found.problems.unshift(...loginProblem(logins));
+  if (logins?.untried !== undefined) found.problems.push(`Its lock is not confirmed. ${logins.untried}.`);
+  for (const { last } of logins?.flaw === undefined ? [] : found.vms)
+    if (last !== undefined) last.isLocked = false;
   if (found.vms.length === 0) found.problems.push('It has no restore point. Add a job that copies to it.');
   const lines = [
     ...found.vms.map((vm) => describe(vm, context.host.clock.now())),
+    ...(logins?.refused === undefined ? [] : [`${logins.refused}.`]),
     ...found.problems.map((problem) => `error: ${problem}`),
   ];
   answer(context, flags, found, lines, found.problems.length === 0 ? exitCodes.done : exitCodes.partly);

@@ -1,11 +1,13 @@
 import { readFile } from 'node:fs/promises';
-import { isMachinePlace } from '../../../../contract/backups/machinePlace.ts';
+import { formatMachinePlace, isMachinePlace } from '../../../../contract/backups/machinePlace.ts';
 import { machineOf } from '../../../../contract/backups/repositoryPlace.ts';
 import { fingerprintsIn, typedMoment, vaultScheme } from '../../../../contract/backups/vault.ts';
 import { type WantedVault, wantedVaultSchema } from '../../../../contract/backups/vaultWork.ts';
+import { toErrorInfo } from '../../../../contract/errors.ts';
 import { keysForHosts, typedSheetKey } from '../../../../vault/keys.ts';
 import { vaultPlanText } from '../../../../vault/setup/vaultPlanText.ts';
 import { setUpVault } from '../../../backup/schedule/vaultSetUp.ts';
+import { findKnownKey } from '../../../backup/targets/remote/knownKey.ts';
 import { addMachine } from '../../../backup/targets/remote/machines.ts';
 import { readVaultSettings } from '../../../backup/targets/vault/settings.ts';
 import { setVaultSettings } from '../../../backup/worker/vaultWork.ts';
@@ -54,14 +56,25 @@ export async function addVault(
   });
   if (wanted === undefined) throw invalidOption(error.issues.map(({ message }) => message).join(' '));
   const plan = await setUpVault(host, wanted, { by: await adminHere(host) }, async () => {
-    if (isMachinePlace(address ?? ''))
-      wanted.store.address = await addMachine(
-        context,
-        machineOf(place),
-        await readFile(process.argv[1] ?? ''),
-        true,
+    if (!isMachinePlace(address ?? '')) return await setVaultSettings(platform, wanted);
+    const machine = machineOf(place);
+    const program = await readFile(process.argv[1] ?? '');
+    let refusal: unknown;
+    wanted.store.address = await addMachine(context, machine, program, true).catch(async (error: unknown) => {
+      // The admin may have deleted the login that an earlier run used, as that run asked. The machine is prepared then.
+      const hostKey = machine.hostKey ?? (await findKnownKey(context.runner, machine));
+      if (toErrorInfo(error).kind !== 'auth-failed' || hostKey === undefined) throw error;
+      refusal = error;
+      return formatMachinePlace({ ...machine, hostKey });
+    });
+    const planned = await setVaultSettings(platform, wanted).catch((error: unknown) => {
+      throw toErrorInfo(error).kind === 'auth-failed' ? (refusal ?? error) : error;
+    });
+    if (refusal !== undefined)
+      context.terminal.error.write(
+        `You were not logged in to ${machine.machine}, so its program and keys stay as they are.\n`,
       );
-    return await setVaultSettings(platform, wanted);
+    return planned;
   });
   await allTold(host);
   answer(context, flags, { name, saved: wanted.save, ...plan }, [

@@ -59,6 +59,7 @@ export async function planVault(
   { store, notesOf }: { store: ObjectStore; notesOf: (keys: VaultKeys) => string },
   wanted: WantedVault,
   before?: VaultSettings,
+  otherFlaw?: () => Promise<string | undefined>,
 ): Promise<{ settings: VaultSettings; plan: VaultPlan }> {
   const now = await store.now();
   const keys = keysOf(wanted, before, now);
@@ -80,15 +81,17 @@ export async function planVault(
     );
   const flaw = isReadOnly
     ? undefined
-    : await probeLock(store).catch((error: unknown) => {
-        const info = toErrorInfo(error);
-        throw all.length === 0
-          ? error
-          : new MinimeError({
-              ...info,
-              remedy: `${info.remedy ?? ''} To restore meanwhile, open it only for reading.`.trim(),
-            });
-      });
+    : await probeLock(store)
+        .then(async (found) => found ?? (await otherFlaw?.()))
+        .catch((error: unknown) => {
+          const info = toErrorInfo(error);
+          throw all.length === 0
+            ? error
+            : new MinimeError({
+                ...info,
+                remedy: `${info.remedy ?? ''} To restore meanwhile, open it only for reading.`.trim(),
+              });
+        });
   const mode = isReadOnly ? 'read-only' : flaw === undefined ? 'locked' : 'unlocked';
   // The seals of a period tell which locks need no extension.
   if (!hasNewKeys && mode !== before?.mode)
