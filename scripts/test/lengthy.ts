@@ -12,6 +12,7 @@ export const lengthyTests: readonly string[] = [
   'src/embedded/startOn.test.ts',
   'src/embedded/workOfChanges.test.ts',
   'src/host/backup/targets/vault/format/hostile.test.ts',
+  'src/host/backup/targets/vault/providers.test.ts',
   'src/host/backup/targets/vault/randomYear.test.ts',
   'src/host/backup/targets/vault/send/slowLine.test.ts',
   'src/host/backup/targets/vault/vault.test.ts',

@@ -55,6 +55,8 @@ export const limits = {
     'A page of a listing, or an error, of an S3 server. A larger one ends the work.',
   ),
   vaultPageParts: count(200_000, 'Elements in a page of a listing of an S3 server. More end the work.'),
+  vaultPages: count(100_000, 'Pages of one listing of an S3 server. More end the work.'),
+  vaultEmptyPages: count(300, 'Empty pages in a row in a listing of an S3 server. More end the work.'),
   vaultSeal: bytes(
     32 * MiB,
     'The seal of a point in a vault, packed or not: enough for about 1.5 TiB of compressed data. A larger one is neither written nor read.',

@@ -59,8 +59,8 @@ export interface ObjectStore {
   list(prefix: string): AsyncIterable<Listed>;
   /** 0 unless it has a lock that nobody can lift. */
   lockedUntil(object: ObjectVersion): Promise<number>;
-  /** False if the store refuses. */
-  setLock(object: ObjectVersion, until: number): Promise<boolean>;
+  /** False if the store refuses. `denied` gets its answer, if that is about permissions. */
+  setLock(object: ObjectVersion, until: number, denied?: (cause: string) => void): Promise<boolean>;
   /** False if the store refuses. With an empty version, a store that has versions only hides the object. */
   remove(object: ObjectVersion): Promise<boolean>;
 }

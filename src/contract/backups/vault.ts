@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { folderSchema } from '../folder.ts';
+import { addressProblem } from './bucketAddress.ts';
 import { isMachinePlace, parseMachinePlace } from './machinePlace.ts';
 
 /** A vault holds encrypted, locked copies of restore points. Its place is written `vault://NAME`. */
@@ -13,8 +14,6 @@ export const vaultNameSchema = z
   .string()
   .regex(/^[a-z0-9-]{1,32}$/, 'Name a vault with lower-case letters, digits and hyphens, 32 at most.');
 
-const addressForm = 'Enter it like https://s3.example.com/BUCKET, or with a folder after the bucket.';
-
 export const bucketSchema = z.object({
   /** `https://SERVER/BUCKET[/FOLDER]` */
   address: z
@@ -24,7 +23,7 @@ export const bucketSchema = z.object({
     .overwrite((text) => text.replace(/\/+$/, ''))
     .refine(
       (text) => /^https?:\/\/[\w.:[\]-]+(\/\w[\w.-]*)+$/i.test(text) && z.url().safeParse(text).success,
-      addressForm,
+      { error: ({ input }) => addressProblem(String(input)) },
     ),
   region: z
     .string()

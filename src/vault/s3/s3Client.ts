@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomInt } from 'node:crypto';
 import { Agent, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import { stringify } from 'node:querystring';
 import type { Duplex } from 'node:stream';
@@ -12,7 +12,7 @@ import { limits } from '../../contract/limits.ts';
 import { connectToServer, timedOut, tunnelTo, unreachable } from '../../network/connectToServer.ts';
 import { timeLimit } from '../../util/timeLimit.ts';
 import { bytesOf, type Content, type PutOptions, type StoreClock } from '../objectStore.ts';
-import { type S3Answer, s3Error } from './s3Errors.ts';
+import { codeOf, type S3Answer, s3Error } from './s3Errors.ts';
 
 export interface S3Request extends Pick<PutOptions, 'pace' | 'sha256'> {
   method: 'GET' | 'PUT' | 'DELETE';
@@ -25,14 +25,31 @@ export interface S3Request extends Pick<PutOptions, 'pace' | 'sha256'> {
   expected?: number;
   /** Refusals that the caller deals with. */
   allows?: (answer: S3Answer) => boolean;
+  /** Throws if a successful answer is of no use. With `unreachable`, the request is repeated. */
+  check?: (answer: S3Answer) => void;
+  /** Asked before a repetition if the request may have had its effect. An answer replaces the repetition. */
+  arrived?: (() => Promise<S3Answer | undefined>) | undefined;
 }
 
 const connectMs = 15_000;
 const silenceMs = 60_000;
+/** An answer may take as long as a silence, and longer by this for each byte of data: 8 kB/s, on a line that 16 share. */
+const perByteMs = 1 / 8;
+const longestWaitMs = 120_000;
 /** Before each further try. The first is at once, since a server may close an idle connection just as it is used. */
 const waitsS = [0, 1, 2, 4, 8, 15, 30, 60];
 /** A server that has never answered more likely has a mistyped name. */
 const firstWaitsS = waitsS.slice(0, 3);
+
+class TooSlow extends MinimeError {
+  constructor(host: string) {
+    super({
+      kind: 'unreachable',
+      message: `${host} does not finish its answers in time.`,
+      remedy: 'Check the line and any proxy, or try again later.',
+    });
+  }
+}
 
 /** Signs and sends requests to one bucket, and repeats those whose failure may pass. Follows no redirect. */
 export class S3Client {
@@ -54,18 +71,29 @@ export class S3Client {
   }
 
   async call(wanted: S3Request): Promise<S3Answer> {
-    for (let tried = 0; ; tried++) {
+    const { method, key, expected, allows, check, arrived } = wanted;
+    for (let [tried, late] = [0, 0]; ; tried++) {
+      let answer: S3Answer | undefined;
       try {
-        const answer = await this.#inTurn(() => this.#send(wanted));
+        answer = await this.#inTurn(() => this.#send(wanted));
         this.#waitsS = waitsS;
-        if (answer.status < 300 || wanted.allows?.(answer) === true) return answer;
-        throw s3Error(this.#bucket, `${wanted.method} ${wanted.key}`, answer);
+        // Data may look like anything. Every other answer can turn into an error after its status.
+        const isGood = answer.status < 300 && (expected !== undefined || !hasError(answer));
+        if (isGood) check?.(answer);
+        if (isGood || (answer.status >= 300 && allows?.(answer) === true)) return answer;
+        throw s3Error(this.#bucket, key === '' ? 'LIST' : `${method} ${key}`, answer);
       } catch (error) {
         this.#signal?.throwIfAborted();
         const waitS = this.#waitsS[tried];
         if (waitS === undefined || toErrorInfo(error).kind !== 'unreachable') throw error;
-        await this.#clock.sleep(waitS * 1000, this.#signal).catch(() => this.#signal?.throwIfAborted());
+        if (error instanceof TooSlow && ++late > (key === '' ? 1 : 2)) throw error;
+        // Requests that have failed together must not come back together.
+        const waitMs = Math.max(waitS * randomInt(750, 1251), askedWaitMs(answer, this.#clock.now()));
+        await this.#clock.sleep(waitMs, this.#signal).catch(() => this.#signal?.throwIfAborted());
       }
+      const found =
+        answer?.status === 429 || (answer && codeOf(answer)) === 'SlowDown' ? undefined : await arrived?.();
+      if (found !== undefined) return found;
     }
   }
 
@@ -74,6 +102,17 @@ export class S3Client {
     const { host } = new URL(this.#bucket.address);
     const outgoing = request({ ...this.#signed(wanted), agent: this.#agent, signal: this.#signal });
     outgoing.setTimeout(silenceMs, () => outgoing.destroy(timedOut()));
+    let deadline: { cancel(): void } | undefined;
+    let [isLate, isOver] = [false, false];
+    // It begins once all is sent, since an upload is as slow as the admin wants. A dripping answer is never silent.
+    const begin = (): void => {
+      if (isOver) return;
+      deadline ??= timeLimit(silenceMs + expected * perByteMs, () => {
+        isLate = true;
+        outgoing.destroy(timedOut());
+      });
+    };
+    outgoing.on('finish', begin).on('response', begin);
     const paceAll = this.#pace;
     const paced = async function* (): AsyncGenerator<Buffer> {
       for await (const chunk of content) {
@@ -88,13 +127,18 @@ export class S3Client {
         pipeline(paced, outgoing).catch(reject);
       });
       const body = await bodyOf(incoming, Math.max(expected, limits.vaultAnswer.value), host);
+      deadline?.cancel();
       // A server may refuse before it has all of the content.
       if (!outgoing.writableEnded) outgoing.destroy();
       await paceAll?.(body.length);
       return { status: incoming.statusCode ?? 0, headers: incoming.headers, body };
     } catch (error) {
       outgoing.destroy();
+      if (isLate) throw new TooSlow(host);
       throw error instanceof MinimeError ? error : unreachable(host, error);
+    } finally {
+      isOver = true;
+      deadline?.cancel();
     }
   }
 
@@ -128,6 +172,15 @@ export class S3Client {
     );
     return { method, path, headers };
   }
+}
+
+const hasError = ({ body }: S3Answer): boolean =>
+  /^\s*(<\?[^>]*>\s*)?<Error[\s>]/.test(body.toString('latin1', 0, 4096));
+
+/** What Retry-After asks for, in seconds or as a date. */
+function askedWaitMs(answer: S3Answer | undefined, now: number): number {
+  const asked = answer?.headers['retry-after'] ?? '';
+  return Math.min(longestWaitMs, (/^\d+$/.test(asked) ? Number(asked) * 1000 : Date.parse(asked) - now) || 0);
 }
 
 function agentFor({ address, certificate, proxy }: Bucket): Agent {

@@ -1,18 +1,27 @@
 import type { Bucket } from '../../contract/backups/vault.ts';
-import { MinimeError } from '../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import type { Content, Listed, ObjectStore, ObjectVersion, PutOptions } from '../objectStore.ts';
-import { agreedTime, type StoreClock } from '../objectStore.ts';
+import { agreedTime, bytesOf, type StoreClock } from '../objectStore.ts';
+import { ListingProgress } from './listingProgress.ts';
 import { S3Client, type S3Request } from './s3Client.ts';
-import { codeOf, type S3Answer, s3Error } from './s3Errors.ts';
-import { pageOf } from './s3Listing.ts';
+import { codeOf, cutOff, isPlainNo, type S3Answer, s3Error } from './s3Errors.ts';
+import { type Page, pageOf } from './s3Listing.ts';
 
 const isoOf = (time: number): string => new Date(time).toISOString().replace(/\.\d+Z$/, 'Z');
 const isUnknown = ({ status }: S3Answer): boolean => status === 501;
 const lacksLocks = (answer: S3Answer): boolean =>
   isUnknown(answer) ||
-  /^(InvalidRequest|InvalidArgument|InvalidBucketState)$|ObjectLock/.test(codeOf(answer));
-/** MinIO refuses with InvalidRequest. */
-const isRefusal = (answer: S3Answer): boolean => lacksLocks(answer) || codeOf(answer) === 'AccessDenied';
+  (isPlainNo(answer) &&
+    /^(InvalidRequest|InvalidArgument|InvalidBucketState)$|ObjectLock/.test(codeOf(answer)));
+/** AWS refuses with AccessDenied, MinIO with InvalidRequest, and Versity with MethodNotAllowed. */
+const isRefusal = (answer: S3Answer): boolean => isUnknown(answer) || isPlainNo(answer);
+
+/** True for XML with this root, or a beginning of it, that lacks its end. */
+function isCut({ body }: S3Answer, root: string): boolean {
+  const text = body.toString('latin1').trim();
+  const isBegun = new RegExp(`^(<\\?[^>]*>\\s*)?(<${root}|(<[^>]*)?$)`).test(text);
+  return isBegun && !new RegExp(`</${root}\\w*>$`).test(text.slice(-100));
+}
 
 /** A folder in an S3 bucket. Its locks are in compliance mode, which not even the owner of the account can lift. */
 export class S3Store implements ObjectStore {
@@ -21,6 +30,10 @@ export class S3Store implements ObjectStore {
   readonly #client: S3Client;
   /** Empty, or with a slash at its end. */
   readonly #folder: string;
+  /** Undefined until a listing has shown it. */
+  #listsVersions: boolean | undefined;
+  /** False if the ID in the answer to a PUT is in no listing. Garage and R2 make one up. */
+  #keepsIds: boolean | undefined;
 
   constructor(bucket: Bucket, clock: StoreClock, signal?: AbortSignal, pace?: PutOptions['pace']) {
     this.#bucket = bucket;
@@ -47,12 +60,19 @@ export class S3Store implements ObjectStore {
       },
       allows: lacksLocks,
     };
+    const mayLook = lockUntil !== undefined || this.#listsVersions !== undefined;
+    const arrived = mayLook ? () => this.#arrived(key, content) : undefined;
     const answer = await this.#call(
       { key, version: '' },
-      { method: 'PUT', content, pace, sha256, ...locked },
+      { method: 'PUT', content, pace, sha256, arrived, ...locked },
     );
-    // Listings call it "null" while a bucket has no versions.
-    if (answer.status < 300) return { key, version: String(answer.headers['x-amz-version-id'] ?? 'null') };
+    if (answer.status < 300) {
+      // Listings call it "null" while a bucket has no versions.
+      const version = String(answer.headers['x-amz-version-id'] ?? 'null');
+      if (version !== 'null' && lockUntil === undefined && this.#listsVersions === true)
+        this.#keepsIds ??= (await this.#versionsOf(key))[0]?.version !== 'null';
+      return { key, version: this.#hasNoIds ? 'null' : version };
+    }
     throw new MinimeError({
       ...s3Error(this.#bucket, `PUT ${key}`, answer).info,
       kind: 'unsupported',
@@ -63,7 +83,9 @@ export class S3Store implements ObjectStore {
 
   async get(object: ObjectVersion, start: number, end: number): Promise<Buffer> {
     const headers = { Range: `bytes=${start}-${end - 1}` };
-    const { body } = await this.#call(object, { method: 'GET', headers, expected: end - start });
+    const { status, body } = await this.#call(object, { method: 'GET', headers, expected: end - start });
+    // A server or a proxy may ignore the range, and send all.
+    if (status === 200 && body.length >= end) return body.subarray(start, end);
     if (body.length === end - start) return body;
     throw new MinimeError({
       kind: 'storage',
@@ -72,26 +94,23 @@ export class S3Store implements ObjectStore {
   }
 
   async *list(prefix: string): AsyncGenerator<Listed, void> {
-    const ask = (query: Record<string, string>): Promise<S3Answer> =>
-      this.#client.call({
-        method: 'GET',
-        key: '',
-        // An intruder could choose names that XML cannot hold.
-        query: { ...query, prefix: this.#folder + prefix, 'encoding-type': 'url' },
-        allows: isUnknown,
-      });
-    const asked = new Set<string>();
-    for (let next: Record<string, string> | undefined = {}; next !== undefined; ) {
-      asked.add(JSON.stringify(next));
-      let answer = await ask({ versions: '', ...next });
-      if (isUnknown(answer)) answer = await ask({ 'list-type': '2', ...next });
-      const page = pageOf(answer.body);
-      if (page === undefined || asked.has(JSON.stringify(page.next)))
-        throw s3Error(this.#bucket, 'a listing', answer);
-      for (const each of page.objects)
-        if (each.key.startsWith(this.#folder + prefix))
-          yield { ...each, key: each.key.slice(this.#folder.length), version: each.version || 'null' };
+    const [folder, whole] = [this.#folder, this.#folder + prefix];
+    // Storj reads all below the folder for a prefix such as README.txt, unless it may stop at each slash.
+    const isTopName = prefix.includes('.') && !prefix.includes('/');
+    // An intruder could choose names that XML cannot hold.
+    const query = { prefix: whole, 'encoding-type': 'url', ...(isTopName && { delimiter: '/' }) };
+    const progress = new ListingProgress(this.#bucket.address);
+    for (let next: Page['next'] = {}; next !== undefined; ) {
+      const began = this.#clock.now();
+      const page: Page = await this.#page({ ...query, ...next });
+      const objects = page.objects.filter(({ key }) => key.startsWith(whole));
       next = page.next;
+      if (next !== undefined) progress.note(objects.length, Math.max(0, this.#clock.now() - began), next);
+      for (const each of objects) {
+        each.key = each.key.slice(folder.length);
+        each.version ||= 'null';
+        yield each;
+      }
     }
   }
 
@@ -100,21 +119,28 @@ export class S3Store implements ObjectStore {
       method: 'GET',
       query: { retention: '' },
       allows: lacksLocks,
+      // Half an answer must not pass for a lock that someone has lifted.
+      check: (answer) => {
+        if (isCut(answer, '(ObjectLock)?Retention') && !/\/>\s*$/.test(answer.body.toString('latin1')))
+          throw cutOff(this.#bucket);
+      },
     });
     const xml = body.toString('utf8', 0, 4096);
     const until = Date.parse(/<RetainUntilDate>([^<]*)</.exec(xml)?.[1] ?? '') || 0;
     return xml.includes('<Mode>COMPLIANCE<') ? until : 0;
   }
 
-  async setLock(object: ObjectVersion, until: number): Promise<boolean> {
+  async setLock(object: ObjectVersion, until: number, denied?: (cause: string) => void): Promise<boolean> {
     const xml = `<Retention xmlns="http://s3.amazonaws.com/doc/2006-03-01/"><Mode>COMPLIANCE</Mode><RetainUntilDate>${isoOf(until)}</RetainUntilDate></Retention>`;
-    const { status } = await this.#call(object, {
+    const answer = await this.#call(object, {
       method: 'PUT',
       query: { retention: '' },
       content: [Buffer.from(xml)],
       allows: isRefusal,
     });
-    return status < 300;
+    if (answer.status === 401 || answer.status === 403)
+      denied?.(s3Error(this.#bucket, `PUT ${object.key}?retention`, answer).info.cause ?? '');
+    return answer.status < 300;
   }
 
   async remove(object: ObjectVersion): Promise<boolean> {
@@ -123,8 +149,79 @@ export class S3Store implements ObjectStore {
     return !isRefusal(await this.#call(object, { method: 'DELETE', allows }));
   }
 
-  #call({ key, version }: ObjectVersion, wanted: Omit<S3Request, 'key'>): Promise<S3Answer> {
-    const query = { ...wanted.query, ...(version !== '' && { versionId: version }) };
-    return this.#client.call({ ...wanted, key: this.#folder + key, query });
+  get #hasNoIds(): boolean {
+    return this.#listsVersions === false || this.#keepsIds === false;
+  }
+
+  async #page(query: Record<string, string>): Promise<Page> {
+    const ofVersions = this.#listsVersions !== false;
+    let page: Page | undefined;
+    const answer = await this.#client.call({
+      method: 'GET',
+      key: '',
+      query: { ...(ofVersions ? { versions: '' } : { 'list-type': '2' }), ...query },
+      // A store that has listed versions has them, and a listing without them would make every part seem lost.
+      allows: (refusal) => ofVersions && this.#listsVersions !== true && isUnknown(refusal),
+      check: (given) => {
+        page = pageOf(given.body);
+        if (page === undefined && isCut(given, 'List')) throw cutOff(this.#bucket);
+      },
+    });
+    const lacksVersions = ofVersions && (isUnknown(answer) || page?.hasVersions === false);
+    if (lacksVersions && this.#listsVersions !== true) {
+      this.#listsVersions = false;
+      return await this.#page(query);
+    }
+    if (page === undefined || lacksVersions || (page.next && Object.keys(page.next).length === 0))
+      throw s3Error(this.#bucket, 'LIST', answer);
+    this.#listsVersions = ofVersions;
+    return page;
+  }
+
+  async #versionsOf(key: string): Promise<Listed[]> {
+    const found: Listed[] = [];
+    for await (const each of this.list(key)) if (each.key === key && found.push(each) >= 100) break;
+    return found;
+  }
+
+  /**
+   * Finds the object of a PUT whose answer was lost. A second one would be locked and billed too. Where the provider
+   * encrypts, it would also get another ETag, and so look like the work of an intruder.
+   */
+  async #arrived(key: string, content: Content): Promise<S3Answer | undefined> {
+    try {
+      const [latest] = await this.#versionsOf(key);
+      if (latest === undefined || latest.isMarker || latest.bytes !== bytesOf(content)) return undefined;
+      // Encrypted objects differ from their first bytes on.
+      for await (const chunk of content) {
+        const head = chunk.subarray(0, 4096);
+        if (head.length === 0) continue;
+        if (!head.equals(await this.get(latest, 0, head.length))) return undefined;
+        break;
+      }
+      return { status: 200, headers: { 'x-amz-version-id': latest.version }, body: Buffer.alloc(0) };
+    } catch (error) {
+      if (toErrorInfo(error).kind === 'unreachable') throw error;
+      return undefined;
+    }
+  }
+
+  async #call({ key, version }: ObjectVersion, wanted: Omit<S3Request, 'key'>): Promise<S3Answer> {
+    const ask = (more: object, allows: S3Request['allows']): Promise<S3Answer> =>
+      this.#client.call({
+        ...wanted,
+        key: this.#folder + key,
+        query: { ...wanted.query, ...more },
+        ...(allows && { allows }),
+      });
+    // Earlier releases have stored the IDs that such a store has made up.
+    if (version === '' || this.#hasNoIds) return await ask({}, undefined);
+    // R2 knows no such parameter. With versions, a deletion without it would hide the object instead.
+    const mayLack = wanted.query === undefined && (this.#listsVersions === undefined || version === 'null');
+    const answer = await ask(
+      { versionId: version },
+      (refusal) => (mayLack && isUnknown(refusal)) || wanted.allows?.(refusal) === true,
+    );
+    return mayLack && isUnknown(answer) ? await ask({}, undefined) : answer;
   }
 }

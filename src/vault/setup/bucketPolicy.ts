@@ -1,8 +1,11 @@
+import { typedBucketAddress } from '../../contract/backups/bucketAddress.ts';
 import { type VaultRetention } from '../../contract/backups/vault.ts';
 
+export type KeyUse = VaultRetention | 'reading' | 'watching';
+
 /** The least that an access key needs, as a policy of IAM. With a retention, it is for copying. */
-export function bucketPolicy(address: string, use: VaultRetention | 'reading' | 'watching'): string {
-  const [bucket, ...folders] = address.split('/').slice(3).filter(Boolean);
+export function bucketPolicy(address: string, use: KeyUse, isCapped = true): string {
+  const [bucket, ...folders] = typedBucketAddress(address).split('/').slice(3).filter(Boolean);
   const arn = `arn:aws:s3:::${bucket ?? 'BUCKET'}`;
   const objects = [arn, ...folders, '*'].join('/');
   const retention = typeof use === 'string' ? undefined : use;
@@ -21,8 +24,13 @@ export function bucketPolicy(address: string, use: VaultRetention | 'reading' | 
       ...(retention === undefined ? [] : writing),
     ]),
   ];
+  // These plain lists tell which objects a copy needs, and nothing of its content.
+  if (use === 'watching')
+    statements.push(
+      statement('Allow', [arn, ...folders, 'data/*/needs.*'].join('/'), ['GetObject', 'GetObjectVersion']),
+    );
   // An intruder could otherwise lock rubbish for years. Dates are rounded up by ten days at most.
-  if (retention !== undefined)
+  if (retention !== undefined && isCapped)
     statements.push({
       ...statement('Deny', objects, ['PutObjectRetention']),
       Condition: {

@@ -115,6 +115,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/backup/targets/vault/stores/destroyAll.ts': [1, 'temporary'],
     'src/host/backup/targets/vault/stores/folderStore.ts': [5, 'vaultMarker', 'vaultLock'],
     'src/host/backup/targets/vault/stores/probeLock.ts': [3, 'temporary'],
+    'src/host/backup/targets/vault/stores/trialStore.ts': [1, 'temporary'],
     'src/host/backup/worker/thenPrune.ts': [1, 'indirect'],
     'src/host/backup/worker/workProcess.ts': [1, 'foreign'],
     'src/host/copies/rememberedAutostart.ts': [1, 'autostart'],

@@ -33,6 +33,7 @@ import {
   saveVault,
   vaultNames,
 } from '../targets/vault/settings.ts';
+import { trialCopy } from '../targets/vault/trialCopy.ts';
 
 // Loaded only for work on a vault, since backups need no ciphers.
 
@@ -84,6 +85,8 @@ export async function setVaultSettings(
     otherFlaw,
   );
   plan.logins = logins?.refused ?? logins?.untried;
+  if (plan.mode !== 'read-only')
+    await trialCopy({ ...settings, place: shownPlace(place.address), store }, host, signal);
   if (wanted.from !== undefined && plan.mode !== 'read-only')
     plan.estimate = await estimateCopies(await openForReading(storage, wanted.from), host, store, plan);
   if (plan.estimate !== undefined) plan.estimate.free = await store.free?.();

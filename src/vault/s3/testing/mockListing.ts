@@ -38,7 +38,8 @@ export function mockListing(objects: MockObjects, query: URLSearchParams, habits
       isPast = version === afterVersion;
       continue;
     }
-    if ((!ofVersions && (!isLatest || isMarker)) || (isFlat && key.includes('/', prefix.length))) continue;
+    const isBelow = key.includes('/', (key.startsWith(prefix) ? prefix : scanned).length);
+    if ((!ofVersions && (!isLatest || isMarker)) || (isFlat && isBelow)) continue;
     isTruncated = seen++ === most;
     if (isTruncated) break;
     last = object;

@@ -12,6 +12,8 @@ import {
 import { type AddFlags } from './vaultAdd.ts';
 import { type WatchFlags } from './vaultWatch.ts';
 
+type PolicyFlags = VaultRetention & { for: 'copying' | 'reading' | 'watching'; cap: boolean };
+
 /** Backups do not load the ciphers. */
 const actions = () => import('./vaultActions.ts');
 
@@ -58,12 +60,13 @@ export function addVaultCommands(backup: Command, context: BackupContext & HostC
     )
     .option('--days <count>', 'as for "add"', toNumber, 30)
     .option('--months <count>', 'as for "add"', toNumber, 0)
-    .action((address: string, flags: VaultRetention & { for: 'copying' | 'reading' | 'watching' }) =>
+    .option('--no-cap', 'leave out the rule that forbids longer locks, for a store that misreads it')
+    .action((address: string, flags: PolicyFlags) =>
       answer(
         context,
         {},
         undefined,
-        bucketPolicy(address, flags.for === 'copying' ? flags : flags.for).split('\n'),
+        bucketPolicy(address, flags.for === 'copying' ? flags : flags.for, flags.cap).split('\n'),
       ),
     );
   vault

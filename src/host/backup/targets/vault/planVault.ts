@@ -1,3 +1,4 @@
+import { regionIn, typedBucketAddress } from '../../../../contract/backups/bucketAddress.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import {
   type Exposure,
@@ -23,14 +24,16 @@ import { probeLock } from './stores/probeLock.ts';
 const usualRetention = { days: 30, months: 0 };
 
 /** The store that an admin means. Secrets are kept only for the server that they were given for. */
-export function wantedStore({ store: given }: Pick<WantedVault, 'store'>, before?: VaultStore): VaultStore {
-  const kind = storeKindOf(given.address);
+export function wantedStore({ store: typed }: Pick<WantedVault, 'store'>, before?: VaultStore): VaultStore {
+  const kind = storeKindOf(typed.address);
+  const isKept = kind !== 's3' || typed.address === before?.address;
+  const given = isKept ? typed : { ...typed, address: typedBucketAddress(typed.address) };
   const isSame = before !== undefined && shownPlace(before.address) === given.address.replace(/\/+$/, '');
   const changes = Object.entries(given).flatMap(([field, value]) =>
     value === undefined ? [] : [[field, value || undefined]],
   );
   const read = vaultStoreSchema.safeParse({
-    region: 'us-east-1',
+    region: regionIn(given.address) ?? 'us-east-1',
     accessKey: '',
     secretKey: '',
     ...(isSame && before),

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { toErrorInfo } from '../../../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { dayMs, hourMs } from '../../../../../util/units.ts';
 import { probesFolder } from '../../../../../vault/names.ts';
 import type { ObjectStore, ObjectVersion } from '../../../../../vault/objectStore.ts';
@@ -31,11 +31,16 @@ export async function probeLock(store: ObjectStore): Promise<string | undefined>
       (found) => found.equals(content),
       (error: unknown) => (isDamage(error) ? false : Promise.reject(error)),
     );
+  const isDated = (await store.lockedUntil(object)) > 0;
   await store.remove(object);
+  // Garage takes the request for a lock, and ignores it.
+  if (!isDated && !(await isIntact())) return 'it has no object lock';
   if (!(await isIntact())) return 'it has deleted a locked object';
   await store.setLock(object, now + hourMs);
   if ((await store.lockedUntil(object)) < lockUntil) return 'it does not keep the date of a lock';
-  await store.setLock(object, lockUntil + hourMs);
+  await store.setLock(object, lockUntil + hourMs, (cause) => {
+    throw mayNotExtend(cause);
+  });
   if ((await store.lockedUntil(object)) <= lockUntil) return 'it does not extend locks';
   await store.put(key, [randomBytes(64)], { lockUntil }).catch(unlessTaken);
   await store.remove({ key, version: '' });
@@ -44,3 +49,12 @@ export async function probeLock(store: ObjectStore): Promise<string | undefined>
     if (each.key === key && each.version === object.version) return undefined;
   return 'it has let a locked object be hidden';
 }
+
+const mayNotExtend = (cause: string): MinimeError =>
+  new MinimeError({
+    kind: 'not-permitted',
+    message: 'The store locks objects, but this access key may not extend a lock.',
+    cause,
+    remedy:
+      'Allow s3:PutObjectRetention, or writeFileRetentions on Backblaze. If the policy allows it, the store may misread its cap on locks, as OVHcloud does. Then take the policy without the cap: in the dialog, or from "vmcl backup vault policy --no-cap".',
+  });
