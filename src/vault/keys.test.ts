@@ -41,3 +41,33 @@ test('the keys of hosts open each earlier period, and hold nothing of a later on
   );
   await fc.assert(property, { numRuns: 30 });
 });
+
+const body = key.slice(16);
+
+test.each([
+  ['without its prefix', body],
+  ['from the 1 on', `1${body}`],
+  ['without the 1', `AGE-SECRET-KEY-${body}`],
+  ['with spaces in the prefix, and an l for its 1', `age secret key l${body}`],
+  ['in groups with hyphens', key.slice(0, 16) + body.replace(/.{4}/g, '$&-')],
+  ['quoted and wrapped', `> "${key.replace(/.{30}/g, '$&\n> ')}".`],
+  ['with O, B and I', key.slice(0, 16) + body.replaceAll('0', 'O').replaceAll('8', 'B').replaceAll('L', 'I')],
+  ['with Cyrillic letters', key.replaceAll('A', '\u0410').replaceAll('E', '\u0415')],
+])('the key may be copied from paper %s', (_how, typed) => {
+  expect(typedSheetKey(typed)).toBe(key);
+});
+
+test('the refusal of a key says where to look', () => {
+  const causeOf = (typed: string) => {
+    try {
+      return typedSheetKey(key.slice(0, 16) + typed);
+    } catch (error) {
+      return error.info.cause;
+    }
+  };
+  expect(causeOf(body.slice(0, 9) + (body[9] === 'Q' ? 'P' : 'Q') + body.slice(10))).toContain(
+    'Character 10 ',
+  );
+  expect(causeOf(body.replace(/(.)(?!\1)(.)/, '$2$1'))).toContain('swapped');
+  expect(causeOf(body.slice(0, -1))).toContain('57 characters');
+});

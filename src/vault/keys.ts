@@ -1,7 +1,8 @@
 import { createHmac, randomBytes, webcrypto } from 'node:crypto';
 import { bech32 } from '@scure/base';
 import { identityToRecipient } from 'age-encryption';
-import { sheetKeyIn, type VaultKeys } from '../contract/backups/vault.ts';
+import { sheetCharactersIn, sheetKeyIn, sheetKeyLength } from '../contract/backups/typedFromPaper.ts';
+import { type VaultKeys } from '../contract/backups/vault.ts';
 import { MinimeError } from '../contract/errors.ts';
 
 const prefix = 'age-secret-key-';
@@ -17,16 +18,38 @@ process.emitWarning = (...given: unknown[]): void => {
 
 export const newSheetKey = (): string => identityOf(randomBytes(32));
 
-/** Accepts any case, spaces anywhere, and the whole sheet. Its checksum finds every key with up to four wrong characters. */
+const isSheetKey = (key: string): boolean => {
+  const decoded = bech32.decodeUnsafe(key);
+  return decoded?.prefix === prefix && decoded.words.length === 52;
+};
+
+/** Takes the key as people copy it from paper, and the whole sheet. Its checksum finds every key with up to four wrong characters. */
 export function typedSheetKey(typed: string): string {
   const key = sheetKeyIn(typed);
-  const decoded = bech32.decodeUnsafe(key);
-  if (decoded?.prefix === prefix && decoded.words.length === 52) return key;
+  if (isSheetKey(key)) return key;
   throw new MinimeError({
     kind: 'invalid-input',
     message: 'The key of the recovery sheet is mistyped.',
+    cause: mistakeIn(key, sheetCharactersIn(typed).length),
     remedy: 'It begins with AGE-SECRET-KEY-1, and 58 characters follow. None of these is 1, B, I or O.',
   });
+}
+
+/** Says where to look, and corrects nothing: the sheet of another vault must not become a key by guessing. */
+function mistakeIn(key: string, length: number): string | undefined {
+  const start = key.length - sheetKeyLength;
+  for (let at = start; key !== '' && at < key.length; at++) {
+    const [before, place] = [key.slice(0, at), at - start + 1];
+    if (
+      Array.from('QPZRY9X8GF2TVDW0S3JN54KHCE6MUA7L').some((char) =>
+        isSheetKey(before + char + key.slice(at + 1)),
+      )
+    )
+      return `Character ${place} of the 58 seems to be wrong.`;
+    if (isSheetKey(before + key.charAt(at + 1) + key.charAt(at) + key.slice(at + 2)))
+      return `Characters ${place} and ${place + 1} of the 58 seem to be swapped.`;
+  }
+  return length === 0 || length === sheetKeyLength ? undefined : `It has ${length} characters instead of 58.`;
 }
 
 export const recipientOf = (identity: string): Promise<string> => identityToRecipient(identity);
@@ -37,6 +60,8 @@ const pathOf = (period: number): string[] => Array.from(period.toString(2).padSt
 const derive = (node: Buffer, steps: readonly string[]): Buffer =>
   steps.reduce((key, step) => createHmac('sha256', key).update(step).digest(), node);
 
+// The sheet's key is longer than a block of SHA-256, so HMAC takes its SHA-256 instead. That hash is therefore the root of all
+// keys: never store or show it, not even as a fingerprint of the sheet.
 export async function keysForHosts(sheetKey: string, period: number): Promise<VaultKeys> {
   const path = pathOf(period);
   const earlier = path.flatMap((bit, depth) => (bit === '1' ? [[...path.slice(0, depth), '0']] : []));

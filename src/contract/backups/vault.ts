@@ -3,6 +3,8 @@ import { folderSchema } from '../folder.ts';
 import { addressProblem } from './bucketAddress.ts';
 import { isMachinePlace, parseMachinePlace } from './machinePlace.ts';
 
+export { fingerprintLength, fingerprintsIn, sheetKeyIn } from './typedFromPaper.ts';
+
 /** A vault holds encrypted, locked copies of restore points. Its place is written `vault://NAME`. */
 
 export const vaultScheme = 'vault://';
@@ -132,20 +134,6 @@ export const vaultViewSchema = z.object({
 });
 export type VaultView = z.infer<typeof vaultViewSchema>;
 
-/** 96 bits of a seal's SHA-256, in hex. */
-export const fingerprintLength = 24;
-/** Takes any text, such as a whole mail, however it was quoted or wrapped. */
-export const fingerprintsIn = (text: string): string[] => [
-  ...new Set(
-    (
-      text
-        .replace(/=\r?\n/g, '')
-        .toLowerCase()
-        .match(/(?<![0-9a-f])[0-9a-f]{24,64}(?![0-9a-f])/g) ?? []
-    ).map((found) => found.slice(0, fingerprintLength)),
-  ),
-];
-
 export const sealViewSchema = z.object({
   /** It stays at least until then. */
   until: z.number(),
@@ -184,12 +172,3 @@ export function typedMoment(typed: string): number | undefined {
     ? time
     : undefined;
 }
-
-/** The key in a text, in any case, and with spaces anywhere. Empty if there is none. */
-export const sheetKeyIn = (typed: string): string =>
-  /AGE-SECRET-KEY-1\w{58}/.exec(
-    typed
-      .replace(/[\s\p{Cf}]/gu, '')
-      .replace(/\p{Pd}/gu, '-')
-      .toUpperCase(),
-  )?.[0] ?? '';

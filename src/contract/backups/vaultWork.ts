@@ -48,6 +48,8 @@ export const vaultPlanSchema = vaultViewSchema.extend({
   /** Those that are there, and how many of them may be an intruder's. */
   points: count,
   unproven: count,
+  /** How many fingerprints were given, and how many of them belong to a seal that is there. */
+  fingerprints: z.object({ given: count, matched: count }).optional(),
   hasNewKeys: z.boolean(),
   keepsLonger: z.boolean().optional(),
   /** The address that it had until now. */

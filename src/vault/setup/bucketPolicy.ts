@@ -1,10 +1,16 @@
 import { typedBucketAddress } from '../../contract/backups/bucketAddress.ts';
 import { type VaultRetention } from '../../contract/backups/vault.ts';
+import { type Provider, providerAt } from './providers.ts';
 
 export type KeyUse = VaultRetention | 'reading' | 'watching';
 
 /** The least that an access key needs, as a policy of IAM. With a retention, it is for copying. */
-export function bucketPolicy(address: string, use: KeyUse, isCapped = true): string {
+export function bucketPolicy(
+  address: string,
+  use: KeyUse,
+  isCapped = true,
+  provider: Provider | undefined = providerAt(address),
+): string {
   const [bucket, ...folders] = typedBucketAddress(address).split('/').slice(3).filter(Boolean);
   const arn = `arn:aws:s3:::${bucket ?? 'BUCKET'}`;
   const objects = [arn, ...folders, '*'].join('/');
@@ -13,7 +19,9 @@ export function bucketPolicy(address: string, use: KeyUse, isCapped = true): str
   const writing = ['PutObject', 'PutObjectRetention', 'DeleteObject', 'DeleteObjectVersion'];
   const statement = (effect: string, resource: string, actions: string[]): object => ({
     Effect: effect,
-    Action: actions.map((action) => `s3:${action}`),
+    Action: actions
+      .filter((action) => provider?.lacks?.includes(action) !== true)
+      .map((action) => `s3:${action}`),
     Resource: resource,
   });
   const statements = [
@@ -30,7 +38,7 @@ export function bucketPolicy(address: string, use: KeyUse, isCapped = true): str
       statement('Allow', [arn, ...folders, 'data/*/needs.*'].join('/'), ['GetObject', 'GetObjectVersion']),
     );
   // An intruder could otherwise lock rubbish for years. Dates are rounded up by ten days at most.
-  if (retention !== undefined && isCapped)
+  if (retention !== undefined && isCapped && provider?.policy !== 'uncapped')
     statements.push({
       ...statement('Deny', objects, ['PutObjectRetention']),
       Condition: {

@@ -23,10 +23,20 @@ export function vaultPlanText(plan: VaultPlan): string[] {
       : [
           `${unproven} of them may be the intruder's. The fingerprints in a backup summary from before the intrusion prove those that are not.`,
         ]),
+    ...matches(plan),
   ];
   return mode === 'read-only'
     ? found
     : [...found, ...consequences(plan), ...costs(plan), ...lackOfRoom(plan)];
+}
+
+function matches({ fingerprints }: VaultPlan): string[] {
+  if (fingerprints === undefined) return [];
+  const { given, matched } = fingerprints;
+  const found = `Fingerprints that match a copy in this vault: ${matched} of ${given}.`;
+  return [
+    matched > 0 ? found : `${found} Take a summary that names this vault, and whose copies have not expired.`,
+  ];
 }
 
 function consequences({

@@ -15,6 +15,7 @@ import { replicaStates } from './replicaStates.ts';
 import { replicas } from './replicas.ts';
 import { routine } from './routine.ts';
 import { starts } from './starts.ts';
+import { storeHabits } from './storeHabits.ts';
 import { stores } from './stores.ts';
 import { vaultLogins } from './vaultLogins.ts';
 import { verification } from './verification.ts';
@@ -37,6 +38,7 @@ const changes: Mutation[] = [
   ...protection,
   ...verification,
   ...locks,
+  ...storeHabits,
   ...vaultLogins,
   ...allIsWell,
   ...routine,

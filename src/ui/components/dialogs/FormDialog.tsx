@@ -1,5 +1,6 @@
 import { Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { type ReactNode, useEffect, useId } from 'react';
+import { focusWrongNumber } from '../fields/wrongNumber.ts';
 import { ErrorNotice } from '../findings/ErrorNotice.tsx';
 import { texts } from '../texts.ts';
 import { useAction } from '../useAction.ts';
@@ -57,7 +58,7 @@ export function FormDialog(props: FormDialogProps) {
           id={formId}
           onSubmit={(event) => {
             event.preventDefault();
-            if (!isDisabled && !pending) void run();
+            if (!isDisabled && !pending && !focusWrongNumber(event.currentTarget)) void run();
           }}
         >
           {children}

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { type VaultRetention, vaultNameOf } from '../../../../contract/backups/vault.ts';
 import { bucketPolicy } from '../../../../vault/setup/bucketPolicy.ts';
+import { providerAt, providerFacts } from '../../../../vault/setup/providers.ts';
 import {
   answer,
   type BackupContext,
@@ -19,9 +20,26 @@ const actions = () => import('./vaultActions.ts');
 
 const withBucket = (command: Command): Command =>
   command
-    .option('--region <name>', 'the region of the bucket; at first us-east-1')
+    .option('--region <name>', 'the region of the bucket; at first that in the address, or us-east-1')
     .option('--certificate <file>', 'trust this certificate of the server, or of its CA')
-    .option('--secrets <file>', 'read the JSON from this file');
+    .option(
+      '--secrets <file>',
+      'read the JSON, the recovery sheet or the key file of a provider from this file; may be repeated',
+      (file: string, others: string[] | undefined) => [...(others ?? []), file],
+    );
+
+/** The advice goes to standard error, since the output may go straight to the provider. */
+function printPolicy(context: HostContext, address: string, flags: PolicyFlags): void {
+  const provider = providerAt(address);
+  if (provider !== undefined) {
+    const { key, cap, source } = providerFacts(provider, flags.cap);
+    const unfit = provider.policy === 'none' && `This policy does not fit ${provider.name}.`;
+    const advice = [unfit, key, flags.for === 'copying' && cap, source];
+    context.terminal.error.write(`${advice.filter(Boolean).join(' ')}\n`);
+  }
+  const policy = bucketPolicy(address, flags.for === 'copying' ? flags : flags.for, flags.cap);
+  answer(context, {}, undefined, policy.split('\n'));
+}
 
 /** `vmcl backup vault …` */
 export function addVaultCommands(backup: Command, context: BackupContext & HostContext): void {
@@ -61,14 +79,7 @@ export function addVaultCommands(backup: Command, context: BackupContext & HostC
     .option('--days <count>', 'as for "add"', toNumber, 30)
     .option('--months <count>', 'as for "add"', toNumber, 0)
     .option('--no-cap', 'leave out the rule that forbids longer locks, for a store that misreads it')
-    .action((address: string, flags: PolicyFlags) =>
-      answer(
-        context,
-        {},
-        undefined,
-        bucketPolicy(address, flags.for === 'copying' ? flags : flags.for, flags.cap).split('\n'),
-      ),
-    );
+    .action((address: string, flags: PolicyFlags) => printPolicy(context, address, flags));
   vault
     .command('list')
     .description('the vaults of this site')

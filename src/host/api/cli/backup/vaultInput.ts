@@ -1,23 +1,21 @@
 import { createReadStream } from 'node:fs';
-import { z } from 'zod';
+import { regionIn, typedBucketAddress } from '../../../../contract/backups/bucketAddress.ts';
 import { type WantedVault } from '../../../../contract/backups/vaultWork.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { limits } from '../../../../contract/limits.ts';
-import { decodeTyped, readInput, readTypedJson } from '../typedJson.ts';
+import { decodeTyped, readInput } from '../typedJson.ts';
 import { type HostContext, type JsonFlag } from './context.ts';
+import { type Secrets, secretsIn } from './keyFiles.ts';
 
 export interface BucketFlags extends JsonFlag {
   region?: string;
   certificate?: string;
-  secrets?: string;
+  secrets?: string | string[];
 }
 
-/** Not among the arguments, which every user can read. */
-const secretsSchema = z
-  .object({ sheetKey: z.string(), accessKey: z.string(), secretKey: z.string(), proxy: z.string() })
-  .partial();
+/** They are not among the arguments, which every user can read. */
 const secretsForm =
-  'Give JSON with those that are needed: {"sheetKey": "AGE-SECRET-KEY-1…", "accessKey": "…", "secretKey": "…", "proxy": "http://…"}.';
+  'Give JSON with those that are needed: {"sheetKey": "AGE-SECRET-KEY-1…", "accessKey": "…", "secretKey": "…", "proxy": "http://…"}. The recovery sheet and the key file of a provider work too.';
 
 export const invalidOption = (message: string, remedy?: string): MinimeError =>
   new MinimeError({ kind: 'invalid-input', message, remedy });
@@ -42,11 +40,20 @@ export async function readAccess(
   const certificate = flags.certificate && (await readGivenText(flags.certificate));
   if (flags.secrets === undefined && 'isTTY' in terminal.input)
     terminal.error.write(`${secretsForm} End with Ctrl-D.\n`);
-  const typed = await (flags.secrets === undefined
-    ? readInput(terminal.input, limits.vaultInput, secretsForm)
-    : readGiven(flags.secrets));
-  const secrets = readTypedJson(typed.toString().trim() === '' ? Buffer.from('{}') : typed, secretsSchema);
-  if ('problem' in secrets) throw invalidOption(secrets.problem, secretsForm);
-  const { sheetKey, ...access } = secrets.value;
-  return { store: { address, region: flags.region, certificate, ...access }, sheetKey };
+  const files = [flags.secrets ?? []].flat();
+  const secrets: Secrets = {};
+  for (const file of files.length === 0 ? [undefined] : files) {
+    const read = secretsIn(
+      await (file === undefined
+        ? readInput(terminal.input, limits.vaultInput, secretsForm)
+        : readGiven(file)),
+    );
+    if ('problem' in read)
+      throw invalidOption(files.length > 1 ? `${file}: ${read.problem}` : read.problem, secretsForm);
+    Object.assign(secrets, read.value);
+  }
+  const { sheetKey, region, ...access } = secrets;
+  // The region in a profile is only its default, and the name of a provider's server knows better.
+  const told = region && (regionIn(typedBucketAddress(address)) ?? region);
+  return { store: { address, region: flags.region ?? told, certificate, ...access }, sheetKey };
 }

@@ -15,7 +15,7 @@ import { sealsFolder } from '../../../../vault/names.ts';
 import { type ObjectStore } from '../../../../vault/objectStore.ts';
 import { vaultModeTexts } from '../../../../vault/setup/vaultPlanText.ts';
 import { vmsIn } from './catalog/catalog.ts';
-import { isExposed, lockDate, pointsIn, provenIn, type Seals } from './catalog/chains.ts';
+import { isExposed, lockDate, pointsIn, provenIn, type Seals, shortFingerprint } from './catalog/chains.ts';
 import { cachedCatalog } from './catalog/knownSeals.ts';
 import { type Vault, type VaultSettings, viewOfVault } from './catalog/vault.ts';
 import { periodOf } from './format/signed.ts';
@@ -122,6 +122,10 @@ export async function planVault(
     const proven = provenIn(seals, settings);
     return pointsIn(seals).filter((seal) => !proven.has(seal));
   });
+  const given = new Set(wanted.proofs);
+  const matched = all.flatMap((seals) =>
+    [...seals.values()].filter((seal) => given.has(shortFingerprint(seal))),
+  );
   const plan = {
     ...viewOfVault(settings),
     flaw,
@@ -133,6 +137,7 @@ export async function planVault(
     hasNewKeys,
     points: all.flatMap(pointsIn).length,
     unproven: unproven.length,
+    ...(given.size > 0 && { fingerprints: { given: given.size, matched: matched.length } }),
     until: lockDate(retention, now),
     monthlyUntil: lockDate(retention, now, true),
     keepsLonger: before !== undefined && (retention.days > days || retention.months > months),

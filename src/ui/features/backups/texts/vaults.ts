@@ -1,6 +1,7 @@
 import { type VaultRetention } from '../../../../contract/backups/vault.ts';
 import { type SpareDisk } from '../../../../contract/backups/vaultWork.ts';
 import { count, formatBytes } from '../../../../util/words.ts';
+import { type Provider } from '../../../../vault/setup/providers.ts';
 
 export const vaults = {
   title: 'Vaults',
@@ -50,10 +51,6 @@ export const vaultDialog = {
   back: 'Change the settings',
   where: 'Where',
   places: {
-    aws: 'Amazon S3',
-    b2: 'Backblaze B2',
-    wasabi: 'Wasabi',
-    hetzner: 'Hetzner Object Storage',
     s3: 'Another S3 server',
     machine: 'A Linux machine, over SSH',
     usb: 'USB disks in turn',
@@ -77,7 +74,9 @@ export const vaultDialog = {
   stays: 'Empty: it stays as it is.',
   permissions: 'The least permissions of that key',
   copyPolicy: 'Copy the policy',
-  b2: 'On Backblaze, limit the key to the bucket, with listFiles, readFiles, writeFiles, deleteFiles, readFileRetentions and writeFileRetentions.',
+  uncapped: 'Leave out the cap on locks',
+  uncappedHelp: 'For a store that refuses the policy, or then extends no lock.',
+  facts: ({ locks, billed }: Provider) => `Object lock: ${locks} Billed: ${billed}`,
   network: 'Proxy and certificate',
   proxy: 'Proxy',
   proxyHelp: 'Optional: http://USER:PASSWORD@SERVER:PORT',

@@ -1,6 +1,5 @@
 import { ExpandableSection } from '@patternfly/react-core';
 import { type ReactNode, useState } from 'react';
-import { CopyButton } from '../../../components/CopyButton.tsx';
 import { LongTextField } from '../../../components/fields/LongTextField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { texts } from '../texts/index.ts';
@@ -9,23 +8,15 @@ import { type AccessForm, type VaultFieldsProps } from './vaultForm.ts';
 const words = texts.vaultDialog;
 
 interface AccessFieldsProps extends VaultFieldsProps<AccessForm> {
-  policy: string;
-  policyNote?: string | undefined;
+  /** How to make the key. */
+  advice: ReactNode;
   /** True if empty fields keep what is stored. */
   isKnown: boolean;
   children?: ReactNode;
 }
 
 /** How a bucket is reached. */
-export function AccessFields({
-  form,
-  problems,
-  change,
-  policy,
-  policyNote,
-  isKnown,
-  children,
-}: AccessFieldsProps) {
+export function AccessFields({ form, problems, change, advice, isKnown, children }: AccessFieldsProps) {
   const [showsNetwork, setShowsNetwork] = useState(false);
   const need = isKnown ? { help: words.stays } : { isRequired: true };
   return (
@@ -47,14 +38,7 @@ export function AccessFields({
           onChange={(secretKey) => change({ secretKey })}
         />
       </div>
-      <ExpandableSection toggleText={words.permissions}>
-        {policyNote ?? (
-          <>
-            <CopyButton text={policy} label={words.copyPolicy} />
-            <pre className="mm-code">{policy}</pre>
-          </>
-        )}
-      </ExpandableSection>
+      <ExpandableSection toggleText={words.permissions}>{advice}</ExpandableSection>
       <ExpandableSection
         toggleText={words.network}
         isExpanded={showsNetwork || (problems.proxy ?? problems.certificate) !== undefined}

@@ -1,8 +1,9 @@
 import { Button, FormGroup } from '@patternfly/react-core';
 import { useId, useState } from 'react';
+import { regionIn, typedBucketAddress } from '../../../../contract/backups/bucketAddress.ts';
 import { usbAddress, usbDisksOf } from '../../../../contract/backups/vault.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
-import { bucketPolicy } from '../../../../vault/setup/bucketPolicy.ts';
+import { providerAt, providerFacts, providerNamed, providers } from '../../../../vault/setup/providers.ts';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
@@ -12,9 +13,14 @@ import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { FolderField } from '../../kvm-place/FolderField.tsx';
 import { texts } from '../texts/index.ts';
 import { AccessFields } from './AccessFields.tsx';
-import { addressOfForm, kindOfForm, providers, type VaultFieldsProps, type VaultForm } from './vaultForm.ts';
+import { KeyAdvice } from './KeyAdvice.tsx';
+import { addressOfForm, kindOfForm, type VaultFieldsProps, type VaultForm } from './vaultForm.ts';
 
 const words = texts.vaultDialog;
+const places = [
+  ...Object.entries(providers).map(([id, { name }]) => [id, name] as const),
+  ...Object.entries(words.places),
+];
 
 /** Where a vault is. */
 export function StoreFields({
@@ -27,29 +33,42 @@ export function StoreFields({
   const hostId = useConsole(selectClusters).find((each) => each.id === clusterId)?.viewFrom.id ?? '';
   const AddressField = kind === 'folder' ? FolderField : TextField;
   const choose = (place: VaultForm['place']): void =>
-    change({ place, address: '', node: undefined, region: providers[place]?.region ?? 'us-east-1' });
+    change({
+      place,
+      address: '',
+      node: undefined,
+      region: providerNamed(place)?.server?.region ?? 'us-east-1',
+    });
+  const chosen = providerNamed(form.place);
+  const provider = kind === 's3' ? (providerAt(addressOfForm(form)) ?? chosen) : undefined;
+  const regionOf = (typed: string): string => regionIn(typedBucketAddress(typed)) ?? form.region;
   return (
     <>
       {isKnown ? null : (
         <SelectField<string>
           label={words.where}
           value={form.place}
-          options={Object.entries(words.places)}
+          options={places}
           onChange={(place) => choose(place as VaultForm['place'])}
         />
+      )}
+      {provider === undefined ? null : (
+        <p className="mm-dim">
+          {words.facts(provider)} {providerFacts(provider).source}
+        </p>
       )}
       {kind === 'usb' ? (
         <UsbDisks clusterId={clusterId} {...fields} />
       ) : (
         <div className={kind === 's3' ? 'mm-pair-of-fields' : ''}>
-          {form.place in providers ? (
+          {chosen?.server !== undefined ? (
             <TextField
               label={words.bucket}
               isRequired
               help={words.bucketHelp}
               value={form.bucket}
               problem={problems.address && words.badBucket}
-              onChange={(bucket) => change({ bucket })}
+              onChange={(bucket) => change({ bucket, region: regionOf(bucket) })}
             />
           ) : (
             <AddressField
@@ -60,7 +79,7 @@ export function StoreFields({
               help={words.addressHelp[kind]}
               value={form.address}
               problem={problems.address}
-              onChange={(address) => change({ address })}
+              onChange={(address) => change({ address, region: regionOf(address) })}
             />
           )}
           {kind === 's3' ? (
@@ -78,8 +97,13 @@ export function StoreFields({
         <AccessFields
           {...fields}
           isKnown={isKnown}
-          policy={bucketPolicy(addressOfForm(form), form.isReadOnly ? 'reading' : form)}
-          policyNote={form.place === 'b2' ? words.b2 : undefined}
+          advice={
+            <KeyAdvice
+              address={addressOfForm(form)}
+              use={form.isReadOnly ? 'reading' : form}
+              provider={provider}
+            />
+          }
         >
           {isKnown ? (
             <Checkbox

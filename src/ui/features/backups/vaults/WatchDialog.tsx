@@ -4,12 +4,13 @@ import { bucketSchema, type VaultView } from '../../../../contract/backups/vault
 import { type WatchedVault } from '../../../../contract/console-api/calls/vaultCalls.ts';
 import { type BackupRow } from '../../../../health/site/backups.ts';
 import { dayMs } from '../../../../util/units.ts';
-import { bucketPolicy } from '../../../../vault/setup/bucketPolicy.ts';
+import { providerAt } from '../../../../vault/setup/providers.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { Checkbox } from '../../../components/fields/Checkbox.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/index.ts';
 import { AccessFields } from './AccessFields.tsx';
+import { KeyAdvice } from './KeyAdvice.tsx';
 import { noAccess, problemsByField, type VaultProblems } from './vaultForm.ts';
 
 const words = texts.vaultDialog;
@@ -85,7 +86,7 @@ export function WatchDialog({ clusterId, name, vault, copies, jobs, watched, clo
         form={form}
         problems={problems}
         change={(part) => setForm({ ...form, ...part })}
-        policy={bucketPolicy(address, 'watching')}
+        advice={<KeyAdvice address={address} use="watching" provider={providerAt(address)} />}
         isKnown={watched !== undefined}
       />
     </FormDialog>

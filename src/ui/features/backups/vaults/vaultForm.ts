@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { typedBucketAddress } from '../../../../contract/backups/bucketAddress.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import {
   fingerprintsIn,
@@ -11,17 +12,10 @@ import {
   vaultStoreSchema,
 } from '../../../../contract/backups/vault.ts';
 import { type WantedVault } from '../../../../contract/backups/vaultWork.ts';
+import { type ProviderId, providerAt, providerNamed } from '../../../../vault/setup/providers.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.vaultDialog;
-
-/** The servers of providers, by their own manuals, with a region as an example. */
-export const providers: Partial<Record<VaultForm['place'], { server: string; region: string }>> = {
-  aws: { server: 's3.REGION.amazonaws.com', region: 'eu-central-1' },
-  b2: { server: 's3.REGION.backblazeb2.com', region: 'eu-central-003' },
-  wasabi: { server: 's3.REGION.wasabisys.com', region: 'eu-central-1' },
-  hetzner: { server: 'REGION.your-objectstorage.com', region: 'fsn1' },
-};
 
 export type Purpose = keyof typeof words.titles;
 export type AccessForm = Record<'accessKey' | 'secretKey' | 'proxy' | 'certificate', string>;
@@ -30,7 +24,7 @@ export interface VaultForm
   extends AccessForm,
     VaultRetention,
     Record<'name' | 'bucket' | 'address' | 'region' | 'sheetKey' | 'intruder' | 'proofs', string> {
-  place: keyof typeof words.places;
+  place: ProviderId | keyof typeof words.places;
   /** The host that has a chosen USB disk. */
   node?: string | undefined;
   uploadMbit: number;
@@ -56,7 +50,7 @@ export function vaultFormOf(purpose: Purpose, name: string, vault?: VaultView): 
     place: vault === undefined ? usual : storeKindOf(vault.address),
     bucket: '',
     address: shownPlace(vault?.address ?? ''),
-    region: vault?.region ?? providers[usual]?.region ?? 'us-east-1',
+    region: vault?.region ?? providerNamed(usual)?.server?.region ?? 'us-east-1',
     ...(vault?.retention ?? { days: 30, months: 0 }),
     uploadMbit: vault?.uploadMbit ?? 0,
     usesSheet: purpose === 'open',
@@ -71,9 +65,14 @@ export function vaultFormOf(purpose: Purpose, name: string, vault?: VaultView): 
 export const kindOfForm = ({ place }: VaultForm): VaultStore['kind'] =>
   place === 'machine' || place === 'usb' || place === 'folder' ? place : 's3';
 
-export function addressOfForm({ place, address, region, bucket }: VaultForm): string {
-  const server = providers[place]?.server.replace('REGION', region.trim());
-  return server === undefined ? address.trim() : `https://${server}/${bucket.trim().replace(/^s3:\/\//, '')}`;
+export function addressOfForm(form: VaultForm): string {
+  const { place, address, region, bucket } = form;
+  const server = providerNamed(place)?.server?.name.replace('REGION', region.trim());
+  if (server === undefined) return kindOfForm(form) === 's3' ? typedBucketAddress(address) : address.trim();
+  // Providers show a bucket as an address or an ARN, and people copy that.
+  const pasted = typedBucketAddress(bucket);
+  if (providerAt(pasted) !== undefined || /^https?:/i.test(bucket.trim())) return pasted;
+  return `https://${server}/${bucket.trim().replace(/^(s3:\/\/|arn:aws:s3:::)/, '')}`;
 }
 
 export const problemsByField = (error: z.ZodError | undefined): VaultProblems =>
@@ -106,6 +105,9 @@ export function readVaultForm(
     : vaultNameSchema.safeParse(name).error?.issues[0]?.message;
   const intruder = /^"?none"?$/i.test(form.intruder.trim()) ? ('none' as const) : typedMoment(form.intruder);
   const proofs = fingerprintsIn(form.proofs);
+  // The region is a part of such an address.
+  if (problems.region !== undefined && providerNamed(form.place)?.server !== undefined)
+    delete problems.address;
   if (nameProblem !== undefined) problems.name = nameProblem;
   if (usesSheet && form.sheetKey.trim() === '') problems.sheetKey = words.missing;
   if (usesSheet && intruder === undefined) problems.intruder = words.intruderHelp;
