@@ -78,17 +78,15 @@ test('empty pages without end are given up', async () => {
   await expect(keys()).rejects.toThrow('does not end');
 });
 
-test.each([
-  ['30 million versions on a slow line', 1000, 10_000, 30_000, true],
-  ['one object every ten seconds', 1, 10_000, 30, false],
-  ['full pages for ever', 1000, 1, 100_000, false],
-])('the progress of a listing: %s', (_name, objects, tookMs, pages, isGood) => {
+const listing = (pages: number, objects: number, tookMs: number) => () => {
   const progress = new ListingProgress('b');
-  const list = () => {
-    for (let page = 0; page < pages; page++) progress.note(objects, tookMs, { marker: String(page) });
-  };
-  if (isGood) expect(list).not.toThrow();
-  else expect(list).toThrow('does not end');
+  for (let page = 0; page < pages; page++) progress.note(objects, tookMs, { marker: String(page) });
+};
+
+test('30 million versions are listed on a slow line, but neither a trickle nor full pages go on for ever', () => {
+  expect(listing(30_000, 1000, 10_000)).not.toThrow();
+  expect(listing(30, 1, 10_000)).toThrow('does not end');
+  expect(listing(100_000, 1000, 1)).toThrow('does not end');
 });
 
 test('on a mock of Storj, the README is found without a walk through the bucket', async () => {
@@ -158,4 +156,22 @@ test('a mock that has the bucket in the name of its server has lost no object', 
 test('a range that is ignored is no damage', async () => {
   const { store } = await storeOn(first({ status: 200, body: 'all data' }));
   expect(String(await store.get(object, 4, 8))).toBe('data');
+});
+
+test.each([
+  ['the same content', 'data', 1, true, true],
+  ['other content', 'junk', 1, true, false],
+  ['the same content, for a key that may not read', 'data', 1, false, true],
+  ['the same size an hour later, for such a key', 'junk', 60, false, false],
+])('on a mock of SSE-KMS, a second version with %s', async (_name, content, minutes, mayRead, isEqual) => {
+  const { mock, store } = await storeOn({
+    ...mockProviders['Amazon S3 with SSE-KMS'],
+    before: ({ kind }) => (kind === 'get' && !mayRead ? refusal(403, 'AccessDenied') : undefined),
+  });
+  await store.put('a', [Buffer.from('data')]);
+  mock.options.now = () => Date.now() + minutes * 60_000;
+  await store.put('a', [Buffer.from(content)]);
+  const etags = new Set<string>();
+  for await (const { etag } of store.list('')) etags.add(etag);
+  expect(etags.size).toBe(isEqual ? 1 : 2);
 });

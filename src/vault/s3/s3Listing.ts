@@ -75,7 +75,8 @@ export function pageOf(body: Buffer): Page | undefined {
       else if (length === 4 && xml.startsWith('ETag', open + 1)) object.etag = etagOf(body, xml, start, end);
       else if (length === 12 && xml.startsWith('LastModified', open + 1)) {
         const text = xml.slice(start, end);
-        if (text !== date) [date, time] = [text, Date.parse(text) || Number.POSITIVE_INFINITY];
+        if (text !== date) time = Date.parse(text) || Number.POSITIVE_INFINITY;
+        date = text;
         object.at = time;
       }
     }

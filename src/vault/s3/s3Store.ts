@@ -1,5 +1,7 @@
 import type { Bucket } from '../../contract/backups/vault.ts';
 import { MinimeError, toErrorInfo } from '../../contract/errors.ts';
+import { minuteMs } from '../../util/units.ts';
+import { probesFolder } from '../names.ts';
 import type { Content, Listed, ObjectStore, ObjectVersion, PutOptions } from '../objectStore.ts';
 import { agreedTime, bytesOf, type StoreClock } from '../objectStore.ts';
 import { ListingProgress } from './listingProgress.ts';
@@ -15,6 +17,17 @@ const lacksLocks = (answer: S3Answer): boolean =>
     /^(InvalidRequest|InvalidArgument|InvalidBucketState)$|ObjectLock/.test(codeOf(answer)));
 /** AWS refuses with AccessDenied, MinIO with InvalidRequest, and Versity with MethodNotAllowed. */
 const isRefusal = (answer: S3Answer): boolean => isUnknown(answer) || isPlainNo(answer);
+
+/** A PUT may arrive after we have looked for it and sent it again. Earlier releases did not look at all. */
+const mayRepeat = (one: Listed, other: Listed): boolean =>
+  one.etag !== other.etag &&
+  one.bytes === other.bytes &&
+  !(one.isMarker || other.isMarker || one.key.startsWith(probesFolder)) &&
+  Math.abs(one.at - other.at) < 15 * minuteMs;
+/** In one listing. So many repetitions are no accident. */
+const mostComparisons = 100;
+/** Encrypted objects differ from their first bytes on. */
+const headBytes = 4096;
 
 /** True for XML with this root, or a beginning of it, that lacks its end. */
 function isCut({ body }: S3Answer, root: string): boolean {
@@ -100,6 +113,8 @@ export class S3Store implements ObjectStore {
     // An intruder could choose names that XML cannot hold.
     const query = { prefix: whole, 'encoding-type': 'url', ...(isTopName && { delimiter: '/' }) };
     const progress = new ListingProgress(this.#bucket.address);
+    let previous: Listed | undefined;
+    let comparisons = 0;
     for (let next: Page['next'] = {}; next !== undefined; ) {
       const began = this.#clock.now();
       const page: Page = await this.#page({ ...query, ...next });
@@ -109,6 +124,9 @@ export class S3Store implements ObjectStore {
       for (const each of objects) {
         each.key = each.key.slice(folder.length);
         each.version ||= 'null';
+        if (previous?.key === each.key && mayRepeat(previous, each) && ++comparisons <= mostComparisons)
+          if (await this.#beginAlike(previous, each)) each.etag = previous.etag;
+        previous = each;
         yield each;
       }
     }
@@ -192,9 +210,8 @@ export class S3Store implements ObjectStore {
     try {
       const [latest] = await this.#versionsOf(key);
       if (latest === undefined || latest.isMarker || latest.bytes !== bytesOf(content)) return undefined;
-      // Encrypted objects differ from their first bytes on.
       for await (const chunk of content) {
-        const head = chunk.subarray(0, 4096);
+        const head = chunk.subarray(0, headBytes);
         if (head.length === 0) continue;
         if (!head.equals(await this.get(latest, 0, head.length))) return undefined;
         break;
@@ -203,6 +220,22 @@ export class S3Store implements ObjectStore {
     } catch (error) {
       if (toErrorInfo(error).kind === 'unreachable') throw error;
       return undefined;
+    }
+  }
+
+  /**
+   * Where the provider encrypts, equal content has different ETags. A key that only watches may not compare, and goes by the
+   * size and the time: an intruder would have to overwrite within minutes, and would harm no locked version.
+   */
+  async #beginAlike(one: Listed, other: Listed): Promise<boolean> {
+    const length = Math.min(one.bytes, headBytes);
+    try {
+      return length === 0 || (await this.get(one, 0, length)).equals(await this.get(other, 0, length));
+    } catch (error) {
+      const { kind } = toErrorInfo(error);
+      // An object that an intruder has made unreadable must not end the listing.
+      if (kind === 'unreachable') throw error;
+      return kind === 'not-permitted';
     }
   }
 

@@ -189,7 +189,7 @@ const capTexts: Record<Provider['cap'], string> = {
   'no locks': '',
 };
 
-/** What an admin must know to make a key there. `isCapped`: the policy that he takes has the rule against long locks. */
+/** What an admin must know to make a key there. `isCapped`: the policy in use has the rule against long locks. */
 export function providerFacts(
   provider: Provider | undefined,
   isCapped = true,
@@ -201,6 +201,6 @@ export function providerFacts(
     source:
       provider === undefined || provider.isTried
         ? ''
-        : `This is from the documents of ${provider.name}. Minime was not tried there.`,
+        : `Minime has not been tried with ${provider.name}. These facts are from its documents.`,
   };
 }

@@ -52,6 +52,9 @@ export function NumberField({
         minusBtnAriaLabel={texts.less(label)}
         plusBtnAriaLabel={texts.more(label)}
         widthChars={5}
+        // PatternFly takes a text for zero.
+        minusBtnProps={{ isDisabled: isDisabled || value <= min }}
+        plusBtnProps={{ isDisabled: isDisabled || value >= max }}
         {...(unit === undefined ? {} : { unit })}
         {...(isWrong && {
           validated: 'error',

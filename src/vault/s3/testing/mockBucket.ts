@@ -129,8 +129,9 @@ export class MockBucket {
   }
 
   async #serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { pathname, searchParams: query } = new URL(incoming.url ?? '', 'http://mock');
-    const names = pathname.split('/').slice(this.#habits.isBucketInName === true ? 1 : 2);
+    const [path = '', search] = (incoming.url ?? '').split('?');
+    const query = new URLSearchParams(search);
+    const names = path.split('/').slice(this.#habits.isBucketInName === true ? 1 : 2);
     const key = decodeURIComponent(names.join('/'));
     const chunks: Buffer[] = [];
     for await (const chunk of incoming as AsyncIterable<Buffer>) chunks.push(chunk);

@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { dayMs, hourMs } from '../../../../util/units.ts';
+import { dayMs, hourMs, MiB } from '../../../../util/units.ts';
 import { keysForHosts, newSheetKey } from '../../../../vault/keys.ts';
 import { S3Store } from '../../../../vault/s3/s3Store.ts';
 import { MockBucket, type MockOptions, refusal } from '../../../../vault/s3/testing/mockBucket.ts';
@@ -75,6 +75,26 @@ test.each(['Garage', 'Cloudflare R2'] as const)(
   },
 );
 
+test('on a mock of Garage, a vault works after copies that have stored made-up IDs, as earlier releases did', async () => {
+  const { site, newStore, setUp, copy } = await siteOn(mockProviders.Garage);
+  await setUp();
+  const { store } = site.vault;
+  const put = store.put.bind(store);
+  store.put = async (...given) => ({ ...(await put(...given)), version: randomBytes(8).toString('hex') });
+  // Every part gets its receipt, as in a long copy.
+  let elapsed = 0;
+  site.disks.vda = randomBytes(17 * MiB);
+  site.backUp();
+  await site
+    .copy({ clock: { now: () => site.store.time, elapsed: () => (elapsed += 60_000) } })
+    .catch(() => undefined);
+  site.vault.store = newStore();
+  await site.copy();
+  expect(await restored((await site.stored()).good[0])).toEqual(sumsOf(site.disks));
+  site.store.time += dayMs;
+  expect((await copy()).made).toBe(true);
+});
+
 test('on a mock of OVHcloud, a refused extension is a fault of the key', async () => {
   const { setUp } = await siteOn(mockProviders['OVHcloud with a cap in the policy']);
   await expect(setUp()).rejects.toMatchObject({
@@ -93,6 +113,7 @@ test('on a mock of SSE-KMS, lost answers leave no second versions that would loo
   mock.options.losesAnswer = ({ kind, key }) => kind === 'put' && lost.size < lost.add(key).size;
   await copy();
   expect(lost.size).toBeGreaterThan(2);
+  for (const key of lost) expect(mock.objects.of(key).length).toBeLessThan(2);
   expect(await countTouched(site.vault.store.list(''), site.store.time)).toBe(0);
   expect(await restored((await site.stored()).good[0])).toEqual(sumsOf(site.disks));
 });

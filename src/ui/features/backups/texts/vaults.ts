@@ -76,7 +76,7 @@ export const vaultDialog = {
   copyPolicy: 'Copy the policy',
   uncapped: 'Leave out the cap on locks',
   uncappedHelp: 'For a store that refuses the policy, or then extends no lock.',
-  facts: ({ locks, billed }: Provider) => `Object lock: ${locks} Billed: ${billed}`,
+  facts: ({ locks, billed }: Provider) => [`Object lock: ${locks}`, `Billed: ${billed}`],
   network: 'Proxy and certificate',
   proxy: 'Proxy',
   proxyHelp: 'Optional: http://USER:PASSWORD@SERVER:PORT',

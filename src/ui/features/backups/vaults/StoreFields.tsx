@@ -53,9 +53,11 @@ export function StoreFields({
         />
       )}
       {provider === undefined ? null : (
-        <p className="mm-dim">
-          {words.facts(provider)} {providerFacts(provider).source}
-        </p>
+        <div className="mm-dim">
+          {[...words.facts(provider), providerFacts(provider).source].map((line) => (
+            <div key={line}>{line}</div>
+          ))}
+        </div>
       )}
       {kind === 'usb' ? (
         <UsbDisks clusterId={clusterId} {...fields} />
