@@ -12,6 +12,7 @@ import {
   retentionSchema,
 } from './backup.ts';
 import { pointSummarySchema } from './backupStatus.ts';
+import { diskGapsSchema } from './diskGaps.ts';
 import { storageEncryptionSchema } from './encryption.ts';
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 import { replicaWork } from './replicaWork.ts';
@@ -277,6 +278,8 @@ export const backupWork = {
       /** Latest known name of the VM. */
       name: z.string().optional(),
       points: z.array(pointViewSchema),
+      /** Of a vault: the bytes that it stores of the VM, which a verification of all points downloads. */
+      download: bytes.optional(),
       damaged: z.array(z.object({ name: pointNameSchema, at: z.number(), problem: z.string() })),
     }),
   },
@@ -326,6 +329,8 @@ export const backupWork = {
       notes: z.array(z.string()).optional(),
       /** Why the VM cannot start, if it was not to be started. */
       obstacles: z.array(z.string()).optional(),
+      /** What the disks lack after `pastDamage`. */
+      gaps: z.array(diskGapsSchema).optional(),
     }),
   },
   /** The notes of that restore. Changes nothing. `ofMove`: a move to KVM asks, while the VM still runs on VMware. */
@@ -394,6 +399,8 @@ export const workProgressSchema = z.object({
   read: bytes,
   /** The new restore point is made, and `share` is that of merging the old ones. */
   isMerging: z.boolean().optional(),
+  /** Why the work stands still, in sentences. */
+  waitsFor: z.string().optional(),
 });
 export type WorkProgress = z.infer<typeof workProgressSchema>;
 

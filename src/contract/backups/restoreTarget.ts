@@ -20,6 +20,9 @@ const places = z.array(diskPlaceSchema).max(1000).optional();
 /** True if encrypted disks are to come back without encryption. */
 const decrypt = z.boolean().optional();
 
+/** True if damaged blocks are to become zeros. No VM is started or rolled back then. Releases up to 0.4.1 ignore it. */
+const pastDamage = z.boolean().optional();
+
 const onOtherHost = {
   /** True if the VM is to keep only what it needs to find its disks and its network. */
   basicHardware: z.boolean().optional(),
@@ -40,6 +43,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
    */
   z.object({
     kind: z.literal('in-place'),
+    pastDamage,
     disks: wantedDisks,
     /** Folder for the restored disks. Default: where each disk is now, or was when it was backed up. */
     folder: folderSchema.optional(),
@@ -56,6 +60,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
    */
   z.object({
     kind: z.literal('new-vm'),
+    pastDamage,
     name: vmNameSchema,
     folder: folderSchema.optional(),
     places,
@@ -66,6 +71,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
   /** Writes only the disks, as files in a folder of the host. No VM is created or changed. */
   z.object({
     kind: z.literal('images'),
+    pastDamage,
     disks: wantedDisks,
     folder: folderSchema,
     format: z.enum(diskFormats),
@@ -73,6 +79,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
   /** Creates the VM on a VMware host, in a new folder, and leaves it off. Only for a point that was made on VMware. */
   z.object({
     kind: z.literal('vmware'),
+    pastDamage,
     host: z.string().max(200),
     /** Its name or ID. */
     datastore: z.string().max(1000),

@@ -76,6 +76,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/backup/sources/libvirt/mustReach.ts': [1, 'temporary'],
     'src/host/backup/targets/ownSignatures.ts': [1, 'ownSignature'],
     'src/host/backup/targets/remote/adminLogin.ts': [1, 'temporary'],
+    'src/host/backup/targets/remote/ordinaryLogins.ts': [1, 'temporary'],
     'src/host/backup/targets/remote/reachOverSsh.ts': [2, 'temporary'],
     'src/host/backup/targets/replica/flatImage.ts': [2, 'replicaZones'],
     'src/host/backup/targets/replica/replicaLog.ts': [1, 'replicaLog'],

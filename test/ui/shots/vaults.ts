@@ -20,9 +20,32 @@ const acts: Record<string, (page: Page) => Promise<unknown>> = {
   watch: (page) => click(page, 'Watch: the vault'),
 };
 
-export const vaultShots: Shot[] = Object.entries(acts).map(([name, act]) => ({
+const ofOverview: Shot[] = Object.entries(acts).map(([name, act]) => ({
   name: `backups-vault-${name}`,
   scenario: 'withVaults',
   hash: `#/clusters/${CLUSTER}/backups`,
   act,
 }));
+
+const actsOnPoints: typeof acts = {
+  'verify-all': (page) => click(page, 'Verify all'),
+  'past-damage': async (page) => {
+    await page
+      .getByRole('button', { name: /^Restore / })
+      .first()
+      .click();
+    await page.getByLabel('Go on past damage').check();
+  },
+};
+
+export const vaultShots: Shot[] = [
+  ...ofOverview,
+  ...Object.entries(actsOnPoints).map(
+    ([name, act]): Shot => ({
+      name: `backups-vault-${name}`,
+      scenario: 'withVaults',
+      hash: `#/clusters/${CLUSTER}/backups/off-site/uuid-erp-db`,
+      act,
+    }),
+  ),
+];

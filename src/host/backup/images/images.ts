@@ -57,6 +57,8 @@ export interface Images {
   mustServe?(image: ServedImage): Promise<void>;
   /** Tells where an image may hold anything but zeros. Undefined if that cannot be told here. */
   allocation?(file: ImageFile): Promise<Allocation>;
+  /** See `isSoundImage`. Undefined on embedded hosts, which have only raw images. */
+  isSound?(file: DiskImage): Promise<boolean>;
   open(file: DiskImage, mode: 'r' | 'r+'): Promise<Image>;
   /** See `openStoredImage`. Undefined on embedded hosts, whose images do not build on each other. */
   openChain?(file: ImageFile): Promise<Image>;
@@ -114,6 +116,7 @@ export const qemuImages = (runner: Runner, paceOf: PaceOfPath = async () => unde
     const { client, close } = await serveImage(runner, file, 'r', ['--read-only'], 'base:allocation');
     return { extents: (offset, length) => client.extents(offset, length, 'all'), close };
   },
+  isSound: async (file) => (await import('./soundImage.ts')).isSoundImage(runner, file),
   open: async (file, mode) => pacedImage(await openImage(runner, file, mode), await paceOf(file.path)),
   openChain: async (file) => pacedImage(await openChain(runner, file), await paceOf(file.path)),
   openFolding: async (file) => {

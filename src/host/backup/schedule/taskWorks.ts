@@ -21,6 +21,7 @@ import { policyForFailover } from '../../cluster/policy/policyInForce.ts';
 import { seenGeneration } from '../../copies/order.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import type { Membership } from '../hooks/jobHooks.ts';
+import { gapsText } from '../restore/gaps.ts';
 import { CloningAhead } from './cloningAhead.ts';
 import type { BackedUpVm } from './due.ts';
 import type { BackupMemory } from './memory.ts';
@@ -107,6 +108,13 @@ export class TaskFactory {
           const text = to.kind === 'images' ? imagesText : restoredText;
           const where = to.kind === 'vmware' ? to.host : await nodeNameOf(this.#host);
           const done = [text(restored, where), ...(restored.notes ?? [])].join(' ');
+          if (restored.gaps !== undefined)
+            throw new MinimeError({
+              kind: 'storage',
+              message: `${restored.vm.name} is restored, but not completely.`,
+              cause: gapsText(restored.gaps).join(' '),
+              remedy: [done, ...(restored.obstacles ?? [])].join(' '),
+            });
           if (restored.obstacles === undefined) return done;
           throw cannotStart(restored.vm.name, restored.obstacles, done);
         };

@@ -3,6 +3,7 @@ import type { BackupTask } from '../../../contract/backups/backupStatus.ts';
 import type { WorkProgress } from '../../../contract/backups/backupWork.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { Clock } from '../../ports/clock.ts';
+import { staysText } from '../restore/unfinishedImages.ts';
 import { type Admission } from './admission.ts';
 
 /** `waitsFor`: why the task does not make progress now. */
@@ -196,7 +197,8 @@ export class Tasks {
     onChange('tasks');
     let counted = { at: clock.elapsed(), read: 0 };
     const onProgress = (progress: TaskProgress): void => {
-      if ('waitsFor' in progress) {
+      if (progress.waitsFor !== undefined || !('share' in progress)) {
+        delete entry.task.rate;
         entry.task.waitsFor = progress.waitsFor;
         onChange('tasks');
         return;
@@ -223,7 +225,9 @@ export class Tasks {
       const info = toErrorInfo(error);
       const isCancelled = entry.stop.signal.aborted || info.kind === 'cancelled';
       // A restore that was cancelled too late has replaced the disks all the same, and its error says so.
-      const isNews = entry.task.kind === 'restore' && !['cancelled', 'internal'].includes(info.kind);
+      const isNews =
+        entry.task.kind === 'restore' &&
+        (!['cancelled', 'internal'].includes(info.kind) || info.remedy?.includes(staysText) === true);
       const why = entry.stop.signal.aborted && !isNews ? {} : { error: info };
       this.#end(entry, { state: isCancelled ? 'cancelled' : 'failed', ...why });
     }
@@ -253,6 +257,9 @@ const interrupted = (task: BackupTask, now: number): BackupTask => ({
   error: {
     kind: 'tool-failed',
     message: 'It was interrupted: the agent of this host was restarted.',
-    remedy: 'Start it again. A backup that was due is repeated automatically.',
+    remedy:
+      task.kind === 'restore'
+        ? 'Start it again. From a vault, it continues in the hidden files *.partial that it has left in its folder.'
+        : 'Start it again. A backup that was due is repeated automatically.',
   },
 });

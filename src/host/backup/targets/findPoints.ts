@@ -1,10 +1,11 @@
 import type { InPoint } from '../../../contract/backups/pointFiles.ts';
+import { isVaultPlace } from '../../../contract/backups/vault.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { openForReading, type Storage } from './openRepository.ts';
 import type { Source } from './repository/images/readChecked.ts';
 import { signingKeys } from './repository/key.ts';
 import { type Points, pointsOf } from './repository/points/points.ts';
-import { type ReadableRepository } from './repository/repository.ts';
+import { type ReadableRepository, type Repository } from './repository/repository.ts';
 
 /** All restore points of a VM. */
 export async function allPoints(
@@ -29,6 +30,12 @@ export async function findSource(
   if (point !== undefined) return { images: storage.images, points, point };
   throw missing(name, bad.find((each) => each.name === name)?.problem);
 }
+
+/** The bytes that a vault stores of the VMs whose points were listed through this object. Undefined for a repository. */
+export const storedInVault = async (
+  repository: ReadableRepository & Partial<Pick<Repository, 'room'>>,
+): Promise<number | undefined> =>
+  isVaultPlace(repository.name) ? (await repository.room?.())?.size : undefined;
 
 export const missing = (name: string, problem: string | undefined): MinimeError =>
   new MinimeError(

@@ -19,6 +19,7 @@ import { aborted } from '../../../util/time.ts';
 import { probe } from '../../cluster/vmware-access/probe/probe.ts';
 import { seenGeneration } from '../../copies/order.ts';
 import { importVm } from '../import/importVm.ts';
+import { Gaps } from '../restore/gaps.ts';
 import { testBoot } from '../restore/kvm/boot/testBoot.ts';
 import { finishRestore } from '../restore/kvm/finishRestore.ts';
 import { needsOf } from '../restore/kvm/pointContent.ts';
@@ -27,6 +28,7 @@ import { trialStart } from '../restore/kvm/trialStart.ts';
 import { isOfVmware } from '../restore/kvm/vmwareContent.ts';
 import { notStarted, startIfAccepted } from '../restore/kvm/whileOff.ts';
 import { restoreToVmware } from '../restore/vmware/restoreToVmware.ts';
+import { waitingForStores } from '../restore/waitForStore.ts';
 import { backUp } from '../run/backUp.ts';
 import { compareVmware } from '../run/compareVmware.ts';
 import { copyLatest } from '../run/copyPoint.ts';
@@ -34,12 +36,13 @@ import { leaveQueue } from '../run/inTurn.ts';
 import { mergerOf, mergeWaits } from '../run/merger.ts';
 import { mustNotDelayFailover } from '../sources/guards.ts';
 import { mediaAmong } from '../sources/libvirt/media/keptMedia.ts';
-import { allPoints, findSource, missing } from '../targets/findPoints.ts';
+import { allPoints, findSource, missing, storedInVault } from '../targets/findPoints.ts';
 import { onSameDisk, storageOfRepository } from '../targets/onSameDisk.ts';
 import { folderHere, openRepository } from '../targets/openRepository.ts';
 import { publicKeysOf } from '../targets/remote/sshKey.ts';
 import { makeRepository, placeOf } from '../targets/repository/folder/place.ts';
 import { changesIn } from '../targets/repository/images/changes.ts';
+import type { Source } from '../targets/repository/images/readChecked.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { readBoot, readScreen } from '../targets/repository/points/bootNotes.ts';
 import { isDeleted, type Point, restorable, storedDisk } from '../targets/repository/points/points.ts';
@@ -95,6 +98,36 @@ export function workers(platform: Platform): Workers {
     disks: to.kind === 'new-vm' ? undefined : to.disks,
     turnOff: true,
   });
+  const restoreFrom = async (
+    source: Source,
+    { to, wasAbsent, generation }: BackupWorkParams<'restore'>,
+    onProgress: WorkOptions['onProgress'],
+  ): Promise<BackupWorkResult<'restore'>> => {
+    const { signal } = source;
+    if (to.kind === 'vmware') return await restoreToVmware(host, source, to, { generation, onProgress });
+    const {
+      vm = source.point.manifest.vm,
+      replaced = [],
+      ...done
+    } = await restore(host, source, to, { ...optionsOf(to), wasAbsent, generation, onProgress });
+    const result = { vm, disks: done.disks.map(({ path }) => path), replaced, notes: done.notes };
+    if (to.kind === 'images') return { ...result, started: false };
+    const isOn = (await host.hypervisor.vms()).some(({ uuid, state }) => uuid === vm.uuid && isActive(state));
+    if (!isOn && to.start === 'no') {
+      const { obstacles, notes } = await trialStart(host, vm.uuid, signal);
+      return {
+        ...result,
+        started: false,
+        notes: [...done.notes, ...notes],
+        obstacles: obstacles.length === 0 ? undefined : obstacles,
+      };
+    }
+    if (to.kind === 'new-vm')
+      await startIfAccepted(host, vm).catch((error: unknown) =>
+        Promise.reject(notStarted(vm.name, replaced, error)),
+      );
+    return { ...result, started: true };
+  };
   const vaults = () => import('./vaultWork.ts');
 
   return {
@@ -215,6 +248,7 @@ export function workers(platform: Platform): Workers {
       return {
         ...(last === undefined ? {} : { name: last.manifest.vm.name }),
         points: await pMap(good, (point) => viewOf(point, uses), { concurrency: limits.pointsAtOnce.value }),
+        download: await storedInVault(repository),
         damaged: bad.map(({ name, problem }) => ({ name, at: timeOf(name), problem })),
       };
     },
@@ -247,36 +281,21 @@ export function workers(platform: Platform): Workers {
         png: (await withExplainedErrors(point.repository, () => readScreen(point))).toString('base64'),
       };
     },
-    restore: async ({ to, wasAbsent, generation, ...at }, { signal, onProgress }) => {
-      const source = { ...(await sourceOf(at)), signal };
-      if (to.kind === 'vmware') return await restoreToVmware(host, source, to, { generation, onProgress });
-      const {
-        vm = source.point.manifest.vm,
-        replaced = [],
-        ...done
-      } = await restore(host, source, to, { ...optionsOf(to), wasAbsent, generation, onProgress });
-      const result = { vm, disks: done.disks.map(({ path }) => path), replaced, notes: done.notes };
-      if (to.kind === 'images') return { ...result, started: false };
-      const isOn = (await host.hypervisor.vms()).some(
-        ({ uuid, state }) => uuid === vm.uuid && isActive(state),
-      );
-      if (!isOn && to.start === 'no') {
-        const { obstacles, notes } = await trialStart(host, vm.uuid, signal);
-        return {
-          ...result,
-          started: false,
-          notes: [...done.notes, ...notes],
-          obstacles: obstacles.length === 0 ? undefined : obstacles,
-        };
-      }
-      if (to.kind === 'new-vm')
-        await startIfAccepted(host, vm).catch((error: unknown) =>
-          Promise.reject(notStarted(vm.name, replaced, error)),
-        );
-      return { ...result, started: true };
+    restore: async (params, { signal, onProgress }) => {
+      let last: WorkProgress = { share: 0, read: 0 };
+      const onWait = (waitsFor: string): void => onProgress({ ...last, waitsFor });
+      const patient = waitingForStores(platform, { signal, isWanted: () => true, onWait });
+      const pastDamage = params.to.pastDamage === true ? new Gaps() : undefined;
+      const source = { ...(await findSource(patient, params)), signal, pastDamage };
+      const restored = await restoreFrom(source, params, (progress) => {
+        last = progress;
+        onProgress(progress);
+      });
+      return { ...restored, gaps: pastDamage?.found() };
     },
     'preview-restore': async ({ to, ofMove, ...at }, options) => {
-      const source = { ...(await sourceOf(at)), signal: options.signal };
+      const pastDamage = to.pastDamage === true ? new Gaps() : undefined;
+      const source = { ...(await sourceOf(at)), signal: options.signal, pastDamage };
       const generation =
         replacesVm(to) && ofMove !== true ? await seenGeneration(host, source.point.manifest.vm) : undefined;
       const planned = await (to.kind === 'vmware'

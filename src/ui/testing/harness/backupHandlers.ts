@@ -46,6 +46,14 @@ export const backupHandlers: Handlers = {
   'backups.points': ({ vm, folder }) => {
     const { points, ...rest } = restorePoints(nights[vm]);
     if (folder === foundAt) for (const point of points) point.needs = { memory: 2 ** 33, vcpus: 2 };
+    if (folder.startsWith('vault://')) {
+      const seal = { until: Date.now() + 34 * 86_400_000, isLocked: true, fingerprint: 'a'.repeat(24) };
+      const sealed = moveToNow(points).map((point) => ({
+        ...point,
+        seal: { ...seal, download: 61 * 2 ** 30 },
+      }));
+      return { ...rest, points: sealed, download: 94 * 2 ** 30 };
+    }
     return moveToNow({
       ...{ ...rest, points: points.map((point) => ({ ...point, ofVmware: vm === 'uuid-phones' })) },
       ...(vm === 'uuid-old-shop' ? { name: 'old-shop' } : {}),

@@ -4,10 +4,16 @@ import { lockText } from '../../../../contract/backups/vault.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { size } from '../../../../util/words.ts';
 import { mergerOf } from '../../../backup/run/merger.ts';
-import { openRepository } from '../../../backup/targets/openRepository.ts';
+import { storedInVault } from '../../../backup/targets/findPoints.ts';
+import { openForReading, openRepository, type Storage } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { readBoot } from '../../../backup/targets/repository/points/bootNotes.ts';
-import { type Point, restorable, unfinishedOf } from '../../../backup/targets/repository/points/points.ts';
+import {
+  type Point,
+  type Points,
+  restorable,
+  unfinishedOf,
+} from '../../../backup/targets/repository/points/points.ts';
 import { trustAll } from '../../../backup/targets/repository/points/trust.ts';
 import { disposable, keep, prune } from '../../../backup/targets/repository/prune.ts';
 import { writable } from '../../../backup/targets/repository/repository.ts';
@@ -25,6 +31,7 @@ import {
   toNumber,
 } from './context.ts';
 import { type FindOptions, findPoint, findPoints } from './findPoints.ts';
+import { tellDownload } from './restoreSource.ts';
 
 interface PointFlags extends FindOptions {
   json?: boolean;
@@ -83,6 +90,7 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
     .action(async (vm: string | undefined, flags: PointFlags & { point?: string }) => {
       const found = await findPoints(platform, flags, vm);
       const isWanted = (name: string): boolean => name === (flags.point ?? name);
+      tellDownload(context, 'verify', await downloadOf(platform, found, flags));
       const verdicts = await untilStopped(async (signal) => {
         const all = [];
         for (const points of found)
@@ -172,6 +180,26 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
         old.length === 0 ? 'There is nothing to delete.' : [heading, ...describeAll(old)].join('\n');
       answer(context, flags, { deleted: yes === true, points: names }, text);
     });
+}
+
+/** What a verification of these VMs downloads. Undefined for a repository. */
+async function downloadOf(
+  storage: Storage,
+  found: readonly Points[],
+  { repository: place, point }: FindOptions & { point?: string },
+): Promise<number | undefined> {
+  const points = found.flatMap(({ good }) =>
+    good.filter(({ manifest }) => manifest.name === (point ?? manifest.name)),
+  );
+  if (points[0]?.seal === undefined) return undefined;
+  if (point !== undefined) return points.reduce((sum, { seal }) => sum + (seal?.download ?? 0), 0);
+  const uuids = new Set(points.map(({ manifest }) => manifest.vm.uuid));
+  if ((await points[0].repository.vms()).length === uuids.size)
+    return await storedInVault(points[0].repository);
+  // That one has listed the other VMs too.
+  const repository = await openForReading(storage, place);
+  for (const uuid of uuids) await repository.pointNames(uuid);
+  return await storedInVault(repository);
 }
 
 /** VMs that share a name get their UUID at the end of the line, so that the other columns stay where they are. */

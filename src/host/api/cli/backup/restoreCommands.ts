@@ -22,6 +22,7 @@ import {
 } from './context.ts';
 import { type FindOptions, findPoint } from './findPoints.ts';
 import { type PlaceFlags, placesOf } from './placeFlags.ts';
+import { gapLines, pastDamageOption, sourceFor, tellDownload } from './restoreSource.ts';
 
 interface RestoreFlags extends FindOptions, PlaceFlags {
   point?: string;
@@ -30,6 +31,7 @@ interface RestoreFlags extends FindOptions, PlaceFlags {
   yes?: boolean;
   disk?: string[];
   atOnce?: boolean;
+  pastDamage?: boolean;
   decrypt?: boolean;
   basicHardware?: boolean;
   withNetworks?: boolean;
@@ -75,11 +77,12 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
       '--with-networks',
       "with --as or --replace: create and start the VM's virtual networks, network filters and directory pools, unless this host has them",
     )
+    .option(...pastDamageOption)
     .addOption(new Option('--format <format>', 'of the disks').choices(diskFormats).default('qcow2'))
     .option(...anyKeyOption)
     .option(...jsonOption)
     .action(async (vm: string, flags: RestoreFlags) => {
-      const found = await findPoint(platform, flags, vm, flags.point);
+      const { found, whileRestoring } = await sourceFor(context, flags, vm);
       const { disk: disks, atOnce: instant } = flags;
       const targets = disks ?? found.point.manifest.disks.map(({ target }) => target);
       const { folder, places } = await placesOf(host, flags, targets);
@@ -98,8 +101,14 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
         recreate: flags.withNetworks === true ? ('proposed' as const) : undefined,
         onProgress: progressLines(context, flags),
       };
-      const outcome = await untilStopped(async (signal): Promise<Outcome> => {
-        const restored = await restore(host, { images, ...found, signal }, to, options);
+      const { download } = found.point.seal ?? {};
+      const readsTwice = places.some((place) => 'device' in place);
+      tellDownload(context, readsTwice ? 'restoreTwice' : 'restore', download);
+      // Only files are kept for the next restore. Without a folder, the disks may become volumes.
+      const waits = places.length > 0 || folder === undefined;
+      const outcome = await whileRestoring({ waits }, async (source): Promise<Outcome> => {
+        const { signal } = source;
+        const restored = await restore(host, source, to, options);
         const tried =
           preview || restored.vm === undefined ? undefined : await trialStart(host, restored.vm.uuid, signal);
         const ignored =
@@ -119,8 +128,8 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
         context,
         flags,
         outcome,
-        describe(outcome),
-        outcome.obstacles.length === 0 ? exitCodes.done : exitCodes.partly,
+        [describe(outcome), ...gapLines(outcome)],
+        outcome.obstacles.length === 0 && outcome.gaps === undefined ? exitCodes.done : exitCodes.partly,
       );
     });
 
@@ -133,18 +142,21 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
     .requiredOption('--datastore <name>', 'it gets a new folder there')
     .option('--point <name>', 'which one; default: the last')
     .option('--as <name>', 'a new VM with this name; default: in place of the original, which must be lost')
+    .option(...pastDamageOption)
     .option(...anyKeyOption)
     .option(...jsonOption)
     .action(
       async (
         vm: string,
-        flags: FindOptions & JsonFlag & { host: string; datastore: string; point?: string; as?: string },
+        flags: FindOptions &
+          JsonFlag & { host: string; datastore: string; point?: string; as?: string; pastDamage?: boolean },
       ) => {
-        const found = await findPoint(platform, flags, vm, flags.point);
+        const { found, whileRestoring } = await sourceFor(context, flags, vm);
+        tellDownload(context, 'restoreTwice', found.point.seal?.download);
         const to = { kind: 'vmware', host: flags.host, datastore: flags.datastore, name: flags.as } as const;
         const show = progressLines(context, flags);
-        const restored = await untilStopped((signal) =>
-          restoreToVmware(host, { images, ...found, signal }, to, {
+        const restored = await whileRestoring({ waits: true }, (source) =>
+          restoreToVmware(host, source, to, {
             onProgress: (progress) => show({ disk: vm, ...progress }),
           }),
         );
@@ -152,8 +164,15 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
           `${restored.vm.name} is restored on ${to.host}, and off:`,
           ...restored.disks,
           ...(restored.notes ?? []),
+          ...gapLines(restored),
         ];
-        answer(context, flags, { point: found.point.manifest.name, ...restored }, lines);
+        answer(
+          context,
+          flags,
+          { point: found.point.manifest.name, ...restored },
+          lines,
+          restored.gaps === undefined ? exitCodes.done : exitCodes.partly,
+        );
       },
     );
 
@@ -186,6 +205,7 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
     .option(...jsonOption)
     .action(async (vm: string, flags: FindOptions & JsonFlag & { point?: string; wait?: number }) => {
       const found = await findPoint(platform, flags, vm, flags.point);
+      tellDownload(context, 'testBoot', found.point.seal?.download);
       const report = await untilStopped((signal) =>
         testBoot(
           platform,

@@ -3,6 +3,7 @@ import { keptAutostartNotes } from '../../../copies/notes.ts';
 import { withOrder } from '../../../copies/order.ts';
 import type { Host } from '../../../host.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
+import { notPastDamage } from '../gaps.ts';
 import { missingAtStart, mustBeAccepted } from './refusal.ts';
 import { carryOut, type Decided } from './replace/carryOut.ts';
 import { checkReplacement, mustHaveDevices, type Situation } from './replace/check.ts';
@@ -24,6 +25,12 @@ export async function planReplacement(
   into: string | undefined,
   options: ReplacementOptions,
 ): Promise<Plan<Replacement>> {
+  const { uuid, name } = source.point.manifest.vm;
+  if (source.pastDamage !== undefined && (await host.hypervisor.vms()).some((each) => each.uuid === uuid))
+    throw notPastDamage(
+      `replace the disks of ${name}`,
+      'Restore it as a new VM, or only its disks, and check them first.',
+    );
   const situation = await checkReplacement(host, source, options);
   const { vm, present, cause, isArriving } = situation;
   const autostart = present === undefined ? await keptAutostartNotes(host, vm, isArriving) : [];

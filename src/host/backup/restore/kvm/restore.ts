@@ -11,7 +11,9 @@ import { readdir } from '../../../util/files.ts';
 import { mediaAmong } from '../../sources/libvirt/media/keptMedia.ts';
 import type { Source } from '../../targets/repository/images/readChecked.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
-import { fileExists, noFolder, restoreConflict } from '../diskFiles.ts';
+import { fileExists, isResumable, noFolder, restoreConflict } from '../diskFiles.ts';
+import { notPastDamage, pastDamageNote } from '../gaps.ts';
+import { tidyUnfinished } from '../unfinishedImages.ts';
 import { restoredDefinition } from './planVm.ts';
 import { type Recreate, recreateObjects } from './recreate.ts';
 import { mustBeAccepted } from './refusal.ts';
@@ -48,6 +50,8 @@ export async function restore(
   to: RestoreTo,
   { preview = false, recreate, ...options }: ReplacementOptions & { recreate?: Recreate | undefined },
 ): Promise<Restored & Partial<Replacement> & { lacking?: OfferedObject[] }> {
+  if (source.pastDamage !== undefined && (options.instant === true || options.start === true))
+    throw notPastDamage('start the VM', 'Restore it without a start, and read first what its disks lack.');
   if (to.kind === 'new-vm' && options.start === true) await mustAcceptVms(host, to.name);
   if (!preview) await keepForRestore(source.point, host.clock.now());
   const isWholeVm = to.kind === 'new-vm' || (to.kind === 'in-place' && options.disks === undefined);
@@ -62,6 +66,9 @@ export async function restore(
   // The disk that is mounted later would hide those of the VM. In a preview, a pool may yet bring it.
   if (to.kind !== 'images' && !(preview && lacking.some(({ kind }) => kind === 'pool')))
     for (const { path } of result.disks) await mustBeMounted(host, path);
+  const paths = result.disks.map(({ path }) => source.images.at(path));
+  notes.push(...(await tidyUnfinished(paths, { continues: isResumable(source), preview })));
+  if (preview && source.pastDamage !== undefined) notes.push(pastDamageNote);
   if (!preview) await carryOut();
   return {
     ...result,

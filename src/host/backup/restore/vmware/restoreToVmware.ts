@@ -22,13 +22,13 @@ import type { Host } from '../../../host.ts';
 import { type NamedVm, vmwareCopyId } from '../../../store/register/entry.ts';
 import { plainTarget } from '../../images/writers/imageWriter.ts';
 import { vmwareFiles } from '../../sources/vmware/vmFiles.ts';
-import { readChecked, type Source } from '../../targets/repository/images/readChecked.ts';
+import { type Source } from '../../targets/repository/images/readChecked.ts';
 import type { ManifestDisk } from '../../targets/repository/points/manifest.ts';
-import { storedDisk } from '../../targets/repository/points/points.ts';
 import { filesOfVm } from '../../targets/repository/points/siteFiles.ts';
 import { keepForRestore } from '../../targets/repository/prune.ts';
 import { summaryOf } from '../../targets/repository/survey.ts';
 import { dataBytes, restoreConflict } from '../diskFiles.ts';
+import { readForRestore } from '../gaps.ts';
 import { fileStemOf, freeFolder } from './folderName.ts';
 import { identityNotes, restoredIdentity, writeIdentity } from './restoredIdentity.ts';
 import { restoredVmx } from './restoredVmx.ts';
@@ -53,7 +53,7 @@ export async function restoreToVmware(
   to: Target,
   { preview = false, generation, onProgress }: Options,
 ): Promise<BackupWorkResult<'restore'>> {
-  const { point, points } = source;
+  const { point } = source;
   const { manifest } = point;
   const files = new Map((await filesOfVm(point)).map(({ path, bytes }) => [path, bytes]));
   const [vmx, nvram] = [files.get(vmwareFiles.vmx), files.get(vmwareFiles.nvram)];
@@ -81,8 +81,7 @@ export async function restoreToVmware(
       throw restoreConflict(`${known.name} has a VM ${copy.name} already.`);
     const datastore = datastoreNamed(state, to);
     let needed = 0;
-    for (const disk of manifest.disks)
-      needed += await dataBytes(point.repository, storedDisk(points, point, disk));
+    for (const disk of manifest.disks) needed += await dataBytes(source, disk);
     mustHaveRoom(datastore, needed, `${vm.name} is not restored`);
     const base = fileStemOf(vm.name);
     const folder = await freeFolder(reached, datastore, base, others?.copies ?? []);
@@ -171,18 +170,16 @@ async function inNewFolder(
 /** Writes the blocks that are not zeros, and compares what the host then has with their hashes. */
 async function writeDisk(
   { vmware }: Reached,
-  { point, points, signal }: Source,
+  source: Source,
   disk: ManifestDisk,
   { file, identity }: { file: string; identity: DiskIdentity },
   onBytes: (bytes: number) => void,
 ): Promise<void> {
-  const stored = storedDisk(points, point, disk);
-  const from = { repository: point.repository, signal };
   const writer = await vmware.createDisk(file, disk.size);
   try {
-    await readChecked(
-      from,
-      stored,
+    await readForRestore(
+      source,
+      disk,
       plainTarget((offset, data) => writer.write(offset, data)),
       { onRead: onBytes },
     );
@@ -198,7 +195,7 @@ async function writeDisk(
     const compare = async (offset: number, data: Buffer): Promise<void> => {
       if (!(await reader.read(offset, data.length)).equals(data)) throw differs(file);
     };
-    await readChecked(from, stored, plainTarget(compare), { onRead: onBytes });
+    await readForRestore(source, disk, plainTarget(compare), { onRead: onBytes });
   } finally {
     await reader.close();
   }

@@ -27,6 +27,7 @@ import { ChangesDialog } from '../changes/ChangesDialog.tsx';
 import { FilesDialog } from '../files/FilesDialog.tsx';
 import { TasksPanel } from '../TasksPanel.tsx';
 import { texts } from '../texts/index.ts';
+import { DownloadDialog } from './DownloadDialog.tsx';
 import { PointsPanel, type PointsView } from './PointsPanel.tsx';
 import { RestoreDialog } from './RestoreDialog.tsx';
 import { ScreenDialog } from './ScreenDialog.tsx';
@@ -142,6 +143,7 @@ interface PointsProps {
 type Open =
   | { kind: 'restore' | 'files' | 'screen'; point: PointView }
   | { kind: 'changes' }
+  | { kind: 'download'; work: 'verify' | 'testBoot'; point: PointView | undefined; request: Asked }
   | { kind: 'delete'; point: Pick<PointView, 'name' | 'at'> }
   | null;
 
@@ -161,9 +163,17 @@ function Points(props: PointsProps) {
   // The host that is responsible for the VM now. If there is none, any host that has the repository.
   const keeper = row?.host.freshness === 'live' ? row.host.name : node;
   const of = { clusterId, node: lastNode ?? '', folder, vm: vm.uuid };
-  const ask = useAction((request: Asked) =>
-    call('backups.ask', { clusterId, node: keeper ?? '', request: { ...request, vm, repository } }),
-  );
+  const order = (request: Asked) =>
+    call('backups.ask', { clusterId, node: keeper ?? '', request: { ...request, vm, repository } });
+  const ask = useAction(order);
+  const check = (work: 'verify' | 'testBoot', point?: PointView): void => {
+    const request: Asked =
+      point === undefined
+        ? { kind: 'verify' }
+        : { kind: work === 'verify' ? work : 'test-boot', point: point.name };
+    if (isVaultPlace(folder)) setOpen({ kind: 'download', work, point, request });
+    else void ask.run(request);
+  };
   const keep = useAction(async ({ name: point, kept }: PointView) => {
     await call('backups.keep', { ...of, point, keep: !kept });
     again();
@@ -191,7 +201,7 @@ function Points(props: PointsProps) {
             <Button
               variant="secondary"
               isDisabled={keeper === null || ask.pending || points?.points.length === 0}
-              onClick={() => void ask.run({ kind: 'verify' })}
+              onClick={() => check('verify')}
             >
               {words.verifyAll}
             </Button>
@@ -218,8 +228,8 @@ function Points(props: PointsProps) {
               actions={{
                 restore: (point) => setOpen({ kind: 'restore', point }),
                 files: (point) => setOpen({ kind: 'files', point }),
-                verify: ({ name: point }) => void ask.run({ kind: 'verify', point }),
-                testBoot: ({ name: point }) => void ask.run({ kind: 'test-boot', point }),
+                verify: (point) => check('verify', point),
+                testBoot: (point) => check('testBoot', point),
                 showScreen: (point) => setOpen({ kind: 'screen', point }),
                 keep: (point) => void keep.run(point),
                 remove: isVaultPlace(folder) ? undefined : (point) => setOpen({ kind: 'delete', point }),
@@ -243,6 +253,16 @@ function Points(props: PointsProps) {
           holder={props.holder}
           mayStartElsewhere={props.mayStartElsewhere}
           hosts={hosts}
+          close={() => setOpen(null)}
+        />
+      ) : null}
+      {open?.kind === 'download' ? (
+        <DownloadDialog
+          vm={vm.name}
+          work={open.work}
+          point={open.point}
+          bytes={open.point === undefined ? points?.download : open.point.seal?.download}
+          perform={() => order(open.request)}
           close={() => setOpen(null)}
         />
       ) : null}

@@ -1,3 +1,4 @@
+import { downloadText } from '../../../../vault/setup/downloadText.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useCall } from '../../../store/ConsoleContext.tsx';
@@ -5,6 +6,7 @@ import { texts } from '../texts/index.ts';
 import { PointDoubts } from './PointDoubts.tsx';
 import { RestoreFields } from './RestoreFields.tsx';
 import { RestoreNotes, useRestorePreview } from './RestoreNotes.tsx';
+import { isToEsxi } from './restoreForm.ts';
 import { type RestoreSubject, useRestoreForm } from './useRestoreForm.ts';
 
 const words = texts.restore;
@@ -32,7 +34,13 @@ export function RestoreDialog({ mayStartElsewhere, close, ...subject }: RestoreD
       : null,
   );
   otherHost.learn(preview.lacking);
-  const notes = [...preview.notes, ...(form.isToKvm ? otherHost.notes : [])];
+  const download = point.seal?.download;
+  const readsTwice = isToEsxi(kind) || form.overwritten.length > 0;
+  const notes = [
+    ...(download === undefined ? [] : [downloadText[readsTwice ? 'restoreTwice' : 'restore'](download)]),
+    ...preview.notes,
+    ...(form.isToKvm ? otherHost.notes : []),
+  ];
   // A restore in place makes another copy outdated, and only the preview says which. A preview that merely
   // fails must not prevent a rescue.
   const awaitsPreview =

@@ -60,6 +60,13 @@ export function RestoreFields({ subject, form }: FieldsProps) {
       {form.hasFolder ? <Folder subject={subject} form={form} /> : null}
       {isToEsxi(kind) ? <EsxiPlaceFields place={form.esxi} needed={bytesOf(subject)} /> : null}
       {form.isToKvm ? <KvmFields subject={subject} form={form} /> : null}
+      <Checkbox
+        label={words.pastDamage}
+        description={form.isRollback ? words.notPastDamage : words.pastDamageMeaning}
+        isChecked={form.values.pastDamage === true}
+        isDisabled={form.isRollback}
+        onChange={(checked) => form.change({ pastDamage: checked || undefined })}
+      />
     </>
   );
 }
@@ -132,6 +139,7 @@ function KvmFields({ subject: { clusterId, vm, point, isEmbedded }, form }: Fiel
         value={values.start}
         keepsRunning={form.isRollback}
         isFromVault={point.seal !== undefined}
+        staysOff={values.pastDamage === true}
         {...(form.isBesideVm ? { besides: vm.name } : {})}
         onChange={form.setStart}
       />

@@ -14,11 +14,20 @@ interface StartChoiceProps {
   besides?: string;
   /** No VM runs from a vault. */
   isFromVault: boolean;
+  /** True if its disks may have gaps. */
+  staysOff?: boolean;
   onChange: (value: RestoreStart) => void;
 }
 
 /** When a restored VM starts. */
-export function StartChoice({ value, keepsRunning, besides, isFromVault, onChange }: StartChoiceProps) {
+export function StartChoice({
+  value,
+  keepsRunning,
+  besides,
+  isFromVault,
+  staysOff = false,
+  onChange,
+}: StartChoiceProps) {
   return (
     <RadioGroup label={words.title}>
       {starts
@@ -29,6 +38,7 @@ export function StartChoice({ value, keepsRunning, besides, isFromVault, onChang
             label={words.choices[start].label}
             description={words.choices[start].description(keepsRunning, besides)}
             isChecked={value === start}
+            isDisabled={staysOff && start !== 'no'}
             onChange={() => onChange(start)}
           />
         ))}

@@ -5,6 +5,7 @@ import { selectClusters } from '../../../../health/site/clusters.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { backedUp, restorePoints } from '../../../testing/fixtures/backups.ts';
 import { backedUpHostDown, outdatedCopies } from '../../../testing/fixtures/copies.ts';
+import { withVaults } from '../../../testing/fixtures/vaults.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { holdTimers, previewed } from '../../../testing/steps.ts';
 import { PointsScreen } from './PointsScreen.tsx';
@@ -12,9 +13,11 @@ import { PointsScreen } from './PointsScreen.tsx';
 vi.setConfig({ testTimeout: 60_000 });
 afterEach(cleanup);
 
-function Shown({ uuid = 'uuid-erp-db' }: { uuid?: string }) {
+function Shown({ uuid = 'uuid-erp-db', repository = 'Backups' }) {
   const [cluster] = useConsole(selectClusters);
-  return cluster === undefined ? null : <PointsScreen cluster={cluster} uuid={uuid} repository="Backups" />;
+  return cluster === undefined ? null : (
+    <PointsScreen cluster={cluster} uuid={uuid} repository={repository} />
+  );
 }
 
 it('keeps what was entered for a restore while the link to the hosts drops', async () => {
@@ -60,6 +63,31 @@ it('does not open the files of a restore point again if another host can be aske
   );
   const opened = bridge.calls.filter(({ name }) => name === 'files.open');
   expect(opened.map(({ input }) => input)).toMatchObject([{ node: 'kvm2' }]);
+});
+
+it('says what a vault downloads before it verifies or restores, and starts no VM past damage', async () => {
+  const seal = { until: 0, isLocked: true, fingerprint: 'a', download: 3 * 2 ** 30 };
+  const points = restorePoints()
+    .points.slice(-1)
+    .map((point) => ({ ...point, seal }));
+  const { bridge } = await act(() =>
+    renderConsole(<Shown repository="off-site" />, withVaults(), {
+      'backups.points': () => ({ points, damaged: [], download: 5 * 2 ** 30 }),
+      'backups.ask': () => ({ id: 'task' }),
+    }),
+  );
+  const asked = () =>
+    bridge.calls.filter(({ name }) => name === 'backups.ask').map(({ input }) => input.request);
+  const press = (name) => act(async () => fireEvent.click(screen.getByRole('button', { name })));
+  await press('Verify all');
+  expect([screen.getByText(/downloads about 5(\.0)? GiB/), asked()]).toEqual([expect.anything(), []]);
+  await press('Download and start');
+  await press(/^Restore /);
+  expect(screen.getByText(/downloads up to 3(\.0)? GiB/)).toBeTruthy();
+  fireEvent.click(screen.getByLabelText('Once its disks are restored'));
+  fireEvent.click(screen.getByLabelText('Go on past damage'));
+  await press('Create the VM');
+  expect(asked()).toMatchObject([{ kind: 'verify' }, { to: { pastDamage: true, start: 'no' } }]);
 });
 
 function withoutJobs() {

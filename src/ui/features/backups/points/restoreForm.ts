@@ -26,6 +26,7 @@ export interface RestoreForm {
   format: DiskFormat;
   start: RestoreStart;
   decrypt?: boolean | undefined;
+  pastDamage?: true | undefined;
   basicHardware?: true | undefined;
   recreate?: readonly LibvirtObject[] | undefined;
   esxi?: { host: string; datastore: string };
@@ -107,6 +108,7 @@ export function readRestore(
     format,
     name,
     decrypt,
+    ...(form.pastDamage && { pastDamage: true }),
     basicHardware,
     recreate,
     ...(isToEsxi(kind)

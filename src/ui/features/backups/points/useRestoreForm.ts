@@ -69,11 +69,21 @@ export function useRestoreForm(subject: RestoreSubject) {
   const isToKvm = kind === 'in-place' || kind === 'new-vm';
   const isBesideVm = kind === 'new-vm' && !isGone;
   // A copy may have the IP address of the VM, and do its work a second time.
-  const start = chosenStart ?? (isBesideVm ? 'no' : 'when-complete');
+  const usualStart = chosenStart ?? (isBesideVm ? 'no' : 'when-complete');
   const of = { targets, isGone, needsFolder: !hasKvmPlace };
   const isRollback = kind === 'in-place' && !isGone;
+  // Disks that may have gaps replace none, and the admin reads what they lack before the VM starts.
+  const pastDamage = isRollback ? undefined : fields.pastDamage;
+  const start = pastDamage ? 'no' : usualStart;
   const { pools, chosen, ...storage } = useStorage(subject, { node: host.node, isToKvm, isRollback });
-  const values = { ...fields, ...chosen, kind, start, esxi: { host: esxi.host, datastore: esxi.datastore } };
+  const values = {
+    ...fields,
+    ...chosen,
+    kind,
+    start,
+    pastDamage,
+    esxi: { host: esxi.host, datastore: esxi.datastore },
+  };
   const read = readRestore({ ...values, ...otherHost.chosen }, of);
   return {
     ...host,

@@ -13,6 +13,14 @@ export const points = {
   backUp: 'Back up now',
   copy: 'Copy now',
   verifyAll: 'Verify all',
+  downloads: {
+    all: (vm: string) => `Verify all restore points of ${vm}?`,
+    verify: (moment: string) => `Verify the restore point of ${moment}?`,
+    testBoot: (moment: string) => `Test whether the restore point of ${moment} boots?`,
+    start: 'Download and start',
+    unknown:
+      'This downloads data from the vault, and the provider may bill for that. This host does not report how much.',
+  },
   showChanges: 'Show changes',
   tryAgain: 'Try again',
   none: 'No restore points yet',

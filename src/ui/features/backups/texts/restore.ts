@@ -25,6 +25,9 @@ export const restore = {
   notes: 'Before you restore',
   decrypt: 'Restore encrypted disks without encryption',
   decryptMeaning: 'For a host that lacks their secret. Anyone who can read the storage can then read them.',
+  pastDamage: 'Go on past damage',
+  pastDamageMeaning: 'Damaged blocks become zeros, and the task names them. No VM is started.',
+  notPastDamage: 'Not for a rollback: create a new VM, and check it first.',
   disks: 'Disks',
   name: 'Name',
   host: 'Host',
@@ -74,7 +77,7 @@ export const restore = {
 export const doubts = {
   damaged: 'This restore point is damaged',
   damagedMeaning:
-    'A restore ends at the damage and changes nothing, but started at once, the VM would run with damaged data. Choose another restore point if you can.',
+    'A restore ends at the damage and changes nothing, but started at once, the VM would run with damaged data. Choose another restore point if you can, or else "Go on past damage".',
   doesNotBoot: 'This restore point did not boot in a test',
   doesNotBootMeaning: 'Look at its screen, or create a new VM from it first.',
 };

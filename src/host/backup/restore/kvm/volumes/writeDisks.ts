@@ -3,9 +3,9 @@ import type { Host } from '../../../../host.ts';
 import type { ClaimedDevice } from '../../../../ports/volumes.ts';
 import type { JobTarget } from '../../../images/jobs/job.ts';
 import type { Progress } from '../../../progress.ts';
-import { progressOf, readChecked, type Source } from '../../../targets/repository/images/readChecked.ts';
-import { storedDisk } from '../../../targets/repository/points/points.ts';
+import { progressOf, type Source } from '../../../targets/repository/images/readChecked.ts';
 import { type DiskFile, mustHaveRoom, restoreFiles } from '../../diskFiles.ts';
+import { notPastDamage, readForRestore } from '../../gaps.ts';
 import { type MediumFile, restoreMedia } from '../media.ts';
 import { DeviceFiller } from './fillDevice.ts';
 import { claimedElsewhere, freeDevice, volumesOf } from './freeDevice.ts';
@@ -45,10 +45,16 @@ export class DiskWriting {
     this.#files = files;
   }
 
-  /** If it rejects, no new file or volume remains. */
+  /** If it rejects, no new file or volume remains, except for the unfinished images of a vault. */
   async write(onProgress: (progress: Progress) => void, media: readonly MediumFile[] = []): Promise<void> {
     const plain = this.#files.filter(({ device }) => device === undefined);
     const onDevices = this.#files.filter(({ device }) => device !== undefined);
+    const used = this.#files.find(holdsData);
+    if (used !== undefined && this.#source.pastDamage !== undefined)
+      throw notPastDamage(
+        `overwrite ${used.path}, which holds data`,
+        'Choose a folder, a pool, or an empty device.',
+      );
     const meter = new Meter([...this.#files, ...this.#files.filter(holdsData)], onProgress);
     try {
       try {
@@ -153,8 +159,7 @@ export class DiskWriting {
   }
 
   #read({ disk }: DiskFile, to: JobTarget, meter: Meter, weight = 1): Promise<void> {
-    const { points, point, signal } = this.#source;
-    return readChecked({ repository: point.repository, signal }, storedDisk(points, point, disk), to, {
+    return readForRestore(this.#source, disk, to, {
       onRead: progressOf((bytes) => meter.add(disk.target, bytes * weight)),
     });
   }

@@ -34,7 +34,8 @@ export async function openRenewable(
   disk: StoredDisk,
 ): Promise<DiskReader & Renewable> {
   const first = await repository.openDisk(disk);
-  if (disk.image.backing === undefined) return first;
+  // No merge affects a vault.
+  if (disk.image.backing === undefined || first.skipDamage !== undefined) return first;
   let current = { reader: first, users: 0 };
   let isClosed = false;
   const use = async <T>(work: (reader: DiskReader) => Promise<T>): Promise<T> => {
