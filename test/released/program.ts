@@ -50,7 +50,8 @@ export class Program {
   static async build(folder: string, now: number): Promise<Program> {
     const path = join(folder, 'vmcl.cjs');
     await buildHostProgram(path);
-    let moved = readFileSync(path, 'utf8').replaceAll('\\\n', '');
+    // Joins the strings that the build has wrapped. An escaped backslash at the end of a line is no such wrap.
+    let moved = readFileSync(path, 'utf8').replace(/\\./gs, (pair) => (pair === '\\\n' ? '' : pair));
     for (const from of [toolPath, ...hostFolders]) {
       if (!moved.includes(from)) throw new Error(`The program no longer names ${from}: it cannot be moved.`);
       moved = moved.replaceAll(from, from === toolPath ? join(folder, 'bin') : join(folder, 'host', from));
