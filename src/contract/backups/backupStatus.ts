@@ -176,6 +176,8 @@ export const repositoryViewSchema = z.object({
       checkedAt: time.optional(),
       /** When this host last tried its lock and found no problem. Absent up to 0.4.1. */
       probedAt: time.optional(),
+      /** True if the last probe of this host found a way around the lock: a host can log in to its machine, or is that machine. */
+      isBypassed: z.boolean().optional(),
       /** By UUID of each USB disk that this host has seen: the time up to which it has all VMs of this host. 0 if it lacks one. */
       disks: z.record(z.string(), time).optional(),
       /** The one that was plugged in at the last look. */

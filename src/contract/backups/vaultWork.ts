@@ -106,7 +106,11 @@ export const vaultWork = {
       checks: z.boolean(),
       probes: z.boolean(),
     }),
-    /** `untried`: why the probe is incomplete. */
-    result: z.object({ problems: z.array(z.string()), untried: z.string().optional() }),
+    /** `untried`: why the probe is incomplete. `isBypassed`: a host can go around the lock. */
+    result: z.object({
+      problems: z.array(z.string()),
+      untried: z.string().optional(),
+      isBypassed: z.boolean().optional(),
+    }),
   },
 } as const;

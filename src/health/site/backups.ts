@@ -8,6 +8,7 @@ import type {
   VmBackup,
 } from '../../contract/backups/backupStatus.ts';
 import { widest } from '../../contract/backups/retention.ts';
+import type { SealView } from '../../contract/backups/vault.ts';
 import { compareNames } from '../../util/words.ts';
 import { type Cluster, selectClusters } from './clusters.ts';
 import type { HostIdentity } from './hosts.ts';
@@ -93,6 +94,10 @@ export function retentionOf(
     : widest(jobs.map(({ retention }) => retention));
 }
 
+/** A seal says how its point was stored. That lock is worth nothing if a host can go around it. */
+export const withoutLock = <T extends { seal?: SealView | undefined }>(point: T): T =>
+  point.seal === undefined ? point : { ...point, seal: { ...point.seal, isLocked: false } };
+
 interface Told {
   host: HostIdentity;
   section: BackupsSection;
@@ -109,17 +114,23 @@ function merged(cluster: Cluster, sections: Record<string, BackupsSection>): Clu
   const [best] = told;
   if (best === undefined) return null;
   const { revision, settings, editedAt, editedBy } = best.section;
-  const rows = rowsOf(told);
+  const repositories = settings.repositories.map((repository) => ({
+    ...repositoryOf(repository, told),
+    ...holderOf(cluster, repository.folder),
+  }));
+  const bypassed = repositories.flatMap(({ name, vault }) => (vault?.isBypassed === true ? name : []));
+  const rows = rowsOf(told).map((row) =>
+    row.last !== undefined && bypassed.includes(row.repository)
+      ? { ...row, last: withoutLock(row.last) }
+      : row,
+  );
   return {
     ...{ revision, settings, editedAt, editedBy },
     live: isLive(best),
     from: best.host,
     rows: rows.filter(({ from }) => from === undefined),
     copies: rows.filter(({ from }) => from !== undefined),
-    repositories: settings.repositories.map((repository) => ({
-      ...repositoryOf(repository, told),
-      ...holderOf(cluster, repository.folder),
-    })),
+    repositories,
     tasks: told
       .flatMap(({ host, section }) =>
         section.tasks.map((task) => ({ ...task, host, limit: limitOf(task, section) })),
@@ -185,9 +196,17 @@ function repositoryOf(
   const disks = views
     .flatMap(({ view }) => Object.entries(view.vault?.disks ?? {}))
     .sort((a, b) => b[1] - a[1]);
+  // One host checks a vault for all.
+  const latest = (field: 'checkedAt' | 'probedAt'): number | undefined =>
+    Math.max(0, ...views.map(({ view }) => view.vault?.[field] ?? 0)) || undefined;
+  const checks = {
+    checkedAt: latest('checkedAt'),
+    probedAt: latest('probedAt'),
+    isBypassed: views.some(({ view }) => view.vault?.isBypassed === true) || undefined,
+  };
   return {
     ...shown,
-    ...(shown.vault && { vault: { ...shown.vault, disks: Object.fromEntries(disks) } }),
+    ...(shown.vault && { vault: { ...shown.vault, ...checks, disks: Object.fromEntries(disks) } }),
     through: good?.host ?? null,
     unusableOn: bad.map(({ host }) => host.name),
   };

@@ -43,6 +43,9 @@ const vaultSchema = z
     tendedAt: z.number(),
     checkedAt: z.number(),
     probedAt: z.number(),
+    /** Like `probedAt`, which earlier releases set without trying the logins of the hosts. */
+    confirmedAt: z.number(),
+    isBypassed: z.boolean(),
     failingSince: z.number(),
     problems: z.array(z.string()),
     disks: z.record(z.string(), z.number()),

@@ -45,7 +45,7 @@ export class Vaults {
     this.#known = now;
     const changed = [...now.keys()].filter((name) => !isDeepStrictEqual(now.get(name), before.get(name)));
     for (const name of changed.filter((each) => before.has(each)))
-      await this.#memory.noteVault(name, { tendedAt: undefined });
+      await this.#memory.noteVault(name, { tendedAt: undefined, confirmedAt: undefined });
     return changed;
   }
 
@@ -82,14 +82,22 @@ export class Vaults {
   shown(view: RepositoryView): RepositoryView {
     if (!isVaultPlace(view.folder)) return view;
     const { name, folder, id, size: stored, error } = view;
-    const { checkedAt, probedAt, disks, disk } = this.#memory.vault(name);
+    const { checkedAt, confirmedAt: probedAt, isBypassed, disks, disk } = this.#memory.vault(name);
     const settings = this.#known.get(name)?.settings;
     return {
       name,
       folder,
       id,
       error,
-      vault: settings && { ...viewOfVault(settings), stored, checkedAt, probedAt, disks, disk: id && disk },
+      vault: settings && {
+        ...viewOfVault(settings),
+        stored,
+        checkedAt,
+        probedAt,
+        isBypassed,
+        disks,
+        disk: id && disk,
+      },
     };
   }
 
@@ -121,14 +129,14 @@ export class Vaults {
     const before = this.#memory.vault(repository);
     const { members, localNode } = await engine.state();
     const checks = members.every(({ name, online }) => !online || name >= (localNode ?? ''));
-    const probes = checks && this.#isOlder(before.probedAt, probeMs);
+    const probes = checks && (before.isBypassed === true || this.#isOlder(before.confirmedAt, probeMs));
     const now = clock.now();
     const found = await backupWork.do('tend-vault', { ...what, checks, probes }, { signal }).then(
-      ({ problems, untried }): VaultMemory => ({
+      ({ problems, untried, isBypassed }): VaultMemory => ({
         problems: [
           ...problems,
           // A host may be off for some days, which is no reason for an alarm.
-          ...(untried !== undefined && this.#isOlder(before.probedAt, 2 * probeMs)
+          ...(untried !== undefined && this.#isOlder(before.confirmedAt ?? before.probedAt, 2 * probeMs)
             ? [`Its lock is not confirmed. ${untried}.`]
             : []),
         ].slice(0, shownProblems),
@@ -136,7 +144,9 @@ export class Vaults {
         failingSince: undefined,
         checkedAt: checks ? now : undefined,
         // A lock that has failed is probed until it holds.
-        probedAt: probes && problems.length === 0 && untried === undefined ? now : before.probedAt,
+        ...(probes && problems.length === 0 && untried === undefined && { probedAt: now, confirmedAt: now }),
+        // The host that has the login may be the one that could not try.
+        isBypassed: untried === undefined ? isBypassed : before.isBypassed,
       }),
       (error: unknown): VaultMemory => {
         const { failingSince = now } = before;

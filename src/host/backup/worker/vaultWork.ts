@@ -138,7 +138,11 @@ export async function tendVault(
     attempt(() => removeExpired(vault, uuid, catalog));
   const found = checks ? (await checkVault(vault, { probes, each })).problems : [];
   const logins = checks && probes ? await loginsAgain(storage.host, name) : undefined;
-  return { problems: [...loginProblem(logins), ...found, ...failures], untried: logins?.untried };
+  return {
+    problems: [...loginProblem(logins), ...found, ...failures],
+    untried: logins?.untried,
+    isBypassed: logins?.flaw === undefined ? undefined : true,
+  };
 }
 
 /** Undefined unless the vault is on a machine over SSH, and counts as locked. */

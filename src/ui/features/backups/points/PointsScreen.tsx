@@ -5,7 +5,13 @@ import type { PointView } from '../../../../contract/backups/backupWork.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { isTied } from '../../../../contract/host-api/protection.ts';
-import { type BackupRow, retentionOf, selectBackups, type TaskRow } from '../../../../health/site/backups.ts';
+import {
+  type BackupRow,
+  retentionOf,
+  selectBackups,
+  type TaskRow,
+  withoutLock,
+} from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { responsibleInstance } from '../../../../health/site/vms.ts';
 import { type ClusterVmware, selectVmware } from '../../../../health/site/vmware.ts';
@@ -111,6 +117,7 @@ export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
           repository={repository}
           node={node}
           read={read}
+          isBypassed={found.vault?.isBypassed === true}
           tasks={tasks}
         />
       )}
@@ -137,6 +144,8 @@ interface PointsProps {
   repository: string;
   node: string | null;
   read: ReturnType<typeof usePoints>;
+  /** True for a vault whose lock a host can go around. */
+  isBypassed: boolean;
   tasks: readonly TaskRow[];
 }
 
@@ -220,7 +229,9 @@ function Points(props: PointsProps) {
           ) : (
             <PointsPanel
               vm={vm.name}
-              slots={slotsOf(points)}
+              slots={slotsOf(
+                props.isBypassed ? { ...points, points: points.points.map(withoutLock) } : points,
+              )}
               retention={retention}
               of={of}
               view={view}

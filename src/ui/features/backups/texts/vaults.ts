@@ -5,12 +5,28 @@ import { type Provider } from '../../../../vault/setup/providers.ts';
 
 export const vaults = {
   title: 'Vaults',
-  why: 'Root on any host can delete the backups in a repository. A vault keeps encrypted copies elsewhere, and locks them.',
+  why: 'Root on any host can delete the backups in a repository. A vault keeps encrypted copies elsewhere, and locks them if its store can.',
   add: 'Set up a vault',
   open: 'Open a vault',
   afterInstalling: 'The copies are in a vault: install Minime, then open it',
-  columns: { name: 'Name', state: 'State', keeps: 'Keeps', stored: 'Stored', actions: 'Actions' },
+  columns: {
+    name: 'Name',
+    state: 'State',
+    keeps: 'Set to keep',
+    stored: 'In its points',
+    actions: 'Actions',
+  },
   modes: { locked: 'Locked', unlocked: 'Can be deleted from the hosts', 'read-only': 'Only for reading' },
+  bypassed: 'Not locked',
+  unconfirmed: 'Lock not confirmed',
+  probed: (moment: string | undefined, isMachine: boolean) =>
+    moment === undefined
+      ? 'No weekly probe of its lock has passed yet.'
+      : `Last probe, ${moment}: a locked object could not be deleted${isMachine ? ', and no host could log in there' : ''}.`,
+  checked: (moment: string | undefined) =>
+    moment === undefined
+      ? 'Its objects have not been checked yet.'
+      : `A host checked its list of objects ${moment}.`,
   atRisk: 'Needs attention',
   unplugged: 'No disk is plugged in',
   noJob: 'No job copies to it.',
@@ -18,7 +34,7 @@ export const vaults = {
     `${count(days, 'day')}${months === 0 ? '' : `, one a month for ${count(months, 'month')}`}`,
   disk: (uuid: string, isIn: boolean, moment: string | undefined) =>
     `Disk ${uuid}${isIn ? ' (plugged in)' : ''}: ${moment === undefined ? 'not known to have all VMs' : `copies up to ${moment}`}`,
-  watched: (moment: string) => `This console read it ${moment}.`,
+  watched: (moment: string) => `This console listed its objects ${moment}.`,
   notWatched: 'This console does not watch it.',
   unknownToHosts: 'The hosts do not have this vault any more',
   change: 'Change',
@@ -28,7 +44,7 @@ export const vaults = {
   removal:
     'The hosts forget its keys, and extend no more locks. Only its recovery sheet opens it then. Its objects stay, and cost money until you delete them.',
   onOwnSheet: 'copies until their dates. The key is on the sheet of that vault',
-  byDates: 'The vault keeps each copy until its date.',
+  byDates: 'Each copy in the vault has a date, and Minime deletes none earlier.',
   onlyCopies: 'A vault takes only copies of another repository.',
   pauseAt: 'Pause at',
   pauseHelp: 'Optional, e.g. 07:00. An unfinished copy continues at the next start.',
@@ -43,7 +59,7 @@ export const vaultDialog = {
   titles: { new: 'Set up a vault', open: 'Open a vault', change: 'Change the vault' },
   what: {
     new: 'Each day, the latest restore points go there, compressed and encrypted.',
-    open: 'With its recovery sheet, these hosts can restore all that it holds.',
+    open: 'With its recovery sheet, these hosts can restore from it.',
     change: 'Locks that are set stay as they are.',
   },
   check: 'Check the store',

@@ -9,6 +9,7 @@ import { type Finding } from '../../../../contract/finding.ts';
 import { problemsOf, selectProblems } from '../../../../health/problems/problems.ts';
 import { type Repository } from '../../../../health/site/backups.ts';
 import { selectClusters } from '../../../../health/site/clusters.ts';
+import { dayMs } from '../../../../util/units.ts';
 import { formatBytes } from '../../../../util/words.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
@@ -114,10 +115,15 @@ function VaultLine({
   const kind = vault && storeKindOf(vault.address);
   const canWatch = kind === 's3' && !cluster.viewFrom.embedded;
   const isUsed = jobs.some((job) => job.repository === name || job.from === name);
-  const { tone, word } = stateOf(repository, troubles);
+  const { tone, word } = stateOf(repository, troubles, now);
+  const momentOf = (at: number | undefined) => (at === undefined ? undefined : momentWord(at, now));
   const facts = [
     ...(error === undefined || isUnplugged(repository) ? [] : [error.message, error.cause, error.remedy]),
     ...troubles.map(({ title, cause }) => cause ?? `${title}.`),
+    vault?.mode === 'locked' &&
+      troubles.length === 0 &&
+      words.probed(momentOf(vault.probedAt), kind === 'machine'),
+    vault !== undefined && words.checked(momentOf(vault.checkedAt)),
     !isUsed && vault?.mode !== 'read-only' && words.noJob,
     canWatch && watched === undefined && words.notWatched,
     watched?.checkedAt !== undefined && words.watched(momentWord(watched.checkedAt, now)),
@@ -176,14 +182,24 @@ function VaultLine({
   );
 }
 
-function stateOf(repository: Repository, troubles: readonly Finding[]): { tone: Tone; word: string } {
+/** Two weekly probes. */
+const confirmedForMs = 14 * dayMs;
+
+function stateOf(
+  repository: Repository,
+  troubles: readonly Finding[],
+  now: number,
+): { tone: Tone; word: string } {
   const { vault, error, through, unusableOn } = repository;
   if (isUnplugged(repository)) return { tone: 'off', word: words.unplugged };
   if (error !== undefined) return { tone: 'error', word: texts.repositories.unusable };
+  if (vault?.isBypassed === true) return { tone: 'error', word: words.bypassed };
   if (troubles.some(({ severity }) => severity === 'error')) return { tone: 'error', word: words.atRisk };
   if (vault === undefined || through === null)
     return { tone: 'waiting', word: texts.repositories.notChecked };
   if (unusableOn.length > 0) return { tone: 'warning', word: texts.repositories.notOnAll };
+  if (vault.mode === 'locked' && now - (vault.probedAt ?? 0) > confirmedForMs)
+    return { tone: vault.probedAt === undefined ? 'waiting' : 'warning', word: words.unconfirmed };
   return { tone: vault.mode === 'unlocked' ? 'warning' : 'ok', word: words.modes[vault.mode] };
 }
 
