@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { chmod, mkdtemp, open, readdir, readFile, rm, stat, utimes, writeFile } from 'node:fs/promises';
@@ -64,7 +65,8 @@ async function interrupted(format: string): Promise<string> {
 
 async function overwrite(path: string, at: number, bytes = randomBytes(16)): Promise<void> {
   const file = await open(path, 'r+');
-  await file.write(bytes, 0, bytes.length, at).finally(() => file.close());
+  await file.write(bytes, 0, bytes.length, at);
+  await file.close();
 }
 
 beforeAll(async () => {
@@ -75,8 +77,8 @@ beforeAll(async () => {
   fake = new FakeHost(base);
   fake.engine = { ...fake.engine, engine: 'running', quorate: true };
   // Minutes of patience pass in a second or two.
-  const quickly = (ms, signal) => systemClock.sleep(ms > 60_000 ? ms : Math.min(ms, 250), signal);
-  host = { ...fake.host, clock: { now: Date.now, elapsed: systemClock.elapsed, sleep: quickly } };
+  const quickly = (ms, signal) => systemClock.sleep(ms > 120_000 ? ms : Math.min(ms, 250), signal);
+  host = { ...fake.host, clock: { now: Date.now, elapsed: () => systemClock.elapsed(), sleep: quickly } };
   site = await SampleRepository.create(join(base, 'backups'));
   site.keys = await signingKeys(host);
   site.disk.grow(dataBytes + 8 * mib + 4096 - site.disk.content.length);
@@ -89,8 +91,8 @@ beforeAll(async () => {
     secretKey,
     sheetKey: newSheetKey(),
   });
-  expect(added.text).toContain('Saved');
-  expect((await vmcl(`copy -r ${site.folder} --to vault://far`)).code).toBe(0);
+  assert.match(added.text, /Saved/);
+  assert.equal((await vmcl(`copy -r ${site.folder} --to vault://far`)).code, 0);
 }, 120_000);
 afterAll(async () => {
   mock?.close();
@@ -145,9 +147,20 @@ describe('a restore from a vault', { timeout: 90_000 }, () => {
     expect(mock.counts.get.bytes).toBeLessThan(mib);
     expect(qemuImg('info', files[0].path)).toContain('encrypted: yes');
     const image = await images.open(files[0], 'r');
-    const start = await image.read(0, mib).finally(() => image.close());
+    const start = await image.read(0, mib);
+    await image.close();
     expect(start.equals(site.disk.content.subarray(0, mib))).toBe(true);
     expect((await contentOf()).equals(site.disk.content)).toBe(true);
+  });
+
+  it('counts the room that its unfinished image has already', async () => {
+    execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${dataBytes + 4 * mib}`, 'tmpfs', into]);
+    try {
+      await interrupted('raw');
+      expect((await restore()).code).toBe(0);
+    } finally {
+      execFileSync('umount', [into]);
+    }
   });
 
   it('does not build on an image that names another file, or that others could open', async () => {
@@ -217,7 +230,7 @@ describe('a restore past damage', { timeout: 90_000 }, () => {
   async function salvaged(from: string) {
     expect((await restore('--format raw', from)).text).toContain('--past-damage');
     const { code, text } = await restore('--format raw --past-damage --json', from);
-    expect(code, text).toBe(6);
+    expect({ code, text }).toMatchObject({ code: 6 });
     const [gaps] = JSON.parse(text).gaps;
     const expected = Buffer.from(site.disk.content);
     for (const { start, end } of gaps.ranges) expected.fill(0, start, end);
@@ -227,7 +240,11 @@ describe('a restore past damage', { timeout: 90_000 }, () => {
   const fileOf = (kind: 'image' | 'hashes') => join(point.folder, point.manifest.disks[0][kind].file);
   const undamaged = async (path: string, work: () => Promise<void>) => {
     const before = await readFile(path);
-    await work().finally(() => writeFile(path, before));
+    try {
+      await work();
+    } finally {
+      await writeFile(path, before);
+    }
   };
 
   it('ends as usual if nothing is damaged', async () => {

@@ -54,7 +54,7 @@ describe('a vault on a machine with a real sshd', () => {
   });
 
   it('finds the one key among many that lets root in, as either account', async () => {
-    const { keys, own, logins } = await hostWith(...'abcdefgh');
+    const { keys, own, logins } = await hostWith(...'abcdefgh'.split(''));
     expect(await logins.tryAt(placeAt(sshd))).toEqual({ logins: [] });
     sshd.authorize('root', keys.slice(-1));
     sshd.authorize(user.name, keys.slice(0, 1));

@@ -13,6 +13,7 @@ import { protection } from './protection.ts';
 import { recordOfCopies } from './recordOfCopies.ts';
 import { replicaStates } from './replicaStates.ts';
 import { replicas } from './replicas.ts';
+import { restores } from './restores.ts';
 import { routine } from './routine.ts';
 import { starts } from './starts.ts';
 import { storeHabits } from './storeHabits.ts';
@@ -37,6 +38,7 @@ const changes: Mutation[] = [
   ...formatting,
   ...protection,
   ...verification,
+  ...restores,
   ...locks,
   ...storeHabits,
   ...vaultLogins,

@@ -15,7 +15,12 @@ const harmless: readonly (number | null)[] = [0, 3];
 export async function isSoundImage(runner: Runner, image: DiskImage): Promise<boolean> {
   if (image.format === 'raw') return true;
   const file = await openRegular(image.path, 'r');
-  const head = await readAll(file, 0, Buffer.alloc(21 * 512)).finally(() => file.close());
+  const head = Buffer.alloc(21 * 512);
+  try {
+    await readAll(file, 0, head);
+  } finally {
+    await file.close();
+  }
   if (!(image.format === 'vmdk' ? isLoneVmdk(head) : isLoneQcow2(head, image.secret !== undefined)))
     return false;
   const handed = new HandedFiles();

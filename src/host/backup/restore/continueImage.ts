@@ -60,9 +60,12 @@ export async function copyResumably(
   };
   if (to.format === 'raw' && !isBegun) {
     const writer = await createWriter(images, to, disk.size);
-    return await copy({ write: (job) => writer.put(job) })
-      .then(() => writer.flush())
-      .finally(() => writer.close());
+    try {
+      await copy({ write: (job) => writer.put(job) });
+      return await writer.flush();
+    } finally {
+      await writer.close();
+    }
   }
   // Minime's own writer of qcow2 adds the tables only at the end, so QEMU writes this image.
   if (!isBegun) await images.create(to, disk.size);
@@ -79,10 +82,14 @@ export async function copyResumably(
     const holes =
       isBegun && to.format === 'raw' ? await images.allocation?.({ ...to, format: 'raw' }) : undefined;
     const extents = holes?.extents.bind(holes) ?? image.allocation;
-    await copy(
-      { write },
-      isBegun ? differing(source, disk, { read: image.read.bind(image), extents }) : undefined,
-    ).finally(() => holes?.close());
+    try {
+      await copy(
+        { write },
+        isBegun ? differing(source, disk, { read: image.read.bind(image), extents }) : undefined,
+      );
+    } finally {
+      await holes?.close();
+    }
     await image.flush();
   } finally {
     await image.close();

@@ -112,6 +112,29 @@ it('locks are extended without any new backup, and what the check finds is a pro
     .toMatchObject([true, true, false].map((probes) => ({ renew: [uuid], probes })));
 });
 
+it('a probe that a host could not join is repeated daily, and is a problem only after two weeks', async () => {
+  let found = {};
+  const { site, look, asked } = await keeperWith({ 'tend-vault': () => found });
+  site.last = pointAt(site.backedUp);
+  const shownAt = async (day: number) => {
+    const vaultOf = ({ repositories }) => repositories[1].vault;
+    await expect.poll(async () => vaultOf(await look(at(day, 12)))?.checkedAt).toBe(at(day, 12));
+    const shown = await look(at(day, 12));
+    return { ...vaultOf(shown), risk: shown.problems.find(({ id }) => id === 'vault-at-risk')?.cause };
+  };
+  await shownAt(1);
+  found = { untried: 'n2 could not try' };
+  for (const day of [9, 10])
+    expect(await shownAt(day)).toMatchObject({ probedAt: at(1, 12), risk: undefined });
+  expect((await shownAt(16)).risk).toContain('not confirmed. n2 could not try');
+  found = { problems: ['It is not locked.'], isBypassed: true };
+  expect(await shownAt(17)).toMatchObject({ probedAt: at(1, 12), isBypassed: true });
+  found = {};
+  const mended = await shownAt(18);
+  expect([mended.probedAt, mended.isBypassed, mended.risk]).toEqual([at(18, 12), undefined, undefined]);
+  expect(asked('tend-vault').every(({ probes }) => probes)).toBe(true);
+});
+
 it('the disk of last week is due at once, but not late', async () => {
   const { site, look } = await keeperWith({});
   Object.assign(site, { backedUp: at(9, 2), last: pointAt(at(9, 2)), disk: 'one' });

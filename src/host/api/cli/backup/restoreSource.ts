@@ -17,7 +17,7 @@ type WithGaps = { gaps?: DiskGaps[] | undefined };
 interface RestoreSource {
   found: Pick<Source, 'point' | 'points'>;
   /** Runs a restore until it is stopped. `waits`: for a vault that is away. */
-  whileRestoring<T>(how: { waits: boolean }, work: (source: Source) => Promise<T>): Promise<T & WithGaps>;
+  whileRestoring: <T>(how: { waits: boolean }, work: (source: Source) => Promise<T>) => Promise<T & WithGaps>;
 }
 
 /** A vault that is away from the beginning ends the command, since nothing is lost by that. */
@@ -42,9 +42,10 @@ export async function sourceFor(
         signal.addEventListener('abort', () => stop.abort(), { once: true });
         isWaiting = waits;
         const pastDamage = flags.pastDamage === true ? new Gaps() : undefined;
-        const result = await work({ images: platform.images, ...found, signal, pastDamage }).finally(() => {
- // A download that was begun ahead must not keep the command alive.
- stop.abort(); });
+        // A download that was begun ahead must not keep the command alive.
+        const result = await work({ images: platform.images, ...found, signal, pastDamage }).finally(() =>
+          stop.abort(),
+        );
         return { ...result, gaps: pastDamage?.found() };
       }),
   };

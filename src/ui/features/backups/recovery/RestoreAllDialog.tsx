@@ -1,5 +1,6 @@
 import { useMemo, useState } from 'react';
 import { folderSchema } from '../../../../contract/backups/backup.ts';
+import { downloadText } from '../../../../vault/setup/downloadText.ts';
 import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
 import { SelectField } from '../../../components/fields/SelectField.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
@@ -106,6 +107,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
     warning ?? [],
     settings.lacksSecrets ? words.lacksSecrets : [],
   ].flat();
+  const download = chosen.reduce((sum, { last }) => sum + (last?.seal?.download ?? 0), 0);
   const checked = (
     <>
       <Status
@@ -115,6 +117,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
       >
         {isSettled ? words.checked(hosts, previews.size, requests.length, refused) : words.placing}
       </Status>
+      {download === 0 ? null : <p className="mm-dim">{downloadText.restore(download)}</p>}
       {settings.isAnyTicked ? <p className="mm-dim">{words.withSettings}</p> : null}
       {warnings.map((text) => (
         <div key={text}>

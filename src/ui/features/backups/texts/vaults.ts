@@ -26,7 +26,7 @@ export const vaults = {
   checked: (moment: string | undefined) =>
     moment === undefined
       ? 'Its objects have not been checked yet.'
-      : `A host checked its list of objects ${moment}.`,
+      : `Last check of its list of objects: ${moment}.`,
   atRisk: 'Needs attention',
   unplugged: 'No disk is plugged in',
   noJob: 'No job copies to it.',
@@ -34,7 +34,7 @@ export const vaults = {
     `${count(days, 'day')}${months === 0 ? '' : `, one a month for ${count(months, 'month')}`}`,
   disk: (uuid: string, isIn: boolean, moment: string | undefined) =>
     `Disk ${uuid}${isIn ? ' (plugged in)' : ''}: ${moment === undefined ? 'not known to have all VMs' : `copies up to ${moment}`}`,
-  watched: (moment: string) => `This console listed its objects ${moment}.`,
+  watched: (moment: string) => `Last listing by this console: ${moment}.`,
   notWatched: 'This console does not watch it.',
   unknownToHosts: 'The hosts do not have this vault any more',
   change: 'Change',
