@@ -1,7 +1,19 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { link, mkdir, mkdtemp, open, readdir, readFile, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import {
+  link,
+  mkdir,
+  mkdtemp,
+  open,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  stat,
+  statfs,
+  writeFile,
+} from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
@@ -18,7 +30,7 @@ import { openFolder } from './folder/folderRepository.ts';
 import { readChecked } from './images/readChecked.ts';
 import { openRenewable } from './images/renewable.ts';
 import { signingKeys } from './key.ts';
-import { depthOf, storedDisk } from './points/points.ts';
+import { depthOf, restorable, storedDisk } from './points/points.ts';
 import { PointWriter } from './points/pointWriter.ts';
 import { deletePoint, prune } from './prune.ts';
 import { survey } from './survey.ts';
@@ -385,4 +397,30 @@ it('a raw image that has moved is not deleted with the next point while its mani
   await expect(chain.merge(chain.names[1])).rejects.toThrow('is not finished');
   chain.contents.delete(chain.names[0]);
   expect([await pruned(chain, 2), await pruned(chain, 1), await chain.faults(folder)]).toEqual([0, 1, []]);
+});
+
+it('points that a lost folder has cut off displace no whole one, and are whole again when it comes back', async () => {
+  const chain = await chainOf(5);
+  const [, below, lost] = chain.names;
+  const { folder: home } = (await chain.site.points()).good[2];
+  await rename(home, join(folder, 'away'));
+  expect(await pruned(chain, 1)).toBe(1);
+  expect(restorable(await chain.site.points()).good.map(({ manifest }) => manifest.name)).toEqual([below]);
+  await chain.backUp();
+  expect(await pruned(chain, 2)).toBe(0);
+  await chain.backUp();
+  expect(await pruned(chain, 3)).toBe(0);
+  const { bad } = restorable(await chain.site.points());
+  expect(bad.map(({ name, problem }) => problem.replace(name, 'X'))).toEqual(
+    Array(2).fill(`The restore point X builds on ${lost}, which is missing or damaged.`),
+  );
+  await rename(join(folder, 'away'), home);
+  expect(await chain.site.verdicts()).toEqual([true, true, true, true, true, true]);
+});
+
+it('points that a lost folder has cut off go when the retention keeps none of them', async () => {
+  const chain = await chainOf(5);
+  await rm((await chain.site.points()).good[2].folder, { recursive: true });
+  await chain.backUp();
+  expect([await pruned(chain, 1), await chain.site.verdicts()]).toEqual([4, [true]]);
 });

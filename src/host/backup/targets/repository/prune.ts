@@ -13,6 +13,7 @@ import {
   parentsOf,
   placeOfPoint,
   readKeepMark,
+  restorable,
   unfinishedOf,
 } from './points/points.ts';
 import { type PointUse, type Repository, readNote, writable } from './repository.ts';
@@ -61,9 +62,11 @@ export async function disposable(
   ]);
   const isNeeded = ({ kept, neededUntil = 0, folder, manifest }: Point): boolean =>
     kept || now < neededUntil || used.has(folder) || below.has(manifest.name);
+  const whole = new Set(restorable(points).good);
   return expired(
     good.map((point) => ({
       ...point,
+      isCutOff: !whole.has(point),
       kept: isNeeded(point) || isSpared(point),
       // Points that lack a disk must not displace the last ones that have it.
       damaged:

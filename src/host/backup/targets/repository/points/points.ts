@@ -256,9 +256,10 @@ export function storedDisk(points: readonly Point[], point: Point, disk: Manifes
  * damaged.
  */
 export const imageOf = (points: readonly Point[], point: Point, disk: ManifestDisk): ImageFile =>
-  imageAmong([...points, ...(point.leaving ?? [])], point, disk);
+  imageAmong([...points, ...(point.leaving ?? [])], point, disk, point.manifest.name);
 
-function imageAmong(points: readonly Point[], point: Point, disk: ManifestDisk): ImageFile {
+/** `top`: the name of the point that is to be read. */
+function imageAmong(points: readonly Point[], point: Point, disk: ManifestDisk, top: string): ImageFile {
   const { file, format, parent } = disk.image;
   const path = join(point.folder, file);
   if (parent === null) return { path, format };
@@ -268,11 +269,11 @@ function imageAmong(points: readonly Point[], point: Point, disk: ManifestDisk):
   if (below === undefined || belowDisk === undefined || below.manifest.number >= point.manifest.number) {
     throw new MinimeError({
       kind: 'storage',
-      message: `The restore point ${point.manifest.name} builds on ${parent}, which is missing or damaged.`,
+      message: `The restore point ${top} builds on ${parent}, which is missing or damaged.`,
       remedy: 'Restore an earlier point, or bring that folder back from a copy of the repository.',
     });
   }
-  return { path, format, backing: imageAmong(points, below, belowDisk) };
+  return { path, format, backing: imageAmong(points, below, belowDisk, top) };
 }
 
 /** Counts a point as bad if one that it builds on is missing or damaged: it cannot be restored. */
