@@ -7,6 +7,7 @@ import {
   type Points,
   pointsOf,
   restorable,
+  unfinishedOf,
 } from '../../../backup/targets/repository/points/points.ts';
 
 export interface FindOptions {
@@ -78,7 +79,16 @@ export async function findPoint(
   }
   const point = good.find(({ manifest }) => manifest.name === (name ?? last?.name));
   if (point !== undefined) return { point, points: all.good };
-  throw new MinimeError({ kind: 'not-found', message: `There is no restore point ${name ?? ''} of ${vm}.` });
+  if (name !== undefined)
+    throw new MinimeError({ kind: 'not-found', message: `There is no restore point ${name} of ${vm}.` });
+  throw new MinimeError({
+    kind: 'not-found',
+    message: `${vm} has no restore point.`,
+    ...(unfinishedOf(all).length > 0 && {
+      cause: 'Its first backup has not ended.',
+      remedy: 'Back it up. That goes on from what is stored.',
+    }),
+  });
 }
 
 const ambiguous = (vm: string, all: readonly Points[]): MinimeError =>

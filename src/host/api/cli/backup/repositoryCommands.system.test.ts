@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
@@ -10,11 +10,14 @@ import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { images, mib, runner, SampleRepository, uuid } from '../../../backup/testing/sampleRepository.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { exitCodes } from '../exitCodes.ts';
+import { findPoint } from './findPoints.ts';
 import { addRepositoryCommands } from './repositoryCommands.ts';
 
 describe('on a host without a console', () => {
   let site: SampleRepository;
-  let run: (...argv: string[]) => Promise<unknown>;
+  let print: (...argv: string[]) => Promise<string>;
+  const run = async (...argv: string[]): Promise<unknown> => JSON.parse(await print(...argv, '--json'));
+  let find: () => Promise<unknown>;
   beforeEach(async () => {
     const folder = await mkdtemp(join(tmpdir(), 'minime-commands-'));
     const { host } = new FakeHost(folder);
@@ -27,7 +30,8 @@ describe('on a host without a console', () => {
     };
     site = await SampleRepository.create(join(folder, 'repository'));
     site.keys = await signingKeys(host);
-    run = async (...argv) => {
+    find = () => findPoint(platform, { repository: site.folder }, 'web', undefined);
+    print = async (...argv) => {
       const output = new PassThrough();
       const terminal = { input: Readable.from([]), output, error: output };
       const finish = (code: number): void => {
@@ -35,9 +39,9 @@ describe('on a host without a console', () => {
       };
       const program = new Command();
       addRepositoryCommands(program, { platform, runner, terminal, finish });
-      await program.parseAsync([...argv, '--repository', site.folder, '--json'], { from: 'user' });
+      await program.parseAsync([...argv, '--repository', site.folder], { from: 'user' });
       output.end();
-      return JSON.parse(await text(output));
+      return await text(output);
     };
     return () => rm(folder, { recursive: true });
   });
@@ -55,5 +59,21 @@ describe('on a host without a console', () => {
     expect(await run('delete', 'web', last, '--yes')).toEqual({ deleted: true, vm: uuid, name: last });
     expect((await site.points()).good.map(({ manifest }) => manifest.name)).toEqual([first]);
     await expect(run('delete', 'web', last, '--yes')).rejects.toMatchObject({ info: { kind: 'not-found' } });
+  });
+
+  it('a first backup that was interrupted is called neither unusable nor a restore point', async () => {
+    site.disk.write(0, randomBytes(mib));
+    const { folder, manifest } = await site.backUp();
+    expect(await print('status')).toContain('web  1 restore point, the last one 20');
+    await writeFile(join(folder, 'part.json'), JSON.stringify({ ...manifest, slices: 1 }));
+    await rm(join(folder, 'manifest.json'));
+    expect(await print('status')).toContain('web  no restore point\n');
+    await expect(find()).rejects.toMatchObject({
+      info: {
+        kind: 'not-found',
+        message: 'web has no restore point.',
+        cause: 'Its first backup has not ended.',
+      },
+    });
   });
 });

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { encryptionText } from '../../../../contract/backups/encryption.ts';
 import { timeOf } from '../../../../contract/backups/retention.ts';
 import { isVaultPlace } from '../../../../contract/backups/vault.ts';
-import { size } from '../../../../util/words.ts';
+import { count, size } from '../../../../util/words.ts';
 import { mergerOf } from '../../../backup/run/merger.ts';
 import { missing } from '../../../backup/targets/findPoints.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
@@ -52,9 +52,10 @@ export function addRepositoryCommands(backup: Command, context: BackupContext): 
                 .map(([rule, count]) => `--${rule} ${count}`)
                 .join(' ')}`,
             ]),
-        ...vms.map(
-          ({ name, points, last }) =>
-            `${name}  ${points} restore points, the last one ${last === undefined ? 'unusable' : new Date(last.at).toISOString()}`,
+        ...vms.map(({ name, points, last }) =>
+          points === 0
+            ? `${name}  no restore point`
+            : `${name}  ${count(points, 'restore point')}, the last one ${last === undefined ? 'unusable' : new Date(last.at).toISOString()}`,
         ),
       ];
       answer(context, flags, found, lines);
