@@ -94,6 +94,21 @@ describe('the hooks of a job', () => {
     expect(await shown()).toMatchObject({ problems: [], tasks: [{ state: 'done' }, { state: 'done' }] });
   });
 
+  it('are no longer said to run while the backup waits for something else', async () => {
+    await hook('db', logging);
+    let hasBegun = false;
+    backUp = (signal) => {
+      hasBegun = true;
+      return aborted(signal).then(() => undefined);
+    };
+    await scheduler.look();
+    await soon(async () => hasBegun).toBe(true);
+    await scheduler.look();
+    await soon(async () => (await shown()).tasks.map(({ state, waitsFor }) => waitsFor ?? state)).toEqual([
+      'running',
+    ]);
+  });
+
   it.each([
     ['before-job', ['before-job', 'after-job failed no']],
     ['before-vm', ['before-job', 'before-vm web', 'after-vm web failed', 'after-job failed no']],

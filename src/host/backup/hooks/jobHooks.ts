@@ -40,7 +40,7 @@ export interface Surroundings {
 
 export interface HookedTask {
   signal: AbortSignal;
-  onProgress: (progress: { waitsFor: string }) => void;
+  onProgress: (progress: { waitsFor: string | undefined }) => void;
 }
 
 /** The part of one task in the run of its job. */
@@ -125,6 +125,7 @@ export class JobHooks {
         run.opening ??= this.#inTurn(() => this.#open(run));
         await Promise.race([run.opening, aborted(signal)]);
         if (signal.aborted) throw new MinimeError({ kind: 'cancelled', message: 'The task was cancelled.' });
+        onProgress({ waitsFor: undefined });
       },
       aroundVm: (vm, task, work) =>
         this.#aroundVm({ ...run.owed?.variables, ...vmVariables(vm) }, { ...task, id }, work),
@@ -197,6 +198,7 @@ export class JobHooks {
     let outcome: Variables = {};
     try {
       await this.phases.open('before-vm', variables, { signal, onStart });
+      onProgress({ waitsFor: undefined });
       const made = await work();
       outcome = { ...outcomeVariables({ result: 'done' }), BACKUP_POINT: made.point.name };
       return made;

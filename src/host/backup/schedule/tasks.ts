@@ -6,8 +6,8 @@ import type { Clock } from '../../ports/clock.ts';
 import { staysText } from '../restore/unfinishedImages.ts';
 import { type Admission } from './admission.ts';
 
-/** `waitsFor`: why the task does not make progress now. */
-export type TaskProgress = WorkProgress | { waitsFor: string };
+/** `waitsFor`: why the task does not make progress now; undefined once that is over. */
+export type TaskProgress = WorkProgress | { waitsFor: string | undefined };
 
 /**
  * Lets tasks for other repositories run during `wait`. Resolves when there is room for this one again. Rejects if `wait`
