@@ -14,6 +14,11 @@ const known: readonly [RegExp, string, string][] = [
     'libvirt is busy with this VM.',
     'Wait until its migration, snapshot or block job has ended: virsh domjobinfo, virsh blockjob.',
   ],
+  [
+    /Inactive '.*' can't be a .* child of active/,
+    'The VM has been paused since it was migrated or woken from a saved state, so QEMU has not taken its disks yet.',
+    'Resume it, if only for a moment.',
+  ],
   [/No space left|Disk quota/, 'The storage is full.', 'Make room there.'],
   [
     /Read-only file system/,
