@@ -26,6 +26,23 @@ export const backupsShots: readonly Shot[] = [
     act: (page) => page.getByText('ssh://').scrollIntoViewIfNeeded(),
   },
   {
+    name: 'backups-limits',
+    scenario: 'backedUp',
+    hash: `#/clusters/${CLUSTER}/backups`,
+    act: (page) => page.getByRole('button', { name: 'Limits of Backups' }).click(),
+  },
+  {
+    name: 'backups-tracking',
+    scenario: 'backedUp',
+    hash: `#/clusters/${CLUSTER}/backups`,
+    act: async (page) => {
+      await page.getByRole('button', { name: 'Edit Databases' }).click();
+      for (const more of await page.getByRole('dialog').getByRole('button', { name: /^More/ }).all())
+        await more.click();
+      await page.getByRole('checkbox', { name: /^Track the changes/ }).scrollIntoViewIfNeeded();
+    },
+  },
+  {
     name: 'backups-per-host',
     scenario: 'backedUp',
     hash: `#/clusters/${CLUSTER}/backups`,
@@ -187,6 +204,7 @@ export const backupsShots: readonly Shot[] = [
   },
   {
     name: 'backups-restore',
+    picture: 'restore-light.png',
     scenario: 'backedUp',
     hash: `#/clusters/${CLUSTER}/backups/Backups/uuid-erp-db`,
     act: (page) =>

@@ -21,6 +21,12 @@ export const overviewShots: readonly Shot[] = [
     hash: `#/clusters/${CLUSTER}/overview`,
     act: (page) => page.getByRole('button', { name: 'Review hosts…' }).click(),
   },
+  {
+    name: 'overview-hook',
+    scenario: 'backupsFail',
+    hash: `#/clusters/${CLUSTER}/overview`,
+    act: (page) => page.getByText('The hook 50-mount failed').first().scrollIntoViewIfNeeded(),
+  },
   { name: 'overview-softdog', scenario: 'softdog', hash: `#/clusters/${CLUSTER}/overview` },
   {
     name: 'watchdog-tests',

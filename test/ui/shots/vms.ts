@@ -9,6 +9,12 @@ export const vmsShots: readonly Shot[] = [
   },
   { name: 'vms-list', scenario: 'backedUp', hash: `#/clusters/${CLUSTER}/vms`, picture: 'vm-list-light.png' },
   { name: 'vms-storage-full', scenario: 'storageFull', hash: `#/clusters/${CLUSTER}/vms` },
+  {
+    name: 'vm-snapshots',
+    scenario: 'recovered',
+    hash: `#/clusters/${CLUSTER}/vms/uuid-files`,
+    act: (page) => page.getByText('marks it as tainted').scrollIntoViewIfNeeded(),
+  },
   { name: 'vm-page', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/vms/uuid-files` },
   {
     name: 'vms',

@@ -39,6 +39,7 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
     'hosts.places': () => ({
       folders: (['disks', 'mount'] as const).map((kind) => ({ path: '/srv/vms', kind, free: 3e12 })),
       networks: [],
+      vmBytes: 1.4e12,
     }),
     'embedded.act': () => ({}),
     'hosts.updates': () => ({

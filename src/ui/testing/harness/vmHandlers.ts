@@ -31,6 +31,7 @@ export const vmHandlers: Handlers = {
       },
       { name: 'clean', description: '', at: Date.now() - 3_600_000, hasMemory: false, isCurrent: true },
     ],
+    trackedIn: ['memory'],
   }),
   'copies.preview': () => copyPreview,
   'vm.states': () => startStates,

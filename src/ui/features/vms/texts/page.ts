@@ -158,9 +158,9 @@ const snapshots = {
   actionsFor: (snapshot: string) => `Actions for snapshot ${snapshot}`,
   trackedIn: {
     images:
-      'A bitmap in its disks tracks its changes. Minime removes it after the first snapshot. With virsh or virt-manager, wait some seconds before you revert: until then, a revert fails and powers the VM off.',
+      'For backups and replicas, a bitmap in its disks tracks its changes. Minime removes it after the first snapshot. With virsh or virt-manager, wait some seconds before you revert: until then, a revert fails and powers the VM off.',
     memory:
-      'QEMU tracks its changes in memory, so libvirt marks it as tainted until it stops. That prevents nothing. After its next start or migration, those disks are read whole once.',
+      'For backups and replicas, QEMU tracks the changes of this VM in memory, so libvirt marks it as tainted until it stops. That prevents nothing. After a start, revert or migration, the disks that are tracked this way are read whole once.',
   },
   revert: 'Revert to it…',
   delete: 'Delete…',
