@@ -8,11 +8,12 @@ import { filesOf } from '../../../backup/sources/libvirt/definition.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { PointWriter } from '../../../backup/targets/repository/points/pointWriter.ts';
 import { images, runner, SampleRepository, signal } from '../../../backup/testing/sampleRepository.ts';
+import { readKnownPoints } from '../../../store/known-points/recordFiles.ts';
 import { FakeHost } from '../../../testing/fakeHost.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { addCopyCommand } from './copyCommand.ts';
 
-it('all VMs are copied but the one whose restore point is damaged', async () => {
+it('all VMs are copied but the one whose restore point is damaged, and the cluster remembers the copies', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'minime-copies-'));
   try {
     const { host } = new FakeHost(folder);
@@ -42,7 +43,10 @@ it('all VMs are copied but the one whose restore point is damaged', async () => 
     await program.parseAsync(['copy', '-r', from.folder, '--to', to.folder], { from: 'user' });
     expect(codes).toEqual([exitCodes.partly]);
     expect(String(output.read())).toMatch(/^db: .*is missing[^]*\nweb .*: copied/);
-    expect((await to.points()).good).toHaveLength(1);
+    const names = (await to.points()).good.map(({ manifest }) => manifest.name);
+    expect(names).toHaveLength(1);
+    const known = await readKnownPoints(host, to.place.repository.id, to.place.uuid);
+    expect(Object.keys(known.points)).toEqual(names);
   } finally {
     await rm(folder, { recursive: true });
   }

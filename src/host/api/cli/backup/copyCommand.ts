@@ -5,6 +5,7 @@ import { size } from '../../../../util/words.ts';
 import { type CopyTaskOptions, copyLatest } from '../../../backup/run/copyPoint.ts';
 import { sentText } from '../../../backup/schedule/words.ts';
 import { type Storage } from '../../../backup/targets/openRepository.ts';
+import { recordPoints } from '../../../backup/targets/recordedPoints.ts';
 import { type Manifest } from '../../../backup/targets/repository/points/manifest.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { untilStopped } from '../untilStopped.ts';
@@ -83,6 +84,7 @@ async function copyOne(
   const to = parsePlace(options.to);
   if (to.kind !== 'vault') {
     const { point, read, made } = await copyLatest(storage, of.uuid, options);
+    await recordPoints(storage.host, [point]);
     const { vm, name } = point.manifest;
     return {
       result: { vm, name, read, made },

@@ -14,6 +14,7 @@ import { stopBackups } from '../../../backup/sources/libvirt/stop.ts';
 import { withVmware } from '../../../backup/sources/vmware/withVmware.ts';
 import { onSameDisk } from '../../../backup/targets/onSameDisk.ts';
 import { folderHere } from '../../../backup/targets/openRepository.ts';
+import { recordPoints } from '../../../backup/targets/recordedPoints.ts';
 import { makeRepository } from '../../../backup/targets/repository/folder/place.ts';
 import type { Manifest } from '../../../backup/targets/repository/points/manifest.ts';
 import { writable } from '../../../backup/targets/repository/repository.ts';
@@ -126,6 +127,7 @@ export function addRunCommands(backup: Command, context: BackupContext): void {
           onProgress: progressLines(context, flags),
         }),
       );
+      await recordPoints(host, [point]);
       const unmerged = await untilStopped((signal) =>
         mergeParts(host, point, { signal, onProgress: mergeLines(context, flags) }),
       );
