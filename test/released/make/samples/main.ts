@@ -7,6 +7,7 @@ import { type Recording, samplesFolder, saveRecording } from '../../formats/reco
 import { recordCluster } from './clusterRun.ts';
 import { recordConsole } from './consoleRun.ts';
 import { recordEmbedded } from './embeddedRun.ts';
+import { recordHashes } from './hashesRun.ts';
 import { recordHost } from './hostRun.ts';
 import { recordMedia } from './mediaRun.ts';
 
@@ -16,6 +17,7 @@ const runs: Record<string, () => Promise<Recording>> = {
   host: recordHost,
   cluster: recordCluster,
   media: recordMedia,
+  hashes: recordHashes,
 };
 
 const [name, ...chosen] = process.argv.slice(2);
