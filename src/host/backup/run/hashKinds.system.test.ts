@@ -10,6 +10,7 @@ import { CheckedDisk } from '../restore/kvm/served/checkedDisk.ts';
 import { RepositoryConnection } from '../targets/remote/repositoryConnection.ts';
 import { openFolder } from '../targets/repository/folder/folderRepository.ts';
 import { signingKeys } from '../targets/repository/key.ts';
+import { listId } from '../targets/repository/points/manifest.ts';
 import { storedDisk } from '../targets/repository/points/points.ts';
 import { SampleChain } from '../testing/sampleChain.ts';
 import { images, mib, SampleRepository, signal, uuid } from '../testing/sampleRepository.ts';
@@ -67,7 +68,14 @@ describe.each([
     const site = await repository('one', 'blake3', open);
     const first = await site.backUp();
     expect(first.manifest.format).toBe(2);
-    expect(diskOf(first).hashes).toEqual({ file: 'vda.hashes', kind: 'blake3', used: expect.anything() });
+    const { hashes } = diskOf(first);
+    // Commands print the manifest, and scripts may read its `sha256`.
+    expect(hashes).toEqual({
+      file: 'vda.hashes',
+      kind: 'blake3',
+      sha256: listId(hashes),
+      used: expect.anything(),
+    });
     const list = await readFile(join(first.folder, 'vda.hashes'));
     expect(list.subarray(0, 32)).toEqual(Buffer.from(blake3(site.disk.content.subarray(0, blockBytes))));
     expect(list.subarray(-32)).toEqual(Buffer.from(blake3(site.disk.content.subarray(-4096))));

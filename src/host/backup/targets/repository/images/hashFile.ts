@@ -8,7 +8,7 @@ import type { HashKind } from '../../../images/hashes/hashKind.ts';
 import { isChanged, type Job } from '../../../images/jobs/job.ts';
 import { copyResized } from '../../../images/makeImage.ts';
 import { RawImage, writeAll } from '../../../images/rawImage.ts';
-import type { ListSums } from '../points/manifest.ts';
+import { type ListSums, listId } from '../points/manifest.ts';
 import type { StoredDisk } from '../repository.ts';
 import { blocksIn, emptyPage, pageBlocks, pageCount, readHashes, usedPages } from './hashList.ts';
 
@@ -134,10 +134,10 @@ export class HashFile {
       used.update(hashes);
       bits[page >> 3] = (bits[page >> 3] ?? 0) | (1 << (page & 7));
     }
-    return {
-      ...(all === undefined ? { kind } : { sha256: all.digest('hex') }),
-      used: { pages: bits.toString('base64'), sha256: used.digest('hex') },
-    };
+    const sums = { used: { pages: bits.toString('base64'), sha256: used.digest('hex') } };
+    return all === undefined
+      ? { kind, sha256: listId({ kind, ...sums }), ...sums }
+      : { sha256: all.digest('hex'), ...sums };
   }
 
   async #load(number: number): Promise<Page> {

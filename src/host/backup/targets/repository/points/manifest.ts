@@ -41,7 +41,7 @@ export const manifestFormat = 2;
 export const listSumsShape = {
   /** The hash of the blocks. Only in format 2; without it, that is SHA-256. */
   kind: hashKindSchema.optional(),
-  /** The SHA-256 of the whole file. A list with a `kind` lacks it, since it takes seconds for each empty TiB. */
+  /** Always written. The SHA-256 of the whole file, which takes seconds for each empty TiB. So with a `kind` it is that of `KIND USED.PAGES USED.SHA256`, and readers need only `used`. */
   sha256: sha256Schema.optional(),
   /** Spares a reader the empty parts of this file. Absent in points of 0.2.0 and before. */
   used: usedPagesSchema.optional(),
