@@ -1,5 +1,14 @@
 import { createHash } from 'node:crypto';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -34,7 +43,9 @@ test.each(allMoments().filter(({ sums, vault }) => sums !== undefined && vault =
   async (moment) => {
     const folder = newFolder();
     hostAt(moment, folder);
-    cpSync(join(folder, 'etc'), join(folder, 'host/etc/minime'), { recursive: true });
+    // A host that is not set up signs with a key of its own.
+    const [from, to] = existsSync(join(folder, 'etc')) ? ['etc', 'etc/minime'] : ['state', 'var/lib/minime'];
+    cpSync(join(folder, from), join(folder, 'host', to), { recursive: true });
     const vmcl = await Program.build(folder, moment.at);
     vmcl.addTools();
     const sums: Record<string, string> = {};
