@@ -18,7 +18,7 @@ import { newerFileProblems } from '../../src/host/api/sections/system.ts';
 import { BackupMemory } from '../../src/host/backup/schedule/memory.ts';
 import { setBackupSettings } from '../../src/host/backup/schedule/settings.ts';
 import { readMarker } from '../../src/host/backup/targets/repository/folder/place.ts';
-import { readManifest } from '../../src/host/backup/targets/repository/points/manifest.ts';
+import { manifestFormat, readManifest } from '../../src/host/backup/targets/repository/points/manifest.ts';
 import { pointsOf } from '../../src/host/backup/targets/repository/points/points.ts';
 import { disposable } from '../../src/host/backup/targets/repository/prune.ts';
 import type { Repository } from '../../src/host/backup/targets/repository/repository.ts';
@@ -308,9 +308,8 @@ test('a repository and a restore point are called newer, as errors of the storag
   const error = expect.objectContaining({ kind: 'storage', message: expect.stringMatching(isNewer) });
   add('backup/repository/repository.json', { format: 2 });
   await expect(readMarker(files.path('backup/repository'))).rejects.toEqual(error);
-  expect(() => readManifest(Buffer.from('{"format":2}'), '', undefined, { uuid: 'u', name: 'n' })).toThrow(
-    error,
-  );
+  const newer = Buffer.from(JSON.stringify({ format: manifestFormat + 1 }));
+  expect(() => readManifest(newer, '', undefined, { uuid: 'u', name: 'n' })).toThrow(error);
 });
 
 test('the retention keeps all points on which a newer one may build', async () => {
@@ -326,7 +325,7 @@ test('the retention keeps all points on which a newer one may build', async () =
   const expired = async () =>
     await disposable(await points(), { last: 1, days: 0, weeks: 0, months: 0, years: 0 }, 0);
   expect(await expired()).toHaveLength(2);
-  add(manifestOf(names.at(-1)), { format: 2 });
+  add(manifestOf(names.at(-1)), { format: manifestFormat + 1 });
   expect((await points()).bad).toMatchObject([{ problem: expect.stringMatching(isNewer) }]);
   expect(await expired()).toEqual([]);
 });

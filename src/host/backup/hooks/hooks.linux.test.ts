@@ -104,9 +104,7 @@ describe('the hooks of a job', () => {
     await scheduler.look();
     await soon(async () => hasBegun).toBe(true);
     await scheduler.look();
-    await soon(async () => (await shown()).tasks.map(({ state, waitsFor }) => waitsFor ?? state)).toEqual([
-      'running',
-    ]);
+    expect((await shown()).tasks.map(({ state, waitsFor }) => waitsFor ?? state)).toEqual(['running']);
   });
 
   it.each([

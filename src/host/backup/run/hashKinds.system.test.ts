@@ -44,7 +44,7 @@ async function repository(name, hashKind, open) {
 
 /** The machine at the other end does not say that it knows format 2, as no earlier release does. */
 async function openOnOlderMachine(place) {
-  const { hello } = RepositoryConnection.prototype;
+  const hello = Reflect.get(RepositoryConnection.prototype, 'hello');
   const spy = vi.spyOn(RepositoryConnection.prototype, 'hello').mockImplementation(async function () {
     return { ...(await hello.call(this)), manifestFormat: undefined };
   });

@@ -172,11 +172,14 @@ export class PointWriter {
    * zeros, and has the `wanted` kind if the format allows that.
    */
   async disk(target: string, size: number, wanted: () => HashKind = quickestHash): Promise<WritingDisk> {
-    const { sink, finish } = await this.#draft.disk(target, size);
+    const made = await this.#draft.disk(target, size);
     const last = this.last?.manifest.disks.find((disk) => disk.target === target);
     const isNew = last === undefined || 'why' in this.base(target);
     const hashKind = isNew ? (this.#isFormat2 ? wanted() : 'sha256') : hashKindOf(last);
-    return { sink: { ...sink, hashKind }, finish: () => finish(this.#isFormat2 ? hashKind : undefined) };
+    return {
+      sink: { ...made.sink, hashKind },
+      finish: () => made.finish(this.#isFormat2 ? hashKind : undefined),
+    };
   }
 
   async publish(
