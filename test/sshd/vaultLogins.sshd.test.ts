@@ -6,7 +6,9 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { TestSshd } from '../../electron/console/ssh/testing/sshd.ts';
 import { TestUser } from '../../electron/console/ssh/testing/users.ts';
 import { inlineZstd } from '../../scripts/build/hostProgram.ts';
+import { waitingForStores } from '../../src/host/backup/restore/waitForStore.ts';
 import { ordinaryLogins } from '../../src/host/backup/targets/remote/ordinaryLogins.ts';
+import { openVault } from '../../src/host/backup/targets/vault/settings.ts';
 import { runner } from '../../src/host/backup/testing/sampleRepository.ts';
 import { ServingProgram } from '../../src/host/backup/testing/servingProgram.ts';
 import { linuxPlatform } from '../../src/host/backup/worker/platform.ts';
@@ -14,6 +16,7 @@ import { tendVault } from '../../src/host/backup/worker/vaultWork.ts';
 import { systemClock } from '../../src/host/ports/clock.ts';
 import { FakeHost } from '../../src/host/testing/fakeHost.ts';
 import { newSheetKey } from '../../src/vault/keys.ts';
+import { probesFolder } from '../../src/vault/names.ts';
 import { backupShell } from '../support/backupShell.ts';
 
 describe('a vault on a machine with a real sshd', () => {
@@ -124,6 +127,18 @@ describe('a vault on a machine with a real sshd', () => {
       text: expect.stringMatching(/is locked\.\nRoot on n1 has tried .* and was refused/),
       said: expect.stringContaining('stay as they are'),
     });
+
+    // A connection over SSH does not come back by itself.
+    const { signal } = new AbortController();
+    let back: Promise<void> | undefined;
+    const onWait = (): void => void (back ??= server.start());
+    const patient = waitingForStores(linuxPlatform(host, runner), { signal, isWanted: () => true, onWait });
+    const { store } = await openVault(patient, 'far');
+    server.breakConnections();
+    await server.stopListening();
+    const listed: string[] = [];
+    for await (const { key } of store.list(probesFolder)) listed.push(key);
+    expect([back !== undefined, listed.length > 0]).toEqual([true, true]);
 
     const work = { name: 'far', renew: [], checks: true, probes: true };
     const tend = () => tendVault(linuxPlatform(host, runner), work, new AbortController().signal);
