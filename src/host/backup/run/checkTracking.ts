@@ -1,3 +1,4 @@
+import pMap from 'p-map';
 import { blockCount, blocksWithData, type Range } from '../images/blocks.ts';
 import { isChanged, type Job, jobBlocks, type Known } from '../images/jobs/job.ts';
 import { sectionsOf } from '../images/jobs/sections.ts';
@@ -38,9 +39,17 @@ export async function partMatches(
   options: TransferOptions,
 ): Promise<boolean> {
   const dataInPoint = async (first: number, count: number): Promise<Range[]> => {
-    for (let block = first; block < first + count; block += pageBlocks)
-      if (pages.has(Math.floor(block / pageBlocks))) return blocksWithData(await to.hashes(first, count));
-    return [];
+    // Only the hashes of this part: they may have to cross a network, and those of 4 TB are 2 GB.
+    const stripes = withinPart({ first, ranges: [{ start: 0, end: count }] }, part, from.size).filter(
+      ({ start, end }) =>
+        [start, end - 1].some((block) => pages.has(Math.floor((first + block) / pageBlocks))),
+    );
+    const withData = async ({ start, end }: Range): Promise<Range[]> =>
+      blocksWithData(await to.hashes(first + start, end - start)).map((range) => ({
+        start: start + range.start,
+        end: start + range.end,
+      }));
+    return (await pMap(stripes, withData, { concurrency: 32 })).flat();
   };
   const sections = async function* (): AsyncGenerator<Section, void> {
     for await (const section of sectionsOf(from, 'all', dataInPoint))
