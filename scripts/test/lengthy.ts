@@ -14,6 +14,8 @@ export const lengthyTests: readonly string[] = [
   'src/host/backup/targets/vault/format/hostile.test.ts',
   'src/host/backup/targets/vault/providers.test.ts',
   'src/host/backup/targets/vault/randomYear.test.ts',
+  'src/host/backup/targets/vault/realSize.test.ts',
+  'src/host/backup/targets/vault/send/sendAgain.test.ts',
   'src/host/backup/targets/vault/send/slowLine.test.ts',
   'src/host/backup/targets/vault/vault.test.ts',
   'src/planner/bruteForce.test.ts',

@@ -31,7 +31,7 @@ export type FindingId =
   | 'autostart-withheld' | 'confinement-rules-missing'
   | 'access-denied' | 'migration-blocked' | 'migration-ports' | 'ports-to-open' | 'storage-heartbeat' | 'storage-heartbeat-unheard'
   | 'copies-unchecked' | 'copies-unreadable' | 'copy-disputed' | 'copy-outdated' | 'copy-outdated-lost' | 'copy-outdated-runs' | 'order-interrupted'
-  | 'vault-at-risk' | 'vault-copies-stopped' | 'vault-lock-ends' | 'vault-not-watched' | 'vault-touched'
+  | 'vault-at-risk' | 'vault-copies-stopped' | 'vault-data-missing' | 'vault-lock-ends' | 'vault-not-watched' | 'vault-touched'
   | 'backup-hook-failed' | 'backup-hook-refused' | 'backup-hooks-differ' | 'backup-not-encrypted' | 'restore-points-lost'
   | 'backup-disks-left-out' | 'backup-prune-waits' | 'cannot-change' | 'choices' | 'clashing-names'
   | 'clock-not-synchronised' | 'clock-skew'

@@ -59,7 +59,11 @@ export const limits = {
   vaultEmptyPages: count(300, 'Empty pages in a row in a listing of an S3 server. More end the work.'),
   vaultSeal: bytes(
     32 * MiB,
-    'The seal of a point in a vault, packed or not: enough for about 1.5 TiB of compressed data. A larger one is neither written nor read.',
+    'The seal of a point in a vault, or a list of its parts, packed or not. A larger one is neither written nor read. All that are being read at once have no more stored bytes together.',
+  ),
+  vaultCopy: bytes(
+    64 * 2 ** 40,
+    'The disks of one restore point in a vault, without each GiB that is all zeros. A larger point is refused before any of it is sent.',
   ),
   vaultFrame: bytes(2 * MiB, 'A frame of data in a vault, packed or not. A larger one counts as damaged.'),
   vaultVms: count(20_000, 'VMs that the watcher of a vault follows. More are an alarm.'),
@@ -146,6 +150,7 @@ export const limits = {
 /** For messages: `64 KiB`, `8 MiB`, `300 bytes`, `16`. */
 export function shownLimit({ value, unit }: Limit): string {
   if (unit === 'count') return String(value);
+  if (value % 2 ** 40 === 0) return `${value / 2 ** 40} TiB`;
   if (value % MiB === 0) return `${value / MiB} MiB`;
   return value % KiB === 0 ? `${value / KiB} KiB` : `${value} bytes`;
 }

@@ -46,6 +46,8 @@ export interface PutOptions {
 export interface ObjectStore {
   /** Of USB disks that take turns: the UUID of this one. */
   readonly disk?: string | undefined;
+  /** True if a provider may bill for each page of a listing. */
+  readonly isBilled?: boolean;
   /** The most bytes that it takes in one object, if that is less than a part may have. */
   readonly largestObject?: number;
   /** Bytes. Only a folder or a disk of this host tells. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { shownPlace } from '../contract/backups/machinePlace.ts';
-import { readme } from './readme.ts';
+import { secondReadmeKey } from './names.ts';
+import { secondReadme } from './secondReadme.ts';
 
 /** The program age takes it as a file of identities. */
 export const recoverySheetOf = (
@@ -15,7 +16,7 @@ export const recoverySheetOf = (
 # Who can get access to it, and how: ______________________________
 #
 # After a loss, set up any host in Minime. Choose Backups, Open a vault.
-# Without Minime, follow README.txt in the vault. Its SHA-256 must be
-# ${createHash('sha256').update(readme).digest('hex')}
+# Without Minime, follow ${secondReadmeKey} in the vault. Its SHA-256 must be
+# ${createHash('sha256').update(secondReadme).digest('hex')}
 ${key}
 `;

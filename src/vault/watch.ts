@@ -4,16 +4,16 @@ import { dayOf } from '../contract/backups/vault.ts';
 import { MinimeError } from '../contract/errors.ts';
 import { type Finding } from '../contract/finding.ts';
 import { limits } from '../contract/limits.ts';
-import { dayMs } from '../util/units.ts';
+import { timeLimit } from '../util/timeLimit.ts';
 import { count, firstOf } from '../util/words.ts';
-import { parseKey, sealsFolder } from './names.ts';
+import { isOfFormat2, type ParsedKey, parseKey } from './names.ts';
 import { type Listed, type ObjectStore } from './objectStore.ts';
-import { readmeKey } from './readme.ts';
+import { Touched, touchedRemedy } from './touched.ts';
+import { type WatchedData, watchData } from './watchData.ts';
 
 // Judges a vault from its listing and its locks. That needs no key of the vault, and believes nothing that the hosts report.
 
-/** What others have written may be locked for years, so the alarm ends by itself. */
-export const touchedForMs = 14 * dayMs;
+const mostSeals = 100_000;
 
 export interface WatchRules {
   /** The age that the latest point of each VM may reach. */
@@ -29,36 +29,10 @@ export interface WatchRules {
 export interface WatchedVm {
   uuid: string;
   latestAt: number;
+  /** The shortest lock of its latest seal, and of a sample of the objects that this needs. */
   lockedUntil: number;
+  data: WatchedData['state'];
 }
-
-/** Not the probes, and not another vault in a folder of this one. */
-const isGuarded = (key: string): boolean => key === readmeKey || parseKey(key) !== undefined;
-
-/** Counts the objects that were lately overwritten or hidden. Stores list the versions of a name together, the latest first. */
-export async function countTouched(listing: AsyncIterable<Listed>, now: number, since = 0): Promise<number> {
-  let latest: Listed | undefined;
-  let counted = '';
-  let touched = 0;
-  for await (const object of listing) {
-    if (!object.isMarker && latest?.key !== object.key) latest = object;
-    // A request whose answer was lost leaves an equal version.
-    const change = object.isMarker ? object : latest?.etag === object.etag ? undefined : latest;
-    if (
-      change === undefined ||
-      change.at < Math.max(since, now - touchedForMs) ||
-      object.key === counted ||
-      !isGuarded(object.key)
-    )
-      continue;
-    counted = object.key;
-    touched++;
-  }
-  return touched;
-}
-
-export const touchedRemedy =
-  'Someone has its access key. Replace that, and the keys of the hosts. Locked points are unharmed.';
 
 export async function watchVault(
   store: ObjectStore,
@@ -66,8 +40,9 @@ export async function watchVault(
   rules: WatchRules,
 ): Promise<{ vms: WatchedVm[]; stopped: string[]; problems: Finding[] }> {
   const now = await store.now();
-  const vms = (await latestPoints(store)).filter(({ uuid }) => !rules.retired.includes(uuid));
-  const touched = await countTouched(store.list(''), now);
+  const changes = new Touched(now);
+  const vms = await latestPoints(store, changes, rules.retired);
+  const touched = changes.count;
   const named = (uuids: readonly string[]): string =>
     firstOf(
       uuids.map((uuid) => rules.expected[uuid] ?? uuid),
@@ -89,6 +64,15 @@ export async function watchVault(
       remedy:
         'Look at its job. If the hosts claim that they copy, an intruder may be waiting for the locks to end. If a VM is retired, tell the watcher.',
     });
+  const broken = vms.filter(({ data }) => data === 'missing');
+  if (broken.length > 0)
+    problems.push({
+      ...about,
+      id: 'vault-data-missing',
+      title: `In the vault ${name}, the latest copy of ${named(broken.map(({ uuid }) => uuid))} lacks data, and cannot be restored`,
+      remedy:
+        'Find out who deletes there, such as a lifecycle rule. Then run "vmcl backup vault check" on a host, so that the next copy sends the data again.',
+    });
   if (ending.length > 0)
     problems.push({
       ...about,
@@ -100,34 +84,90 @@ export async function watchVault(
     problems.push({
       ...about,
       id: 'vault-touched',
-      title: `Someone has overwritten or hidden ${count(touched, 'object')} in the vault ${name}`,
+      title: `In the vault ${name}, ${count(touched, 'object')} ${touched === 1 ? 'was' : 'were'} overwritten or hidden`,
       remedy: touchedRemedy,
     });
   return { vms, stopped, problems };
 }
 
-async function latestPoints(store: ObjectStore): Promise<WatchedVm[]> {
-  const latest = new Map<string, { seal: Listed; latestAt: number }>();
-  for await (const seal of store.list(sealsFolder)) {
-    const { uuid, point = '' } = parseKey(seal.key) ?? {};
-    if (uuid === undefined || seal.isMarker) continue;
+/** What the names of the seals of one VM tell. */
+interface SealsOfVm {
+  /** It has the latest date of that point. */
+  seal: Listed;
+  latestAt: number;
+  ids: Map<string, ParsedKey & { at: number }>;
+}
+
+async function latestPoints(
+  store: ObjectStore,
+  touched: Touched,
+  retired: readonly string[],
+): Promise<WatchedVm[]> {
+  const vms = new Map<string, SealsOfVm>();
+  const onSeal = (seal: Listed): void => {
+    const of = parseKey(seal.key);
+    if (of === undefined || seal.isMarker) return;
     // A name from the future must not silence the watcher. Of the versions of a name, the first that was written counts.
-    const latestAt = Math.min(timeOf(point), seal.at);
-    const known = latest.get(uuid);
-    const isLater = known === undefined || (latestAt - known.latestAt || seal.at - known.seal.at) > 0;
-    if (isLater || known.seal.key === seal.key) latest.set(uuid, { seal, latestAt });
-    if (latest.size > limits.vaultVms.value) throw tooManyVms();
-  }
+    const latestAt = Math.min(timeOf(of.point), seal.at);
+    const known = vms.get(of.uuid) ?? { seal, latestAt, ids: new Map() };
+    const isLater = (latestAt - known.latestAt || seal.at - known.seal.at) > 0;
+    if (isLater || known.seal.key === seal.key) Object.assign(known, { seal, latestAt });
+    known.ids.set(of.id, { ...of, at: seal.at });
+    vms.set(of.uuid, known);
+    if (vms.size > limits.vaultVms.value || known.ids.size > mostSeals) throw tooManyVms();
+  };
+  await touched.outsideData(store, onSeal);
+  const watch = async ([uuid, { seal, latestAt, ids }]: [string, SealsOfVm]): Promise<WatchedVm> => {
+    const latest = pointOf(seal, [...ids.values()]);
+    const { state, samples } = await watchData(
+      store,
+      uuid,
+      { sealed: new Set(ids.keys()), latest },
+      touched.watcher(),
+    );
+    const locks = await pMap([[seal], ...samples], async (versions) =>
+      Math.max(...(await pMap(versions, (object) => store.lockedUntil(object)))),
+    );
+    return { uuid, latestAt, lockedUntil: Math.min(...locks), data: state };
+  };
   return await pMap(
-    latest,
-    async ([uuid, { seal, latestAt }]) => ({ uuid, latestAt, lockedUntil: await store.lockedUntil(seal) }),
+    [...vms].filter(([uuid]) => !retired.includes(uuid)),
+    watch,
     { concurrency: 8 },
   );
+}
+
+/** A seal that only keeps a point for longer has its name. A point that was copied again, to mend it, has two seals too. */
+function pointOf(seal: Listed, all: readonly (ParsedKey & { at: number })[]): ParsedKey {
+  const own = parseKey(seal.key) as ParsedKey;
+  const ofFormat2 = all.filter(({ id, point }) => point === own.point && isOfFormat2(id));
+  return ofFormat2.sort((one, other) => one.period - other.period || one.at - other.at).at(-1) ?? own;
 }
 
 const tooManyVms = (): MinimeError =>
   new MinimeError({
     kind: 'storage',
-    message: `The vault names more than ${limits.vaultVms.value} VMs.`,
+    message: `The vault names more than ${limits.vaultVms.value} VMs, or more than ${mostSeals} points of one.`,
     remedy: touchedRemedy,
   });
+
+/** Rejects with `unreachable` if `work` takes longer. It must end when its signal is aborted, but is not waited for. */
+export async function withinDeadline<T>(ms: number, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const stop = new AbortController();
+  const late = new MinimeError({
+    kind: 'unreachable',
+    message: `The vault could not be checked within ${Math.round(ms / 1000)} s.`,
+    remedy: 'Check that its store answers. A large vault over a slow line needs a longer time limit.',
+  });
+  const expired = new Promise<never>((_resolve, reject) =>
+    stop.signal.addEventListener('abort', () => reject(late)),
+  );
+  const limit = timeLimit(ms, () => stop.abort(late));
+  try {
+    return await Promise.race([work(stop.signal), expired]);
+  } finally {
+    limit.cancel();
+    // After a failure, the listings of other VMs may still be running.
+    stop.abort(late);
+  }
+}

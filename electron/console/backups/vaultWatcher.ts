@@ -8,7 +8,7 @@ import { oneAtATime } from '../../../src/util/queue.ts';
 import { hourMs, minuteMs } from '../../../src/util/units.ts';
 import { type StoreClock } from '../../../src/vault/objectStore.ts';
 import { S3Store } from '../../../src/vault/s3/s3Store.ts';
-import { watchVault } from '../../../src/vault/watch.ts';
+import { watchVault, withinDeadline } from '../../../src/vault/watch.ts';
 import { type Clock } from '../clock.ts';
 import { type EventHub } from '../events.ts';
 import { type JsonFile } from '../files/jsonFile.ts';
@@ -30,6 +30,8 @@ interface Options {
   clock: Clock;
 }
 
+/** For one look at a bucket. The others wait for it. */
+const lookMs = hourMs / 4;
 const everyMs = 6 * hourMs;
 const idOf = ({ clusterId, name }: Named): string => `vault ${clusterId} ${name}`;
 
@@ -138,11 +140,10 @@ export class VaultWatcher {
       now: () => this.#options.clock.now(),
       sleep: (ms, signal) => delay(ms, undefined, { signal }),
     };
-    return watchVault(
-      new S3Store({ ...watch.bucket, ...secrets }, clock, this.#stop.signal),
-      watch.name,
-      watch,
-    );
+    return withinDeadline(lookMs, (signal) => {
+      const stop = AbortSignal.any([signal, this.#stop.signal]);
+      return watchVault(new S3Store({ ...watch.bucket, ...secrets }, clock, stop), watch.name, watch);
+    });
   }
 
   async #secretsOf(vault: Named): Promise<Secrets> {

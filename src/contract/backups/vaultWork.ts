@@ -84,6 +84,8 @@ export const vaultWork = {
       limit: z.number().min(0),
       pauseAt: count.optional(),
       nextAt: count.optional(),
+      /** True for the copy of a job: the agents check that vault daily, so the copy need not list its parts. */
+      isCheckedDaily: z.boolean().optional(),
     }),
     result: z.object({
       /** The latest one in the vault. Absent while the first copy is unfinished. */

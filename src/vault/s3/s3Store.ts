@@ -38,6 +38,7 @@ function isCut({ body }: S3Answer, root: string): boolean {
 
 /** A folder in an S3 bucket. Its locks are in compliance mode, which not even the owner of the account can lift. */
 export class S3Store implements ObjectStore {
+  readonly isBilled = true;
   readonly #bucket: Bucket;
   readonly #clock: StoreClock;
   readonly #client: S3Client;

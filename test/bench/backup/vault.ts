@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { open } from 'node:fs/promises';
+import { mkdtemp, open, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { install, notInstalled } from '../../../scripts/test/debian.ts';
 import { allListed } from '../../../src/host/backup/targets/vault/catalog/upkeep.ts';
@@ -12,8 +13,10 @@ import { must } from '../../lab/command.ts';
 import { sharedMountPoint } from '../../lab/names.ts';
 import { S3Server } from '../../lab/s3/server.ts';
 import { cephPackages, dummyKeys } from '../../lab/s3/starters.ts';
+import { farRestore, manyNights } from './agedVault.ts';
 import { BenchHost, type Timed } from './benchHost.ts';
 import { median, rotated, rounded, rounds } from './figures.ts';
+import { largeVault } from './largeVault.ts';
 import { setUpAlone } from './night.ts';
 
 const dataMib = 1024;
@@ -27,9 +30,32 @@ interface Contender {
   run: (step: Step) => Promise<Timed>;
 }
 
-/** Copies a disk of real files to Ceph and back, beside restic. Then Minime alone, with `BENCH_TIMES` as much. */
+/** `BENCH_PARTS` selects from them. Only the first needs the lab. */
+const parts: Record<string, (folder: string) => Promise<object>> = {
+  pairs,
+  far: async (folder) => {
+    const server = await S3Server.start('ceph');
+    return await farRestore(folder, server).finally(() => server.stop());
+  },
+  nights: manyNights,
+  large: largeVault,
+};
+
 export async function vaultBench(): Promise<object> {
   await install(await notInstalled([...cephPackages, 'restic']));
+  const all = { bench: 'vault' };
+  for (const [name, part] of Object.entries(parts)) {
+    if (process.env.BENCH_PARTS?.split(',').includes(name) === false) continue;
+    const folder = await mkdtemp(join(tmpdir(), 'minime-bench-'));
+    const figures = await part(folder).finally(() => rm(folder, { recursive: true }));
+    console.error(`${name}: ${JSON.stringify(figures)}`);
+    Object.assign(all, figures);
+  }
+  return all;
+}
+
+/** Copies a disk of real files to Ceph and back, beside restic. Then Minime alone, with `BENCH_TIMES` as much. */
+async function pairs(): Promise<object> {
   const site = await BackupSite.open('bbak', (line) => console.error(line), 24);
   const address = site.lab.ownAddress;
   const server = await S3Server.start('ceph', address);
@@ -49,7 +75,6 @@ export async function vaultBench(): Promise<object> {
     const times = Number(process.env.BENCH_TIMES ?? 10);
     if (times > 1) await bench.multiply(times);
     return {
-      bench: 'vault',
       first_stored_ratio: ratio('first', 'mib'),
       first_time_ratio: ratio('first', 'seconds'),
       incremental_stored_ratio: ratio('incremental', 'mib'),

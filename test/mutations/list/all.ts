@@ -18,6 +18,7 @@ import { routine } from './routine.ts';
 import { starts } from './starts.ts';
 import { storeHabits } from './storeHabits.ts';
 import { stores } from './stores.ts';
+import { vaultData } from './vaultData.ts';
 import { vaultLogins } from './vaultLogins.ts';
 import { verification } from './verification.ts';
 import { vmCleanUps } from './vmCleanUps.ts';
@@ -33,6 +34,7 @@ const changes: Mutation[] = [
   ...esxiFailover,
   ...starts,
   ...pointDeletions,
+  ...vaultData,
   ...vmDeletions,
   ...vmCleanUps,
   ...formatting,

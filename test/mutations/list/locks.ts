@@ -83,7 +83,7 @@ export const locks: Mutation[] = [
     name: 'locked-chain',
     promise: 'All that a point builds on is locked as long as the point.',
     file: 'src/host/backup/targets/vault/send/sealing.ts',
-    from: 'await extendLocks(vault, partsOf(needed), until)',
+    from: 'await this.#extend(layers, until)',
     to: 'undefined',
     caughtBy: {
       file: 'src/host/backup/targets/vault/vault.test.ts',

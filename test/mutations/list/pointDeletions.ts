@@ -138,8 +138,8 @@ export const pointDeletions: Mutation[] = [
     name: 'vault-unreadable-seal',
     promise: 'A vault deletes nothing while a seal cannot be read.',
     file: 'src/host/backup/targets/vault/catalog/upkeep.ts',
-    from: 'if (isUnsure)',
-    to: 'if (false)',
+    from: 'if (isUnsure) throw unsure(vault);\n  const now',
+    to: 'const now',
     caughtBy: {
       file: 'src/host/backup/targets/vault/vault.test.ts',
       name: 'nothing good is lost > to one failed read of a seal',
@@ -148,9 +148,9 @@ export const pointDeletions: Mutation[] = [
   {
     name: 'vault-needed-parts',
     promise: 'A vault keeps the parts of every seal that stays.',
-    file: 'src/host/backup/targets/vault/catalog/upkeep.ts',
-    from: '!staying.has(id)',
-    to: 'true',
+    file: 'src/host/backup/targets/vault/catalog/inventory.ts',
+    from: 'if (stock.tick(object)) continue;',
+    to: 'stock.tick(object);',
     caughtBy: {
       file: 'src/host/backup/targets/vault/assurances.test.ts',
       name: 'the newest point can still be restored long after its date',

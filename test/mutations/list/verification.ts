@@ -60,8 +60,8 @@ export const verification: Mutation[] = [
   {
     name: 'verified-vault-sample',
     promise: 'The verification of a vault compares the parts that it samples.',
-    file: 'src/host/backup/targets/vault/checkVault.ts',
-    from: 'found !== part.sha256',
+    file: 'src/host/backup/targets/vault/read/openPart.ts',
+    from: "hash.digest('hex') !== object.sha256",
     to: 'false',
     caughtBy: {
       file: 'src/host/backup/targets/vault/vault.test.ts',

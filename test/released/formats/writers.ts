@@ -110,6 +110,8 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/backup/targets/vault/estimate.ts': [1, 'temporary'],
     'src/host/backup/targets/vault/read/notes.ts': [1, 'vaultNote'],
     'src/host/backup/targets/vault/send/draft.ts': [1, 'vaultDraft'],
+    'src/host/backup/targets/vault/send/lists.ts': [1, 'vaultPart'],
+    'src/host/backup/targets/vault/send/newPart.ts': [1, 'temporary'],
     'src/host/backup/targets/vault/send/partWriter.ts': [1, 'vaultPart'],
     'src/host/backup/targets/vault/send/sealing.ts': [1, 'vaultSeal'],
     'src/host/backup/targets/vault/settings.ts': [1, 'vaultSettings'],

@@ -20,18 +20,22 @@ let collect: ((options?: { type: 'minor' }) => void) | undefined;
 let unswept = 0;
 let sweeps = 0;
 
-/** Tells that about so many bytes in short-lived buffers are dead. */
-export function sweep(bytes: number): void {
+/** Tells that about so many bytes in buffers are dead. `isLongLived`: they have survived many sweeps, or are objects. */
+export function sweep(bytes: number, isLongLived = false): void {
   unswept += bytes;
   if (unswept < sweptBytes) return;
   unswept = 0;
+  // What was in use during two sweeps needs a full one.
+  if (isLongLived || ++sweeps % 128 === 0) collector()?.();
+  else collector()?.({ type: 'minor' });
+}
+
+function collector(): typeof collect {
   if (collect === undefined) {
     setFlagsFromString('--expose-gc');
     collect = runInNewContext('globalThis.gc') as typeof collect;
     // The code cache is valid only for the usual flags.
     setFlagsFromString('--no-expose-gc');
   }
-  // What was in use during two sweeps needs a full one.
-  if (++sweeps % 128 === 0) collect?.();
-  else collect?.({ type: 'minor' });
+  return collect;
 }

@@ -22,7 +22,7 @@ const askAgainMs = 5000;
 /** Copies the latest restore point of a VM to a vault. The limits count the bytes that are sent. */
 export async function copyToVault(
   storage: Storage,
-  { folder, vm, name, limit, pauseAt, nextAt }: BackupWorkParams<'copy-to-vault'>,
+  { folder, vm, name, limit, pauseAt, nextAt, isCheckedDaily }: BackupWorkParams<'copy-to-vault'>,
   options: Pick<CopyTaskOptions, 'signal' | 'onProgress'>,
 ): Promise<Sent> {
   const { host } = storage;
@@ -68,6 +68,7 @@ export async function copyToVault(
       ...options,
       clock,
       pauseAt,
+      isCheckedDaily: isCheckedDaily === true && vault.store.isBilled === true,
       pace,
       hold,
       reading,

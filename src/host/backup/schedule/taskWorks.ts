@@ -289,6 +289,7 @@ export class TaskFactory {
           limit: job.limit,
           pauseAt: isDue === undefined ? now + turnMs : Math.min(end, now + (hadTurn ? turnMs : firstTurnMs)),
           nextAt: nextDue(job.schedule, now),
+          isCheckedDaily: isDue !== undefined,
         };
         return await backupWork.do('copy-to-vault', params, { signal, onProgress });
       });

@@ -12,9 +12,8 @@ import { type Host } from '../../host.ts';
 import { openForReading, type Storage } from '../targets/openRepository.ts';
 import { signingKeys } from '../targets/repository/key.ts';
 import { survey } from '../targets/repository/survey.ts';
-import { type Catalog, isBadObject } from '../targets/vault/catalog/catalog.ts';
-import { removeExpired } from '../targets/vault/catalog/upkeep.ts';
-import { checkVault, sampleParts } from '../targets/vault/checkVault.ts';
+import { isBadObject } from '../targets/vault/catalog/catalog.ts';
+import { checkVault } from '../targets/vault/checkVault.ts';
 import { estimateCopies } from '../targets/vault/estimate.ts';
 import {
   flawAtSetUp,
@@ -24,6 +23,7 @@ import {
 } from '../targets/vault/otherLogins.ts';
 import { planVault, wantedStore } from '../targets/vault/planVault.ts';
 import { vaultRepository } from '../targets/vault/read/vaultRepository.ts';
+import { sampleParts } from '../targets/vault/sampleParts.ts';
 import { Sealing } from '../targets/vault/send/sealing.ts';
 import {
   notesOf,
@@ -133,10 +133,8 @@ export async function tendVault(
       failures.add([error.info.message, error.info.cause, error.info.remedy].filter(Boolean).join(' '));
     }
   };
-  for (const uuid of renew) await attempt(async () => (await Sealing.read(vault, uuid)).renew());
-  const each = (uuid: string, catalog: Catalog): Promise<void> =>
-    attempt(() => removeExpired(vault, uuid, catalog));
-  const found = checks ? (await checkVault(vault, { probes, each })).problems : [];
+  for (const uuid of renew) await attempt(async () => (await Sealing.read(vault, uuid, vault.store.isBilled)).renew());
+  const found = checks ? (await checkVault(vault, { probes, tidies: attempt })).problems : [];
   const logins = checks && probes ? await loginsAgain(storage.host, name) : undefined;
   return {
     problems: [...loginProblem(logins), ...found, ...failures],

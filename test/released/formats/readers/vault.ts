@@ -4,7 +4,8 @@ import { z } from 'zod';
 import { usbDisksOf } from '../../../../src/contract/backups/vault.ts';
 import { signingKeys } from '../../../../src/host/backup/targets/repository/key.ts';
 import { pointsOf } from '../../../../src/host/backup/targets/repository/points/points.ts';
-import { compareParts } from '../../../../src/host/backup/targets/vault/catalog/catalog.ts';
+import { readCatalog } from '../../../../src/host/backup/targets/vault/catalog/catalog.ts';
+import { takeInventory } from '../../../../src/host/backup/targets/vault/catalog/inventory.ts';
 import { cachedCatalog } from '../../../../src/host/backup/targets/vault/catalog/knownSeals.ts';
 import { type Vault } from '../../../../src/host/backup/targets/vault/catalog/vault.ts';
 import { decodeSeal } from '../../../../src/host/backup/targets/vault/format/seal.ts';
@@ -87,10 +88,13 @@ export const vaultReaders = {
       { content, base, steps },
     ];
   },
-  vaultDamage: async (sample) => [
-    [...(await compareParts(storeOf(sample), sample.names[2] ?? '', [])).damaged],
-    [idOf(sample)],
-  ],
+  vaultDamage: async (sample) => {
+    const [vault, uuid] = [await vaultOf(sample), sample.names[2] ?? ''];
+    const { seals } = await readCatalog(vault, uuid);
+    const { intact } = await takeInventory(vault, uuid, seals);
+    const marked = [...seals.values()].filter(({ id }) => id === idOf(sample));
+    return [marked.map((seal) => intact.includes(seal)), [false]];
+  },
   vaultLock: async (sample) => [
     await storeOf(sample).lockedUntil({
       key: keyOf(sample).replace(/\.([^/]+)\.until$/, '$1'),
@@ -102,8 +106,12 @@ export const vaultReaders = {
   knownSeals: async (sample) => {
     const store = Object.assign(new MemoryStore(), { time: sample.moment.at });
     const { gone } = await cachedCatalog({ ...(await notedVault(sample)), store }, sample.stem);
-    const rewritten: unknown = JSON.parse(readFileSync(sample.file, 'utf8'));
-    return [gone === sample.json.length ? rewritten : `${gone} are missed`, sample.json];
+    const rewritten = JSON.parse(readFileSync(sample.file, 'utf8'));
+    // Format 1 has all parts too, which are only a copy of what the seals in the vault say.
+    const known = (sample.json.seals ?? sample.json).map(
+      ({ disks: _disks, files: _files, ...seal }: Json) => seal,
+    );
+    return [gone === known.length ? rewritten.seals : `${gone} are missed`, known];
   },
   vaultNote: async (sample) => {
     const [fingerprint, note = ''] = sample.names.slice(-2);

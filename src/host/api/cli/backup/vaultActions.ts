@@ -68,7 +68,7 @@ export async function check(
 function describe({ uuid, points, unproven, last }: VmInVault, now: number): string {
   if (last === undefined) return `${uuid}  no proven point`;
   const doubt = unproven === 0 ? '' : `, of which ${unproven} may be the intruder's`;
-  return `${last.vm}  points: ${points}${doubt}  latest: ${last.name}, ${lockText(last, now)}, fingerprint ${last.fingerprint}`;
+  return `${last.vm}  points: ${points}${doubt}  latest: ${last.name}, ${last.isWhole ? lockText(last, now) : 'damaged'}, fingerprint ${last.fingerprint}`;
 }
 
 export async function removeVault(

@@ -98,6 +98,7 @@ export function addVaultCommands(backup: Command, context: BackupContext & HostC
     )
     .option('--hours <count>', 'the age that the latest copy of a VM may reach', toNumber, 54)
     .option('--days <count>', 'for how long it must still be locked; 0: not at all', toNumber, 7)
+    .option('--timeout <seconds>', 'after this time, the answer is UNKNOWN', toNumber, 55)
     .option('--expected <uuid...>', 'VMs that must be there')
     .option('--retired <uuid...>', 'VMs that are not copied any more')
     .option(...jsonOption)

@@ -4,7 +4,7 @@ import { dayMs, hourMs } from '../../../../util/units.ts';
 import { count } from '../../../../util/words.ts';
 import { type ObjectStore } from '../../../../vault/objectStore.ts';
 import { S3Store } from '../../../../vault/s3/s3Store.ts';
-import { watchVault } from '../../../../vault/watch.ts';
+import { watchVault, withinDeadline } from '../../../../vault/watch.ts';
 import { wantedStore } from '../../../backup/targets/vault/planVault.ts';
 import { FolderStore } from '../../../backup/targets/vault/stores/folderStore.ts';
 import { pluginCodes } from '../../monitoring/pluginCodes.ts';
@@ -15,6 +15,8 @@ import { type BucketFlags, invalidOption, readAccess } from './vaultInput.ts';
 export interface WatchFlags extends BucketFlags {
   hours: number;
   days: number;
+  /** Seconds. */
+  timeout: number;
   retired?: string[];
   expected?: string[];
 }
@@ -28,9 +30,13 @@ export async function watch(context: HostContext, address: string, flags: WatchF
     expected: Object.fromEntries(uuidsIn(flags.expected).map((uuid) => [uuid, uuid])),
   };
   try {
-    const { vms, problems } = await watchVault(await storeAt(context, address, flags), address, rules);
+    const { vms, problems } = await withinDeadline(flags.timeout * 1000, async (signal) =>
+      watchVault(await storeAt(context, address, flags, signal), address, rules),
+    );
     const state = problems.length === 0 ? 'OK' : 'CRITICAL';
-    const title = problems[0]?.title ?? `recent copies of ${count(vms.length, 'VM')}`;
+    const counted = vms.filter(({ data }) => data === 'counted').length;
+    const doubt = counted === 0 ? '' : `; the objects of ${counted} could only be counted`;
+    const title = problems[0]?.title ?? `recent copies of ${count(vms.length, 'VM')}${doubt}`;
     answer(
       context,
       flags,
@@ -55,12 +61,17 @@ export async function watch(context: HostContext, address: string, flags: WatchF
 const uuidsIn = (lists: readonly string[] = []): string[] =>
   lists.flatMap((list) => list.toLowerCase().split(','));
 
-async function storeAt(context: HostContext, address: string, flags: WatchFlags): Promise<ObjectStore> {
+async function storeAt(
+  context: HostContext,
+  address: string,
+  flags: WatchFlags,
+  signal: AbortSignal,
+): Promise<ObjectStore> {
   const { clock } = context.host;
   if (storeKindOf(address) === 'folder') return new FolderStore(address, clock);
   const store =
     storeKindOf(address) === 's3' ? wantedStore(await readAccess(context, address, flags)) : undefined;
-  if (store?.kind === 's3') return new S3Store(store, clock);
+  if (store?.kind === 's3') return new S3Store(store, clock, signal);
   throw invalidOption(
     'Only a bucket or a folder can be watched.',
     'Run this command on the machine of the vault, with its folder.',

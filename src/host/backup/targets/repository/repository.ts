@@ -51,7 +51,14 @@ export interface ReadableRepository {
    * Reads a whole disk on the machine where it is stored, and rejects unless every block is what was backed
    * up. `onRead` gets the number of bytes just read.
    */
-  verify(disk: StoredDisk, options: { signal: AbortSignal; onRead: (bytes: number) => void }): Promise<void>;
+  verify(disk: StoredDisk, options: VerifyOptions): Promise<void>;
+}
+
+export interface VerifyOptions {
+  signal: AbortSignal;
+  onRead: (bytes: number) => void;
+  /** The same object for all disks of one verification of a VM. A vault then reads what their points share only once. */
+  run?: object;
 }
 
 /**

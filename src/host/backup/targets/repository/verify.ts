@@ -36,7 +36,9 @@ export async function verify(
   const wanted = good.filter(({ manifest }) => isWanted(manifest.name));
   const total = wanted.flatMap(({ manifest }) => manifest.disks).reduce((sum, { size }) => sum + size, 0);
   let read = 0;
-  for (const point of wanted) {
+  const run = {};
+  // A vault puts only the first point together, and that is to be the one that an admin would restore.
+  for (const point of wanted[0]?.repository.sealOf === undefined ? wanted : wanted.reverse()) {
     const { vm, name, files, disks } = point.manifest;
     const problems: string[] = [];
     const damaged: string[] = [];
@@ -62,7 +64,7 @@ export async function verify(
           onProgress({ disk: disk.target, share: Math.min(1, read / total), read });
         };
         // Runs on the machine of the repository, so that the data need not be sent here.
-        const check = () => repository.verify(storedDisk(good, point, disk), { signal, onRead });
+        const check = () => repository.verify(storedDisk(good, point, disk), { signal, onRead, run });
         if (!(await succeeds(check))) damaged.push(disk.target);
         // If the disk is damaged, the rest of it was not read.
         read = before + disk.size;

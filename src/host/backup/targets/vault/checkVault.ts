@@ -1,25 +1,21 @@
 import pMap from 'p-map';
-import { type BackupWorkResult, type WorkProgress } from '../../../../contract/backups/backupWork.ts';
 import { type SealView } from '../../../../contract/backups/vault.ts';
-import { dayMs, hourMs } from '../../../../util/units.ts';
+import { hourMs } from '../../../../util/units.ts';
 import { type ObjectStore } from '../../../../vault/objectStore.ts';
-import { countTouched, touchedForMs, touchedRemedy } from '../../../../vault/watch.ts';
-import { sha256 } from '../repository/points/manifest.ts';
-import { isDamage } from '../repository/trouble.ts';
-import { type Catalog, intactIn, isBadObject, readCatalog, vmsIn } from './catalog/catalog.ts';
+import { Touched, touchedForMs, touchedRemedy } from '../../../../vault/touched.ts';
+import { isBadObject } from './catalog/catalog.ts';
 import {
-  chainOf,
-  datesIn,
   latestOf,
-  partsOf,
   pointsIn,
   provenDates,
   provenIn,
   type Sealed,
+  type SealedPoint,
   shortFingerprint,
 } from './catalog/chains.ts';
-import { cachedCatalog, type KnownCatalog, knownVms } from './catalog/knownSeals.ts';
-import { markDamaged } from './catalog/upkeep.ts';
+import { takeInventory } from './catalog/inventory.ts';
+import { cachedCatalog, knownVms } from './catalog/knownSeals.ts';
+import { markDamaged, removeExpired, removeUnneeded, without } from './catalog/upkeep.ts';
 import { type Vault } from './catalog/vault.ts';
 import { probeLock } from './stores/probeLock.ts';
 
@@ -28,41 +24,46 @@ export interface VmInVault {
   points: number;
   /** Those that may be an intruder's. */
   unproven: number;
-  /** The latest proven point, with the lock that the store tells. */
-  last?: ({ vm: string; name: string } & SealView) | undefined;
+  /** The latest proven point, with the shortest lock that the store tells of its seal and of a sample of its parts. */
+  last?: ({ vm: string; name: string; isWhole: boolean } & SealView) | undefined;
 }
 
-/** Compares what the store lists with the seals, and reads their locks. Downloads no data. `each`: more work for each VM. */
+export interface CheckOptions {
+  probes: boolean;
+  /** For the daily check: it deletes what has expired, and tells of its trouble here. */
+  tidies?: ((work: () => Promise<unknown>) => Promise<void>) | undefined;
+}
+
+/**
+ * Compares what the store lists with what the seals need, and reads some locks of each point. Lists each part once, and
+ * downloads no data. Marks what is gone, so that the next copy sends it again.
+ */
 export async function checkVault(
   vault: Vault,
-  { probes, each }: { probes: boolean; each?: (uuid: string, catalog: Catalog) => Promise<void> },
+  { probes, tidies }: CheckOptions,
 ): Promise<{ vms: VmInVault[]; problems: string[] }> {
   const { store } = vault;
-
   const now = await store.now();
   // An intrusion that was answered with new keys is no news.
-  const touched = await countTouched(
-    store.list(''),
-    now,
-    Math.max(0, ...vault.exposed.map(({ period }) => period)),
-  );
-  const problems = [
-    ...(probes && vault.mode === 'locked' ? await probeAgain(store) : []),
-    ...(touched === 0 ? [] : [`Objects were overwritten or hidden: ${touched}. ${touchedRemedy}`]),
-  ];
+  const touched = new Touched(now, Math.max(0, ...vault.exposed.map(({ period }) => period)));
+  const uuids = new Set([...(await touched.outsideData(store)), ...(await knownVms(vault))]);
+  const ofLock = probes && vault.mode === 'locked' ? await probeAgain(store) : [];
   const vms: VmInVault[] = [];
-  for (const uuid of new Set([...(await vmsIn(store)), ...(await knownVms(vault))])) {
-    const catalog = await cachedCatalog(vault, uuid, true);
-    if (catalog.withheld !== undefined) {
-      problems.push(`${catalog.withheld.message} ${catalog.withheld.info.remedy ?? ''}`);
-      continue;
+  const problems: string[] = [];
+  for (const uuid of uuids) {
+    try {
+      const { faults, ...vm } = await checkVm(vault, uuid, { now, touched, tidies });
+      if (vm.points > 0) vms.push(vm);
+      problems.push(...faults.map((fault) => `${vm.last?.vm ?? uuid}: ${fault}`));
+    } catch (error) {
+      // Trouble with one VM must not keep the others from being checked.
+      if (!isBadObject(error)) throw error;
+      problems.push(`${error.message} ${error.info.remedy ?? ''}`);
     }
-    const { faults, ...vm } = await checkVm(vault, uuid, catalog, now);
-    if (vm.points > 0) vms.push(vm);
-    problems.push(...faults.map((fault) => `${vm.last?.vm ?? uuid}: ${fault}`));
-    await each?.(uuid, catalog);
   }
-  return { vms, problems: [...new Set(problems)] };
+  const ofTouch =
+    touched.count === 0 ? [] : [`Objects were overwritten or hidden: ${touched.count}. ${touchedRemedy}`];
+  return { vms, problems: [...new Set([...ofLock, ...ofTouch, ...problems])] };
 }
 
 /** A store that is full must still be checked, and lose its old points. */
@@ -77,20 +78,36 @@ const probeAgain = (store: ObjectStore): Promise<string[]> =>
 async function checkVm(
   vault: Vault,
   uuid: string,
-  { seals, unusable, unusableAt, gone }: KnownCatalog,
-  now: number,
+  { now, touched, tidies }: Pick<CheckOptions, 'tidies'> & { now: number; touched: Touched },
 ): Promise<VmInVault & { faults: string[] }> {
+  const catalog = await cachedCatalog(vault, uuid, true);
+  const { unusable, unusableAt, gone, withheld, isUnsure } = catalog;
+  if (withheld !== undefined) throw withheld;
+  const removed: Sealed[] = [];
+  await tidies?.(async () => removed.push(...(await removeExpired(vault, catalog))));
+  const seals = without(catalog.seals, removed);
+  const inventory = await takeInventory(vault, uuid, seals, touched.watcher());
+  await tidies?.(() => removeUnneeded(vault, uuid, { seals, isUnsure, removed }, inventory));
+  // A store that is full takes no marks. The problem is reported all the same.
+  await markDamaged(vault, uuid, inventory.unmarked).catch(
+    (error: unknown) => isBadObject(error) || Promise.reject(error),
+  );
+  const { intact } = inventory;
+
   const proven = provenIn(seals, vault);
   const points = pointsIn(seals).filter((seal) => proven.has(seal));
   const last = latestOf(points);
   const dates = provenDates(seals, proven);
   // Another host may be deleting the others.
   const current = points.filter((seal) => seal === last || (dates.get(seal) ?? 0) > now + hourMs);
-  const intact = await intactIn(vault.store, uuid, seals);
-  const lockOf = async (seal: Sealed): Promise<[Sealed, number]> => [
-    seal,
-    await vault.store.lockedUntil(seal.object),
-  ];
+  const lockOf = async (seal: SealedPoint): Promise<[Sealed, number]> => {
+    const samples = (inventory.samples.get(seal) ?? []).filter(({ key }) => !inventory.lost.has(key));
+    const objects = [seal.object, ...(seal === last ? samples : samples.slice(-2))];
+    return [
+      seal,
+      Math.min(...(await pMap(objects, (object) => vault.store.lockedUntil(object), { concurrency: 2 }))),
+    ];
+  };
   const locks = new Map(
     await pMap(
       current.filter(({ isLocked }) => isLocked),
@@ -99,16 +116,16 @@ async function checkVm(
     ),
   );
   const counts: [number, string, string][] = [
-    [gone, 'Points that are gone before their date', 'Find out who deletes there.'],
+    [gone, 'Points that are gone before their date', 'Find out who deletes there, such as a lifecycle rule.'],
     [
       current.filter((seal) => !intact.includes(seal)).length,
       'Points that lack objects or are damaged',
-      'New copies do not build on them. Check the store, and its lifecycle rules.',
+      'The next copy sends again what is lost. Check the store, and its lifecycle rules.',
     ],
     [
       unusableAt < now - touchedForMs ? 0 : unusable.size,
       'Seals that are damaged, or of other keys',
-      'Find out who else writes there.',
+      'Check the store for damage, and whether another site writes to this folder.',
     ],
     [
       [...locks].filter(([seal, until]) => until < (dates.get(seal) ?? 0)).length,
@@ -126,39 +143,8 @@ async function checkVm(
       fingerprint: shortFingerprint(last),
       isLocked: (locks.get(last) ?? 0) > 0,
       until: locks.get(last) || (dates.get(last) ?? 0),
+      isWhole: intact.includes(last),
     },
     faults: counts.flatMap(([count, what, remedy]) => (count === 0 ? [] : `${what}: ${count}. ${remedy}`)),
   };
-}
-
-/** Downloads one in a hundred of the parts of a VM. Providers bill for downloads, and lines are slow. */
-export async function sampleParts(
-  vault: Vault,
-  uuid: string,
-  onProgress: (progress: WorkProgress) => void,
-): Promise<BackupWorkResult<'verify'>> {
-  const { seals } = await readCatalog(vault, uuid);
-  const dates = datesIn(seals);
-  const soon = (await vault.store.now()) + dayMs;
-  const points = pointsIn(seals).filter((seal) => (dates.get(seal) ?? 0) > soon);
-  const all = points.flatMap((seal) => partsOf(seal).map((part) => ({ seal, part, order: Math.random() })));
-  const chosen = all.sort((one, other) => one.order - other.order).slice(0, Math.ceil(all.length / 100));
-  const bad = new Set<Sealed>();
-  let read = 0;
-  for (const [index, { seal, part }] of chosen.entries()) {
-    const found = await vault.store
-      .get(part, 0, part.bytes)
-      .then(sha256, (error: unknown) => (isDamage(error) ? '' : Promise.reject(error)));
-    if (found !== part.sha256) bad.add(seal);
-    read += part.bytes;
-    onProgress({ share: (index + 1) / chosen.length, read });
-  }
-  for (const seal of bad) await markDamaged(vault, seal);
-  const problems = points
-    .filter((point) => chainOf(seals, point).some((seal) => bad.has(seal)))
-    .map(({ manifest: { name } }) => ({
-      point: name,
-      problem: `The restore point ${name} needs an object that is damaged or gone.`,
-    }));
-  return { points: points.length, sampled: chosen.length, problems };
 }

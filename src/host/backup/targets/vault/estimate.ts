@@ -11,7 +11,6 @@ import { signingKeys } from '../repository/key.ts';
 import { pointsOf, restorable, storedDisk } from '../repository/points/points.ts';
 import { type DiskReader, type ReadableRepository } from '../repository/repository.ts';
 import { growthOf, summaryOf } from '../repository/survey.ts';
-import { longestChain } from './catalog/chains.ts';
 import { pack } from './format/zstd.ts';
 
 const windows = 128;
@@ -53,10 +52,9 @@ export async function estimateCopies(
   if (sum.data === 0) return undefined;
   const first = Math.ceil((sum.packed * sum.size) / sum.sampled);
   const perDay = Math.ceil(Math.min(first, (sum.perDay * sum.packed) / sum.data) || first * dailyShare);
-  // A chain stays until its last point ends, and a monthly point holds the chain before it.
-  const chainDays = Math.min(longestChain, 1 + first / perDay);
-  const chains = 1 + (days + 5) / chainDays + months * Math.min(1, 30 / chainDays);
-  const stored = Math.ceil(chains * (first + 0.7 * perDay * chainDays));
+  // At worst, changes lie all over the disks. Then a point needs twice its data, and each night sends twice its changes.
+  const ofPoint = Math.min(2 * first, first + 366 * perDay);
+  const stored = Math.ceil(ofPoint + (days + 5) * 2 * perDay + months * Math.min(ofPoint, 30 * 2 * perDay));
   return {
     first,
     perDay,

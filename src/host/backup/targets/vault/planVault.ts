@@ -165,14 +165,18 @@ function keysOf({ keys, intruder }: WantedVault, before: VaultSettings | undefin
   return keys;
 }
 
-/** Without their lists of parts, which would fill the memory. */
+/** Without what they say of their disks, which would fill the memory. */
 async function sealsOfAll(vault: Pick<Vault, 'store' | 'keys' | 'notes'>): Promise<Seals[]> {
   const all: Seals[] = [];
   let trouble: MinimeError | undefined;
   for (const uuid of await vmsIn(vault.store)) {
     const { seals, unusable } = await cachedCatalog(vault, uuid);
     for (const seal of seals.values())
-      Object.assign(seal, { disks: [], manifest: seal.manifest && { ...seal.manifest, disks: [] } });
+      Object.assign(seal, {
+        disks: [],
+        uses: {},
+        manifest: seal.manifest && { ...seal.manifest, disks: [] },
+      });
     if (seals.size > 0) all.push(seals);
     trouble ??= [...unusable.values()][0];
   }

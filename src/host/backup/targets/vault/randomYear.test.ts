@@ -13,11 +13,21 @@ const cut = new MinimeError({ kind: 'unreachable', message: 'The power is gone.'
 
 const night = fc.record({
   days: fc.constantFrom(1, 1, 1, 2, 5, 12, 40),
-  change: fc.constantFrom('piece', 'piece', 'piece', 'zeros', 'all', 'size', 'second disk', 'no backup'),
+  change: fc.constantFrom(
+    'piece',
+    'piece',
+    'most',
+    'most',
+    'zeros',
+    'all',
+    'size',
+    'second disk',
+    'no backup',
+  ),
   at: fc.nat(1e6),
   losesSource: fc.boolean(),
   isAttacked: fc.nat(9).map((number) => number === 0),
-  cutAtStep: fc.option(fc.nat(24), { freq: 2 }),
+  cutAtStep: fc.option(fc.nat(40), { freq: 2 }),
 });
 
 /** A second copy of a point is shown a second earlier. */
@@ -26,6 +36,7 @@ const imagesOf = (site, { manifest }) => [...site.images].find(([name]) => name 
 function changeDisks({ disks }, { change, at }) {
   const place = at % (disks.vda.length - 4096);
   if (change === 'piece') noise(at, 4096).copy(disks.vda, place);
+  if (change === 'most') noise(at, 150_000).copy(disks.vda, place % 100_000);
   if (change === 'zeros') disks.vda.fill(0, place, Math.min(disks.vda.length, place + 140_000));
   if (change === 'all') disks.vda = noise(at, disks.vda.length);
   if (change === 'size') disks.vda = Buffer.concat([disks.vda], 512 * (300 + (at % 300)));
@@ -102,15 +113,21 @@ test.each([true, false])(
           expect(await restored(point)).toEqual(sumsOf(imagesOf(site, point)));
         for (const point of (await site.stored()).good)
           expect(await pointFiles(point)).toMatchObject([{ bytes: definition }]);
-        // In the end, nothing but the newest point costs money.
+        // In the end, nothing costs money but what the newest point needs.
         store.time += 200 * dayMs;
-        name = site.backUp();
+        site.backUp();
         await site.copy();
         store.time += 4 * dayMs;
         await site.copy();
-        expect(
-          store.objects.map(({ key }) => key).filter((key) => key.includes(vm.uuid) && !key.includes(name)),
-        ).toEqual([]);
+        await site.copy();
+        const { good: left } = await site.stored();
+        const parts = store.objects.filter(({ key, bytes }) => key.includes(vm.uuid) && /^d.*age$/.test(key));
+        // An intruder's versions of a needed name stay with it.
+        const first = new Map(parts.toReversed().map(({ key, bytes }) => [key, bytes]));
+        expect([left.length, [...first.values()].reduce((sum, bytes) => sum + bytes)]).toEqual([
+          1,
+          left[0].seal.download,
+        ]);
       },
     );
     await fc.assert(year, { numRuns: 1, endOnFailure: true });

@@ -10,8 +10,9 @@ import { systemClock } from '../../../ports/clock.ts';
 import { pointFiles } from '../repository/points/points.ts';
 import { verify } from '../repository/verify.ts';
 import { fetchSeal, readCatalog } from './catalog/catalog.ts';
-import { checkVault, sampleParts } from './checkVault.ts';
+import { checkVault } from './checkVault.ts';
 import { encodeSeal } from './format/seal.ts';
+import { sampleParts } from './sampleParts.ts';
 import { Sealing } from './send/sealing.ts';
 import { destroyAll } from './stores/destroyAll.ts';
 import { probeLock } from './stores/probeLock.ts';
@@ -185,7 +186,8 @@ describe('an intruder', () => {
   test('with old keys cannot make new parts seem locked', async () => {
     const site = await afterFirstCopy();
     const stolen = site.vault;
-    const old = await fetchSeal(stolen, objectLike(site, /^seals/));
+    const { key } = objectLike(site, /^seals/);
+    const { seal: old } = await fetchSeal(stolen, objectLike(site, /^seals/));
     const name = nextDay(site);
     await site.open({ intruder: site.store.time });
     await site.copy();
@@ -194,7 +196,7 @@ describe('an intruder', () => {
       base: [...(await readCatalog(site.vault, vm.uuid)).seals.keys()].at(-1),
       until: 1e13,
     };
-    await site.store.put(old.object.key, [await encodeSeal(forged, stolen.keys)]);
+    await site.store.put(key, [await encodeSeal(forged, stolen.keys)]);
     site.store.time += 20 * dayMs;
     await site.copy();
     expect(objectLike(site, new RegExp(`^data.*${name}`)).until).toBeGreaterThan(
@@ -282,7 +284,7 @@ test('a watcher without keys sees copies stop, locks end, and objects being touc
     lockUntil: site.store.time + 30 * dayMs,
   });
   site.store.time += 35 * dayMs;
-  expect(await seen()).toEqual(['vault-copies-stopped', 'vault-lock-ends']);
+  expect(await seen()).toEqual(['vault-copies-stopped', 'vault-data-missing', 'vault-lock-ends']);
 });
 
 describe('nothing good is lost', () => {

@@ -138,5 +138,5 @@ export const vaultDialog = {
     `Each VM in ${address} must have a copy of the last ${days} days.`,
   retired: (vm: string) => `${vm} is retired, and needs no more copies`,
   watchWhat:
-    'Hosts that were taken over can stop copying, and report that all is well. So this console reads the bucket itself while it runs, with a key that can only list. Save this again after you change the schedule.',
+    'Hosts that were taken over can stop copying, and report that all is well. So this console reads the bucket itself while it runs, with a key that can read no copy. Save this again after you change the schedule.',
 };

@@ -3,13 +3,13 @@ import { type VaultKeys } from '../../../../../contract/backups/vault.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits } from '../../../../../contract/limits.ts';
 import { NewerError } from '../../../../../contract/stored/stored.ts';
-import { damageKey, dataFolder, parseKey, sealsFolder } from '../../../../../vault/names.ts';
-import { type Listed, type ObjectStore, type ObjectVersion } from '../../../../../vault/objectStore.ts';
+import { parseKey, sealsFolder } from '../../../../../vault/names.ts';
+import { type Listed, type ObjectStore } from '../../../../../vault/objectStore.ts';
 import { sha256 } from '../../repository/points/manifest.ts';
 import { isDamage, isLost } from '../../repository/trouble.ts';
-import { decodeSeal, type Part, type Seal } from '../format/seal.ts';
-import { fetchSigned, periodOf } from '../format/signed.ts';
-import { chainOf, partsOf, pointsIn, type Sealed, type SealedPoint, type Seals } from './chains.ts';
+import { decodeSeal, type Seal } from '../format/seal.ts';
+import { periodOf, withSigned } from '../format/signed.ts';
+import { type Sealed, type Seals, sealedOf } from './chains.ts';
 import { type Vault } from './vault.ts';
 
 /** What a vault has of one VM. */
@@ -36,17 +36,18 @@ export async function vmsIn(store: ObjectStore): Promise<string[]> {
   return [...uuids].sort();
 }
 
-export async function fetchSeal(
+/** `seal`: all of it. */
+export function fetchSeal(
   { store, keys }: { store: Pick<ObjectStore, 'get'>; keys: VaultKeys },
   object: Listed,
-): Promise<Sealed & Seal> {
-  const stored = await fetchSigned(store, object);
-  return {
-    ...(await decodeSeal(object.key, stored, keys)),
-    period: periodOf(object.key),
-    fingerprint: sha256(stored),
-    object,
-  };
+): Promise<{ seal: Seal; sealed: Sealed }> {
+  return withSigned(store, object, async (stored) => {
+    const seal = await decodeSeal(object.key, stored, keys);
+    return {
+      seal,
+      sealed: sealedOf(seal, { period: periodOf(object.key), fingerprint: sha256(stored), object }),
+    };
+  });
 }
 
 /** False for trouble that says nothing about one object. An intruder can also write objects that the store refuses to give us. */
@@ -81,9 +82,8 @@ export async function readCatalog(
     try {
       const seal = {
         ...(cached.get(identityOf(object)) ??
-          (await fetchSeal({ keys: vault.keys, store: { get } }, object))),
+          (await fetchSeal({ keys: vault.keys, store: { get } }, object)).sealed),
         object,
-        files: undefined,
       };
       const twin = found.get(seal.fingerprint);
       if (twin === undefined || object.at < twin.object.at) found.set(seal.fingerprint, seal);
@@ -102,36 +102,4 @@ export async function readCatalog(
       one.period - other.period || one.number - other.number || (one.id < other.id ? -1 : 1),
   );
   return { ...others, seals: new Map(sorted) };
-}
-
-/** Resolves with the keys of those parts that the listing lacks, and the IDs of the points that are marked as damaged. */
-export async function compareParts(
-  store: ObjectStore,
-  uuid: string,
-  wanted: readonly (Part & ObjectVersion)[],
-): Promise<{ missing: Set<string>; damaged: Set<string> }> {
-  const missing = new Map(wanted.map((part) => [part.key, part]));
-  const damaged = new Set<string>();
-  for await (const { key, version, bytes, isMarker } of store.list(`${dataFolder}${uuid}/`)) {
-    const part = missing.get(key);
-    if (!isMarker && part?.version === version && part.bytes === bytes) missing.delete(key);
-    const id = part === undefined ? parseKey(key)?.id : undefined;
-    if (id !== undefined && key === damageKey(id)) damaged.add(id);
-  }
-  return { missing: new Set(missing.keys()), damaged };
-}
-
-/** The points whose chain has all its objects, and no damage that a verification has found. */
-export async function intactIn(store: ObjectStore, uuid: string, seals: Seals): Promise<SealedPoint[]> {
-  const points = pointsIn(seals);
-  const { missing, damaged } = await compareParts(store, uuid, points.flatMap(partsOf));
-  const broken = new Set<Sealed>(
-    points.filter(
-      (seal) =>
-        (seal.base !== null && !seals.has(seal.base)) ||
-        damaged.has(seal.id) ||
-        partsOf(seal).some(({ key }) => missing.has(key)),
-    ),
-  );
-  return points.filter((point) => !chainOf(seals, point).some((seal) => broken.has(seal)));
 }

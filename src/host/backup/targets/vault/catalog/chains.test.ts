@@ -1,21 +1,5 @@
 import { expect, test } from 'vitest';
-import { isFirstOfMonth, isWornOut, lockDate } from './chains.ts';
-
-const sealOf = (bytes: number) => ({ id: 'x', disks: [{ data: [{ bytes }], hashes: [] }] });
-
-test('a full copy is due after 60 points, or once the changes outweigh the last', () => {
-  const chain = (count: number, bytes: number) => [
-    sealOf(1000),
-    ...Array.from({ length: count }, () => sealOf(bytes)),
-  ];
-  expect([chain(58, 1), chain(59, 1), chain(2, 500), chain(2, 501), []].map(isWornOut)).toEqual([
-    false,
-    true,
-    false,
-    true,
-    true,
-  ]);
-});
+import { isFirstOfMonth, lockDate } from './chains.ts';
 
 test('the first point of a month, by the time zone of the host, stays for months', () => {
   const earlier = [{ isMonthly: true, manifest: { name: '2026-12-01T02-00-00Z' } }];

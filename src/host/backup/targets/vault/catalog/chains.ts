@@ -4,17 +4,21 @@ import { datesOf, timeOf } from '../../../../../contract/backups/retention.ts';
 import type { VaultRetention } from '../../../../../contract/backups/vault.ts';
 import { type Exposure, fingerprintLength } from '../../../../../contract/backups/vault.ts';
 import { dayMs } from '../../../../../util/units.ts';
-import { partKey } from '../../../../../vault/names.ts';
-import type { Listed, ObjectVersion } from '../../../../../vault/objectStore.ts';
+import { shortId } from '../../../../../vault/names.ts';
+import type { Listed } from '../../../../../vault/objectStore.ts';
 import type { Manifest } from '../../repository/points/manifest.ts';
 import { listId, sha256 } from '../../repository/points/manifest.ts';
-import { type Part, type Seal } from '../format/seal.ts';
+import type { Seal } from '../format/seal.ts';
 
-/** A seal with a valid signature. */
-export interface Sealed extends Omit<Seal, 'files'> {
+/** A seal with a valid signature, without what grows with the size of its disks. */
+export interface Sealed extends Omit<Seal, 'files' | 'disks'> {
   fingerprint: string;
   period: number;
   object: Listed;
+  /** `isWhole`: only in format 1, where it is false if the disk begins as that of `base`. */
+  disks: { target: string; isWhole?: boolean }[];
+  /** The bytes of the parts that it names, by the random part of the ID below which they lie. */
+  uses: Record<string, number>;
 }
 export type SealedPoint = Sealed & { manifest: Manifest };
 /** By fingerprint, oldest first. */
@@ -23,13 +27,28 @@ export type Seals = ReadonlyMap<string, Sealed>;
 export const pointsIn = (seals: Seals): SealedPoint[] =>
   [...seals.values()].filter((seal): seal is SealedPoint => seal.manifest !== undefined);
 
-export const partsOf = ({ id, disks }: Pick<Seal, 'id' | 'disks'>): (Part & ObjectVersion)[] =>
-  disks
-    .flatMap(({ data, hashes }) => [...data, ...hashes])
-    .map((part) => ({ ...part, key: partKey(id, part.name) }));
+/** Drops the lists of parts, which would fill the memory. */
+export function sealedOf(seal: Seal, found: Pick<Sealed, 'fingerprint' | 'period' | 'object'>): Sealed {
+  if (seal.format === 2) {
+    const { files: _files, needs: _needs, disks, ...rest } = seal;
+    return { ...rest, ...found, disks: disks.map(({ target }) => ({ target })) };
+  }
+  const { files: _files, disks, ...rest } = seal;
+  const bytes = disks.reduce((sum, { data, hashes }) => sum + bytesIn(data) + bytesIn(hashes), 0);
+  const uses = { [shortId(seal.id)]: bytes };
+  return { ...rest, ...found, disks: disks.map(({ target, isWhole }) => ({ target, isWhole })), uses };
+}
 
-export const storedBy = (seal: Pick<Seal, 'id' | 'disks'>): number =>
-  partsOf(seal).reduce((sum, { bytes }) => sum + bytes, 0);
+export const bytesIn = (objects: readonly { bytes: number }[]): number =>
+  objects.reduce((sum, { bytes }) => sum + bytes, 0);
+
+/** The bytes that these seals need together. Of the parts of one point, a later seal needs no more than an earlier one. */
+export function storedFor(seals: Iterable<Sealed>): number {
+  const most = new Map<string, number>();
+  for (const { uses } of seals)
+    for (const [id, bytes] of Object.entries(uses)) most.set(id, Math.max(bytes, most.get(id) ?? 0));
+  return [...most.values()].reduce((sum, bytes) => sum + bytes, 0);
+}
 
 /**
  * A seal after all that it needs, as far as they are there. Hashes cannot form a loop. No seal needs a later period: with old
@@ -137,14 +156,6 @@ export function expiredIn(seals: Seals, proven: ReadonlySet<Sealed>, now: number
   // Two hosts that continue one copy seal it under one name.
   const needed = new Set([...current, ...newest.flatMap((seal) => chainOf(seals, seal))].map(({ id }) => id));
   return [...seals.values()].reverse().filter(({ id }) => !needed.has(id));
-}
-
-export const longestChain = 60;
-
-/** True if a new full copy costs less than reading and locking this chain any longer. */
-export function isWornOut([full, ...changes]: readonly Sealed[]): boolean {
-  const changed = changes.reduce((sum, seal) => sum + storedBy(seal), 0);
-  return full === undefined || changes.length + 1 >= longestChain || changed > storedBy(full);
 }
 
 /** Dates are rounded up to this, so that the objects of a chain are not extended every night. */

@@ -1,12 +1,14 @@
 import { join } from 'node:path';
 import { MinimeError } from '../../../../../contract/errors.ts';
-import { touchedForMs } from '../../../../../vault/watch.ts';
+import { MiB } from '../../../../../util/units.ts';
+import { touchedForMs } from '../../../../../vault/touched.ts';
 import { writeAtomically } from '../../../../util/atomicFile.ts';
-import { mkdir, readFile } from '../../../../util/files.ts';
+import { mkdir, readFile, stat } from '../../../../util/files.ts';
 import { namesIn } from '../../../../util/filesIfThere.ts';
 import { parseJson } from '../../../../util/json.ts';
+import type { Seal } from '../format/seal.ts';
 import { type Catalog, readCatalog } from './catalog.ts';
-import { type Sealed } from './chains.ts';
+import { type Sealed, sealedOf } from './chains.ts';
 import { type Vault } from './vault.ts';
 
 // The seals that this host has seen. Each costs a request, and a site has thousands. Only root can write these files.
@@ -15,6 +17,19 @@ import { type Vault } from './vault.ts';
 type KnownSeal = Sealed & { goneAt?: number | undefined };
 
 const ending = '.seals-1.json';
+/** Only a file of format 1, which has every part of every seal, can be larger. Its seals are fetched again. */
+const mostBytes = 64 * MiB;
+
+/** Format 1 is an array. Its releases take format 2 for an empty file. */
+function knownIn(json: unknown): KnownSeal[] {
+  if (Array.isArray(json))
+    return (json as (Seal & KnownSeal)[]).map((seal) => {
+      const { fingerprint, period, object } = seal;
+      return sealedOf(seal, { fingerprint, period, object });
+    });
+  const { format, seals } = (json ?? {}) as { format?: unknown; seals?: KnownSeal[] };
+  return format === 2 ? (seals ?? []) : [];
+}
 
 export const knownVms = async ({ notes }: Pick<Vault, 'notes'>): Promise<string[]> =>
   (await namesIn(notes)).flatMap((name) => (name.endsWith(ending) ? name.slice(0, -ending.length) : []));
@@ -33,9 +48,12 @@ export async function cachedCatalog(
   isFresh = false,
 ): Promise<KnownCatalog> {
   const path = join(vault.notes, uuid + ending);
-  const before = await readFile(path, 'utf8').catch(() => '[]');
-  const parsed = parseJson(before);
-  const known = Array.isArray(parsed) ? (parsed as KnownSeal[]) : [];
+  const isFit = await stat(path).then(
+    ({ size }) => size <= mostBytes,
+    () => false,
+  );
+  const before = isFit ? await readFile(path, 'utf8').catch(() => '') : '';
+  const known = knownIn(parseJson(before));
   const catalog = await readCatalog(
     vault,
     uuid,
@@ -52,7 +70,7 @@ export async function cachedCatalog(
   const gone = missed
     .map((seal) => ({ goneAt: now, ...seal }))
     .filter(({ goneAt = now, until }) => goneAt < until && now < goneAt + touchedForMs);
-  const text = JSON.stringify([...catalog.seals.values(), ...gone]);
+  const text = JSON.stringify({ format: 2, seals: [...catalog.seals.values(), ...gone] });
   if (text !== before)
     await mkdir(vault.notes, { recursive: true, mode: 0o700 })
       .then(() => writeAtomically(path, text))

@@ -1,21 +1,33 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import pMap from 'p-map';
-import { MinimeError } from '../../../../../contract/errors.ts';
+import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { dayMs } from '../../../../../util/units.ts';
-import { damageKey, dataFolder, draftsFolder, parseKey, sealsFolder } from '../../../../../vault/names.ts';
+import {
+  damageKey,
+  dataFolder,
+  draftsFolder,
+  markKey,
+  marksFolder,
+  parseKey,
+  sealsFolder,
+  secondReadmeKey,
+  shortId,
+} from '../../../../../vault/names.ts';
 import type { Listed, ObjectStore, ObjectVersion } from '../../../../../vault/objectStore.ts';
 import { unlessTaken } from '../../../../../vault/objectStore.ts';
 import { readme, readmeKey } from '../../../../../vault/readme.ts';
+import { secondReadme } from '../../../../../vault/secondReadme.ts';
 import type { Catalog } from './catalog.ts';
-import { chainOf, expiredIn, expiryTime, provenIn, type Sealed } from './chains.ts';
+import { chainOf, expiredIn, expiryTime, provenIn, type Sealed, type Seals } from './chains.ts';
+import { type Inventory, marksOf, mostUnneeded } from './inventory.ts';
 import type { Vault } from './vault.ts';
 
 const concurrency = 8;
-/** Parts without a seal may be those of a first copy over a slow line. */
+/** A first copy over a slow line may pause for weeks. */
 const abandonedMs = 60 * dayMs;
-/** Bounds the memory. The next copy goes on. */
-const mostRemoved = 100_000;
+/** Parts with neither a seal nor a receipt may be the first of a copy that has just begun. */
+const unsealedMs = 2 * dayMs;
 
 export const lockFor = ({ mode }: Vault, until: number): number | undefined =>
   mode === 'locked' ? until : undefined;
@@ -40,28 +52,34 @@ export async function extendLocks(
 }
 
 /** Keeps the way back without Minime for as long as the points. */
-export async function keepReadme(vault: Vault, until: number): Promise<void> {
+export async function keepReadmes(vault: Vault, until: number): Promise<void> {
+  await keepText(vault, readmeKey, readme, until);
+  await keepText(vault, secondReadmeKey, secondReadme, until).catch(async (error: unknown) => {
+    // A machine over SSH with an earlier release takes no other name at its top.
+    if (toErrorInfo(error).kind !== 'not-permitted' || vault.store.largestObject === undefined) throw error;
+    await keepText(vault, dataFolder + secondReadmeKey, secondReadme, until);
+  });
+}
+
+async function keepText(vault: Vault, key: string, text: string, until: number): Promise<void> {
   const { store } = vault;
-  const content = Buffer.from(readme);
-  for await (const object of store.list(readmeKey)) {
-    if (object.key !== readmeKey || object.bytes !== content.length) continue;
+  const content = Buffer.from(text);
+  for await (const object of store.list(key)) {
+    if (object.key !== key || object.bytes !== content.length) continue;
     const found = await store.get(object, 0, object.bytes).catch(() => undefined);
     if (found?.equals(content) === true) return await extendLocks(vault, [object], until);
   }
-  await store.put(readmeKey, [content], { lockUntil: lockFor(vault, until) }).catch(unlessTaken);
+  await store.put(key, [content], { lockUntil: lockFor(vault, until) }).catch(unlessTaken);
 }
 
-/** Deletes the points of a VM whose date has passed, and what abandoned copies have left. Resolves with the number of points. */
+/** Deletes the seals of a VM whose date has passed, and resolves with them. `removeUnneeded` deletes their parts. */
 export async function removeExpired(
   vault: Vault,
-  uuid: string,
-  { seals, isUnsure }: Catalog,
+  { seals, isUnsure }: Pick<Catalog, 'seals' | 'isUnsure'>,
   isFull = false,
-): Promise<number> {
-  const { store } = vault;
-  if (isUnsure)
-    throw notDeleted(vault, 'A seal that cannot be read here may need them.', 'See "vmcl backup list".');
-  const now = await store.now();
+): Promise<Sealed[]> {
+  if (isUnsure) throw unsure(vault);
+  const now = await vault.store.now();
   const removed: Sealed[] = [];
   const needed = new Set<Sealed>();
   for (const seal of expiredIn(seals, provenIn(seals, vault), expiryTime(seals, vault, now, isFull))) {
@@ -69,9 +87,14 @@ export async function removeExpired(
     if (await removeSeal(vault, seal, now)) removed.push(seal);
     else for (const each of chainOf(seals, seal)) needed.add(each);
   }
-  await removeParts(vault, uuid, removed, now);
-  return removed.filter(({ manifest }) => manifest !== undefined).length;
+  return removed;
 }
+
+export const without = (seals: Seals, removed: readonly Sealed[]): Seals =>
+  new Map([...seals].filter(([, seal]) => !removed.includes(seal)));
+
+const unsure = (vault: Vault): MinimeError =>
+  notDeleted(vault, 'A seal that cannot be read here may need them.', 'See "vmcl backup list".');
 
 /** False if it is still locked: a copy that was cut off may have extended it. */
 async function removeSeal(vault: Vault, seal: Sealed, now: number): Promise<boolean> {
@@ -89,34 +112,44 @@ async function removeSeal(vault: Vault, seal: Sealed, now: number): Promise<bool
   return true;
 }
 
-async function removeParts(
-  { store }: Vault,
+/**
+ * Deletes what an inventory has found unneeded, and what abandoned copies have left. `seals`: those that it was taken for.
+ * `removed`: those that were deleted before it. A copy may have begun or ended since, so their objects are spared.
+ */
+export async function removeUnneeded(
+  vault: Vault,
   uuid: string,
-  removed: readonly Sealed[],
-  now: number,
+  { seals, isUnsure, removed }: Pick<Catalog, 'seals' | 'isUnsure'> & { removed: readonly Sealed[] },
+  { unneeded }: Pick<Inventory, 'unneeded'>,
 ): Promise<void> {
-  const gone = new Set(removed.map(({ id }) => id));
-  // The parts of every seal stay, even those of a seal that our keys cannot decrypt.
-  const staying = new Set<string>();
-  const keep = (key: string): void => {
-    const id = parseKey(key)?.id;
-    if (id !== undefined) staying.add(id);
-  };
-  for await (const { key, isMarker } of store.list(`${sealsFolder}${uuid}/`)) if (!isMarker) keep(key);
-  for await (const { key, at } of store.list(`${draftsFolder}${uuid}/`))
-    if (at >= now - abandonedMs) keep(key);
+  if (isUnsure) throw unsure(vault);
+  const { store } = vault;
+  const now = await store.now();
+  const known = [...seals.values(), ...removed];
+  const sealed = new Set(known.flatMap(({ id, uses }) => [shortId(id), ...Object.keys(uses)]));
+  const staying = new Set<string | undefined>();
+  // The drafts come first: a copy writes its seal before it removes its receipts.
+  const receipts = await allListed(store, `${draftsFolder}${uuid}/`);
+  for (const { key, at } of receipts) if (at >= now - abandonedMs) staying.add(parseKey(key)?.id);
+  // A seal that our keys cannot decrypt may need any part of its period.
+  const foreign = new Set<number | undefined>();
+  const inventoried = new Set([...seals.values()].map(({ id }) => id));
+  for await (const { key, isMarker } of store.list(`${sealsFolder}${uuid}/`)) {
+    const { id, period } = parseKey(key) ?? {};
+    if (isMarker || id === undefined || inventoried.has(id)) continue;
+    staying.add(id);
+    if (known.every((seal) => seal.period !== period)) foreign.add(period);
+  }
   const isLeft = ({ key, at }: Listed): boolean => {
-    const id = parseKey(key)?.id;
-    // An object whose key has no ID is not a part of a seal, so it stays.
-    if (id === undefined) return false;
-    return !staying.has(id) && (gone.has(id) || at < now - abandonedMs);
+    const { id, period } = parseKey(key) ?? {};
+    if (id === undefined) return key.startsWith(marksFolder(uuid));
+    return !staying.has(id) && !foreign.has(period) && (sealed.has(shortId(id)) || at < now - unsealedMs);
   };
   const remove = async (object: Listed): Promise<void> => {
-    // If one part of a seal is still locked, so are its other parts, and they are not tried.
-    if (isLeft(object) && !(await store.remove(object))) keep(object.key);
+    // If one part of a point is still locked, so are most of its others, and they are not tried.
+    if (isLeft(object) && !(await store.remove(object))) staying.add(parseKey(object.key)?.id);
   };
-  for (const folder of [draftsFolder, dataFolder])
-    await pMap(await allListed(store, `${folder}${uuid}/`, isLeft), remove, { concurrency });
+  await pMap([...receipts, ...unneeded], remove, { concurrency });
 }
 
 /** A listing may lose its place if the version at which a page ended is deleted. */
@@ -129,7 +162,7 @@ export async function allListed(
   for await (const object of store.list(prefix)) {
     if (!isWanted(object)) continue;
     objects.push(object);
-    if (objects.length === mostRemoved) break;
+    if (objects.length === mostUnneeded) break;
   }
   return objects;
 }
@@ -142,12 +175,27 @@ const notDeleted = ({ place }: Vault, cause: string, remedy: string): MinimeErro
     remedy,
   });
 
-/** The next copy of its VM is then a full one, whichever host makes it. */
-export async function markDamaged({ store, mode }: Vault, { id }: Sealed): Promise<void> {
-  if (mode !== 'read-only') await store.put(damageKey(id), [Buffer.from('damaged\n')]).catch(unlessTaken);
+/** The next copy of this VM then sends again what these objects held, whichever host makes it. */
+export async function markDamaged(
+  { store, mode }: Vault,
+  uuid: string,
+  keys: readonly string[],
+): Promise<void> {
+  const mark = (key: string): Promise<unknown> =>
+    store.put(markKey(uuid, key), [Buffer.from('damaged\n')]).catch(unlessTaken);
+  if (mode !== 'read-only') await pMap(keys, mark, { concurrency });
 }
 
-export async function unmarkDamaged({ store, mode }: Vault, { id }: Sealed): Promise<void> {
-  if (mode !== 'read-only')
-    for (const mark of await allListed(store, damageKey(id))) await store.remove(mark);
+/** `good`: the keys of objects that a verification has found good. `points`: the IDs of such points. */
+export async function unmarkDamaged(
+  { store, mode }: Vault,
+  uuid: string,
+  { good, points }: { good: Iterable<string>; points: readonly string[] },
+): Promise<void> {
+  if (mode === 'read-only') return;
+  const marks = await marksOf(store, uuid);
+  const wrong = new Set(marks.length === 0 ? [] : [...good].map((key) => markKey(uuid, key)));
+  const ofPoints = await pMap(points, (id) => allListed(store, damageKey(id)), { concurrency });
+  for (const mark of [...marks.filter(({ key }) => wrong.has(key)), ...ofPoints.flat()])
+    await store.remove(mark);
 }

@@ -3,6 +3,7 @@
 
 import { hkdfSync } from 'node:crypto';
 import { Decrypter, Encrypter } from 'age-encryption';
+import { free } from '../../../images/deadBuffers.ts';
 import { decryptChunk, encryptChunk, tagBytes } from './cipher.ts';
 import { damage } from './damage.ts';
 
@@ -24,36 +25,53 @@ function nonceOf(index: number, isLast: boolean): Buffer {
   return nonce;
 }
 
-/** Room for a file with so many plain bytes. */
-export const encryptedBytes = (plain: number): number =>
-  mostHeadBytes + plain + tagBytes * (1 + Math.ceil(plain / chunkBytes));
+/** A file that is being written. Its chunks can be encrypted in any order, but each only once. */
+export class NewAgeFile {
+  /** The header and the nonce. */
+  readonly head: Buffer;
+  readonly #key: Buffer;
 
-/** Resolves with the pieces of the file. The first is its `head`, and the others are in `into`. */
-export async function encrypt(
-  plain: Buffer,
-  recipients: readonly string[],
-  into: Buffer = Buffer.allocUnsafe(encryptedBytes(plain.length)),
-): Promise<[Buffer, ...Buffer[]]> {
-  const encrypter = new Encrypter();
-  const fileKey = Buffer.alloc(16);
-  for (const recipient of recipients) encrypter.addRecipient(recipient);
-  encrypter.addRecipient({
-    wrapFileKey: (chosen) => {
-      fileKey.set(chosen);
-      return [];
-    },
-  });
-  // The empty payload is dropped unseen, so its nonce counts as unused.
-  const head = Buffer.from((await encrypter.encrypt('')).subarray(0, -tagBytes));
-  const key = payloadKey(fileKey, head);
-  const count = Math.max(1, Math.ceil(plain.length / chunkBytes));
-  const chunks = Array.from({ length: count }, (_, index) => {
-    const chunk = plain.subarray(index * chunkBytes, (index + 1) * chunkBytes);
-    const stored = into.subarray(index * storedBytes, index * storedBytes + chunk.length + tagBytes);
-    encryptChunk(key, nonceOf(index, index === count - 1), chunk, stored);
+  private constructor(head: Buffer, fileKey: Uint8Array) {
+    this.head = head;
+    this.#key = payloadKey(fileKey, head);
+  }
+
+  static async create(recipients: readonly string[]): Promise<NewAgeFile> {
+    const encrypter = new Encrypter();
+    const fileKey = Buffer.alloc(16);
+    for (const recipient of recipients) encrypter.addRecipient(recipient);
+    encrypter.addRecipient({
+      wrapFileKey: (chosen) => {
+        fileKey.set(chosen);
+        return [];
+      },
+    });
+    // The empty payload is dropped unseen, so its nonce counts as unused.
+    return new NewAgeFile(Buffer.from((await encrypter.encrypt('')).subarray(0, -tagBytes)), fileKey);
+  }
+
+  /** Where a chunk begins in the file. */
+  startOf(index: number): number {
+    return this.head.length + index * storedBytes;
+  }
+
+  /** Encrypts the chunks from `first` on. Only the last of the file may be short. */
+  chunks(plain: Buffer, first: number, endsFile: boolean): Buffer {
+    const count = Math.max(1, Math.ceil(plain.length / chunkBytes));
+    const stored = Buffer.allocUnsafeSlow(plain.length + count * tagBytes);
+    for (let index = 0; index < count; index++) {
+      const chunk = plain.subarray(index * chunkBytes, (index + 1) * chunkBytes);
+      const nonce = nonceOf(first + index, endsFile && index === count - 1);
+      encryptChunk(this.#key, nonce, chunk, stored.subarray(index * storedBytes));
+    }
     return stored;
-  });
-  return [head, ...chunks];
+  }
+}
+
+/** Resolves with the pieces of the file: its `head`, and its chunks. */
+export async function encrypt(plain: Buffer, recipients: readonly string[]): Promise<[Buffer, Buffer]> {
+  const file = await NewAgeFile.create(recipients);
+  return [file.head, file.chunks(plain, 0, true)];
 }
 
 /** A file whose chunks can be decrypted in any order. Throws `storage` for all that is not what was encrypted. */
@@ -92,11 +110,19 @@ export class AgeFile {
     return Math.min(this.head.length + index * storedBytes, this.#size);
   }
 
-  /** `bytes`: of the file, from `start` on. */
-  chunk(index: number, bytes: Buffer, start = 0): Buffer {
-    const stored = bytes.subarray(this.startOf(index) - start, this.startOf(index + 1) - start);
+  /** Decrypts the chunks from `first` up to but not including `end`. `bytes`: of the file, from `start` on. */
+  plain(first: number, end: number, bytes: Buffer, start = 0): Buffer {
     try {
-      return decryptChunk(this.#key, nonceOf(index, index === this.chunks - 1), stored);
+      const plain = Buffer.allocUnsafeSlow(
+        this.startOf(end) - this.startOf(first) - (end - first) * tagBytes,
+      );
+      for (let index = first; index < end; index++) {
+        const stored = bytes.subarray(this.startOf(index) - start, this.startOf(index + 1) - start);
+        const chunk = decryptChunk(this.#key, nonceOf(index, index === this.chunks - 1), stored);
+        chunk.copy(plain, (index - first) * chunkBytes);
+        free(chunk);
+      }
+      return plain;
     } catch {
       throw damage('it was changed or cut after it was encrypted');
     }
@@ -105,5 +131,5 @@ export class AgeFile {
 
 export async function decrypt(bytes: Buffer, identity: string): Promise<Buffer> {
   const file = await AgeFile.open(bytes, bytes.length, identity);
-  return Buffer.concat(Array.from({ length: file.chunks }, (_, index) => file.chunk(index, bytes)));
+  return file.plain(0, file.chunks, bytes);
 }

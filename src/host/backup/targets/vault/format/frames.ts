@@ -6,12 +6,15 @@ import { type Range, split } from '../../../images/blocks.ts';
 import { longAt } from '../../../images/nbd/protocol.ts';
 import { damage } from './damage.ts';
 
-const headBytes = 16;
+export const headBytes = 16;
 const entryBytes = 20;
 /** Of a skippable frame, which the program zstd passes over. */
 const indexMagic = 0x184d_2a50;
 /** Their index fits into the first chunk of age. */
 export const mostFrames = 3000;
+/** A reader holds a frame while it is within its range, and one for each night at a time. So a wide frame must be small. */
+export const narrowBytes = 16 * MiB;
+const mostWideBytes = 32 * 1024;
 
 export interface Change extends Range {
   /** Undefined for zeros. */
@@ -31,7 +34,8 @@ export function* framesOf(changes: readonly Change[]): Generator<Frame, void> {
     for (const { start, end } of split([change], MiB)) {
       const data = change.data?.subarray(start - change.start, end - change.start);
       const added = headBytes + (data?.length ?? 0);
-      if (size + added > MiB + headBytes) {
+      const isWide = end - (gathered[0]?.start ?? start) > narrowBytes;
+      if (size + added > (isWide ? mostWideBytes : MiB + headBytes)) {
         yield frameOf(gathered, size);
         gathered = [];
         size = 0;
@@ -56,22 +60,35 @@ function frameOf(changes: readonly Change[], size: number): Frame {
   return { start: changes[0]?.start ?? 0, end: changes.at(-1)?.end ?? 0, bytes };
 }
 
-/** Applies the records of a frame to `into`, which holds the file from `offset` on. */
-export function applyFrame(records: Buffer, offset: number, into: Buffer): void {
+/**
+ * Calls `each` for every record. `at`: where its data begins, or undefined for zeros. `storedFor`: how many bytes stand for
+ * the data of a record of this length.
+ */
+export function forEachRecord(
+  records: Buffer,
+  each: (start: number, length: number, at: number | undefined) => void,
+  storedFor: (length: number) => number = (length) => length,
+): void {
   for (let at = 0; at < records.length; ) {
     if (at + headBytes > records.length) throw damage('a record is cut');
-    const start = longAt(records, at) - offset;
-    const length = records.readUInt32BE(at + 8);
-    const areZeros = records.readUInt32BE(at + 12) !== 0;
-    const data = at + headBytes;
-    at = data + (areZeros ? 0 : length);
+    const [start, length] = [longAt(records, at), records.readUInt32BE(at + 8)];
+    const data = records.readUInt32BE(at + 12) === 0 ? at + headBytes : undefined;
+    at += headBytes + (data === undefined ? 0 : storedFor(length));
     if (at > records.length) throw damage('a record is cut');
+    each(start, length, data);
+  }
+}
+
+/** Applies the records of a frame to `into`, which holds the file from `offset` on. */
+export function applyFrame(records: Buffer, offset: number, into: Buffer): void {
+  forEachRecord(records, (place, length, data) => {
+    const start = place - offset;
     const from = Math.max(0, start);
     const to = Math.min(into.length, start + length);
-    if (from >= to) continue;
-    if (areZeros) into.fill(0, from, to);
+    if (from >= to) return;
+    if (data === undefined) into.fill(0, from, to);
     else copyBytes(records.subarray(data + from - start, data + to - start), into, from);
-  }
+  });
 }
 
 export interface IndexEntry extends Range {
@@ -81,9 +98,10 @@ export interface IndexEntry extends Range {
 
 export const indexBytes = (frames: number): number => 8 + frames * entryBytes;
 
-export function encodeIndex(frames: readonly IndexEntry[]): Buffer {
-  const index = Buffer.alloc(indexBytes(frames.length));
-  let at = index.writeUInt32LE(frames.length * entryBytes, index.writeUInt32LE(indexMagic));
+/** `entries`: the room that was left for it. Entries without a frame are zeros. */
+export function encodeIndex(frames: readonly IndexEntry[], entries = frames.length): Buffer {
+  const index = Buffer.alloc(indexBytes(entries));
+  let at = index.writeUInt32LE(entries * entryBytes, index.writeUInt32LE(indexMagic));
   for (const { start, end, length } of frames) {
     at = index.writeBigUInt64BE(BigInt(start), at);
     at = index.writeBigUInt64BE(BigInt(end), at);
@@ -104,5 +122,5 @@ export function parseIndex(beginning: Buffer): (IndexEntry & { at: number })[] {
     if (length > limits.vaultFrame.value) throw damage('a frame is too large');
     end += length;
     return { start: longAt(beginning, entry), end: longAt(beginning, entry + 8), length, at: end - length };
-  });
+  }).filter(({ length }) => length > 0);
 }

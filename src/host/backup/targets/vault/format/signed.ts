@@ -4,10 +4,13 @@ import { type VaultKeys } from '../../../../../contract/backups/vault.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { limits, shownLimit } from '../../../../../contract/limits.ts';
 import { NewerError, readStored } from '../../../../../contract/stored/stored.ts';
+import { ByteBudget } from '../../../../../util/byteBudget.ts';
+import { oneAtATime } from '../../../../../util/queue.ts';
 import { keysOfPeriod, recipientOf } from '../../../../../vault/keys.ts';
 import { parseKey } from '../../../../../vault/names.ts';
-import { type Listed, type ObjectStore } from '../../../../../vault/objectStore.ts';
+import { type ObjectStore, type ObjectVersion } from '../../../../../vault/objectStore.ts';
 import { parseJson } from '../../../../util/json.ts';
+import { free, sweep } from '../../../images/deadBuffers.ts';
 import { decrypt, encrypt } from './age.ts';
 import { damage } from './damage.ts';
 import { pack, unpack } from './zstd.ts';
@@ -35,14 +38,27 @@ export async function encodeSigned(key: string, value: object, keys: VaultKeys):
     kind: 'unsupported',
     message: 'This restore point is too large for a vault.',
     cause: `Its seal would have more than ${shownLimit(limits.vaultSeal)}.`,
-    remedy: 'Back up its disks to separate repositories, and copy these to separate vaults.',
+    remedy: 'Leave its media out of the backup, and copy its next restore point.',
   });
 }
 
-export async function fetchSigned(store: Pick<ObjectStore, 'get'>, object: Listed): Promise<Buffer> {
-  if (object.bytes > 0 && object.bytes <= limits.vaultSeal.value)
-    return await store.get(object, 0, object.bytes);
-  throw damage(`it is empty, or has more than ${shownLimit(limits.vaultSeal)}`);
+/** However many signed files are read at once in this process, they have no more stored bytes than one may have. */
+const budget = new ByteBudget(limits.vaultSeal.value);
+/** A small file can unpack to the limit, and its JSON takes several times that. */
+const decoding = oneAtATime();
+
+/** Downloads a signed file, and holds it only while `decode` runs. */
+export async function withSigned<T>(
+  store: Pick<ObjectStore, 'get'>,
+  object: ObjectVersion & { bytes: number },
+  decode: (stored: Buffer) => Promise<T>,
+): Promise<T> {
+  if (object.bytes === 0 || object.bytes > limits.vaultSeal.value)
+    throw damage(`it is empty, or has more than ${shownLimit(limits.vaultSeal)}`);
+  return await budget.holding(object.bytes, async () => {
+    const stored = await store.get(object, 0, object.bytes);
+    return await decoding(() => decode(stored));
+  });
 }
 
 /** Rejects with `storage` unless the period in its name has signed it. Parses nothing before that is proved. */
@@ -61,7 +77,11 @@ export async function decodeSigned<T>(
   const expected = lineFor(json, keys, periodOf(key));
   if (line.length !== expected.length || !timingSafeEqual(line, expected))
     throw damage('no key of this vault has signed it');
-  const read = readStored(parseJson(json.toString()), schema);
+  const size = signed.length;
+  const read = readStored(parseJson(json.toString()), schema, 2);
+  free(signed);
+  // Its text and its parsed JSON take several times as much.
+  sweep(size, true);
   if (read.state === 'newer') throw new NewerError(`The file ${key}`, read.cause, 'storage');
   if (read.state !== 'good') throw damage('it cannot be understood');
   return read.value;

@@ -1,138 +1,223 @@
 import { LRUCache } from 'lru-cache';
+import pLimit from 'p-limit';
 import { limits } from '../../../../../contract/limits.ts';
 import { allSucceed } from '../../../../../util/queue.ts';
 import { MiB } from '../../../../../util/units.ts';
-import { keysOfPeriod } from '../../../../../vault/keys.ts';
-import { type ObjectVersion } from '../../../../../vault/objectStore.ts';
 import type { Range } from '../../../images/blocks.ts';
-import { free, sweep } from '../../../images/deadBuffers.ts';
-import { sha256 } from '../../repository/points/manifest.ts';
-import { isDamage, isLost } from '../../repository/trouble.ts';
-import { longestChain } from '../catalog/chains.ts';
-import { type Vault } from '../catalog/vault.ts';
-import { AgeFile, beginningBytes, chunkBytes } from '../format/age.ts';
-import { damage } from '../format/damage.ts';
-import { applyFrame, parseIndex } from '../format/frames.ts';
-import { type Part } from '../format/seal.ts';
-import { periodOf } from '../format/signed.ts';
+import { isDamage } from '../../repository/trouble.ts';
+import type { Readable, StoredPart } from '../catalog/layers.ts';
+import { chunkBytes } from '../format/age.ts';
+import { applyFrame } from '../format/frames.ts';
 import { unpack } from '../format/zstd.ts';
-import { type CachedFrame, FrameCache } from './frameCache.ts';
-
-export type StoredPart = Part & ObjectVersion;
-type Entry = ReturnType<typeof parseIndex>[number];
-
-interface OpenPart {
-  part: StoredPart;
-  file: AgeFile;
-  index: Entry[];
-  /** The chunk that was read last. The next frame begins in it. */
-  tail: { number: number; plain: Buffer };
-}
+import { type Held, HeldBytes } from './heldBytes.ts';
+import { type Entry, OpenPart, packedFrame, type Window } from './openPart.ts';
 
 const overlap = (one: Range, other: Range): boolean => one.start < other.end && other.start < one.end;
-const layersAtOnce = 8;
 
-/** Reads a file from the parts of a chain, by ranges. */
+/** Reads here and there keep what they have fetched. Reads in order hold only a few frames of each night. */
+const budgets = { hereAndThere: 48 * MiB, inOrder: 192 * MiB };
+/** When the file is read in order: the size of a request, how many are under way, and how much may wait for its reader. */
+const [windowBytes, requestsAtOnce, mostAhead] = [2 * MiB, 12, 16 * MiB];
+/** Jobs are read a little out of order. */
+const lagBytes = 4 * MiB;
+const layersAtOnce = 16;
+
+interface Wanted {
+  open: OpenPart;
+  window: Window;
+}
+
+/** Reads a file from its parts. After `expect`, it downloads ahead, and each byte once. */
 export class PartReader {
-  readonly #vault: Pick<Vault, 'store' | 'keys'>;
-  readonly #parts: LRUCache<string, Promise<OpenPart>>;
-  readonly #frames: FrameCache;
+  skipsDamage = false;
+  /** Called for a part once every byte of it was found to be what was encrypted. */
+  onWhole: (part: StoredPart) => void = () => undefined;
+  readonly #vault: Readable;
+  readonly #parts: readonly StoredPart[];
+  readonly #open = new LRUCache<StoredPart, Promise<OpenPart>>({ max: 4096 });
+  readonly #held = new HeldBytes(budgets.hereAndThere);
+  /** The windows of each part that were never downloaded. */
+  readonly #unseen = new WeakMap<OpenPart, { part: StoredPart; windows: Set<Window> }>();
+  readonly #opening = pLimit(requestsAtOnce);
+  /** Where the reads that are in progress begin. */
+  readonly #reading = new Set<Range>();
+  #isInOrder = false;
+  #isClosed = false;
+  #planning: Promise<void> = Promise.resolve();
+  /** What is to be downloaded ahead, the next one last. */
+  #plan: Wanted[] = [];
+  readonly #ahead = new Set<Window>();
+  #requests = 0;
 
-  /** Each of the `points` has a part of its data, one of its hashes, and a frame in use. */
-  constructor(vault: Pick<Vault, 'store' | 'keys'>, points: number) {
+  /** `parts`: in the order in which they are applied. */
+  constructor(vault: Readable, parts: readonly StoredPart[]) {
     this.#vault = vault;
-    this.#parts = new LRUCache({ max: 64 + 2 * points });
-    this.#frames = new FrameCache(4 * MiB + (Math.min(points, longestChain) * MiB) / 2);
+    this.#parts = parts;
   }
 
-  /** Applies these parts, in their order, to `into`, which holds the file from `start` on. */
-  async fill(parts: readonly StoredPart[], start: number, into: Buffer): Promise<Buffer> {
+  /** These ranges ascend, and will be read next. */
+  expect(ranges: readonly Range[]): void {
+    this.#isInOrder = true;
+    this.#held.mostBytes = budgets.inOrder;
+    if (ranges.length > 0) this.#planning = this.#planning.then(() => this.#planFor(ranges));
+  }
+
+  /** Applies the parts to `into`, which holds zeros, and stands for the file from `start` on. */
+  async fill(start: number, into: Buffer): Promise<Buffer> {
     const wanted = { start, end: start + into.length };
-    for (const layers = parts.filter((part) => overlap(part, wanted)); layers.length > 0; ) {
-      const opened = await allSucceed(layers.splice(0, layersAtOnce).map((part) => this.#opened(part)));
-      const taken = opened.flatMap((part) => this.#take(part, wanted));
-      try {
-        for (const records of await allSucceed(taken.map(({ frame }) => frame.records)))
-          applyFrame(records, start, into);
-      } finally {
-        for (const { frame, entry } of taken)
-          this.#frames.giveBack(frame, entry.start >= start && entry.end <= wanted.end);
-      }
+    this.#reading.add(wanted);
+    try {
+      if (this.#isInOrder)
+        this.#forgetBefore(Math.min(...[...this.#reading].map((each) => each.start)) - lagBytes);
+      const parts = this.#parts.filter((part) => overlap(part, wanted));
+      const all = await allSucceed(parts.map((part) => this.#unlessSkipped(this.#opened(part))));
+      const frames = all.flatMap((open) =>
+        (open?.entries ?? []).flatMap((entry) => (open && overlap(entry, wanted) ? { open, entry } : [])),
+      );
+      while (frames.length > 0) await this.#apply(frames.splice(0, layersAtOnce), wanted, into);
+      return into;
+    } finally {
+      this.#reading.delete(wanted);
     }
-    return into;
   }
 
-  /** Frames that lie side by side come with one request. */
-  #take(open: OpenPart, wanted: Range): { entry: Entry; frame: CachedFrame }[] {
-    const keyOf = ({ at }: Entry): string => `${open.part.key} ${at}`;
-    const entries = open.index.filter((entry) => overlap(entry, wanted));
-    const runs: Entry[][] = [];
-    let end = -1;
-    for (const entry of entries.filter((each) => !this.#frames.has(keyOf(each)))) {
-      if (entry.at !== end) runs.push([]);
-      runs.at(-1)?.push(entry);
-      end = entry.at + entry.length;
-    }
-    const reads = runs.map((run) => this.#read(open, run));
-    const make = async (entry: Entry): Promise<Buffer> => {
-      const packed = await reads[runs.findIndex((run) => run.includes(entry))];
-      return await unpack(packed?.get(entry) ?? Buffer.alloc(0), limits.vaultFrame);
-    };
-    return entries.map((entry) => ({ entry, frame: this.#frames.take(keyOf(entry), () => make(entry)) }));
+  close(): void {
+    this.#isClosed = true;
+    this.#plan = [];
+    this.#held.dropBefore(Number.POSITIVE_INFINITY);
   }
 
-  async #read(open: OpenPart, run: readonly Entry[]): Promise<Map<Entry, Buffer>> {
-    const { part, file, tail } = open;
-    const first = Math.floor((run[0]?.at ?? 0) / chunkBytes);
-    const end = Math.ceil(Math.max(...run.map(({ at, length }) => at + length)) / chunkBytes);
-    if (end > file.chunks) throw damage(`${part.name} is shorter than its index says`);
-    const from = file.startOf(tail.number === first ? first + 1 : first);
-    const stored =
-      from < file.startOf(end) ? await this.#vault.store.get(part, from, file.startOf(end)) : Buffer.alloc(0);
-    const packed = new Map(run.map((entry) => [entry, Buffer.alloc(entry.length)]));
-    for (let number = first; number < end; number++) {
-      const plain = number === tail.number ? tail.plain : file.chunk(number, stored, from);
-      for (const [{ at }, frame] of packed) {
-        const offset = number * chunkBytes - at;
-        if (-offset < plain.length) plain.copy(frame, Math.max(0, offset), Math.max(0, -offset));
-      }
-      open.tail = { number, plain };
+  async #apply(
+    frames: readonly { open: OpenPart; entry: Entry }[],
+    wanted: Range,
+    into: Buffer,
+  ): Promise<void> {
+    const taken = frames.map(({ open, entry }) => ({
+      entry,
+      held: this.#held.take(entry, entry.end, () => this.#unpack(open, entry)),
+    }));
+    try {
+      for (const records of await allSucceed(taken.map(({ held }) => this.#unlessSkipped(held.content))))
+        if (records !== undefined) applyFrame(records, wanted.start, into);
+    } finally {
+      for (const { held, entry } of taken)
+        this.#held.giveBack(held, this.#isInOrder && entry.start >= wanted.start && entry.end <= wanted.end);
     }
-    sweep(3 * stored.length);
-    free(stored);
-    return packed;
+  }
+
+  async #unpack(open: OpenPart, entry: Entry): Promise<Buffer> {
+    const taken = entry.windows.map((window) => this.#take({ open, window }));
+    let packed: Buffer;
+    try {
+      packed = packedFrame(entry, await allSucceed(taken.map(({ content }) => content)));
+    } finally {
+      entry.windows.forEach((window, index) => {
+        window.waiting.delete(entry);
+        this.#ahead.delete(window);
+        this.#held.giveBack(taken[index] as Held, window.waiting.size === 0);
+      });
+      this.#downloadAhead();
+    }
+    return await unpack(packed, limits.vaultFrame);
+  }
+
+  #take({ open, window }: Wanted, content?: Buffer): Held {
+    return this.#held.take(window, window.end, async () => {
+      const plain = content ?? (await open.plain(window.chunks));
+      const unseen = this.#unseen.get(open);
+      if (unseen?.windows.delete(window) === true && unseen.windows.size === 0) this.onWhole(unseen.part);
+      return plain;
+    });
   }
 
   #opened(part: StoredPart): Promise<OpenPart> {
-    const opening = this.#parts.get(part.key) ?? this.#open(part);
-    this.#parts.set(part.key, opening);
-    opening.catch(() => this.#parts.delete(part.key));
+    const known = this.#open.get(part);
+    if (known !== undefined) return known;
+    const opening = this.#opening(async () => {
+      if (this.#isClosed) throw new Error('the reader is closed');
+      // A small request lets a damaged chunk cost only its own frames.
+      const size = this.#isInOrder && !this.skipsDamage ? windowBytes : 0;
+      const { open, beginning } = await OpenPart.open(this.#vault, part, size);
+      if (open.windows.at(-1)?.chunks.end === open.chunks)
+        this.#unseen.set(open, { part, windows: new Set(open.windows) });
+      for (const window of open.windows.slice(0, 1)) {
+        const held = this.#take({ open, window }, beginning);
+        await held.content;
+        this.#held.giveBack(held, false);
+      }
+      return open;
+    });
+    this.#open.set(part, opening);
+    // The store may work again. But what is skipped is not asked for with each read.
+    opening.catch((error: unknown) => (this.skipsDamage && isDamage(error)) || this.#open.delete(part));
     return opening;
   }
 
-  /** In a copy of the vault, its version has another ID. */
-  async #open(part: StoredPart): Promise<OpenPart> {
-    try {
-      return await this.#openVersion(part);
-    } catch (error) {
-      if (isLost(error)) throw error;
-      for await (const { key, version, bytes } of this.#vault.store.list(part.key)) {
-        if (key !== part.key || bytes !== part.bytes || version === part.version) continue;
-        const other = await this.#openVersion({ ...part, version }).catch((again: unknown) =>
-          isDamage(again) ? undefined : Promise.reject(again),
-        );
-        if (other !== undefined) return other;
-      }
-      throw error;
-    }
+  #unlessSkipped<T>(work: Promise<T>): Promise<T | undefined> {
+    return work.catch((error: unknown) =>
+      this.skipsDamage && isDamage(error) ? undefined : Promise.reject(error),
+    );
   }
 
-  async #openVersion(part: StoredPart): Promise<OpenPart> {
-    const { store, keys } = this.#vault;
-    const beginning = await store.get(part, 0, Math.min(part.bytes, beginningBytes));
-    const file = await AgeFile.open(beginning, part.bytes, keysOfPeriod(keys, periodOf(part.key)).reading);
-    if (sha256(file.head) !== part.head) throw damage(`${part.name} is not the file that was written`);
-    const plain = file.chunk(0, beginning);
-    return { part, file, index: parseIndex(plain), tail: { number: 0, plain } };
+  #forgetBefore(offset: number): void {
+    this.#held.dropBefore(offset);
+    for (const window of this.#ahead) if (window.end <= offset) this.#ahead.delete(window);
+    for (const part of [...this.#open.keys()]) if (part.end <= offset) this.#open.delete(part);
+    this.#downloadAhead();
   }
+
+  /** Never rejects: the read that needs a part reports its trouble. */
+  async #planFor(ranges: readonly Range[]): Promise<void> {
+    const parts = this.#parts.filter((part) => firstWithin(ranges, part) !== undefined);
+    const plan = new Map<Window, Wanted & { at: number }>();
+    const add = async (part: StoredPart): Promise<void> => {
+      const open = await this.#opened(part);
+      for (const entry of open.entries) {
+        const at = firstWithin(ranges, entry);
+        if (at === undefined) continue;
+        for (const window of entry.windows)
+          if (at < (plan.get(window)?.at ?? Number.POSITIVE_INFINITY)) plan.set(window, { open, window, at });
+      }
+    };
+    await Promise.allSettled(parts.sort((one, other) => one.start - other.start).map(add));
+    if (!this.#isClosed)
+      this.#plan = [...[...plan.values()].sort((one, other) => other.at - one.at), ...this.#plan];
+    this.#downloadAhead();
+  }
+
+  #downloadAhead(): void {
+    const bytesOf = ({ chunks }: Window): number => (chunks.end - chunks.start) * chunkBytes;
+    let ahead = [...this.#ahead].reduce((sum, window) => sum + bytesOf(window), 0);
+    while (this.#requests < requestsAtOnce && ahead < mostAhead) {
+      const next = this.#plan.pop();
+      if (next === undefined) return;
+      const { window } = next;
+      if (window.waiting.size === 0 || this.#held.has(window)) continue;
+      ahead += bytesOf(window);
+      this.#ahead.add(window);
+      this.#requests++;
+      const held = this.#take(next);
+      const failed = (error: unknown): void => {
+        this.#ahead.delete(window);
+        if (!isDamage(error)) this.#plan = [];
+      };
+      void held.content.catch(failed).then(() => {
+        this.#requests--;
+        this.#held.giveBack(held, this.#isClosed || window.waiting.size === 0);
+        this.#downloadAhead();
+      });
+    }
+  }
+}
+
+/** The first byte of `range` that is within one of these, which ascend. */
+function firstWithin(ranges: readonly Range[], range: Range): number | undefined {
+  let [low, high] = [0, ranges.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((ranges[middle]?.end ?? 0) <= range.start) low = middle + 1;
+    else high = middle;
+  }
+  const found = ranges[low];
+  return found !== undefined && found.start < range.end ? Math.max(found.start, range.start) : undefined;
 }

@@ -1,39 +1,63 @@
-import { partKey } from '../../../../../vault/names.ts';
+import pMap from 'p-map';
 import { hashBytes } from '../../../images/blocks.ts';
 import { jobBlocks } from '../../../images/jobs/job.ts';
 import type { DiskReader } from '../../repository/repository.ts';
-import type { Sealed } from '../catalog/chains.ts';
-import type { Vault } from '../catalog/vault.ts';
-import { damage } from '../format/damage.ts';
-import { PartReader, type StoredPart } from './partReader.ts';
+import { isDamage } from '../../repository/trouble.ts';
+import { isOfHashes, type Layer, type Readable, type StoredPart, usedParts } from '../catalog/layers.ts';
+import { PartReader } from './partReader.ts';
 
 /** `fill(0)` takes ten times as long on memory that threads share. */
 const zeros = Buffer.alloc(4096);
 
-/** A disk of the last point of `chain`: its last whole copy, with all later changes on top. */
+/** A disk of this size, with the parts of these layers applied in turn. `onWhole`: see `PartReader`. */
 export function vaultDisk(
-  vault: Vault,
-  chain: readonly Sealed[],
-  { target, size }: { target: string; size: number },
+  vault: Readable,
+  layers: readonly Layer[],
+  size: number,
+  onWhole?: PartReader['onWhole'],
 ): DiskReader {
-  const all = chain.map(({ id, disks }) => ({ id, disk: disks.find((disk) => disk.target === target) }));
-  const whole = all.findLastIndex(({ disk }) => disk?.isWhole !== false);
-  if (all[whole]?.disk === undefined) throw damage('a point that it builds on is missing');
-  const partsOf = (file: 'data' | 'hashes'): StoredPart[] =>
-    all
-      .slice(whole)
-      .flatMap(({ id, disk }) =>
-        (disk?.[file] ?? []).map((part) => ({ ...part, key: partKey(id, part.name) })),
-      );
-  const data = partsOf('data');
-  const hashes = partsOf('hashes');
-  const reader = new PartReader(vault, all.length - whole);
+  let skipsDamage = false;
+  let opened: Promise<Record<'data' | 'hashes', PartReader>> | undefined;
+  const partsOf = (layer: Layer): Promise<StoredPart[]> =>
+    usedParts(layer).then(
+      (parts) => parts.map(({ samples: _samples, ...part }) => part),
+      (error: unknown) => (skipsDamage && isDamage(error) ? [] : Promise.reject(error)),
+    );
+  const open = async (): Promise<Record<'data' | 'hashes', PartReader>> => {
+    const parts = (await pMap(layers, partsOf, { concurrency: 16 })).flat();
+    const readerOf = (areHashes: boolean): PartReader => {
+      const own = parts.filter((part) => isOfHashes(part) === areHashes);
+      return Object.assign(new PartReader(vault, own), { skipsDamage }, onWhole && { onWhole });
+    };
+    return { data: readerOf(false), hashes: readerOf(true) };
+  };
+  const readers = (): ReturnType<typeof open> => {
+    opened ??= open().catch((error: unknown) => {
+      // The store may work again.
+      opened = undefined;
+      throw error;
+    });
+    return opened;
+  };
+  /** A read reports why the lists cannot be loaded. */
+  const ifOpen = async (use: (reader: PartReader) => void): Promise<void> =>
+    Object.values((await opened?.catch(() => undefined)) ?? {}).forEach(use);
   return {
     size,
     pace: { lanes: 3, inRequest: jobBlocks, hasOwnThreads: true },
-    read: (offset, length, into) =>
-      reader.fill(data, offset, into?.subarray(0, length).fill(zeros) ?? Buffer.alloc(length)),
-    hashes: (first, count) => reader.fill(hashes, first * hashBytes, Buffer.alloc(count * hashBytes)),
-    close: async () => undefined,
+    expect: (ranges) =>
+      void readers().then(
+        ({ data }) => data.expect(ranges),
+        () => undefined,
+      ),
+    skipDamage: () => {
+      skipsDamage = true;
+      void ifOpen((reader) => Object.assign(reader, { skipsDamage }));
+    },
+    read: async (offset, length, into) =>
+      (await readers()).data.fill(offset, into?.subarray(0, length).fill(zeros) ?? Buffer.alloc(length)),
+    hashes: async (first, count) =>
+      (await readers()).hashes.fill(first * hashBytes, Buffer.alloc(count * hashBytes)),
+    close: () => ifOpen((reader) => reader.close()),
   };
 }

@@ -1,16 +1,13 @@
 import { LRUCache } from 'lru-cache';
-import pMap from 'p-map';
 import { pointOfFile } from '../../../../../contract/backups/pointPlace.ts';
 import { timeOf } from '../../../../../contract/backups/retention.ts';
 import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { NewerError } from '../../../../../contract/stored/stored.ts';
 import { parseKey } from '../../../../../vault/names.ts';
 import { nameAt } from '../../repository/folder/folderDraft.ts';
-import { progressOf, readChecked } from '../../repository/images/readChecked.ts';
 import type { SigningKeys } from '../../repository/key.ts';
 import { encodeManifest, type PointPlace, sha256, sign } from '../../repository/points/manifest.ts';
 import { damaged } from '../../repository/points/points.ts';
-import { readVerified } from '../../repository/points/verified.ts';
 import {
   notes,
   notInVault,
@@ -29,14 +26,15 @@ import {
   type Sealed,
   type SealedPoint,
   shortFingerprint,
-  storedBy,
+  storedFor,
 } from '../catalog/chains.ts';
 import { cachedCatalog } from '../catalog/knownSeals.ts';
-import { markDamaged, unmarkDamaged } from '../catalog/upkeep.ts';
+import { layersOfDisk, type Needed, neededBy } from '../catalog/layers.ts';
 import type { Vault } from '../catalog/vault.ts';
 import { damage } from '../format/damage.ts';
 import { readOwnNote, writeOwnNote } from './notes.ts';
 import { vaultDisk } from './vaultDisk.ts';
+import { Verification } from './verification.ts';
 
 interface Shown {
   seal: SealedPoint;
@@ -57,10 +55,7 @@ export function vaultRepository(
   const pointsOf = async (uuid: string): Promise<Map<string, Shown | MinimeError>> => {
     const read = async (): Promise<Catalog> => {
       const catalog = await cachedCatalog(vault, uuid);
-      stored.set(
-        uuid,
-        pointsIn(catalog.seals).reduce((sum, seal) => sum + storedBy(seal), 0),
-      );
+      stored.set(uuid, storedFor(catalog.seals.values()));
       return catalog;
     };
     const points = known.get(uuid) ?? byName(vault, await read());
@@ -72,8 +67,12 @@ export function vaultRepository(
     if (found instanceof MinimeError) throw found;
     return found;
   };
-  const pointWith = ({ image, point }: StoredDisk): Promise<Shown> =>
-    find({ uuid: pointOfFile(image.path)?.vm ?? '', name: point });
+  const pointWith = async ({ image, point }: StoredDisk): Promise<Shown & { needed: Needed }> => {
+    const shown = await find({ uuid: pointOfFile(image.path)?.vm ?? '', name: point });
+    const seals = new Map(shown.chain.map((seal) => [seal.fingerprint, seal]));
+    return { ...shown, needed: await neededBy(vault, seals, shown.seal) };
+  };
+  const verifications = new WeakMap<object, Verification>();
   const repository: ReadableRepository = {
     id: sha256(Buffer.from(vault.keys.sheetRecipient)).slice(0, 16),
     folder: place,
@@ -92,42 +91,31 @@ export function vaultRepository(
         return Buffer.from(sign(manifest(), keys[0]));
       }
       if (notes.some((note) => note === file)) return await readOwnNote(vault, seal, file);
-      const found = (await fetchSeal(vault, seal.object)).files.find(({ path }) => path === file);
+      const found = (await fetchSeal(vault, seal.object)).seal.files.find(({ path }) => path === file);
       if (found === undefined) throw damage('its seal lacks it');
       return Buffer.from(found.base64, 'base64');
     },
     note: async (at, note, bytes) => {
       if (note === 'keep' || note === 'manifest.hmac' || bytes === null) throw notInVault(place);
-      const { seal } = await find(at);
-      await writeOwnNote(vault, seal, note, bytes);
-      if (note === 'verified.json' && (await readVerified(repository, at))?.problems.length === 0)
-        await unmarkDamaged(vault, seal);
+      await writeOwnNote(vault, (await find(at)).seal, note, bytes);
     },
     sealOf: async (at) => {
       const { seal, chain, until } = await find(at);
-      const download = chain.reduce((sum, each) => sum + storedBy(each), 0);
+      const download = storedFor(chain);
       return { until, isLocked: seal.isLocked, fingerprint: shortFingerprint(seal), download };
     },
-    openDisk: async (disk) => vaultDisk(vault, (await pointWith(disk)).chain, disk),
-    verify: async (disk, { signal, onRead }) => {
-      const { seal, chain } = await pointWith(disk);
-      try {
-        // A new host would not have them in its cache.
-        await pMap(chain, ({ object }) => fetchSeal(vault, object), { concurrency: 4 }).catch(
-          (error: unknown) => {
-            throw isDamage(error) ? damaged(disk.point, 'A seal', toErrorInfo(error).message) : error;
-          },
-        );
-        await readChecked(
-          { repository, signal },
-          disk,
-          { write: async () => undefined },
-          { onRead: progressOf(onRead) },
-        );
-      } catch (error) {
-        if (isDamage(error)) await markDamaged(vault, seal).catch(() => undefined);
-        throw error;
-      }
+    openDisk: async (disk) => {
+      const { chain, needed } = await pointWith(disk);
+      return vaultDisk(vault, layersOfDisk(chain, needed, disk.target), disk.size);
+    },
+    verify: async (disk, options) => {
+      const { seal, chain, needed } = await pointWith(disk).catch((error: unknown) => {
+        throw isDamage(error) ? damaged(disk.point, 'A seal', toErrorInfo(error).message) : error;
+      });
+      const { run = {} } = options;
+      const verification = verifications.get(run) ?? new Verification(vault, seal.manifest.vm.uuid);
+      verifications.set(run, verification);
+      await verification.verify(disk, chain, needed, options);
     },
   };
   // It counts the VMs that were listed.

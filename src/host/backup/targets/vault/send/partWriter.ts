@@ -1,130 +1,155 @@
-import { createHash } from 'node:crypto';
+import pMap from 'p-map';
 import { oneAtATime } from '../../../../../util/queue.ts';
-import { MiB } from '../../../../../util/units.ts';
-import { numberedName, partKey } from '../../../../../vault/names.ts';
-import { bytesOf, type ObjectStore, type PutOptions } from '../../../../../vault/objectStore.ts';
-import { free } from '../../../images/deadBuffers.ts';
-import { sha256 } from '../../repository/points/manifest.ts';
-import { encrypt, encryptedBytes } from '../format/age.ts';
-import { encodeIndex, type Frame, type IndexEntry, indexBytes, mostFrames } from '../format/frames.ts';
-import { type Part } from '../format/seal.ts';
-import { VaultDraft } from './draft.ts';
+import { GiB, MiB } from '../../../../../util/units.ts';
+import { partKey } from '../../../../../vault/names.ts';
+import type { ObjectStore, PutOptions } from '../../../../../vault/objectStore.ts';
+import { hashBytes, pieceBytes } from '../../../images/blocks.ts';
+import { type Change, framesOf } from '../format/frames.ts';
+import { printsOf } from '../format/prints.ts';
+import type { Part } from '../format/seal.ts';
+import { pack } from '../format/zstd.ts';
+import type { VaultDraft } from './draft.ts';
+import { NewPart, type PackedFrame, type PartOptions, smallPartBytes } from './newPart.ts';
 
 /** Where the parts of a new point go. */
-export interface Upload extends PutOptions {
+export interface Upload extends Pick<PutOptions, 'lockUntil' | 'pace'>, PartOptions {
   store: ObjectStore;
   draft: VaultDraft;
-  buffers: PartBuffers;
-  recipients: readonly string[];
-  /** Called once a part is stored. May end the copy by rejecting. */
+  /** Called once a part is stored, in their order. May end the copy by rejecting. */
   afterPart: (part: Part, isLastOfFile: boolean) => Promise<void>;
 }
+
+/** One connection fills no long, fast line. */
+const uploadsAtOnce = 3;
+const complete = Number.MAX_SAFE_INTEGER;
+
+/** The bytes of a piece of the data, or of the list of hashes. */
+export const unitOf = (areHashes: boolean): number => (areHashes ? hashBytes : pieceBytes);
+
+/**
+ * Each part costs requests to list and to lock, so a large disk gets large ones. But a dropped connection costs a part.
+ * `dataBytes`: of the disk. `room`: what the parts that are under way may take on this host.
+ */
+export function partBytesFor(dataBytes: number, { largestObject = GiB }: ObjectStore, room: number): number {
+  const wanted = Math.max(Math.min(dataBytes / 256, 64 * MiB), Math.min(dataBytes / 65_536, 256 * MiB));
+  const most = Math.min(wanted, largestObject - MiB, room / (uploadsAtOnce + 1));
+  return Math.max(smallPartBytes, Math.floor(most / MiB) * MiB);
+}
+
+export const packed = (changes: readonly Change[], areHashes: boolean): Promise<PackedFrame[]> =>
+  pMap(
+    framesOf(changes),
+    async (frame) => ({
+      ...frame,
+      prints: printsOf(frame.bytes, unitOf(areHashes)),
+      bytes: await pack(frame.bytes),
+    }),
+    { concurrency: 2 },
+  );
 
 /** Adds the packed changes from the block `from` on, in any order. `reached`: those of all blocks before it were added earlier. */
 export type FileWork = (
   from: number,
-  add: (frames: readonly Frame[], reached: number) => Promise<void>,
+  add: (frames: readonly PackedFrame[], reached: number) => Promise<void>,
 ) => Promise<void>;
 
-/** A dropped connection costs no more than this. */
-const partBytes = 16 * MiB;
-/** Half of it needs less memory. But each part costs requests, and room in the seal. */
-const smallParts = 4096;
-/** The index is put before the frames once they are known. */
-const framesAt = indexBytes(mostFrames);
+export interface NewFile {
+  name: string;
+  areHashes: boolean;
+  /** True if its parts get no receipt, so that a copy that goes on begins it anew. */
+  isForgotten?: boolean;
+}
 
-export type PartBuffers = Record<'plain' | 'encrypted' | 'onItsWay', Buffer>;
-/** One file after the other uses them. */
-export const newPartBuffers = (): PartBuffers => ({
-  plain: Buffer.allocUnsafeSlow(partBytes),
-  encrypted: Buffer.allocUnsafeSlow(encryptedBytes(partBytes)),
-  onItsWay: Buffer.allocUnsafeSlow(encryptedBytes(partBytes)),
-});
-
-const complete = Number.MAX_SAFE_INTEGER;
-
-/** Sends what the draft lacks of one file. One part is on its way while the next is filled and encrypted. A change may be stored twice. */
-export async function sendFile(upload: Upload, file: string, work: FileWork): Promise<Part[]> {
-  const steps = (): VaultDraft['steps'] => upload.draft.steps.filter((step) => step.file === file);
-  const from = steps().at(-1)?.reached ?? 0;
+/** Sends what the draft lacks of one file. Some parts are on their way while the next is filled. A change may be stored twice. */
+export async function sendFile(upload: Upload, file: NewFile, work: FileWork): Promise<Part[]> {
+  const before = upload.draft.steps.filter((step) => step.file === file.name);
+  const from = before.at(-1)?.reached ?? 0;
   const writer = new PartWriter(upload, file);
   const inTurn = oneAtATime();
   try {
     if (from !== complete)
       await work(from, (frames, reached) => inTurn(() => writer.add(frames, Math.max(from, reached))));
     await writer.send(complete);
-  } catch (error) {
-    await writer.sending.catch(() => undefined);
-    throw error;
+  } finally {
+    await inTurn(() => writer.settle());
   }
-  await writer.sending;
-
-  return steps().map(({ part }) => part);
+  writer.mustBeFine();
+  return [...before.map(({ part }) => part), ...writer.parts];
 }
 
 class PartWriter {
-  sending: Promise<void> = Promise.resolve();
+  readonly parts: Part[] = [];
   readonly #upload: Upload;
-  readonly #file: string;
-
-  #frames: IndexEntry[] = [];
-  #end = framesAt;
-  /** After a change that is missing, no part may claim to have got further. */
+  readonly #file: NewFile;
+  #part: NewPart;
+  /** Each resolves once its part is stored and noted, after those before it. None rejects. */
+  readonly #underWay: Promise<void>[] = [];
   #failure: { error: unknown } | undefined;
+  /** After a part that is missing, no other may claim to have got further. */
+  #hasGap = false;
 
-  constructor(upload: Upload, file: string) {
+  constructor(upload: Upload, file: NewFile) {
     this.#upload = upload;
     this.#file = file;
+    this.#part = new NewPart(upload);
   }
 
-  async add(frames: readonly Frame[], reached: number): Promise<void> {
+  mustBeFine(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  async add(frames: readonly PackedFrame[], reached: number): Promise<void> {
+    this.mustBeFine();
     try {
-      for (const { start, end, bytes: packed } of frames) {
-        const most = this.#upload.draft.steps.length < smallParts ? partBytes / 2 : partBytes;
-        if (this.#end + packed.length > most || this.#frames.length === mostFrames) await this.send(reached);
-        this.#end += packed.copy(this.#upload.buffers.plain, this.#end);
-        this.#frames.push({ start, end, length: packed.length });
-        free(packed);
+      for (const frame of frames) {
+        if (!this.#part.hasRoomFor(frame)) await this.send(reached);
+        await this.#part.add(frame);
       }
     } catch (error) {
-      this.#failure = { error };
+      this.#failure ??= { error };
       throw error;
     }
   }
 
   async send(reached: number): Promise<void> {
-    if (this.#frames.length === 0) return;
-    const { store, draft, recipients, buffers, afterPart, ...options } = this.#upload;
-    const index = encodeIndex(this.#frames);
-    index.copy(buffers.plain, framesAt - index.length);
-    const content = await encrypt(
-      buffers.plain.subarray(framesAt - index.length, this.#end),
-      recipients,
-      buffers.encrypted,
-    );
-    const sum = content.reduce((hash, chunk) => hash.update(chunk), createHash('sha256')).digest('hex');
-    await this.sending;
-    [buffers.encrypted, buffers.onItsWay] = [buffers.onItsWay, buffers.encrypted];
-    const facts = {
-      name: `${this.#file}.${numberedName(draft.steps.length)}`,
-      bytes: bytesOf(content),
-      sha256: sum,
-      head: sha256(content[0]),
-      start: Math.min(...this.#frames.map(({ start }) => start)),
-      end: Math.max(...this.#frames.map(({ end }) => end)),
-    };
-    this.#frames = [];
-    this.#end = framesAt;
-    this.sending = store
-      .put(partKey(draft.id, facts.name), content, { ...options, sha256: facts.sha256 })
-      .then(({ version }) => {
-        const part = { ...facts, version };
-        draft.steps.push({ file: this.#file, part, reached });
+    this.mustBeFine();
+    const made = this.#part;
+    if (made.isEmpty) return;
+    const { store, draft, lockUntil, pace } = this.#upload;
+    const { areHashes } = this.#file;
+    const { facts, content } = await made.finish(unitOf(areHashes), !areHashes);
+    if (this.#underWay.length === uploadsAtOnce) await this.#underWay.shift();
+    this.mustBeFine();
+    this.#part = new NewPart(this.#upload);
+    const name = draft.newName(this.#file.name);
+    const stored = store
+      .put(partKey(draft.id, name), content, { lockUntil, pace, sha256: facts.sha256 })
+      .then(
+        ({ version }): Part => ({ name, version, ...facts }),
+        (error: unknown) => this.#fail(error),
+      )
+      .finally(() => made.close().catch(() => undefined));
+    const before = this.#underWay.at(-1);
+    this.#underWay.push(Promise.all([stored, before]).then(([part]) => this.#note(part, reached)));
+  }
 
-        return afterPart(part, reached === complete);
-      });
-    // The next part, or the end, reports it.
-    this.sending.catch(() => undefined);
+  /** Waits for the parts that are under way, also after a failure: what is stored need not be sent again. */
+  async settle(): Promise<void> {
+    await this.#underWay.at(-1);
+    await this.#part.close().catch(() => undefined);
+  }
+
+  async #note(part: Part | undefined, reached: number): Promise<void> {
+    this.#hasGap ||= part === undefined;
+    if (part === undefined || this.#hasGap) return;
+    this.parts.push(part);
+    if (this.#file.isForgotten !== true)
+      this.#upload.draft.steps.push({ file: this.#file.name, part, reached });
+    await this.#upload.afterPart(part, reached === complete).catch((error: unknown) => this.#fail(error));
+  }
+
+  #fail(error: unknown): undefined {
+    this.#failure ??= { error };
+    return undefined;
   }
 }

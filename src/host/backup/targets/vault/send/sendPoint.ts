@@ -4,35 +4,34 @@ import { newId } from '../../../../../vault/names.ts';
 import { type PutOptions } from '../../../../../vault/objectStore.ts';
 import { type Clock } from '../../../../ports/clock.ts';
 import { type Progress } from '../../../progress.ts';
-import { type Manifest } from '../../repository/points/manifest.ts';
+import { type ManifestDisk } from '../../repository/points/manifest.ts';
 import { type Point, pointFiles } from '../../repository/points/points.ts';
 import { summaryOf } from '../../repository/survey.ts';
-import {
-  contentOf,
-  isWornOut,
-  lockDate,
-  pointsIn,
-  type Sealed,
-  shortFingerprint,
-  storedBy,
-} from '../catalog/chains.ts';
+import { bytesIn, contentOf, lockDate, pointsIn, shortFingerprint } from '../catalog/chains.ts';
 import { lockFor } from '../catalog/upkeep.ts';
 import { type Vault } from '../catalog/vault.ts';
-import { type SealedDisk } from '../format/seal.ts';
 import { recipientsOf } from '../format/signed.ts';
 import { findDrafts, VaultDraft } from './draft.ts';
-import { newPartBuffers, type Upload } from './partWriter.ts';
-import { type Content, Sealing } from './sealing.ts';
-import { type Sending, sendDisk } from './sendDisk.ts';
+import { type BasePoint } from './inherited.ts';
+import { storeLists } from './lists.ts';
+import { partBytesFor, type Upload } from './partWriter.ts';
+import { type NewPoint, Sealing } from './sealing.ts';
+import { sendAgain } from './sendAgain.ts';
+import { type Sending, type SentDisk, sendDisk } from './sendDisk.ts';
+import { dataBytesOf, mustFit, roomForParts } from './sizes.ts';
 
 export interface SendOptions extends Pick<PutOptions, 'pace'> {
   clock: Pick<Clock, 'now' | 'elapsed'>;
   signal: AbortSignal;
   onProgress: (progress: Progress) => void;
-  /** Unix milliseconds. The first part that is stored after it is the last. */
+  /** Unix milliseconds. Once a part is stored after it, only those that are under way follow. */
   pauseAt?: number | undefined;
   /** Keeps a point in its repository. `isLong`: its copy may take days. */
   hold: (point: Point, isLong: boolean) => Promise<void>;
+  /** The most bytes of a part. Default: by the size of each disk. */
+  partBytes?: number;
+  /** See `Sealing.read`. */
+  isCheckedDaily?: boolean | undefined;
   /** Asked every few seconds, and before the seal. */
   mustGoOn?: () => Promise<void>;
   /** Wraps all reading of a point. */
@@ -54,7 +53,7 @@ export async function sendLatest(
   latest: Point,
   options: SendOptions,
 ): Promise<Sent> {
-  const sealing = await Sealing.read(vault, latest.manifest.vm.uuid);
+  const sealing = await Sealing.read(vault, latest.manifest.vm.uuid, options.isCheckedDaily);
   const sender = new Sender(vault, sealing, points, options);
   const unfinished = await sender.catchUp(latest).then(
     () => undefined,
@@ -107,7 +106,6 @@ interface Begun {
 class Sender {
   readonly totals = { made: false, read: 0, sent: 0 };
   share = 0;
-  readonly #buffers = newPartBuffers();
   readonly #vault: Vault;
   readonly #sealing: Sealing;
   readonly #points: readonly Point[];
@@ -120,80 +118,63 @@ class Sender {
     this.#options = options;
   }
 
-  /** While a new full copy takes its nights, the changes of each day go first, onto the old chain. */
+  /** A copy that has begun is finished first, since its parts are paid for. */
   async catchUp(latest: Point): Promise<void> {
-    const sealing = this.#sealing;
-    const isThere = (): boolean => {
-      const manifest = sealing.chain.at(-1)?.manifest;
-      return manifest !== undefined && contentOf(manifest) === contentOf(latest.manifest);
-    };
     await this.#options.hold(latest, false);
-    const begun = await this.#begun(latest.manifest.vm.uuid);
-    const full = begun.find(({ draft }) => draft.of.base === null);
-    const changes = begun.find(({ draft }) => draft.of.base !== null);
-    for (const { draft } of begun.filter((each) => each !== full && each !== changes)) await draft.discard();
-    if (full !== undefined) await this.#options.hold(full.point, true);
-    if (changes !== undefined) await this.#send(changes.point, sealing.chain, changes.draft);
-    if (full !== undefined) {
-      if (sealing.chain.length > 0 && !isThere()) await this.#send(latest, sealing.chain);
-      await this.#send(full.point, [], full.draft);
+    let base = await this.#sealing.base();
+    const begun = await this.#begun(latest.manifest.vm.uuid, base);
+    if (begun !== undefined) {
+      if (base === undefined) await this.#options.hold(begun.point, true);
+      await this.#send(begun.point, base, begun.draft);
+      base = await this.#sealing.base();
     }
-    if (!isThere()) await this.#send(latest, isWornOut(sealing.chain) ? [] : sealing.chain);
+    const { manifest } = base?.isIntact === true ? base.seal : {};
+    if (manifest === undefined || contentOf(manifest) !== contentOf(latest.manifest))
+      await this.#send(latest, base);
   }
 
-  /** The drafts that can be finished. Discards the others. */
-  async #begun(uuid: string): Promise<Begun[]> {
-    const { seals, chain } = this.#sealing;
-    const begun: Begun[] = [];
+  /** The draft that can be finished. Discards the others. */
+  async #begun(uuid: string, base: BasePoint | undefined): Promise<Begun | undefined> {
+    let begun: Begun | undefined;
     for (const draft of await findDrafts(this.#vault, uuid)) {
       const point = this.#points.find(
         ({ manifest, verified }) =>
           contentOf(manifest) === draft.of.content && (verified?.problems.length ?? 0) === 0,
       );
-      const isOpen = [...seals.values()].every(({ id }) => id !== draft.id);
-      if (point !== undefined && isOpen && [null, chain.at(-1)?.fingerprint].includes(draft.of.base))
-        begun.push({ point, draft });
+      const isOpen = [...this.#sealing.seals.values()].every(({ id }) => id !== draft.id);
+      const fits = point !== undefined && isOpen && draft.of.base === (base?.seal.fingerprint ?? null);
+      if (fits && begun === undefined) begun = { point, draft };
       else await draft.discard();
     }
     return begun;
   }
 
-  async #send(point: Point, chain: readonly Sealed[], begun?: VaultDraft): Promise<void> {
+  async #send(point: Point, base: BasePoint | undefined, begun?: VaultDraft): Promise<void> {
     const vault = this.#vault;
     const { store, keys } = vault;
-    const { clock, signal, pace, hold, reading, pauseAt = Number.POSITIVE_INFINITY } = this.#options;
+    const { signal, pace, reading } = this.#options;
     const { manifest } = point;
     const draft =
       begun ??
-      new VaultDraft(vault, newId(manifest.vm.uuid, manifest.name, keys.period), {
+      new VaultDraft(vault, newId(manifest.vm.uuid, manifest.name, keys.period, 2), {
         content: contentOf(manifest),
-        base: chain.at(-1)?.fingerprint ?? null,
+        base: base?.seal.fingerprint ?? null,
       });
-    let savedAt = clock.elapsed();
-    const afterPart: Upload['afterPart'] = async ({ name, bytes }, isLastOfFile) => {
-      this.totals.sent += bytes;
-      const pauses = !isLastOfFile && clock.now() >= pauseAt;
-      if (!pauses && clock.elapsed() - savedAt < receiptMs) return;
-      await hold(point, name.includes('.whole.') || draft.steps.length > longParts);
-      await draft.save();
-      savedAt = clock.elapsed();
-      if (pauses) throw paused;
-      await this.#options.mustGoOn?.();
-    };
     // Parts get the shortest date, so that a copy which is given up costs little.
     const lockUntil = lockFor(vault, lockDate(vault.retention, await store.now()));
     const upload = {
       store,
       draft,
-      buffers: this.#buffers,
       recipients: await recipientsOf(keys),
+      spool: vault.notes,
+      partBytes: 0,
       lockUntil,
       pace,
-      afterPart,
+      afterPart: this.#afterPart(point, draft),
     };
     const content = await reading(
       point,
-      this.#sendContent({ vault, source: { points: this.#points, point, signal }, upload, chain }),
+      this.#sendContent({ vault, source: { points: this.#points, point, signal }, upload, base }),
     ).catch(async (error: unknown) => {
       // On a disk, its parts would keep out the VMs that do fit.
       if (isFull(error) && store.free !== undefined) await draft.discardWithParts().catch(() => undefined);
@@ -203,46 +184,73 @@ class Sender {
     const { object } = await this.#sealing.add(
       draft.id,
       content,
-      chain,
+      base?.seal,
       draft.isContinued ? undefined : lockUntil,
     );
-    this.totals.sent += object.bytes;
+    this.totals.sent += object.bytes + bytesIn(content.own.filter(({ key }) => !isPart(key)));
     this.totals.made = true;
     await draft.discard();
   }
 
-  async #sendContent(sending: Sending): Promise<Content> {
-    const { point } = sending.source;
+  #afterPart(point: Point, draft: VaultDraft): Upload['afterPart'] {
+    const { clock, hold } = this.#options;
+    let [savedAt, pauses] = [clock.elapsed(), false];
+    return async ({ name, bytes }, isLastOfFile) => {
+      this.totals.sent += bytes;
+      // What is sent again ends by itself when the time is up, and the point is sealed then.
+      pauses ||= !isLastOfFile && !name.includes('.again.') && this.#isTimeUp();
+      if (!pauses && clock.elapsed() - savedAt < receiptMs) return;
+      await hold(point, name.includes('.whole.') || draft.steps.length > longParts);
+      await draft.save();
+      savedAt = clock.elapsed();
+      if (pauses) throw paused;
+      await this.#options.mustGoOn?.();
+    };
+  }
+
+  #isTimeUp(): boolean {
+    const { clock, pauseAt = Number.POSITIVE_INFINITY } = this.#options;
+    return clock.now() >= pauseAt;
+  }
+
+  async #sendContent(given: Sending): Promise<NewPoint> {
+    const { vault, source, upload } = given;
+    const { point } = source;
     const files = (await pointFiles(point)).map(({ path, bytes }) => ({
       path,
       base64: bytes.toString('base64'),
     }));
+    mustFit(point.manifest, files, given.base);
+    const room = await roomForParts(vault.notes);
+    const sendingOf = (disk: ManifestDisk): Sending => ({
+      ...given,
+      upload: {
+        ...upload,
+        partBytes: this.#options.partBytes ?? partBytesFor(dataBytesOf(disk), vault.store, room),
+      },
+    });
     const total = point.manifest.disks.reduce((sum, { size }) => sum + size, 0);
-    const disks: SealedDisk[] = [];
-    const manifest: Manifest = {
-      ...point.manifest,
-      checkpoint: null,
-      needs: [],
-      takes: undefined,
-      disks: [],
-    };
+    const sent: SentDisk[] = [];
     let done = 0;
     for (const disk of point.manifest.disks) {
-      const sealed = await sendDisk(sending, disk, (bytes, position) => {
+      const onRead = (bytes: number, position: number): void => {
         this.totals.read += bytes;
         this.share = (done + position) / total;
         this.#options.onProgress({ disk: disk.target, share: this.share, read: this.totals.read });
-      });
-      const takes = storedBy({ id: sending.upload.draft.id, disks: [sealed] });
-      disks.push(sealed);
-      manifest.disks.push({
-        ...disk,
-        image: { file: `${disk.target}.raw`, format: 'raw', parent: null },
-        stored: takes,
-        takes,
-      });
+      };
+      sent.push(await sendDisk(sendingOf(disk), disk, onRead));
       done += disk.size;
     }
-    return { manifest, disks, files };
+    for (const each of sent) await sendAgain(sendingOf(each.disk), each, () => this.#isTimeUp());
+    const disks = sent.map(({ disk, parts }) => ({
+      ...disk,
+      image: { file: `${disk.target}.raw`, format: 'raw' as const, parent: null },
+      stored: bytesIn(parts),
+      takes: bytesIn(parts),
+    }));
+    const manifest = { ...point.manifest, checkpoint: null, needs: [], takes: undefined, disks };
+    return { manifest, files, ...(await storeLists({ ...upload, keys: vault.keys }, sent)) };
   }
 }
+
+const isPart = (key: string): boolean => !/\/needs\.|\.list\.\d/.test(key);

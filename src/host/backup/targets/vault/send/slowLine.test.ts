@@ -72,30 +72,3 @@ test('nothing is left out if a slow read is overtaken before the pause', async (
   await site.copy();
   await expectAllPoints(site);
 });
-
-test('while a new full copy takes its nights, the changes of each day go first', async () => {
-  const site = await new SampleVault().open();
-  site.disks.vda = Buffer.alloc(size);
-  for (const bytes of [0, size]) {
-    content.copy(site.disks.vda, 0, 0, bytes);
-    daysLater(site, 1);
-    await site.copy();
-  }
-  const full = daysLater(site, 1);
-  await site.copy({ pauseAt: 0 });
-  const name = daysLater(site, 1);
-  const held = [];
-  const hold = async ({ manifest }, isLong) => void held.push([manifest.name, isLong]);
-  expect(await site.copy({ pauseAt: 0, hold })).toMatchObject({
-    point: { name },
-    unfinished: expect.any(Number),
-  });
-  expect(held).toEqual(
-    expect.arrayContaining([
-      [name, false],
-      [full, true],
-    ]),
-  );
-  expect(await site.copy()).toMatchObject({ point: { name }, unfinished: undefined });
-  await expectAllPoints(site);
-});

@@ -21,6 +21,8 @@ export class MemoryStore implements ObjectStore {
   /** Called before and after each change, and may throw. */
   onStep: () => void = () => undefined;
   onRemove: (object: ObjectVersion) => void = () => undefined;
+  /** The bytes that were downloaded, and the objects that were listed below `data/`. */
+  counts = { downloaded: 0, listed: 0 };
   #versions = 0;
 
   async now(): Promise<number> {
@@ -39,6 +41,7 @@ export class MemoryStore implements ObjectStore {
   async get(object: ObjectVersion, start: number, end: number): Promise<Buffer> {
     const { content } = this.find(object);
     if (end > content.length) throw new MinimeError({ kind: 'storage', message: 'It is shorter.' });
+    this.counts.downloaded += end - start;
     return Buffer.from(content.subarray(start, end));
   }
 
@@ -46,8 +49,10 @@ export class MemoryStore implements ObjectStore {
     for (const { content: _content, ...object } of this.objects
       .filter(({ key }) => key.startsWith(prefix))
       .reverse()
-      .sort((one, other) => one.key.localeCompare(other.key)))
+      .sort((one, other) => one.key.localeCompare(other.key))) {
+      if (object.key.startsWith('data/')) this.counts.listed++;
       yield object;
+    }
   }
 
   async lockedUntil(object: ObjectVersion): Promise<number> {

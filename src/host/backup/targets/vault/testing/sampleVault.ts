@@ -2,13 +2,14 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { dayMs } from '../../../../../util/units.ts';
 import { keysForHosts, newSheetKey } from '../../../../../vault/keys.ts';
 import { hashBytes, hashesOf } from '../../../images/blocks.ts';
 import type { HashKind } from '../../../images/hashes/hashKind.ts';
 import { plainTarget } from '../../../images/writers/imageWriter.ts';
 import { nameAt } from '../../repository/folder/folderDraft.ts';
-import { readChecked } from '../../repository/images/readChecked.ts';
 import { pageCount } from '../../repository/images/hashList.ts';
+import { readChecked } from '../../repository/images/readChecked.ts';
 import { type ListSums, type Manifest, sha256 } from '../../repository/points/manifest.ts';
 import { type Point, type Points, pointsOf, storedDisk } from '../../repository/points/points.ts';
 import type { ReadableRepository } from '../../repository/repository.ts';
@@ -48,11 +49,11 @@ export class SampleVault {
   readonly images = new Map<string, Disks>();
   vault!: Vault;
 
-  /** As a host that has nothing but the sheet. */
-  async open({ sheetKey = this.sheetKey, ...wanted } = {}): Promise<this> {
+  /** As a host that has nothing but the sheet. `notes`: its folder, outside a test. */
+  async open({ sheetKey = this.sheetKey, notes: given = '', ...wanted } = {}): Promise<this> {
     const { store } = this;
-    const notes = await mkdtemp(join(tmpdir(), 'minime-vault-'));
-    onTestFinished(() => rm(notes, { recursive: true }));
+    const notes = given || (await mkdtemp(join(tmpdir(), 'minime-vault-')));
+    if (given === '') onTestFinished(() => rm(notes, { recursive: true }));
     const usual = {
       name: 'test',
       save: true,
@@ -88,13 +89,30 @@ export class SampleVault {
     });
   }
 
+  /** A day passes, `change` edits the disks, and they are backed up. The repository keeps only its last two points. */
+  nextNight(change: (disks: Disks) => void): string {
+    this.store.time += dayMs;
+    change(this.disks);
+    for (const { manifest } of this.points.splice(0, this.points.length - 1))
+      this.images.delete(manifest.name);
+    return this.backUp();
+  }
+
+  /** The bytes of all objects. */
+  get bytes(): number {
+    return this.store.objects.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
   stored(anyKey = false): Promise<Points> {
     return pointsOf(vaultRepository(this.vault, keys), vm.uuid, anyKey ? undefined : keys);
   }
 }
 
 /** Resolves with `sumsOf` its disks. */
-export async function restored(point: Point): Promise<Record<string, string>> {
+export const restored = async (point: Point): Promise<Record<string, string>> =>
+  sumsOf(await restoredDisks(point));
+
+export async function restoredDisks(point: Point): Promise<Disks> {
   const disks: Disks = {};
   for (const disk of point.manifest.disks) {
     const bytes = Buffer.alloc(disk.size);
@@ -105,7 +123,7 @@ export async function restored(point: Point): Promise<Record<string, string>> {
     });
     disks[disk.target] = bytes;
   }
-  return sumsOf(disks);
+  return disks;
 }
 
 function sumsOfList(list: Buffer, kind: HashKind | undefined): ListSums {

@@ -1,0 +1,74 @@
+import { randomBytes } from 'node:crypto';
+import { describe, expect, test } from 'vitest';
+import { MinimeError } from '../../../../contract/errors.ts';
+import { dayMs, MiB } from '../../../../util/units.ts';
+import { watchVault, withinDeadline } from '../../../../vault/watch.ts';
+import { SampleVault } from './testing/sampleVault.ts';
+
+const rules = { ageMs: 2 * dayMs, lockMs: 7 * dayMs, retired: [], expected: {} };
+const watched = (site) => watchVault(site.store, 'far', rules);
+const seen = async (site) => (await watched(site)).problems.map(({ id }) => id);
+const objectsLike = (site, pattern) => site.store.objects.filter(({ key }) => pattern.test(key));
+const lose = (site, lost) => (site.store.objects = site.store.objects.filter((each) => !lost.includes(each)));
+
+async function afterThreeNights() {
+  const site = await new SampleVault().open();
+  site.disks.vda = randomBytes(3 * MiB);
+  for (let night = 0; night < 3; night++) {
+    site.nextNight(({ vda }) => randomBytes(4096).copy(vda, night * MiB));
+    await site.copy({ partBytes: MiB });
+  }
+  expect(await watched(site)).toMatchObject({ problems: [], vms: [{ data: 'listed' }] });
+  return site;
+}
+
+describe('the watcher of a vault', () => {
+  test('misses each single object that the latest point needs, and one that is cut', async () => {
+    const site = await afterThreeNights();
+    const all = site.store.objects;
+    const needed = [...objectsLike(site, /^data.*age$/), objectsLike(site, /needs/).at(-1)];
+    expect(needed.length).toBeGreaterThan(10);
+    for (const object of needed) {
+      site.store.objects = all.filter((each) => each !== object);
+      expect(await seen(site), object.key).toEqual(['vault-data-missing']);
+    }
+    site.store.objects = all;
+    needed[1].bytes--;
+    expect(await seen(site)).toEqual(['vault-data-missing']);
+  });
+
+  test('is content once outdated parts are deleted, and while only the lock is extended', async () => {
+    const site = await afterThreeNights();
+    for (const days of [50, 3, 0]) {
+      site.store.time += days * dayMs;
+      site.nextNight(({ vda }) => randomBytes(2 * MiB).copy(vda));
+      await site.copy();
+    }
+    expect(objectsLike(site, /whole\.\d/)).toHaveLength(1);
+    expect(await seen(site)).toEqual([]);
+    site.store.time += 30 * dayMs;
+    await site.copy();
+    expect(await seen(site)).toEqual(['vault-copies-stopped']);
+  });
+
+  test('goes by the locks of the data too', async () => {
+    const site = await afterThreeNights();
+    for (const object of objectsLike(site, /^data/)) object.until = site.store.time + dayMs;
+    expect(await seen(site)).toEqual(['vault-lock-ends']);
+  });
+
+  test('with a key that can only list says that it has only counted, and still misses the data', async () => {
+    const site = await afterThreeNights();
+    site.store.get = () => Promise.reject(new MinimeError({ kind: 'not-permitted', message: 'No.' }));
+    expect(await watched(site)).toMatchObject({ problems: [], vms: [{ data: 'counted' }] });
+    lose(site, objectsLike(site, /whole\.\d/).slice(0, 1));
+    expect(await seen(site)).toEqual(['vault-data-missing']);
+  });
+
+  test('gives up at its deadline, and ends its requests', async () => {
+    let given;
+    const endless = (signal) => new Promise(() => (given = signal));
+    await expect(withinDeadline(10, endless)).rejects.toThrow('could not be checked within');
+    expect(given.aborted).toBe(true);
+  });
+});
