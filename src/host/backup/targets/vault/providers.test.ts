@@ -8,7 +8,6 @@ import { keysForHosts, newSheetKey } from '../../../../vault/keys.ts';
 import { S3Store } from '../../../../vault/s3/s3Store.ts';
 import { MockBucket, type MockOptions, refusal } from '../../../../vault/s3/testing/mockBucket.ts';
 import { mockProviders } from '../../../../vault/s3/testing/mockProviders.ts';
-import { countTouched } from '../../../../vault/watch.ts';
 import { checkVault } from './checkVault.ts';
 import { planVault } from './planVault.ts';
 import { FolderStore } from './stores/folderStore.ts';
@@ -114,7 +113,7 @@ test('on a mock of SSE-KMS, lost answers leave no second versions that would loo
   await copy();
   expect(lost.size).toBeGreaterThan(2);
   for (const key of lost) expect(mock.objects.of(key).length).toBeLessThan(2);
-  expect(await countTouched(site.vault.store.list(''), site.store.time)).toBe(0);
+  expect((await checkVault(site.vault, { probes: false })).problems).toEqual([]);
   expect(await restored((await site.stored()).good[0])).toEqual(sumsOf(site.disks));
 });
 
