@@ -41,8 +41,6 @@ function rowsOf(folder: FixtureFolder, page: string): Map<string, string> {
 
 const kindOf = (type: string): string | undefined =>
   /^(text|number|integer|boolean|UUID|list)\b/.exec(type)?.[1];
-/** Only readers do without these. `hashKinds.system.test.ts` demands that a manifest of format 2 has this one. */
-const alwaysWritten = ['The manifest of a restore point: `disks[].hashes.sha256`'];
 const isOptional = (type: string): boolean => type.endsWith(', optional');
 
 test.each(pinned.names('reference'))('the reference %s still offers all that 0.4.1 did', (page) => {
@@ -54,8 +52,7 @@ test.each(pinned.names('reference'))('the reference %s still offers all that 0.4
     const isListed = (value: string): boolean =>
       now.includes(value) || ['.', '[].'].some((step) => rows.has(name.slice(0, -1) + step + value.slice(1)));
     // Settings are input, so they may become optional. Output may not.
-    const isAsCertain =
-      page === 'settings.md' || isOptional(then) || !isOptional(now) || alwaysWritten.includes(name);
+    const isAsCertain = page === 'settings.md' || isOptional(then) || !isOptional(now);
     const isSameKind = kindOf(then) === undefined || kindOf(then) === kindOf(now);
     return isAsCertain && isSameKind && (then.match(/`[^`]+`|"[^"]+"/g) ?? []).every(isListed);
   };

@@ -4,13 +4,7 @@ import { seenGenerationSchema } from '../vm/copies.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
 import { probeReportSchema } from '../vmware/probe.ts';
 import { importedVmSchema, vmImportSchema } from '../vmware/vmImport.ts';
-import {
-  backupJobSchema,
-  backupOptionsSchema,
-  folderSchema,
-  repositoryPlaceSchema,
-  retentionSchema,
-} from './backup.ts';
+import { backupJobSchema, backupOptionsSchema, repositoryPlaceSchema, retentionSchema } from './backup.ts';
 import { pointSummarySchema } from './backupStatus.ts';
 import { diskGapsSchema } from './diskGaps.ts';
 import { storageEncryptionSchema } from './encryption.ts';
@@ -18,9 +12,8 @@ import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 import { replicaWork } from './replicaWork.ts';
 import { type RestoreTarget, restoreTargetSchema } from './restoreTarget.ts';
 import { sameDiskSchema } from './sameDisk.ts';
-import { libvirtObjectSchema, mostObjects, offeredObjectSchema, siteRecordSchema } from './site.ts';
+import { offeredObjectSchema, siteRecordSchema } from './site.ts';
 import { vaultWork } from './vaultWork.ts';
-import { diskPlaceSchema } from './volumes.ts';
 
 /**
  * All access to a repository. Its storage may hang, so a host does this work in a separate process (`vmcl

@@ -12,7 +12,6 @@ import { destroyAll } from '../../host/backup/targets/vault/stores/destroyAll.ts
 import { FolderStore } from '../../host/backup/targets/vault/stores/folderStore.ts';
 import { type Host } from '../../host/host.ts';
 import { type Clock } from '../../host/ports/clock.ts';
-import { type ObjectStore } from '../../vault/objectStore.ts';
 import { type ClusterParts } from '../clusterParts.ts';
 import { type Program, portIn } from '../world/life.ts';
 import { isShared, sharedFolder } from '../world/sharedStorage.ts';

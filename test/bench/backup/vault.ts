@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { mkdtemp, open, rm } from 'node:fs/promises';
+import { rmSync } from 'node:fs';
+import { mkdtemp, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { install, notInstalled } from '../../../scripts/test/debian.ts';
@@ -35,7 +36,11 @@ const parts: Record<string, (folder: string) => Promise<object>> = {
   pairs,
   far: async (folder) => {
     const server = await S3Server.start('ceph');
-    return await farRestore(folder, server).finally(() => server.stop());
+    try {
+      return await farRestore(folder, server);
+    } finally {
+      await server.stop();
+    }
   },
   nights: manyNights,
   large: largeVault,
@@ -47,7 +52,7 @@ export async function vaultBench(): Promise<object> {
   for (const [name, part] of Object.entries(parts)) {
     if (process.env.BENCH_PARTS?.split(',').includes(name) === false) continue;
     const folder = await mkdtemp(join(tmpdir(), 'minime-bench-'));
-    const figures = await part(folder).finally(() => rm(folder, { recursive: true }));
+    const figures = await part(folder).finally(() => rmSync(folder, { recursive: true }));
     console.error(`${name}: ${JSON.stringify(figures)}`);
     Object.assign(all, figures);
   }

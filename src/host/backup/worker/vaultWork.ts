@@ -133,7 +133,8 @@ export async function tendVault(
       failures.add([error.info.message, error.info.cause, error.info.remedy].filter(Boolean).join(' '));
     }
   };
-  for (const uuid of renew) await attempt(async () => (await Sealing.read(vault, uuid, vault.store.isBilled)).renew());
+  for (const uuid of renew)
+    await attempt(async () => (await Sealing.read(vault, uuid, vault.store.isBilled)).renew());
   const found = checks ? (await checkVault(vault, { probes, tidies: attempt })).problems : [];
   const logins = checks && probes ? await loginsAgain(storage.host, name) : undefined;
   return {

@@ -121,7 +121,7 @@ test.each([true, false])(
         await site.copy();
         await site.copy();
         const { good: left } = await site.stored();
-        const parts = store.objects.filter(({ key, bytes }) => key.includes(vm.uuid) && /^d.*age$/.test(key));
+        const parts = store.objects.filter(({ key }) => key.includes(vm.uuid) && /^d.*age$/.test(key));
         // An intruder's versions of a needed name stay with it.
         const first = new Map(parts.toReversed().map(({ key, bytes }) => [key, bytes]));
         expect([left.length, [...first.values()].reduce((sum, bytes) => sum + bytes)]).toEqual([

@@ -30,7 +30,7 @@ describe('the watcher of a vault', () => {
     expect(needed.length).toBeGreaterThan(10);
     for (const object of needed) {
       site.store.objects = all.filter((each) => each !== object);
-      expect(await seen(site), object.key).toEqual(['vault-data-missing']);
+      expect([object.key, ...(await seen(site))]).toEqual([object.key, 'vault-data-missing']);
     }
     site.store.objects = all;
     needed[1].bytes--;

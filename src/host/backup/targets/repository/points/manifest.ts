@@ -41,15 +41,14 @@ export const manifestFormat = 2;
 export const listSumsShape = {
   /** The hash of the blocks. Only in format 2; without it, that is SHA-256. */
   kind: hashKindSchema.optional(),
-  /** Always written. The SHA-256 of the whole file, which takes seconds for each empty TiB. So with a `kind` it is that of `KIND USED.PAGES USED.SHA256`, and readers need only `used`. */
-  sha256: sha256Schema.optional(),
+  /** The SHA-256 of the whole file, which takes seconds for each empty TiB. So with a `kind` it is that of `KIND USED.PAGES USED.SHA256`, and readers need only `used`. */
+  sha256: sha256Schema,
   /** Spares a reader the empty parts of this file. Absent in points of 0.2.0 and before. */
   used: usedPagesSchema.optional(),
 };
 export type ListSums = z.infer<z.ZodObject<typeof listSumsShape>>;
 
-export const hasItsSum = ({ kind, sha256, used }: ListSums): boolean =>
-  (kind === undefined ? sha256 : used) !== undefined;
+export const hasItsSum = ({ kind, used }: ListSums): boolean => kind === undefined || used !== undefined;
 
 export const diskSchema = z.object({
   /** Name of the disk in the VM: vda, sdb, … */
@@ -190,7 +189,7 @@ export const sha256 = (bytes: Buffer): string => createHash('sha256').update(byt
 export const hashKindOf = ({ hashes }: { hashes: ListSums }): HashKind => hashes.kind ?? 'sha256';
 
 /** Equal only for equal lists, and the same in every release. Of a list without a `kind`, it does not vouch for `used`. */
-export const listId = ({ kind, sha256: whole = '', used }: ListSums): string =>
+export const listId = ({ kind, sha256: whole = '', used }: Partial<ListSums>): string =>
   kind === undefined ? whole : sha256(Buffer.from(`${kind} ${used?.pages} ${used?.sha256}`));
 
 /** The prefix separates these signatures from other uses of the same key. */

@@ -122,15 +122,22 @@ class PartWriter {
     this.mustBeFine();
     this.#part = new NewPart(this.#upload);
     const name = draft.newName(this.#file.name);
-    const stored = store
-      .put(partKey(draft.id, name), content, { lockUntil, pace, sha256: facts.sha256 })
-      .then(
-        ({ version }): Part => ({ name, version, ...facts }),
-        (error: unknown) => this.#fail(error),
-      )
-      .finally(() => made.close().catch(() => undefined));
+    const put = async (): Promise<Part | undefined> => {
+      try {
+        const { version } = await store.put(partKey(draft.id, name), content, {
+          lockUntil,
+          pace,
+          sha256: facts.sha256,
+        });
+        return { name, version, ...facts };
+      } catch (error) {
+        return this.#fail(error);
+      } finally {
+        await made.close().catch(() => undefined);
+      }
+    };
     const before = this.#underWay.at(-1);
-    this.#underWay.push(Promise.all([stored, before]).then(([part]) => this.#note(part, reached)));
+    this.#underWay.push(Promise.all([put(), before]).then(([part]) => this.#note(part, reached)));
   }
 
   /** Waits for the parts that are under way, also after a failure: what is stored need not be sent again. */

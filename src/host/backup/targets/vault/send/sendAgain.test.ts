@@ -21,8 +21,8 @@ async function nights(count, change) {
   for (let night = 1; night <= count; night++) {
     site.nextNight(({ vda }) => change(vda, night));
     sent.push((await site.copy(options)).sent);
-    if (night % 10 === 0)
-      expect(await restored((await site.stored()).good.at(-1))).toEqual(sumsOf(site.disks));
+    if (night % 10 !== 0) continue;
+    expect(await restored((await site.stored()).good.at(-1))).toEqual(sumsOf(site.disks));
   }
   expect((await checkVault(site.vault, { probes: false })).problems).toEqual([]);
   return { site, sent: sent.sort((one, other) => one - other), latest: (await site.stored()).good.at(-1) };

@@ -43,6 +43,7 @@ export async function sendAgain(sending: Sending, sent: SentDisk, mustEnd: () =>
       blockBytes / (areHashes ? 128 : 1),
       fresh.reduce((sum, { plain = 0 }) => sum + plain, 0),
     );
+    const old = stillUsed(inherited).filter(({ part }) => isOfHashes(part) === areHashes);
     const reader = await openRenewable(point.repository, stored);
     const read = (offset: number): Promise<Buffer> => {
       signal.throwIfAborted();
@@ -50,10 +51,12 @@ export async function sendAgain(sending: Sending, sent: SentDisk, mustEnd: () =>
         ? reader.hashes(offset / unit, 1)
         : reader.read(offset, Math.min(unit, disk.size - offset));
     };
-    const old = stillUsed(inherited).filter(({ part }) => isOfHashes(part) === areHashes);
-    const chosen = await chooseOutdated(old, { newParts: fresh.length, budget, unit, read }).finally(() =>
-      reader.close(),
-    );
+    let chosen: InheritedPart[];
+    try {
+      chosen = await chooseOutdated(old, { newParts: fresh.length, budget, unit, read });
+    } finally {
+      await reader.close();
+    }
     if (chosen.length === 0) continue;
     const mover = new Mover(sending.vault, chosen, { unit, budget, mustEnd, size: disk.size });
     const work: FileWork = async (_from, add) => {

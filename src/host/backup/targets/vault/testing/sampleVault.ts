@@ -10,7 +10,7 @@ import { plainTarget } from '../../../images/writers/imageWriter.ts';
 import { nameAt } from '../../repository/folder/folderDraft.ts';
 import { pageCount } from '../../repository/images/hashList.ts';
 import { readChecked } from '../../repository/images/readChecked.ts';
-import { type ListSums, type Manifest, sha256 } from '../../repository/points/manifest.ts';
+import { type ListSums, listId, type Manifest, sha256 } from '../../repository/points/manifest.ts';
 import { type Point, type Points, pointsOf, storedDisk } from '../../repository/points/points.ts';
 import type { ReadableRepository } from '../../repository/repository.ts';
 import type { Vault } from '../catalog/vault.ts';
@@ -129,7 +129,8 @@ export async function restoredDisks(point: Point): Promise<Disks> {
 function sumsOfList(list: Buffer, kind: HashKind | undefined): ListSums {
   if (kind === undefined) return { sha256: sha256(list) };
   const pages = Buffer.alloc(Math.ceil(pageCount(list.length / hashBytes) / 8), 0xff);
-  return { kind, used: { pages: pages.toString('base64'), sha256: sha256(list) } };
+  const used = { pages: pages.toString('base64'), sha256: sha256(list) };
+  return { kind, used, sha256: listId({ kind, used }) };
 }
 
 function pointOf(name: string, images: Disks, kind: HashKind | undefined): Point {
