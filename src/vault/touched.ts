@@ -7,7 +7,9 @@ import { readmeKey } from './readme.ts';
 export const touchedForMs = 14 * dayMs;
 
 export const touchedRemedy =
-  'Unless a lifecycle rule of the bucket has done that, someone has its access key. Then replace that, and the keys of the hosts. Locked points are unharmed.';
+  'Someone has its access key. Replace that, and the keys of the hosts. Locked points are unharmed.';
+const hiddenRemedy =
+  'Remove any lifecycle rule from the bucket. If it has none, someone has its access key: replace that, and the keys of the hosts. Locked points are unharmed.';
 
 /** Not the probes, and not another vault in a folder of this one. */
 const isGuarded = (key: string): boolean =>
@@ -16,11 +18,17 @@ const isGuarded = (key: string): boolean =>
 /** Counts the objects that were lately overwritten or hidden. */
 export class Touched {
   count = 0;
+  /** False while objects were only hidden, as a lifecycle rule does. */
+  isIntrusion = false;
   readonly #since: number;
 
   /** `since`: earlier changes are known. */
   constructor(now: number, since = 0) {
     this.#since = Math.max(since, now - touchedForMs);
+  }
+
+  get remedy(): string {
+    return this.isIntrusion ? touchedRemedy : hiddenRemedy;
   }
 
   /** Takes the objects of one listing. Stores list the versions of a name together, the latest first. */
@@ -31,8 +39,9 @@ export class Touched {
       if (!object.isMarker && latest?.key !== object.key) latest = object;
       // A request whose answer was lost leaves an equal version.
       const change = object.isMarker ? object : latest?.etag === object.etag ? undefined : latest;
-      if (change === undefined || change.at < this.#since || object.key === counted || !isGuarded(object.key))
-        return;
+      if (change === undefined || change.at < this.#since || !isGuarded(object.key)) return;
+      this.isIntrusion ||= !change.isMarker;
+      if (object.key === counted) return;
       counted = object.key;
       this.count++;
     };

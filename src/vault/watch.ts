@@ -84,8 +84,10 @@ export async function watchVault(
     problems.push({
       ...about,
       id: 'vault-touched',
-      title: `In the vault ${name}, ${count(touched, 'object')} ${touched === 1 ? 'was' : 'were'} overwritten or hidden`,
-      remedy: touchedRemedy,
+      title: changes.isIntrusion
+        ? `Someone has overwritten or hidden ${count(touched, 'object')} in the vault ${name}`
+        : `The vault ${name} has ${count(touched, 'hidden object')}`,
+      remedy: changes.remedy,
     });
   return { vms, stopped, problems };
 }

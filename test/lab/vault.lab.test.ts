@@ -12,9 +12,9 @@ import { runner, SampleRepository } from '../../src/host/backup/testing/sampleRe
 import { systemClock } from '../../src/host/ports/clock.ts';
 import { FakeHost } from '../../src/host/testing/fakeHost.ts';
 import { dayMs, hourMs, MiB } from '../../src/util/units.ts';
-import { readme } from '../../src/vault/readme.ts';
 import { S3Client } from '../../src/vault/s3/s3Client.ts';
 import { S3Store } from '../../src/vault/s3/s3Store.ts';
+import { secondReadme } from '../../src/vault/secondReadme.ts';
 import { noteProgress } from '../support/progress.ts';
 import { must } from './command.ts';
 import { hasMicromamba, S3Server } from './s3/server.ts';
@@ -118,12 +118,12 @@ for (const kind of ['ceph', 'minio', 'seaweedfs'])
       const { folder, sheet, content } = await filled(bucket.address);
       await destroyAll(new S3Store(bucket, systemClock));
       await writeFile(join(folder, 'key.txt'), sheet);
-      await writeFile(join(folder, 'README.txt'), readme);
-      const script = readme
+      await writeFile(join(folder, 'README-2.txt'), secondReadme);
+      const script = secondReadme
         .match(/^ {4}(sed|python3) .*/gm)
         .join('\n')
-        .replace('https://SERVER/BUCKET', bucket.address)
-        .replace('FINGERPRINT', '$(python3 restore.py key.txt vault | tail -1 | cut -c-24)');
+        .replace('FINGERPRINT', '$(python3 restore.py key.txt VAULT | tail -1 | cut -c-24)')
+        .replaceAll('VAULT', bucket.address);
       await must(['env', '-C', folder, 'sh', '-ec', script], {
         env: {
           PATH: '/usr/bin',

@@ -90,4 +90,15 @@ export const vaultData: Mutation[] = [
       name: 'a day of a job > extends the locks of all that a new point needs, and of nothing else',
     },
   },
+  {
+    name: 'vault-lifecycle-rule',
+    promise: 'Objects that a lifecycle rule has hidden are not reported as the work of an intruder.',
+    file: 'src/vault/touched.ts',
+    from: '!change.isMarker',
+    to: 'true',
+    caughtBy: {
+      file: 'src/host/backup/targets/vault/watch.test.ts',
+      name: 'the watcher of a vault > speaks of an intruder only once an object is overwritten, since a lifecycle rule hides them too',
+    },
+  },
 ];

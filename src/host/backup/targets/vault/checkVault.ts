@@ -2,7 +2,7 @@ import pMap from 'p-map';
 import { type SealView } from '../../../../contract/backups/vault.ts';
 import { hourMs } from '../../../../util/units.ts';
 import { type ObjectStore } from '../../../../vault/objectStore.ts';
-import { Touched, touchedForMs, touchedRemedy } from '../../../../vault/touched.ts';
+import { Touched, touchedForMs } from '../../../../vault/touched.ts';
 import { isBadObject } from './catalog/catalog.ts';
 import {
   latestOf,
@@ -62,7 +62,7 @@ export async function checkVault(
     }
   }
   const ofTouch =
-    touched.count === 0 ? [] : [`Objects were overwritten or hidden: ${touched.count}. ${touchedRemedy}`];
+    touched.count === 0 ? [] : [`Objects were overwritten or hidden: ${touched.count}. ${touched.remedy}`];
   return { vms, problems: [...new Set([...ofLock, ...ofTouch, ...problems])] };
 }
 

@@ -107,6 +107,7 @@ test.each([undefined, 'unknown'])(
       AWS_ACCESS_KEY_ID: 'a',
       AWS_SECRET_ACCESS_KEY: 's',
       AWS_DEFAULT_REGION: 'r',
+      AWS_EC2_METADATA_DISABLED: 'true',
     };
     const argv = ['restore.py', 'key.txt', `${mock.bucket.address}/far`, fingerprint, 'out'];
     await promisify(execFile)('/usr/bin/python3', argv, { cwd, env });

@@ -65,6 +65,18 @@ describe('the watcher of a vault', () => {
     expect(await seen(site)).toEqual(['vault-data-missing']);
   });
 
+  test('speaks of an intruder only once an object is overwritten, since a lifecycle rule hides them too', async () => {
+    const site = await afterThreeNights();
+    const [{ key }] = objectsLike(site, /whole\.\d/);
+    const said = async () => (await watched(site)).problems.map(({ title, remedy }) => `${title}. ${remedy}`);
+    await site.store.remove({ key, version: '' });
+    expect(await said()).toEqual([
+      expect.stringMatching(/^The vault far has 1 hidden object. Remove any lifecycle/),
+    ]);
+    await site.store.put(key, [randomBytes(10)]);
+    expect(await said()).toEqual([expect.stringMatching(/^Someone has overwritten or hidden 1 object/)]);
+  });
+
   test('gives up at its deadline, and ends its requests', async () => {
     let given;
     const endless = (signal) => new Promise(() => (given = signal));
