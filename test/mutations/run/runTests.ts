@@ -15,7 +15,13 @@ export async function runTests(vitest: Vitest, tests: readonly NamedTest[]): Pro
   });
   // If a worker dies, the result of an earlier run must not pass for a new one.
   for (const { project, moduleId } of specifications) vitest.state.clearFiles(project, [moduleId]);
-  const { testModules } = await vitest.runTestSpecifications(specifications);
+  const testModules: TestModule[] = [];
+  // Vitest runs nothing if it is given projects with different numbers of workers at once.
+  for (const project of new Set(specifications.map((each) => each.project))) {
+    const own = specifications.filter((each) => each.project === project);
+    const ran = (await vitest.runTestSpecifications(own)).testModules;
+    testModules.push(...ran.filter(({ moduleId }) => own.some((each) => each.moduleId === moduleId)));
+  }
   return tests.map((test) =>
     outcomeOf(
       test,
