@@ -1,8 +1,11 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { MiB } from '../../../../../util/units.ts';
+import { GiB, MiB } from '../../../../../util/units.ts';
+import { plainTarget } from '../../../images/writers/imageWriter.ts';
+import { readChecked } from '../../repository/images/readChecked.ts';
+import { storedDisk } from '../../repository/points/points.ts';
 import { checkVault } from '../checkVault.ts';
-import { restored, SampleVault, sumsOf } from '../testing/sampleVault.ts';
+import { restored, SampleVault, signal, sumsOf } from '../testing/sampleVault.ts';
 
 const size = 2 * MiB;
 const options = { partBytes: 256 * 1024 };
@@ -68,4 +71,24 @@ test('when the time is up, the changes are sealed, and nothing is sent again', a
     expect(await site.copy({ pauseAt: 0 })).toMatchObject({ made: true, unfinished: undefined });
   }
   expect(site.store.objects.filter(({ key }) => key.includes('.again.'))).toEqual([]);
+});
+
+test('what an old part still holds at the end of a GiB is sent again before the next GiB is looked at', async () => {
+  const site = await new SampleVault().open();
+  site.emptyEnd = GiB;
+  site.disks.vda = randomBytes(MiB);
+  site.backUp();
+  await site.copy();
+  site.nextNight(({ vda }) => randomBytes(MiB - 65_536).copy(vda));
+  await site.copy();
+  const point = (await site.stored()).good.at(-1);
+  expect(point.seal.download).toBeLessThan(1.1 * MiB);
+  const got = Buffer.alloc(MiB);
+  const to = plainTarget(async (offset, data) => void data.copy(got, offset));
+  await readChecked(
+    { repository: point.repository, signal },
+    storedDisk([], point, point.manifest.disks[0]),
+    to,
+  );
+  expect(sumsOf({ vda: got })).toEqual(sumsOf(site.disks));
 });

@@ -106,8 +106,8 @@ class Mover {
   readonly #options: MoverOptions;
   /** Only of the parts that reach into the present page. */
   readonly #contents = new Map<InheritedPart, Content>();
-  /** Those of the present page, by the number of each block that they touch. */
-  #byBlock = new Map<number, Candidate[]>();
+  /** For each block that is selected and not sent yet. The next page is selected while the last job of this one is read. */
+  readonly #byBlock = new Map<number, Candidate[]>();
   #spent = 0;
   /** All before this byte of the file is done. */
   #reached = Number.POSITIVE_INFINITY;
@@ -146,21 +146,21 @@ class Mover {
     const start = first * blockBytes;
     const end = Math.min(size, start + (hashes.length / hashBytes) * blockBytes);
     const zeros: Range[] = [];
-    this.#byBlock = new Map();
+    const selected = new Set<number>();
     for (const candidate of await this.#candidatesIn({ start, end })) {
       for (let block = Math.floor(candidate.start / blockBytes); block < blockCount(candidate.end); block++) {
         const at = (block - first) * hashBytes;
-        if (!isZero(hashes.subarray(at, at + hashBytes)))
+        if (!isZero(hashes.subarray(at, at + hashBytes))) {
           this.#byBlock.set(block, [...(this.#byBlock.get(block) ?? []), candidate]);
-        // Data in a block that is zeros now was overwritten by a later record of zeros. But zeros may hide older data.
-        else if (candidate.record.at === undefined && candidate.prints !== undefined)
+          selected.add(block);
+        } else if (candidate.record.at === undefined && candidate.prints !== undefined) {
+          // Data in a block that is zeros now was overwritten by a later record of zeros. But zeros may hide older data.
           zeros.push({ start: block * blockBytes, end: Math.min(size, (block + 1) * blockBytes) });
+        }
       }
     }
     await send(union(zeros));
-    return union(
-      [...this.#byBlock.keys()].map((block) => ({ start: block - first, end: block - first + 1 })),
-    );
+    return union([...selected].map((block) => ({ start: block - first, end: block - first + 1 })));
   }
 
   async withJob({ blocks, data }: Job, send: Send): Promise<void> {
@@ -176,6 +176,7 @@ class Mover {
       const pieces = new Set<number>();
       for (const candidate of this.#byBlock.get(block) ?? [])
         this.#addSame(candidate, { start, end: start + bytes.length }, bytes, start, pieces);
+      this.#byBlock.delete(block);
       this.#spent += pieces.size * pieceBytes;
       changes.push(...this.#changesOf([...pieces], bytes, start));
     }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { dayMs } from '../../../../../util/units.ts';
 import { keysForHosts, newSheetKey } from '../../../../../vault/keys.ts';
-import { hashBytes, hashesOf } from '../../../images/blocks.ts';
+import { blockCount, hashBytes, hashesOf } from '../../../images/blocks.ts';
 import type { HashKind } from '../../../images/hashes/hashKind.ts';
 import { plainTarget } from '../../../images/writers/imageWriter.ts';
 import { nameAt } from '../../repository/folder/folderDraft.ts';
@@ -43,6 +43,8 @@ export class SampleVault {
   disks: Disks = {};
   /** Of the next points. Without one, they have format 1. */
   hashKind: HashKind | undefined;
+  /** Bytes of zeros that follow each disk in the next points, and take no memory. */
+  emptyEnd = 0;
   /** Those of the repository. */
   points: Point[] = [];
   /** What it has stored, by the name of the point. */
@@ -73,7 +75,7 @@ export class SampleVault {
       Object.entries(this.disks).map(([target, bytes]) => [target, Buffer.from(bytes)]),
     );
     this.images.set(name, images);
-    this.points.push(pointOf(name, images, this.hashKind));
+    this.points.push(pointOf(name, images, this.hashKind, this.emptyEnd));
     return name;
   }
 
@@ -133,8 +135,10 @@ function sumsOfList(list: Buffer, kind: HashKind | undefined): ListSums {
   return { kind, used, sha256: listId({ kind, used }) };
 }
 
-function pointOf(name: string, images: Disks, kind: HashKind | undefined): Point {
-  const lists = new Map(Object.entries(images).map(([target, bytes]) => [target, hashesOf(bytes, kind)]));
+function pointOf(name: string, images: Disks, kind: HashKind | undefined, emptyEnd: number): Point {
+  const listOf = (bytes: Buffer): Buffer =>
+    Buffer.concat([hashesOf(bytes, kind)], blockCount(bytes.length + emptyEnd) * hashBytes);
+  const lists = new Map(Object.entries(images).map(([target, bytes]) => [target, listOf(bytes)]));
   const manifest: Manifest = {
     format: kind === undefined ? 1 : 2,
     name,
@@ -146,7 +150,7 @@ function pointOf(name: string, images: Disks, kind: HashKind | undefined): Point
     files: [{ path: 'domain.xml', sha256: sha256(definition) }],
     disks: Object.entries(images).map(([target, bytes]) => ({
       target,
-      size: bytes.length,
+      size: bytes.length + emptyEnd,
       image: { file: `${target}.raw`, format: 'raw', parent: null },
       hashes: { file: `${target}.hashes`, ...sumsOfList(lists.get(target) as Buffer, kind) },
       read: { what: 'all' },
