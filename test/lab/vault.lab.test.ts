@@ -7,6 +7,7 @@ import pMap from 'p-map';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { addBackupCommands } from '../../src/host/api/cli/backup/commands.ts';
 import { signingKeys } from '../../src/host/backup/targets/repository/key.ts';
+import { allListed } from '../../src/host/backup/targets/vault/catalog/upkeep.ts';
 import { destroyAll } from '../../src/host/backup/targets/vault/stores/destroyAll.ts';
 import { runner, SampleRepository } from '../../src/host/backup/testing/sampleRepository.ts';
 import { systemClock } from '../../src/host/ports/clock.ts';
@@ -89,7 +90,10 @@ for (const kind of ['ceph', 'minio', 'seaweedfs'])
       expect(preview).toContain('is locked.');
       expect([...documents.values()].join()).not.toContain(dummyKeys.secretKey);
       const store = new S3Store({ ...bucket, address }, systemClock);
-      for await (const part of store.list('data/'))
+      // The second point needs all objects of the first, except the one that tells a watcher of its needs.
+      const objects = await allListed(store, 'data/');
+      const ofFirst = objects.find(({ key }) => key.includes('/needs.'));
+      for (const part of objects.filter((object) => object !== ofFirst))
         expect(await store.lockedUntil(part)).toBeGreaterThan(Date.now() + 29 * dayMs);
       const watch = async () => (await newHost()).vmcl(`vault watch ${address} --hours 999999`, dummyKeys);
       expect(await watch()).toMatch(/^VAULT OK.*\nexit 0/);
