@@ -130,6 +130,9 @@ export const storedFormats = {
 
   vaultMarker: 'vault/vault.json',
   vaultReadme: 'vault/README.txt',
+  vaultSecondReadme: 'vault/README-2.txt',
+  vaultNeeds: 'vault/data/*/*/needs.*',
+  vaultMark: 'vault/data/damaged/*/*',
   vaultPart: 'vault/data/*/*/*.age',
   vaultSeal: 'vault/seals/*/*.age',
   vaultDraft: 'vault/drafts/*/*/*.age',

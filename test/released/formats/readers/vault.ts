@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import { usbDisksOf } from '../../../../src/contract/backups/vault.ts';
 import { signingKeys } from '../../../../src/host/backup/targets/repository/key.ts';
@@ -22,8 +23,11 @@ import { FolderStore } from '../../../../src/host/backup/targets/vault/stores/fo
 import { MemoryStore } from '../../../../src/host/backup/targets/vault/testing/memoryStore.ts';
 import { restored } from '../../../../src/host/backup/targets/vault/testing/sampleVault.ts';
 import { keysForHosts } from '../../../../src/vault/keys.ts';
+import { markKey } from '../../../../src/vault/names.ts';
+import { decodeNeeds } from '../../../../src/vault/needs.ts';
 import { type ObjectStore } from '../../../../src/vault/objectStore.ts';
 import { readme } from '../../../../src/vault/readme.ts';
+import { secondReadme } from '../../../../src/vault/secondReadme.ts';
 import { type Json, linesOf, type NoReader, type Reader, type Sample } from '../sample.ts';
 
 function storeOf({ moment, folder, host }: Sample): ObjectStore {
@@ -60,11 +64,21 @@ const storedIn = (sample: Sample, { keys }: Vault): Promise<Json> =>
 export const vaultReaders = {
   vaultMarker: async (sample) => [await storeOf(sample).now(), sample.moment.at],
   vaultReadme: async ({ text }) => [readme, text],
+  vaultSecondReadme: async ({ text }) => [secondReadme, text],
+  vaultNeeds: async (sample) => [decodeNeeds(sample.bytes), JSON.parse(gunzipSync(sample.bytes).toString())],
+  vaultMark: async (sample) => {
+    const [vault, uuid] = [await vaultOf(sample), sample.names[3] ?? ''];
+    const { lost } = await takeInventory(vault, uuid, (await readCatalog(vault, uuid)).seals);
+    return [[...lost].map((key) => markKey(uuid, key)).includes(keyOf(sample)), true];
+  },
   vaultPart: { readBy: 'the reader of the seals, which restores their disks' },
   vaultSeal: async (sample) => {
     const { sums, vault: { sheetKey = '' } = {} } = sample.moment;
     const known = await vaultOf(sample);
     const stored = await storedIn(sample, known);
+    // In format 2, the other fields of a disk are for the script of the first README.
+    if (stored.format === 2)
+      stored.disks = stored.disks.map(({ target, lists }: Json) => ({ target, lists }));
     // This is a new host, which has only the sheet.
     const keys = await keysForHosts(sheetKey, known.keys.period + 1);
     const vault = { ...known, keys, notes: join(sample.folder, 'no-notes') };
