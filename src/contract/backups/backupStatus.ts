@@ -32,7 +32,7 @@ export const pointSummarySchema = z.object({
   number: z.number().optional(),
   /** The disks that it holds: vda, sdb, … Absent up to 0.3.0. */
   targets: z.array(z.string()).optional(),
-  /** Those of them that the hypervisor encrypts. Their images are not encrypted. Absent if there are none. */
+  /** The disks among them that the hypervisor encrypts. Their images are not encrypted. Absent if there are none. */
   encrypted: z.array(z.string()).optional(),
   /** On VMware: where each disk was attached, by its name. Absent up to 0.4.0. */
   slots: z.record(z.string(), z.string()).optional(),
@@ -150,7 +150,7 @@ export const repositoryViewSchema = z.object({
   /** What is mounted at its folder on this host. Absent for another machine, or a disk of the cluster. */
   source: z.string().optional(),
   sameDisk: sameDiskSchema.optional(),
-  /** Of the storage below it. Absent for a vault, which encrypts by itself. */
+  /** Whether the storage below it is encrypted. Absent for a vault, which encrypts by itself. */
   encryption: storageEncryptionSchema.optional(),
   /** Size of its file system. */
   size: bytes.optional(),

@@ -271,7 +271,7 @@ export const backupWork = {
       /** Latest known name of the VM. */
       name: z.string().optional(),
       points: z.array(pointViewSchema),
-      /** Of a vault: the bytes that it stores of the VM, which a verification of all points downloads. */
+      /** The bytes that a vault stores of the VM, which a verification of all points downloads. */
       download: bytes.optional(),
       damaged: z.array(z.object({ name: pointNameSchema, at: z.number(), problem: z.string() })),
     }),

@@ -83,7 +83,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
     host: z.string().max(200),
     /** Its name or ID. */
     datastore: z.string().max(1000),
-    /** Of a new VM beside the original. Absent: in place of the original, which is lost. */
+    /** The name of a new VM beside the original. Without one, the VM takes the place of the original, which is lost. */
     name: vmNameSchema.optional(),
   }),
 ]);

@@ -43,7 +43,7 @@ export type WantedVault = z.infer<typeof wantedVaultSchema>;
 export const vaultPlanSchema = vaultViewSchema.extend({
   /** Why the store does not count as locked. */
   flaw: z.string().optional(),
-  /** Of a vault over SSH: which logins of the hosts were refused there, or could not be tried. */
+  /** Which logins of the hosts were refused at a vault over SSH, or could not be tried. */
   logins: z.string().optional(),
   /** Those that are there, and how many of them may be an intruder's. */
   points: count,

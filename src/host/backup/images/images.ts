@@ -38,7 +38,7 @@ export interface Allocation {
 export interface Images {
   /** True if files in this folder can share blocks. */
   clones(folder: string): Promise<boolean>;
-  /** Of the storage below this folder. Never rejects. Undefined on embedded hosts. */
+  /** Tells whether the storage below this folder is encrypted. Never rejects. Undefined on embedded hosts. */
   encryptionOf?(folder: string): Promise<StorageEncryption>;
   /** Prepares a folder for the images of a new point. Only needed if files there can share blocks. */
   prepare(folder: string): Promise<void>;

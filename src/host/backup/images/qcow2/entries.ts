@@ -11,7 +11,7 @@ const compressedFlag = 0x4000_0000;
 const sectorsShift = 22;
 
 export interface Entry {
-  /** Of its cluster or its frame in the file. 0 if it has none. */
+  /** Where its cluster or its frame begins in the file. 0 if it has none. */
   place: number;
   /** From `place` to the end of the last sector of its frame. 0 if the block is not compressed. */
   frameBytes: number;

@@ -39,7 +39,7 @@ export class Qcow2File {
     return new Qcow2File(path, file, header, first);
   }
 
-  /** Of a second-level table. 0 if the image has nothing in that part of the disk. */
+  /** Where a second-level table begins. 0 if the image has nothing in that part of the disk. */
   placeOfTable(number: number): number {
     const place = 8 * number < this.first.length ? placeIn(this.first, 8 * number) : 0;
     if (place % clusterBytes !== 0) throw new BadImage(this.path, 'it names a table in an impossible place');

@@ -16,7 +16,7 @@ import { readSpans, type Wanted } from './readSpans.ts';
 export interface Layer {
   path: string;
   file: FileHandle;
-  /** Of its disk. Beyond that it reads as zeros, whatever lies below it. */
+  /** The size of its disk. Beyond that it reads as zeros, whatever lies below it. */
   size: number;
   tables?: Qcow2File | undefined;
 }

@@ -21,7 +21,7 @@ export interface Inventory {
   intact: SealedPoint[];
   /** The keys of needed objects that are gone or marked as damaged. */
   lost: Set<string>;
-  /** Of these, the keys that have no mark yet, and stand for the others. */
+  /** The lost keys that have no mark yet. One of a list stands for all its parts. */
   unmarked: string[];
   /** Objects and marks that none of the seals needs. */
   unneeded: Listed[];

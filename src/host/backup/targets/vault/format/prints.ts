@@ -6,7 +6,7 @@ import { forEachRecord, headBytes } from './frames.ts';
 
 const printBytes = 2;
 const printValues = 2 ** (8 * printBytes);
-/** Of a skippable frame of zstd. */
+/** It begins a skippable frame of zstd. */
 const printsMagic = 0x184d_2a51;
 const skippableHeadBytes = 8;
 const mostSamples = 16;

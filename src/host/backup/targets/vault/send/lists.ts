@@ -20,7 +20,7 @@ export interface Lists {
   disks: ListedDisk[];
   uses: Record<string, number>;
   needs: SealedObject;
-  /** Those below its own ID. */
+  /** The objects below its own ID. */
   own: StoredObject[];
   /** The layers of its base, as far as it needs them. */
   inherited: Layer[];

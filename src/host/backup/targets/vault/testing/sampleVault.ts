@@ -41,7 +41,7 @@ export class SampleVault {
   readonly store = new MemoryStore();
   sheetKey = newSheetKey();
   disks: Disks = {};
-  /** Of the next points. Without one, they have format 1. */
+  /** The kind of hashes of the next points. Without one, they have format 1. */
   hashKind: HashKind | undefined;
   /** Bytes of zeros that follow each disk in the next points, and take no memory. */
   emptyEnd = 0;
