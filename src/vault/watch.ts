@@ -14,6 +14,8 @@ import { type WatchedData, watchData } from './watchData.ts';
 // Judges a vault from its listing and its locks. That needs no key of the vault, and believes nothing that the hosts report.
 
 const mostSeals = 100_000;
+/** A lock is extended every ten days, and each such seal stays for up to a year. */
+const mostRenewals = 40;
 
 export interface WatchRules {
   /** The age that the latest point of each VM may reach. */
@@ -120,7 +122,7 @@ async function latestPoints(
   };
   await touched.outsideData(store, onSeal);
   const watch = async ([uuid, { seal, latestAt, ids }]: [string, SealsOfVm]): Promise<WatchedVm> => {
-    const latest = pointOf(seal, [...ids.values()]);
+    const latest = idsOfPoint(seal, [...ids.values()]);
     const { state, samples } = await watchData(
       store,
       uuid,
@@ -139,11 +141,17 @@ async function latestPoints(
   );
 }
 
-/** A seal that only keeps a point for longer has its name. A point that was copied again, to mend it, has two seals too. */
-function pointOf(seal: Listed, all: readonly (ParsedKey & { at: number })[]): ParsedKey {
+/**
+ * A seal that only keeps a point for longer has its name. A point that was copied again, to mend it, has two seals too.
+ * Without an ID of format 2, any of them may be that of a copy which an earlier release has begun, and this one has finished.
+ */
+function idsOfPoint(seal: Listed, all: readonly (ParsedKey & { at: number })[]): [ParsedKey, ...ParsedKey[]] {
   const own = parseKey(seal.key) as ParsedKey;
-  const ofFormat2 = all.filter(({ id, point }) => point === own.point && isOfFormat2(id));
-  return ofFormat2.sort((one, other) => one.period - other.period || one.at - other.at).at(-1) ?? own;
+  const named = all
+    .filter(({ point }) => point === own.point)
+    .sort((one, other) => other.period - one.period || other.at - one.at);
+  const ofFormat2 = named.find(({ id }) => isOfFormat2(id));
+  return ofFormat2 ? [ofFormat2] : [own, ...named.filter(({ id }) => id !== own.id).slice(0, mostRenewals)];
 }
 
 const tooManyVms = (): MinimeError =>

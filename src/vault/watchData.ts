@@ -28,11 +28,14 @@ const sampledVersions = 3;
 /** Two hosts that finish the same copy write one each, and so does each attempt that was cut off. The latest is tried first. */
 const mostNeeds = 8;
 
-/** `sealed`: all IDs of this VM that have a seal. `onListed` gets all that the store has below `data/UUID`. */
+/**
+ * `sealed`: all IDs of this VM that have a seal. `latest`: those that its latest point may have, the likeliest first.
+ * `onListed` gets all that the store has below `data/UUID`.
+ */
 export async function watchData(
   store: ObjectStore,
   uuid: string,
-  { sealed, latest }: { sealed: ReadonlySet<string>; latest: ParsedKey },
+  { sealed, latest }: { sealed: ReadonlySet<string>; latest: readonly [ParsedKey, ...ParsedKey[]] },
   onListed: (object: Listed) => void,
 ): Promise<WatchedData> {
   const { tallies, state } = await talliesFor(store, latest, sealed);
@@ -68,12 +71,16 @@ class Samples {
 
 async function talliesFor(
   store: ObjectStore,
-  latest: ParsedKey,
+  ids: readonly [ParsedKey, ...ParsedKey[]],
   sealed: ReadonlySet<string>,
 ): Promise<{ tallies: Tally[]; state: 'listed' | 'counted' }> {
   const found: Listed[] = [];
-  for await (const object of store.list(partKey(latest.id, needsPrefix)))
-    if (!object.isMarker && totalsIn(object.key) !== undefined) found.push(object);
+  const [latest] = ids;
+  for (const { id } of ids) {
+    for await (const object of store.list(partKey(id, needsPrefix)))
+      if (!object.isMarker && totalsIn(object.key) !== undefined) found.push(object);
+    if (found.length > 0) break;
+  }
   // Of the versions of a name, the first that was written counts.
   const objects = [...new Map(found.map((object) => [object.key, object])).values()]
     .sort((one, other) => other.at - one.at)
@@ -88,7 +95,10 @@ async function talliesFor(
     } catch (error) {
       if (!(error instanceof MinimeError) || ['unreachable', 'cancelled'].includes(error.kind)) throw error;
       if (error.kind !== 'storage')
-        return { tallies: objects.map((each) => byTotals(each, latest)), state: 'counted' };
+        return {
+          tallies: objects.map((each) => byTotals(each, parseKey(each.key) ?? latest)),
+          state: 'counted',
+        };
     }
   }
   return { tallies, state: 'listed' };
@@ -133,8 +143,11 @@ function byNames(latest: ParsedKey, sealed: ReadonlySet<string>): Tally {
     string,
     { numbers: Set<number>; most: number; whole: Set<string>; changed: Set<string> }
   >();
+  // These have format 2, so no point of format 1 builds on them.
+  const withNeeds = new Set<string>();
   return {
     add: ({ key }, { id, period, point }) => {
+      if (isOfFormat2(id) || totalsIn(key) !== undefined) withNeeds.add(id);
       const [, target = '', kind] = /\/([a-z0-9]+)\.(whole|changes)\./.exec(key) ?? [];
       const number = numberIn(key);
       if (number === undefined || !sealed.has(id) || period > latest.period || point > latest.point)
@@ -149,6 +162,7 @@ function byNames(latest: ParsedKey, sealed: ReadonlySet<string>): Tally {
     isComplete: () => {
       const open = new Set<string>();
       const done = new Set<string>();
+      for (const id of withNeeds) points.delete(id);
       for (const [, { numbers, most, whole, changed }] of [...points].sort(([one], [other]) =>
         one < other ? 1 : -1,
       )) {

@@ -2,8 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { dayMs, MiB } from '../../../../util/units.ts';
+import { newId, numberedName, partKey, sealKey } from '../../../../vault/names.ts';
+import { encodeNeeds } from '../../../../vault/needs.ts';
 import { watchVault, withinDeadline } from '../../../../vault/watch.ts';
-import { SampleVault } from './testing/sampleVault.ts';
+import { nameAt } from '../repository/folder/folderDraft.ts';
+import { SampleVault, vm } from './testing/sampleVault.ts';
 
 const rules = { ageMs: 2 * dayMs, lockMs: 7 * dayMs, retired: [], expected: {} };
 const watched = (site) => watchVault(site.store, 'far', rules);
@@ -82,5 +85,45 @@ describe('the watcher of a vault', () => {
     const endless = (signal) => new Promise(() => (given = signal));
     await expect(withinDeadline(10, endless)).rejects.toThrow('could not be checked within');
     expect(given.aborted).toBe(true);
+  });
+});
+
+describe('the watcher of a vault that an earlier release writes to', () => {
+  /** A watcher sees only names, so these stand for a point. `files`: by the number of each part. */
+  async function put({ store }, point, format, files, hasNeeds = format === 2) {
+    store.time += 1000;
+    const id = newId(vm.uuid, point, 1, format);
+    const parts = Object.entries(files).map(([number, file]) => ({
+      key: partKey(id, `vda.${file}.${numberedName(Number(number))}`),
+      bytes: 1,
+    }));
+    const { name, content } = encodeNeeds(parts);
+    const locked = { lockUntil: store.time + 30 * dayMs };
+    if (hasNeeds) await store.put(partKey(id, name), [content], locked);
+    for (const key of [...parts.map((part) => part.key), sealKey(id)])
+      await store.put(key, [Buffer.alloc(1)], locked);
+  }
+  const hoursAgo = ({ store }, hours) => nameAt(store.time - hours * 3_600_000);
+
+  test('knows the needs of a point that this release has finished, also once its lock is extended', async () => {
+    const site = new SampleVault();
+    const point = hoursAgo(site, 1);
+    await put(site, point, 1, { 0: 'whole', 2: 'whole', 3: 'list' }, true);
+    await put(site, point, 1, {});
+    expect(await watched(site)).toMatchObject({ problems: [], vms: [{ data: 'listed' }] });
+    lose(site, objectsLike(site, /list/));
+    expect(await seen(site)).toEqual(['vault-data-missing']);
+  });
+
+  test('judges a point of format 1 by its own chain, whatever lies between', async () => {
+    const site = new SampleVault();
+    await put(site, hoursAgo(site, 4), 1, { 0: 'whole' });
+    const full = objectsLike(site, /whole/);
+    await put(site, hoursAgo(site, 3), 2, { 0: 'whole', 1: 'list' });
+    await put(site, hoursAgo(site, 2), 1, { 0: 'changes', 2: 'list' }, true);
+    await put(site, hoursAgo(site, 1), 1, { 0: 'changes' });
+    expect(await watched(site)).toMatchObject({ problems: [], vms: [{ data: 'counted' }] });
+    lose(site, full);
+    expect(await seen(site)).toEqual(['vault-data-missing']);
   });
 });
