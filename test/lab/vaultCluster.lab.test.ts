@@ -150,6 +150,7 @@ describe('vaults of a cluster', { concurrent: false }, () => {
       '-ec',
       `ssh-keygen -qN '' -t ed25519 -f /srv/far-key; systemd-run /usr/sbin/sshd -D -f /dev/null -o UsePAM=yes -p ${farPort} -h /srv/far-key; until ssh-keyscan -p ${farPort} ${address}; do sleep 1; done`,
     ]);
+    console_.otherKeys.push((await lab.exec('n1', ['ssh-keygen', '-lf', '/srv/far-key.pub'])).split(' ')[1]);
     const made = await prepare(farPort, '/srv/vault');
     expect(await addVault('machine', { address: made.folder })).toMatchObject({ mode: 'locked' });
     const { name: point } = await untilIn('machine');

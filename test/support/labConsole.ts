@@ -46,6 +46,8 @@ export class LabConsole {
   readonly lab: Lab;
   /** Inventory id by host name. */
   readonly hostIds = new Map<string, string>();
+  /** The fingerprints of host keys that it accepts beside those of the lab's hosts. */
+  readonly otherKeys: string[];
   readonly #folder: string;
   readonly #stopListening: () => void;
   /** By ID. Successful operations whose result is shown elsewhere disappear from the snapshot at their end. */
@@ -55,12 +57,13 @@ export class LabConsole {
     this.core = core;
     this.lab = lab;
     this.#folder = folder;
+    this.otherKeys = [...otherKeys];
     this.#stopListening = core.onEvent((event) => {
       if (event.name === 'operation.changed' && event.data.endedAt !== undefined)
         this.#ended.set(event.data.id, event.data);
       if (event.name !== 'prompt.opened' || event.data.kind !== 'host-key') return;
       const { id, fingerprint, host } = event.data;
-      const accept = [...lab.hosts.map((known) => known.hostKeyFingerprint), ...otherKeys].includes(
+      const accept = [...lab.hosts.map((known) => known.hostKeyFingerprint), ...this.otherKeys].includes(
         fingerprint,
       );
       if (!accept) process.stderr.write(`${host} shows a key that is not its own: ${fingerprint}\n`);

@@ -1,4 +1,5 @@
 import { createHash, randomInt } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { Agent, type IncomingMessage, type RequestOptions, request } from 'node:http';
 import { stringify } from 'node:querystring';
 import type { Duplex } from 'node:stream';
@@ -66,6 +67,8 @@ export class S3Client {
     this.#bucket = bucket;
     this.#clock = clock;
     this.#signal = signal;
+    // Each request that is under way listens to it, and above ten Node would print a warning.
+    if (signal !== undefined) setMaxListeners(0, signal);
     this.#pace = pace;
     this.#agent = agentFor(bucket);
   }

@@ -25,7 +25,7 @@ import { type Destination, poolOf } from './volumes/placeDisks.ts';
 export interface RestoreOptions {
   /** Targets of the disks to restore. Default: all. */
   disks?: readonly string[] | undefined;
-  /** Of the disks that become files. */
+  /** The format of the disks that become files. */
   format: DiskFormat;
   /** The disks that go to block devices or storage pools. */
   places?: readonly DiskPlace[] | undefined;
