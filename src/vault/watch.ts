@@ -73,7 +73,7 @@ export async function watchVault(
       id: 'vault-data-missing',
       title: `In the vault ${name}, the latest copy of ${named(broken.map(({ uuid }) => uuid))} lacks data, and cannot be restored`,
       remedy:
-        'Find out who deletes there, such as a lifecycle rule. Then run "vmcl backup vault check" on a host, so that the next copy sends the data again.',
+        'Find out what deletes or damages objects there, such as a lifecycle rule. Then run "vmcl backup vault check" on a host, so that the next copy sends the data again.',
     });
   if (ending.length > 0)
     problems.push({

@@ -2,7 +2,17 @@
 
 import { MinimeError } from '../contract/errors.ts';
 import { limits } from '../contract/limits.ts';
-import { dataFolder, isOfFormat2, numberIn, type ParsedKey, parseKey, partKey } from './names.ts';
+import {
+  damageKey,
+  dataFolder,
+  isOfFormat2,
+  markKey,
+  marksFolder,
+  numberIn,
+  type ParsedKey,
+  parseKey,
+  partKey,
+} from './names.ts';
 import { decodeNeeds, type Needs, needsPrefix, totalsIn } from './needs.ts';
 import type { Listed, ObjectStore } from './objectStore.ts';
 
@@ -27,6 +37,7 @@ const sampledObjects = 6;
 const sampledVersions = 3;
 /** Two hosts that finish the same copy write one each, and so does each attempt that was cut off. The latest is tried first. */
 const mostNeeds = 8;
+const mostMarks = 10_000;
 
 /**
  * `sealed`: all IDs of this VM that have a seal. `latest`: those that its latest point may have, the likeliest first.
@@ -40,10 +51,14 @@ export async function watchData(
 ): Promise<WatchedData> {
   const { tallies, state } = await talliesFor(store, latest, sealed);
   const drawn = tallies.map(() => new Samples());
+  // An object that a host has found damaged counts as gone. A false mark can only raise an alarm.
+  const marks = new Set<string>();
+  for await (const { key, isMarker } of store.list(marksFolder(uuid)))
+    if (!isMarker && marks.add(key).size === mostMarks) break;
   for await (const object of store.list(`${dataFolder}${uuid}/`)) {
     onListed(object);
     const of = object.isMarker ? undefined : parseKey(object.key);
-    if (of === undefined) continue;
+    if (of === undefined || (marks.size > 0 && marks.has(markKey(uuid, object.key)))) continue;
     for (const [index, tally] of tallies.entries()) if (tally.add(object, of)) drawn[index]?.offer(object);
   }
   const samples = drawn[tallies.findIndex((tally) => tally.isComplete())]?.chosen;
@@ -145,9 +160,11 @@ function byNames(latest: ParsedKey, sealed: ReadonlySet<string>): Tally {
   >();
   // These have format 2, so no point of format 1 builds on them.
   const withNeeds = new Set<string>();
+  const damaged = new Set<string>();
   return {
     add: ({ key }, { id, period, point }) => {
       if (isOfFormat2(id) || totalsIn(key) !== undefined) withNeeds.add(id);
+      if (key === damageKey(id)) damaged.add(id);
       const [, target = '', kind] = /\/([a-z0-9]+)\.(whole|changes)\./.exec(key) ?? [];
       const number = numberIn(key);
       if (number === undefined || !sealed.has(id) || period > latest.period || point > latest.point)
@@ -163,10 +180,10 @@ function byNames(latest: ParsedKey, sealed: ReadonlySet<string>): Tally {
       const open = new Set<string>();
       const done = new Set<string>();
       for (const id of withNeeds) points.delete(id);
-      for (const [, { numbers, most, whole, changed }] of [...points].sort(([one], [other]) =>
+      for (const [id, { numbers, most, whole, changed }] of [...points].sort(([one], [other]) =>
         one < other ? 1 : -1,
       )) {
-        if (numbers.size !== most + 1) return false;
+        if (numbers.size !== most + 1 || damaged.has(id)) return false;
         for (const target of changed) if (!done.has(target)) open.add(target);
         for (const target of whole) done.add(target);
         if (done.size > 0 && [...open].every((target) => done.has(target))) return true;

@@ -6,6 +6,7 @@ import { newId, numberedName, partKey, sealKey } from '../../../../vault/names.t
 import { encodeNeeds } from '../../../../vault/needs.ts';
 import { watchVault, withinDeadline } from '../../../../vault/watch.ts';
 import { nameAt } from '../repository/folder/folderDraft.ts';
+import { markDamaged } from './catalog/upkeep.ts';
 import { SampleVault, vm } from './testing/sampleVault.ts';
 
 const rules = { ageMs: 2 * dayMs, lockMs: 7 * dayMs, retired: [], expected: {} };
@@ -52,6 +53,15 @@ describe('the watcher of a vault', () => {
     site.store.time += 30 * dayMs;
     await site.copy();
     expect(await seen(site)).toEqual(['vault-copies-stopped']);
+  });
+
+  test('misses an object that a host has found damaged, until a copy has mended it', async () => {
+    const site = await afterThreeNights();
+    await markDamaged(site.vault, vm.uuid, [objectsLike(site, /changes\.\d/)[0].key]);
+    expect(await seen(site)).toEqual(['vault-data-missing']);
+    site.store.time += 1000;
+    await site.copy();
+    expect(await seen(site)).toEqual([]);
   });
 
   test('goes by the locks of the data too', async () => {
@@ -123,6 +133,9 @@ describe('the watcher of a vault that an earlier release writes to', () => {
     await put(site, hoursAgo(site, 2), 1, { 0: 'changes', 2: 'list' }, true);
     await put(site, hoursAgo(site, 1), 1, { 0: 'changes' });
     expect(await watched(site)).toMatchObject({ problems: [], vms: [{ data: 'counted' }] });
+    const mark = await site.store.put(full[0].key.replace(/[^/]+$/, 'damaged'), [Buffer.alloc(1)]);
+    expect(await seen(site)).toEqual(['vault-data-missing']);
+    await site.store.remove(mark);
     lose(site, full);
     expect(await seen(site)).toEqual(['vault-data-missing']);
   });
