@@ -133,10 +133,12 @@ export async function removeUnneeded(
   for (const { key, at } of receipts) if (at >= now - abandonedMs) staying.add(parseKey(key)?.id);
   // A seal that our keys cannot decrypt may need any part of its period.
   const foreign = new Set<number | undefined>();
-  const inventoried = new Set([...seals.values()].map(({ id }) => id));
-  for await (const { key, isMarker } of store.list(`${sealsFolder}${uuid}/`)) {
-    const { id, period } = parseKey(key) ?? {};
-    if (isMarker || id === undefined || inventoried.has(id)) continue;
+  // Two hosts that finish one copy at the same moment seal it under one name, each with its own parts.
+  const nameOf = ({ key, version, bytes }: Listed): string => `${key} ${version} ${bytes}`;
+  const inventoried = new Set([...seals.values()].map(({ object }) => nameOf(object)));
+  for await (const object of store.list(`${sealsFolder}${uuid}/`)) {
+    const { id, period } = parseKey(object.key) ?? {};
+    if (object.isMarker || id === undefined || inventoried.has(nameOf(object))) continue;
     staying.add(id);
     if (known.every((seal) => seal.period !== period)) foreign.add(period);
   }

@@ -1,12 +1,13 @@
 import { timeOf } from '../../../../../contract/backups/retention.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { newId, sealKey, sealsFolder } from '../../../../../vault/names.ts';
+import type { Listed } from '../../../../../vault/objectStore.ts';
 import { isPlausible } from '../../../../util/isPlausible.ts';
 import { hostTimeZone } from '../../../../util/timeZone.ts';
 import { nameAt } from '../../repository/folder/folderDraft.ts';
 import type { Manifest } from '../../repository/points/manifest.ts';
 import { isDamage } from '../../repository/trouble.ts';
-import { type Catalog, fetchSeal } from '../catalog/catalog.ts';
+import { type Catalog, fetchSeal, isBadObject } from '../catalog/catalog.ts';
 import {
   chainOf,
   isExposed,
@@ -149,9 +150,15 @@ export class Sealing {
     if (until !== lockedUntil) await extendLocks(vault, own, until);
     await this.#keepReadmes(until);
     const [lost] = (await compareOwn(store, id, own)).missing;
+    const isWanted = ({ key }: Listed): boolean => key === sealKey(id) || key === base?.object.key;
+    const listed = await allListed(store, `${sealsFolder}${this.#uuid}/`, isWanted);
+    const ofOtherHost = await this.#firstGood(listed.filter(({ key }) => key === sealKey(id)));
+    if (ofOtherHost !== undefined) return ofOtherHost;
     if (lost !== undefined) throw lostPart(vault, lost);
+    const isBase = ({ key, version }: Listed): boolean =>
+      key === base?.object.key && version === base.object.version;
     // Parts are deleted only after the last seal that needs them.
-    if (isBuiltOn && !(await this.#isListed(base))) throw lostPart(vault, base.object.key);
+    if (isBuiltOn && !listed.some(isBase)) throw lostPart(vault, base.object.key);
     return await this.#put(id, stored, { until, now });
   }
 
@@ -248,10 +255,16 @@ export class Sealing {
     if (!isKept) await keepReadmes(this.#vault, until);
   }
 
-  async #isListed({ object }: Sealed): Promise<boolean> {
-    const isIt = ({ key, version }: Sealed['object']): boolean =>
-      key === object.key && version === object.version;
-    return (await allListed(this.#vault.store, `${sealsFolder}${this.#uuid}/`, isIt)).length > 0;
+  /** Another host may have finished the same copy. A second seal of that name would look like the work of an intruder. */
+  async #firstGood(versions: readonly Listed[]): Promise<Sealed | undefined> {
+    for (const object of versions.filter(({ isMarker }) => !isMarker).reverse()) {
+      try {
+        return this.#keep((await fetchSeal(this.#vault, object)).sealed);
+      } catch (error) {
+        if (!isBadObject(error)) throw error;
+      }
+    }
+    return undefined;
   }
 
   async #put(id: string, stored: Buffer, { until, now }: { until: number; now: number }): Promise<Sealed> {
@@ -265,6 +278,10 @@ export class Sealing {
       etag: '',
       at: now,
     });
+    return this.#keep(sealed);
+  }
+
+  #keep(sealed: Sealed): Sealed {
     this.seals.set(sealed.fingerprint, sealed);
     this.#intact.push(...pointsIn(this.seals).filter((each) => each === sealed));
     return sealed;

@@ -1,6 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { dayMs, MiB } from '../../../../../util/units.ts';
+import { readCatalog } from '../catalog/catalog.ts';
+import { takeInventory } from '../catalog/inventory.ts';
+import { removeUnneeded } from '../catalog/upkeep.ts';
+import { checkVault } from '../checkVault.ts';
 import { restored, SampleVault, sumsOf, vm } from '../testing/sampleVault.ts';
 
 const size = 36 * MiB;
@@ -70,5 +74,44 @@ test('nothing is left out if a slow read is overtaken before the pause', async (
   };
   expect((await site.copy({ pauseAt: 0 })).point).toBeUndefined();
   await site.copy();
+  await expectAllPoints(site);
+});
+
+test('a copy that two hosts finish gets one seal, so that it does not look overwritten by an intruder', async () => {
+  const site = await new SampleVault().open();
+  site.disks.vda = randomBytes(6 * MiB);
+  site.backUp();
+  expect((await site.copy({ pauseAt: 0, partBytes: MiB })).unfinished).toBeGreaterThan(0);
+  // Its VM has moved meanwhile, and the job of the other host is quicker.
+  let other;
+  const { point } = await site.copy({ mustGoOn: async () => void (other ??= await site.copy()) });
+  expect((await checkVault(site.vault, { probes: false })).problems).toEqual([]);
+  expect(point.seal).toEqual(other.point.seal);
+  await expectAllPoints(site);
+});
+
+test('if two hosts seal one copy at the same moment, a check that has seen only one seal deletes nothing of the other', async () => {
+  const site = new SampleVault();
+  const { store } = site;
+  store.hasLocks = false;
+  await site.open();
+  site.disks.vda = randomBytes(6 * MiB);
+  site.backUp();
+  await site.copy({ pauseAt: 0, partBytes: MiB });
+  const put = store.put.bind(store);
+  let tidy;
+  store.put = async (key, ...rest) => {
+    if (key.startsWith('seals/')) {
+      store.put = put;
+      await site.copy({ isCheckedDaily: true });
+      const catalog = await readCatalog(site.vault, vm.uuid);
+      const inventory = await takeInventory(site.vault, vm.uuid, catalog.seals);
+      tidy = () => removeUnneeded(site.vault, vm.uuid, { ...catalog, removed: [] }, inventory);
+    }
+    return await put(key, ...rest);
+  };
+  await site.copy({ isCheckedDaily: true });
+  await tidy();
+  expect((await site.stored()).good).toHaveLength(2);
   await expectAllPoints(site);
 });
