@@ -65,6 +65,9 @@ export async function watchData(
   return samples === undefined ? { state: 'missing', samples: [] } : { state, samples };
 }
 
+/** A part that a copy has left behind may differ from the needed one only in the random end of its name. */
+const stemOf = (key: string): string => key.slice(0, -'00000000.age'.length);
+
 /** Draws some names at random, each with its versions. */
 class Samples {
   readonly chosen: Listed[][] = [];
@@ -72,7 +75,7 @@ class Samples {
   #offered = 0;
 
   offer(object: Listed): void {
-    if (this.#versions[0]?.key === object.key) {
+    if (stemOf(this.#versions[0]?.key ?? '') === stemOf(object.key)) {
       // The latest come first, and may be an intruder's.
       this.#versions.splice(0, this.#versions.push(object) - sampledVersions);
       return;

@@ -69,6 +69,17 @@ export const vaultData: Mutation[] = [
     },
   },
   {
+    name: 'vault-again-border',
+    promise: 'What an old part holds at the end of a GiB is sent again before the part is dropped.',
+    file: 'src/host/backup/targets/vault/send/sendAgain.ts',
+    from: 'const selected = new Set<number>();',
+    to: 'const selected = new Set<number>(); this.#byBlock.clear();',
+    caughtBy: {
+      file: 'src/host/backup/targets/vault/send/sendAgain.test.ts',
+      name: 'what an old part still holds at the end of a GiB is sent again before the next GiB is looked at',
+    },
+  },
+  {
     name: 'vault-again-budget',
     promise: 'A part is dropped only once all that it holds was sent again.',
     file: 'src/host/backup/targets/vault/send/sendAgain.ts',

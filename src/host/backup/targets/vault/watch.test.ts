@@ -125,6 +125,15 @@ describe('the watcher of a vault that an earlier release writes to', () => {
     expect(await seen(site)).toEqual(['vault-data-missing']);
   });
 
+  test('does not go by the lock of a part that a copy has left behind when it was cut off', async () => {
+    const site = new SampleVault();
+    await put(site, hoursAgo(site, 1), 2, { 0: 'whole' });
+    const [{ key }] = objectsLike(site, /whole/);
+    const left = key.replace(/\d{6}\.\w+\.age$/, numberedName(0));
+    await site.store.put(left, [Buffer.alloc(1)], { lockUntil: site.store.time + dayMs });
+    expect(await seen(site)).toEqual([]);
+  });
+
   test('judges a point of format 1 by its own chain, whatever lies between', async () => {
     const site = new SampleVault();
     await put(site, hoursAgo(site, 4), 1, { 0: 'whole' });
