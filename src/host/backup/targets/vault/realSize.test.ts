@@ -12,6 +12,8 @@ import { verify } from '../repository/verify.ts';
 import { checkVault } from './checkVault.ts';
 import { encodeSigned } from './format/signed.ts';
 import { partBytesFor } from './send/partWriter.ts';
+import { Sealing } from './send/sealing.ts';
+import { mustFit } from './send/sizes.ts';
 import { restored, SampleVault, signal, sumsOf, vm } from './testing/sampleVault.ts';
 
 async function afterNights(mib, count, change, options = {}) {
@@ -129,6 +131,18 @@ describe('an upload', () => {
     const put = vi.spyOn(site.store, 'put');
     await expect(site.copy()).rejects.toMatchObject({ info: { cause: expect.stringContaining(limit) } });
     expect(put).not.toHaveBeenCalled();
+  });
+
+  test('is not refused after years of copies whose data all stays', async () => {
+    const site = await afterNights(1, 0);
+    const base = await (await Sealing.read(site.vault, vm.uuid)).base();
+    const after = (copies) => () =>
+      mustFit(site.points[0].manifest, [], {
+        ...base,
+        needed: { others: [], layers: Array(copies).fill(base.needed.layers[0]) },
+      });
+    expect(after(30_000)).not.toThrow();
+    expect(after(200_000)).toThrow('too large for a vault');
   });
 
   test('of weeks leaves few receipts to read', async () => {

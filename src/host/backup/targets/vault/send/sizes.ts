@@ -10,9 +10,14 @@ import type { Manifest, ManifestDisk } from '../../repository/points/manifest.ts
 import type { Seal } from '../format/seal.ts';
 import type { BasePoint } from './inherited.ts';
 
-/** What a seal may need for each list, and for all else but its manifest and files: new lists, and the fingerprints of others. */
+/**
+ * What a seal may need for a list that takes the place of a seal of format 1, and for all else but its manifest, its files and
+ * the lists of its base: new lists, the parts that it drops, and the fingerprints of others.
+ */
 const bytesOfList = 2048;
 const spareBytes = 4 * MiB;
+/** For the point of a list in `uses`. */
+const bytesOfUse = 40;
 
 /** No less than the disk has: each GiB counts that is not all zeros. */
 export const dataBytesOf = (disk: ManifestDisk): number =>
@@ -33,8 +38,11 @@ export function mustFit(manifest: Manifest, files: Seal['files'], base: BasePoin
       `Its disks hold up to ${formatBytes(data)}, and one copy takes ${shownLimit(limits.vaultCopy)}.`,
       'Back up its disks to separate repositories, and copy these to separate vaults.',
     );
-  const seal =
-    JSON.stringify([manifest, files]).length + (base?.needed.layers.length ?? 0) * bytesOfList + spareBytes;
+  const lists = (base?.needed.layers ?? []).reduce(
+    (sum, { list }) => sum + (list === undefined ? bytesOfList : JSON.stringify(list).length + bytesOfUse),
+    0,
+  );
+  const seal = JSON.stringify([manifest, files]).length + lists + spareBytes;
   if (seal > limits.vaultSeal.value)
     throw tooLarge(
       `With its definition, firmware state and media, its seal would have more than ${shownLimit(limits.vaultSeal)}.`,
