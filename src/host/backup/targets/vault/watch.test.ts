@@ -104,7 +104,7 @@ describe('the watcher of a vault that an earlier release writes to', () => {
     store.time += 1000;
     const id = newId(vm.uuid, point, 1, format);
     const parts = Object.entries(files).map(([number, file]) => ({
-      key: partKey(id, `vda.${file}.${numberedName(Number(number))}`),
+      key: partKey(id, `vda.${String(file)}.${numberedName(Number(number))}`),
       bytes: 1,
     }));
     const { name, content } = encodeNeeds(parts);
