@@ -88,6 +88,49 @@ describe('vaults of a cluster', { concurrent: false }, () => {
     await lab?.down();
   });
 
+  // These two come before the power cut: every host must try to log in to such a machine.
+  test('a machine over SSH proves its lock, and gives a VM back', async () => {
+    const { address, sshPort } = console_.host('n1');
+    const prepare = (port, path) => {
+      const machine = { address, port, user: 'root', identityFile: lab.sshKeyPath };
+      return console_.call('backups.prepareMachine', { clusterId, machine, folder: path, isVault: true });
+    };
+    const own = await prepare(sshPort, '/srv/own');
+    await expect(addVault('own', { address: own.folder })).rejects.toThrow('cannot be on a host');
+    // The lab has no machine outside the cluster. An sshd with another host key stands in for one.
+    await lab.exec('n1', [
+      'sh',
+      '-ec',
+      `ssh-keygen -qN '' -t ed25519 -f /srv/far-key; systemd-run /usr/sbin/sshd -D -f /dev/null -o UsePAM=yes -p ${farPort} -h /srv/far-key; until ssh-keyscan -p ${farPort} ${address}; do sleep 1; done`,
+    ]);
+    console_.otherKeys.push((await lab.exec('n1', ['ssh-keygen', '-lf', '/srv/far-key.pub'])).split(' ')[1]);
+    const made = await prepare(farPort, '/srv/vault');
+    expect(await addVault('machine', { address: made.folder })).toMatchObject({ mode: 'locked' });
+    const { name: point } = await untilIn('machine');
+    const to = { kind: 'images', folder: sharedMountPoint, format: 'raw' };
+    expect(
+      await runBackupTask(console_, host, { kind: 'restore', vm, repository: 'machine', point, to }),
+    ).toContain('are restored');
+  });
+
+  test('a shell adds such a vault, and takes the key of the hosts away again', async () => {
+    const { address } = console_.host('n1');
+    const place = `ssh://root@${address}:${farPort}/srv/second`;
+    const backup = (args, stdin = '') => lab.exec('n1', ['vmcl', 'backup', ...args, '--yes'], { stdin });
+    await lab.exec('n1', [
+      'sh',
+      '-ec',
+      `cd /root/.ssh; ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub >>authorized_keys; ssh-keyscan -p ${farPort} ${address} >>known_hosts`,
+    ]);
+    expect(
+      await backup(['vault', 'add', 'second', place], JSON.stringify({ sheetKey: newSheetKey() })),
+    ).toContain('root on n1 can log in');
+    await expect(backup(['remove-machine', place])).rejects.toThrow('That is the vault second');
+    expect(await backup(['vault', 'remove', 'second'])).toContain('remove-machine');
+    await backup(['remove-machine', place]);
+    expect(await lab.exec('n1', ['cat', '/root/.ssh/authorized_keys'])).not.toContain('/srv/second');
+  });
+
   test('a first copy over a slow line continues on another host after a power cut', async () => {
     const store = new S3Store(bucket, systemClock);
     const certificate = await lab.exec(host, ['cat', gateway.certificate]);
@@ -134,48 +177,6 @@ describe('vaults of a cluster', { concurrent: false }, () => {
     const snapshot = await console_.snapshot();
     expect(snapshot.watchedVaults).toMatchObject([{ problems: [{ id: 'vault-touched' }] }]);
     expect(JSON.stringify(snapshot)).not.toContain(dummyKeys.secretKey);
-  });
-
-  test('a machine over SSH proves its lock, and gives a VM back', async () => {
-    const { address, sshPort } = console_.host('n1');
-    const prepare = (port, path) => {
-      const machine = { address, port, user: 'root', identityFile: lab.sshKeyPath };
-      return console_.call('backups.prepareMachine', { clusterId, machine, folder: path, isVault: true });
-    };
-    const own = await prepare(sshPort, '/srv/own');
-    await expect(addVault('own', { address: own.folder })).rejects.toThrow('cannot be on a host');
-    // The lab has no machine outside the cluster. An sshd with another host key stands in for one.
-    await lab.exec('n1', [
-      'sh',
-      '-ec',
-      `ssh-keygen -qN '' -t ed25519 -f /srv/far-key; systemd-run /usr/sbin/sshd -D -f /dev/null -o UsePAM=yes -p ${farPort} -h /srv/far-key; until ssh-keyscan -p ${farPort} ${address}; do sleep 1; done`,
-    ]);
-    console_.otherKeys.push((await lab.exec('n1', ['ssh-keygen', '-lf', '/srv/far-key.pub'])).split(' ')[1]);
-    const made = await prepare(farPort, '/srv/vault');
-    expect(await addVault('machine', { address: made.folder })).toMatchObject({ mode: 'locked' });
-    const { name: point } = await untilIn('machine');
-    const to = { kind: 'images', folder: sharedMountPoint, format: 'raw' };
-    expect(
-      await runBackupTask(console_, host, { kind: 'restore', vm, repository: 'machine', point, to }),
-    ).toContain('are restored');
-  });
-
-  test('a shell adds such a vault, and takes the key of the hosts away again', async () => {
-    const { address } = console_.host('n1');
-    const place = `ssh://root@${address}:${farPort}/srv/second`;
-    const backup = (args, stdin = '') => lab.exec('n1', ['vmcl', 'backup', ...args, '--yes'], { stdin });
-    await lab.exec('n1', [
-      'sh',
-      '-ec',
-      `cd /root/.ssh; ssh-keygen -qN '' -t ed25519 -f id_ed25519; cat id_ed25519.pub >>authorized_keys; ssh-keyscan -p ${farPort} ${address} >>known_hosts`,
-    ]);
-    expect(
-      await backup(['vault', 'add', 'second', place], JSON.stringify({ sheetKey: newSheetKey() })),
-    ).toContain('root on n1 can log in');
-    await expect(backup(['remove-machine', place])).rejects.toThrow('That is the vault second');
-    expect(await backup(['vault', 'remove', 'second'])).toContain('remove-machine');
-    await backup(['remove-machine', place]);
-    expect(await lab.exec('n1', ['cat', '/root/.ssh/authorized_keys'])).not.toContain('/srv/second');
   });
 
   test('disks in turn, on any host, each get a whole copy, and are mounted only for that', async () => {
