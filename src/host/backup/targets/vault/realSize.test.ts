@@ -208,6 +208,19 @@ describe('a day of a job', () => {
     expect(await restored(await latestOf(site))).toEqual(sumsOf(site.disks));
   });
 
+  test('extends the locks of what is left of a VM whose only point has lost a part', async () => {
+    const site = await afterNights(3, 0, undefined, { partBytes: MiB });
+    site.store.objects.splice(site.store.objects.indexOf(objectsLike(site, /whole\.\d/)[0]), 1);
+    await dailyCheck(site);
+    site.store.time += 25 * dayMs;
+    await (await Sealing.read(site.vault, vm.uuid, true)).renew();
+    const left = objectsLike(site, /\.age$|needs/).filter(({ key }) => key.includes(vm.uuid));
+    expect(left.length).toBeGreaterThan(5);
+    expect(left.filter(({ until }) => until < site.store.time + 30 * dayMs).map(({ key }) => key)).toEqual(
+      [],
+    );
+  });
+
   test('deletes no part of a list that cannot be read today', async () => {
     const site = new SampleVault();
     site.store.hasLocks = false;

@@ -18,6 +18,7 @@ import type { Listed, ObjectStore, ObjectVersion } from '../../../../../vault/ob
 import { unlessTaken } from '../../../../../vault/objectStore.ts';
 import { readme, readmeKey } from '../../../../../vault/readme.ts';
 import { secondReadme } from '../../../../../vault/secondReadme.ts';
+import { isDamage } from '../../repository/trouble.ts';
 import type { Catalog } from './catalog.ts';
 import { chainOf, expiredIn, expiryTime, provenIn, type Sealed, type Seals } from './chains.ts';
 import { type Inventory, marksOf, mostUnneeded } from './inventory.ts';
@@ -32,11 +33,12 @@ const unsealedMs = 2 * dayMs;
 export const lockFor = ({ mode }: Vault, until: number): number | undefined =>
   mode === 'locked' ? until : undefined;
 
-/** Resolves once each of them is locked at least until then. */
+/** Resolves once each of them is locked at least until then. `lost`: the keys of those that may be gone. */
 export async function extendLocks(
   { store, mode, place }: Vault,
   objects: readonly ObjectVersion[],
   until: number,
+  lost?: ReadonlySet<string>,
 ): Promise<void> {
   const extend = async (object: ObjectVersion): Promise<void> => {
     // A copy that was cut off may have set a later date.
@@ -48,7 +50,11 @@ export async function extendLocks(
         'Allow s3:PutObjectRetention for the access key, and check whether a policy of the bucket limits locks.',
     });
   };
-  if (mode === 'locked') await pMap(objects, extend, { concurrency });
+  const unlessGone = (object: ObjectVersion): Promise<void> =>
+    extend(object).catch((error: unknown) =>
+      lost?.has(object.key) === true && isDamage(error) ? undefined : Promise.reject(error),
+    );
+  if (mode === 'locked') await pMap(objects, unlessGone, { concurrency });
 }
 
 /** Keeps the way back without Minime for as long as the points. */

@@ -192,7 +192,7 @@ export class Sealing {
     try {
       const { layers, others } = await neededBy(vault, this.seals, newest);
       await this.#extend(layers, until);
-      await extendLocks(vault, others, until);
+      await extendLocks(vault, others, until, this.#inventory?.lost);
       await this.#keepReadmes(until);
       await add(newest.manifest.name, newest.fingerprint);
     } catch (error) {
@@ -243,7 +243,8 @@ export class Sealing {
       const { users = [] } = groups.get(name) ?? {};
       const isDue = (index: number): boolean => isUsed(index) && !users.some((user) => user.isUsed(index));
       const parts = (await load()).filter((_part, index) => isDue(index));
-      await extendLocks(vault, list === undefined || users.length > 0 ? parts : [...parts, object], until);
+      const due = list === undefined || users.length > 0 ? parts : [...parts, object];
+      await extendLocks(vault, due, until, this.#inventory?.lost);
     }
   }
 
