@@ -207,7 +207,7 @@ describe.runIf(hasMicromamba())('on rclone', () => {
 
   test('the probe finds that its lock is pretended, and it works without', async () => {
     const { preview, restored, content } = await filled((await server.makeBucket('pretends')).address);
-    expect(preview).toMatch(/not locked.*has deleted a locked object/);
+    expect(preview).toMatch(/not locked.*has no object lock/);
     expect((await restored()).equals(content)).toBe(true);
   });
 });

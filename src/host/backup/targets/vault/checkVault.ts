@@ -120,7 +120,7 @@ async function checkVm(
     [
       current.filter((seal) => !intact.includes(seal)).length,
       'Points that lack objects or are damaged',
-      'The next copy sends again what is lost. Check the store, and its lifecycle rules.',
+      'They stay so until they expire, and a new point gets again what they lack. Check the store, and its lifecycle rules.',
     ],
     [
       unusableAt < now - touchedForMs ? 0 : unusable.size,
