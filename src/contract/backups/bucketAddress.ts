@@ -23,7 +23,7 @@ export function typedBucketAddress(typed: string): string {
   const bare = typed
     .replace(/\p{Cf}/gu, '')
     .trim()
-    .replace(/^["'<“„](.*)["'>”“]$/, '$1');
+    .replace(/^["'<\u201c\u201e](.*)["'>\u201d\u201c]$/, '$1');
   const withScheme = /^[\w-]+(\.[\w-]+)+(:\d+)?(\/|$)/.test(bare) ? `https://${bare}` : bare;
   const [whole, scheme = '', bucket, server = ''] = knownServer(withScheme) ?? [];
   const address =
