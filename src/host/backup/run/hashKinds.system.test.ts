@@ -17,14 +17,6 @@ import { images, mib, SampleRepository, signal, uuid } from '../testing/sampleRe
 import { openServed } from '../testing/servingProgram.ts';
 import { copyLatest } from './copyPoint.ts';
 
-const openers = vi.hoisted(() => new Map());
-vi.mock('../targets/openRepository.ts', async (original) => {
-  const real = await original();
-  const openRepository = (storage, place) =>
-    openers.get(place)?.(place) ?? real.openRepository(storage, place);
-  return { ...real, openRepository };
-});
-
 let folder = '';
 let host;
 beforeEach(async () => {
@@ -35,7 +27,6 @@ beforeEach(async () => {
 
 async function repository(name, hashKind, open) {
   const site = await SampleRepository.create(join(folder, name), open);
-  openers.set(site.folder, open);
   Object.assign(site, { hashKind, keys: await signingKeys(host) });
   site.disk.write(0, randomBytes(2 * mib));
   site.disk.write(SampleRepository.diskSize - 4096, randomBytes(4096));
@@ -55,9 +46,12 @@ const diskOf = (point) => point.manifest.disks[0];
 const change = (site, at = mib) => site.disk.write(at, randomBytes(4096));
 const holds = async (site, point, content = site.disk.content) =>
   (await site.readBack(point)).equals(content);
-const copy = (from, to) =>
-  copyLatest({ host, images }, uuid, {
-    ...{ from: from.folder, to: to.folder, limit: 0, signal, onProgress: () => undefined },
+/** With `open`, the target is on another machine. */
+const copy = (from, to, open) =>
+  copyLatest({ host, images, reach: () => open(to.folder) }, uuid, {
+    from: from.folder,
+    to: open === undefined ? to.folder : `ssh://backup@nas${to.folder}`,
+    ...{ limit: 0, signal, onProgress: () => undefined },
   });
 
 describe.each([
@@ -159,11 +153,11 @@ describe('a machine with an earlier release', () => {
     const from = await repository('from', 'blake3');
     const to = await repository('old', undefined, openOnOlderMachine);
     await from.backUp();
-    await copy(from, to);
+    await copy(from, to, openOnOlderMachine);
     change(from);
     from.disk.write(0, Buffer.alloc(blockBytes));
     await from.backUp();
-    const { point } = await copy(from, to);
+    const { point } = await copy(from, to, openOnOlderMachine);
     expect(point.manifest.format).toBe(1);
     expect(diskOf(point).changed.reduce((sum, blocks) => sum + blocks)).toBe(2);
     expect(await holds(to, point, from.disk.content)).toBe(true);
