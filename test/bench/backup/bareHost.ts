@@ -24,10 +24,11 @@ export class BareHost {
     program.addTools();
     if (python)
       symlinkSync(execFileSync('which', ['python3']).toString().trim(), join(folder, 'bin/python3'));
-    // Its clock is the real one here, and it tells its memory in KiB.
+    // Its clock is the real one here, and it tells its memory in KiB. `maxRSS` would count that of this process too.
     writeFileSync(
       join(folder, 'clock.cjs'),
-      `process.on('exit', () => require('fs').writeFileSync('${folder}/rss', String(process.resourceUsage().maxRSS)));`,
+      `const fs = require('fs');
+      process.on('exit', () => fs.writeFileSync('${folder}/rss', /VmHWM:(.*)kB/.exec(fs.readFileSync('/proc/self/status', 'utf8'))[1]));`,
     );
     return new BareHost(folder, program);
   }

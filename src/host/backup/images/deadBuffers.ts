@@ -26,7 +26,7 @@ export function sweep(bytes: number, isLongLived = false): void {
   if (unswept < sweptBytes) return;
   unswept = 0;
   // What was in use during two sweeps needs a full one.
-  if (isLongLived || ++sweeps % 128 === 0) collector()?.();
+  if (isLongLived || ++sweeps % 16 === 0) collector()?.();
   else collector()?.({ type: 'minor' });
 }
 

@@ -76,6 +76,7 @@ export class OpenPart {
       );
       if (sha256(file.head) !== part.head) throw damage(`${part.name} is not the file that was written`);
       const beginning = file.plain(0, isSmall ? file.chunks : 1, stored);
+      free(stored);
       return { open: new OpenPart(vault, part, file, beginning, windowBytes), beginning };
     });
   }
@@ -91,7 +92,7 @@ export class OpenPart {
     try {
       return this.#file.plain(start, end, stored, from);
     } finally {
-      sweep(2 * stored.length);
+      sweep(3 * stored.length);
       free(stored);
     }
   }

@@ -17,7 +17,7 @@ const overlap = (one: Range, other: Range): boolean => one.start < other.end && 
 /** Reads here and there keep what they have fetched. Reads in order hold only a few frames of each night. */
 const budgets = { hereAndThere: 48 * MiB, inOrder: 192 * MiB };
 /** When the file is read in order: the size of a request, how many are under way, and how much may wait for its reader. */
-const [windowBytes, requestsAtOnce, mostAhead] = [2 * MiB, 12, 16 * MiB];
+const [windowBytes, requestsAtOnce, mostAhead] = [MiB, 12, 8 * MiB];
 /** Jobs are read a little out of order. */
 const lagBytes = 4 * MiB;
 const layersAtOnce = 16;

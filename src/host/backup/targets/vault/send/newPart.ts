@@ -148,22 +148,19 @@ export class NewPart {
     const bytes = await this.#spool(true);
     const { file, age, first } = this.#spooled as Spooled;
     await writeAll(file, 0, Buffer.concat([age.head, age.chunks(Buffer.concat([index, first]), 0, false)]));
-    const steps = (): Generator<{ start: number; end: number }> =>
-      split([{ start: 0, end: bytes }], stepBytes);
     const [md5, sha, buffer] = [createHash('md5'), createHash('sha256'), Buffer.allocUnsafeSlow(stepBytes)];
-    for (const { start, end } of steps()) {
+    for (const { start, end } of split([{ start: 0, end: bytes }], stepBytes)) {
       const read = await readAll(file, start, buffer.subarray(0, end - start));
       md5.update(read);
       sha.update(read);
     }
     free(buffer);
     const digests = { md5: md5.digest(), sha256: sha.digest() };
+    // A larger piece would outlive the sweeps while it is sent, and such buffers pile up.
     const pieces = async function* (): AsyncGenerator<Buffer> {
-      for (const { start, end } of steps()) {
-        const read = await readAll(file, start, Buffer.allocUnsafeSlow(end - start));
-        for (const piece of split([{ start: 0, end: read.length }], chunkBytes))
-          yield read.subarray(piece.start, piece.end);
-        sweep(read.length);
+      for (const { start, end } of split([{ start: 0, end: bytes }], 2 * chunkBytes)) {
+        yield await readAll(file, start, Buffer.allocUnsafeSlow(end - start));
+        sweep(end - start);
       }
     };
     const content = { bytes, digests, [Symbol.asyncIterator]: pieces };
