@@ -187,9 +187,23 @@ async function claimIfDoubted(host: Host, { uuid, name, current }: CopyEntry): P
   );
 }
 
-/** Starts the copy that is defined on this host, if `mustBeStartable` allows it. */
-export async function startOnKvm(host: Host, vm: NamedVm, signal?: AbortSignal): Promise<void> {
+/** A start whose checks were quicker relies on the survey of its caller, so that a failover asks the cluster no more often. */
+const surveyHoldsMs = 2000;
+
+/**
+ * Starts the copy that is defined on this host, if `mustBeStartable` allows it. `isGuest`: the VM comes from another host,
+ * and a third one can take it instead.
+ */
+export async function startOnKvm(
+  host: Host,
+  vm: NamedVm,
+  signal?: AbortSignal,
+  isGuest = false,
+): Promise<void> {
+  const began = host.clock.elapsed();
   const entry = await mustBeStartable(host, vm);
+  // The search for other copies waits for silent hosts, and an admin may have emptied this host meanwhile.
+  if (isGuest && host.clock.elapsed() - began > surveyHoldsMs) await mustAcceptVms(host, vm.name);
   if (entry !== undefined) await claimIfDoubted(host, entry);
   await mustNotTestWatchdog(host, vm.name);
   // A restore that ends after the guests were stopped would keep this host on beyond the time of the stop.

@@ -164,7 +164,9 @@ async function prepareAndStart(
     return { action: 'none', outcome: { outcome: 'failed', reason: reasonOf(error) } };
   }
   const { source, lostS } = prepared;
-  const outcome = await startDefined(host, definition, timeoutS);
+  // A replica has become the VM by now, and a newer snapshot exists only here.
+  const isGuest = !['replica', 'newer-snapshot'].includes(source) && (await host.config())?.nodeName !== home;
+  const outcome = await startDefined(host, definition, timeoutS, isGuest);
   const hasLoss = outcome.outcome === 'running' && lostS !== undefined;
   return { action: 'started', source, outcome: hasLoss ? { ...outcome, lostS } : outcome };
 }

@@ -19,15 +19,20 @@ const restartMs = 20_000;
 
 /**
  * Starts a VM that is defined here, and resolves with the outcome. If libvirt ends during the start, the
- * start is repeated once libvirt is back.
+ * start is repeated once libvirt is back. `isGuest`: see `startOnKvm`.
  */
-export function startDefined(host: Host, { uuid, name }: NamedVm, timeoutS: number): Promise<StartOutcome> {
+export function startDefined(
+  host: Host,
+  { uuid, name }: NamedVm,
+  timeoutS: number,
+  isGuest = false,
+): Promise<StartOutcome> {
   return supervised(host, uuid, timeoutS, (signal) => {
     const attempt = async (isRetry: boolean): Promise<void> => {
       // The earlier attempt may have started the VM although libvirt ended before it could answer.
       if (isRetry && (await comesUpByItself(host, uuid, signal))) return;
       if (!isRetry) await mustHaveNewestDisks(host, uuid);
-      await startOnKvm(host, { uuid, name }, signal);
+      await startOnKvm(host, { uuid, name }, signal, isGuest);
     };
     return patiently(host, attempt, signal);
   });
