@@ -11,6 +11,7 @@ import type {
 import { noteEvent } from '../../cluster/history/note.ts';
 import { takeAutostart } from '../../cluster/vmware-access/autostart.ts';
 import { withHost } from '../../cluster/vmware-access/reach.ts';
+import { knownHost, vmwareSettings } from '../../cluster/vmware-access/settings.ts';
 import { type Located, locateCopies } from '../../copies/locate.ts';
 import { replicaNotes } from '../../copies/notes.ts';
 import { withOrder } from '../../copies/order.ts';
@@ -25,7 +26,9 @@ import { localDisksOf, nothingIsShared } from '../../replicas/localDisks.ts';
 import { replicaSources } from '../../replicas/records.ts';
 import { headsOf, kvmCopyId, outdatedSince, standingOf, vmxOfCopy } from '../../store/register/entry.ts';
 import { readEntry } from '../../store/register/register.ts';
+import { giveCommand } from '../../vmware/failover/commands.ts';
 import { isStartedByFailover } from '../../vmware/keeperState.ts';
+
 /** An admin's decision about a copy that is not the VM. For one on KVM, its own host carries it out. */
 
 /** Rejects as the decision would. */
@@ -83,7 +86,9 @@ export async function decideCopy(
       const needsMark = copy.id === kvmCopyId(undefined);
       const make = async (): Promise<void> => {
         await mustNotBeStarting(host, copy);
-        await mustBeAlone(host, copy, (await check()).found);
+        const { found: latest, own } = await check();
+        await mustBeAlone(host, copy, latest);
+        if (own.power === 'off') await leaveOffOnVmware(host, copy);
         if (needsMark) await host.hypervisor.setCopyMark(uuid, order.mark);
       };
       return await order.switchTo({
@@ -100,6 +105,16 @@ export async function decideCopy(
     await sync(host).catch((error: unknown) => host.log.warn({ error }, 'cannot sync; retrying later'));
   const text = `${name}: its copy on ${copy.host} was ${what === 'choose' ? 'made the VM' : 'removed'}.`;
   await noteEvent(host, { kind: 'vm-decided', severity: 'info', text, by });
+}
+
+/**
+ * The keeper may have seen the copy run at its last look. Once that copy is the VM, the keeper would take its end for a
+ * crash, and start it against what the preview has said.
+ */
+async function leaveOffOnVmware(host: Host, copy: NamedCopy): Promise<void> {
+  if (vmxOfCopy(copy.id) === undefined) return;
+  if (knownHost(await vmwareSettings.read(host.engine), copy.host).protected)
+    await giveCommand(host, { kind: 'leave-off', uuids: [copy.uuid] });
 }
 
 /** The keeper does this at its next look, but the ESXi host may be shut down before. Never rejects. */
