@@ -127,6 +127,7 @@ const manifestOf = (vm, at: number) => ({
       image: { file: 'vda.raw', format: 'raw', parent: null },
       hashes: {
         file: 'vda.hashes',
+        sha256: hex(32),
         kind: 'sha256',
         used: { pages: Buffer.alloc(128, 255).toString('base64'), sha256: hex(32) },
       },
