@@ -187,12 +187,15 @@ async function claimIfDoubted(host: Host, { uuid, name, current }: CopyEntry): P
   );
 }
 
-/** A start whose checks were quicker relies on the survey of its caller, so that a failover asks the cluster no more often. */
+/**
+ * A start whose checks were quicker relies on the survey of its caller, so that a failover asks the cluster
+ * no more often.
+ */
 const surveyHoldsMs = 2000;
 
 /**
- * Starts the copy that is defined on this host, if `mustBeStartable` allows it. `isGuest`: the VM comes from another host,
- * and a third one can take it instead.
+ * Starts the copy that is defined on this host, if `mustBeStartable` allows it. `isGuest`: the VM comes from
+ * another host, and a third one can take it instead.
  */
 export async function startOnKvm(
   host: Host,

@@ -307,7 +307,7 @@ export const recordOfCopies: Mutation[] = [
     name: 'choose-beside-running',
     promise: 'An admin cannot choose a copy while another one runs.',
     file: 'src/host/api/copy-actions/decideCopy.ts',
-    from: 'await mustBeAlone(host, copy, (await check()).found)',
+    from: 'await mustBeAlone(host, copy, latest)',
     to: 'undefined',
     caughtBy: {
       file: 'test/scenarios/ordersCrossed.test.ts',

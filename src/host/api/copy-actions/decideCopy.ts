@@ -108,8 +108,8 @@ export async function decideCopy(
 }
 
 /**
- * The keeper may have seen the copy run at its last look. Once that copy is the VM, the keeper would take its end for a
- * crash, and start it against what the preview has said.
+ * The keeper may have seen the copy run at its last look. Once that copy is the VM, the keeper would take its
+ * end for a crash, and start it against what the preview has said.
  */
 async function leaveOffOnVmware(host: Host, copy: NamedCopy): Promise<void> {
   if (vmxOfCopy(copy.id) === undefined) return;
