@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
@@ -23,6 +23,12 @@ test('is ASCII: one other character in a regular expression would double its siz
       .split('\n')
       .filter((line) => /\P{ASCII}/u.test(line)),
   ).toEqual([]);
+});
+
+test('runs with its continued lines joined, as the checks of releases run it', () => {
+  const joined = join(folder, '.minime/joined.cjs');
+  writeFileSync(joined, readFileSync(program, 'utf8').replaceAll('\\\n', ''));
+  expect(node([joined, '--help'])).toContain('backup');
 });
 
 test('a worker that gets no request exits', () => {
