@@ -20,7 +20,7 @@ import { knownCopies } from '../store/register/entryFiles.ts';
 import { isUnchecked } from '../store/voters.ts';
 import { missingVms } from '../wanted/vmLists.ts';
 import { pauseAlarms } from './pauseAlarms.ts';
-import { cannotLookAfter, unfencedHosts, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
+import { blockedDisks, cannotLookAfter, unfencedHosts, unmountedDisks, whatVmsWaitFor } from './waitsFor.ts';
 import { WitnessAlarm } from './witnessAlarm.ts';
 
 /** With the patience of `WaitNotifier` and the pause between two looks, this makes two minutes. */
@@ -29,6 +29,8 @@ const longerMs = 90_000;
 const standInMs = 30_000;
 /** A failed fencing is notified of once, within three minutes, by a host that may itself fail in that time. */
 const unfencedMs = 225_000;
+/** When a shutdown comes to the quorum disk, the host's VMs have been off for a while, so this wait is shorter. */
+const blockedMs = 30_000;
 /** A pause stops the engine unless it is cut off, so a host whose engine runs looks for one only this often. */
 const pauseLookMs = 60_000;
 
@@ -43,6 +45,7 @@ export class UnattendedNotifier {
   readonly #waits: WaitNotifier;
   readonly #standIn: WaitNotifier;
   readonly #unfenced: WaitNotifier;
+  readonly #blocked: WaitNotifier;
   readonly #witness: WitnessAlarm;
   #lastNotCopied = '';
   #isInService = true;
@@ -76,6 +79,7 @@ export class UnattendedNotifier {
     // One wait often turns into another. The admins must hear of it after two minutes in all.
     this.#waits = new WaitNotifier(world, longerMs, { isOneWait: true });
     this.#unfenced = new WaitNotifier(world, unfencedMs);
+    this.#blocked = new WaitNotifier(world, blockedMs);
     this.#standIn = new WaitNotifier(world, longerMs + standInMs);
     this.#witness = new WitnessAlarm(host, self);
   }
@@ -95,6 +99,9 @@ export class UnattendedNotifier {
       await this.#waits.reconcile(await this.#problems(state, hasEngine));
       await this.#standIn.reconcile(await this.#untold(unmountedDisks(state)));
       await this.#unfenced.reconcile(unfencedHosts(state, this.#self, host.clock.now()));
+      await this.#blocked.reconcile(
+        await this.#withVmsDown(blockedDisks(state, this.#self, host.clock.now())),
+      );
       if (hasEngine) await cacheChannels(host).catch((error: unknown) => this.#notCopied(error));
       await this.#witness
         .look(state)
@@ -172,11 +179,16 @@ export class UnattendedNotifier {
     const { problems = [] } = (syncs ? await readRecord(host.paths.run) : undefined)?.report ?? {};
     const failed = problems.find(({ id }) => id === 'sync-failed');
     if (failed !== undefined) causes.set(this.#self, { message: failed.title, remedy: failed.remedy });
-    if (causes.size === 0) return [];
-    const homes = new Set((await missingVms(host)).map((vm) => vm.host));
-    return [...causes].flatMap(([home, error]) =>
-      homes.has(home) ? cannotLookAfter(this.#self, home, error) : [],
+    return await this.#withVmsDown(
+      [...causes].map(([home, error]) => cannotLookAfter(this.#self, home, error)),
     );
+  }
+
+  /** Leaves out the problems of hosts whose VMs all run. */
+  async #withVmsDown(problems: readonly Finding[]): Promise<Finding[]> {
+    if (problems.length === 0) return [];
+    const homes = new Set((await missingVms(this.#host)).map((vm) => vm.host));
+    return problems.filter(({ host = '' }) => homes.has(host));
   }
 
   /** Leaves out hosts of which the admins have been told that VMs are down. */

@@ -2,6 +2,7 @@ import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import { listed } from '../../contract/listed.ts';
 import type { EngineState } from '../ports/clusterEngine.ts';
+import { homeOfResource } from '../protection/sync/blockedDisks.ts';
 
 export interface OwnState {
   self: string;
@@ -132,6 +133,31 @@ export const cannotLookAfter = (
   cause: message,
   remedy: remedy ?? `On ${self}, see vmcl status, and journalctl -u minime-agent.`,
 });
+
+/**
+ * Returns the quorum disks that a host could not give up, if this host is the one to speak for them. No agent
+ * looks after their VMs. The host that holds such a disk may be shutting down, so another one speaks. Pure.
+ */
+export function blockedDisks(state: EngineState, self: string, now: number): Finding[] {
+  if (!state.quorate) return [];
+  const working = workingHosts(state, now);
+  return state.failures.flatMap(({ resource, operation, node, reason }): Finding[] => {
+    const home = homeOfResource(resource);
+    const isHeld = state.members.some(({ name, online }) => name === node && online);
+    const speaker = working.find((name) => name !== node) ?? node;
+    if (home === undefined || operation !== 'stop' || !isHeld || speaker !== self) return [];
+    return [
+      {
+        id: 'quorum-disk-unattended',
+        severity: 'error',
+        host: home,
+        title: `${node} cannot give up the quorum disk of ${home}: VMs of ${home} that are down stay down.`,
+        cause: reason,
+        remedy: `Check the storage of that disk. If ${node} hangs in a shutdown, switch it off.`,
+      },
+    ];
+  });
+}
 
 /** Lost hosts that are not fenced, if this host is the one to speak for them. Pure. */
 export function unfencedHosts(state: EngineState, self: string, now: number): Finding[] {

@@ -7,6 +7,9 @@ import type { Host } from '../../host.ts';
  */
 const ourResource = /^(quorum-disk|vmcl-agent)-(.+)$/;
 
+/** Returns the home whose quorum disk this Pacemaker resource belongs to, or undefined for any other resource. */
+export const homeOfResource = (resource: string): string | undefined => ourResource.exec(resource)?.[2];
+
 /**
  * Releases the quorum disks whose stop has failed on this host, as happens when storage stalls. After a
  * failed stop, the engine leaves the disk alone for good, because this host may still write to it. So we
