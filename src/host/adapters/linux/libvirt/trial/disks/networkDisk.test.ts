@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { parseXml, type XmlElement } from '../../../../../../util/xml.ts';
 import type { RunOptions, RunResult } from '../../../../../ports/runner.ts';
+import type { Reach } from '../../migration/migrationRoute.ts';
 import { imageOf, judgeNetworkDisk } from './networkDisk.ts';
 import type { Secret } from './secrets.ts';
 
@@ -17,7 +18,7 @@ const iscsi = disk(
 
 async function judge(
   which: XmlElement,
-  { secret = { value: 'a2V5' }, answer = {}, listens = true }: Partial<Answers> = {},
+  { secret = { value: 'a2V5' }, answer = {}, port: portAnswer = 'open' }: Partial<Answers> = {},
 ) {
   const asked: { command: string; input: string | undefined }[] = [];
   const reached: string[] = [];
@@ -31,7 +32,7 @@ async function judge(
     },
     reach: async (host, port) => {
       reached.push(`${host}:${port}`);
-      return listens;
+      return portAnswer;
     },
   });
   return { asked, reached, found: obstacles?.map(({ title, cause }) => `${title}: ${cause}`) };
@@ -40,7 +41,7 @@ async function judge(
 interface Answers {
   secret: Secret;
   answer: Partial<RunResult>;
-  listens: boolean;
+  port: Awaited<ReturnType<Reach>>;
 }
 
 describe('a disk that QEMU reaches over the network', () => {
@@ -91,8 +92,12 @@ describe('a disk that QEMU reaches over the network', () => {
 
   it('is not opened if its server may take only one client', async () => {
     expect(await judge(nbd)).toEqual({ asked: [], reached: ['192.0.2.40:10809'], found: [] });
-    expect((await judge(nbd, { listens: false })).found).toEqual([
-      'disk vdb cannot be reached: Nothing answers at 192.0.2.40:10809.',
+    for (const port of ['refused', 'blocked'] as const)
+      expect((await judge(nbd, { port })).found).toEqual([
+        'disk vdb cannot be reached: Nothing answers at 192.0.2.40:10809.',
+      ]);
+    expect((await judge(iscsi, { port: 'blocked' })).found).toEqual([
+      'disk vdb cannot be reached: Nothing answers at 192.0.2.50:3260.',
     ]);
     const { asked, reached } = await judge(iscsi, { answer: { code: 1, stderr: 'Connection refused' } });
     expect(reached).toEqual(['192.0.2.50:3260']);

@@ -67,7 +67,7 @@ async function judgeServer(
   // The others are sockets of this host.
   const known = servers.filter(({ host }) => host !== '');
   if (known.length === 0) return undefined;
-  for (const { host, port } of known) if (await reach(host, Number(port))) return [];
+  for (const { host, port } of known) if ((await reach(host, Number(port))) === 'open') return [];
   return [
     notReached(target, `Nothing answers at ${known.map(({ host, port }) => `${host}:${port}`).join(', ')}.`),
   ];
