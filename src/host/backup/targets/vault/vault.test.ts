@@ -112,6 +112,18 @@ describe('a copy', () => {
     expect(await latest(site)).toEqual(sumsOf(site.disks));
   });
 
+  test('is said to build on damage if the verification cannot mark it', async () => {
+    const site = await afterFirstCopy();
+    objectLike(site, /vda\.whole\.0/).content[MiB] ^= 1;
+    site.store.put = () =>
+      Promise.reject(new MinimeError({ kind: 'not-permitted', message: 'Access is denied.' }));
+    const [verdict] = await verify(systemClock, await site.stored(), () => true, {
+      signal,
+      onProgress: () => undefined,
+    });
+    expect(verdict.problems[0]).toMatch(/is damaged.* could not be marked in the vault.* Access is denied/);
+  });
+
   test('says so if old points cannot be deleted', async () => {
     const site = await afterFirstCopy();
     site.store.time += 100 * dayMs;

@@ -1,4 +1,5 @@
 import pMap from 'p-map';
+import { MinimeError, toErrorInfo } from '../../../../../contract/errors.ts';
 import { progressOf, readChecked } from '../../repository/images/readChecked.ts';
 import { damaged } from '../../repository/points/points.ts';
 import type { StoredDisk, VerifyOptions } from '../../repository/repository.ts';
@@ -13,6 +14,16 @@ import { vaultDisk } from './vaultDisk.ts';
 const objectsAtOnce = 6;
 /** If more objects of a disk are damaged, one mark on each of its lists stands for them. */
 const mostMarks = 100;
+
+/** Without its mark, later copies go on building on the damage, so the admin must hear of that too. */
+function notMarked(found: unknown, refusal: unknown): MinimeError {
+  const info = toErrorInfo(found);
+  const consequence = 'The damage could not be marked in the vault, so verify again before the next copy.';
+  return new MinimeError({
+    ...info,
+    message: `${info.message} ${consequence} ${toErrorInfo(refusal).message}`,
+  });
+}
 
 /**
  * Verifies points of one VM, the latest first, and downloads each object once. Each disk is put together once, and its blocks
@@ -60,8 +71,12 @@ export class Verification {
       return await unmarkDamaged(this.#vault, this.#uuid, { good, points: isLastDisk ? points : [] });
     }
     const marked = bad.length > 0 && bad.length <= mostMarks ? bad : layers.map(({ object }) => object.key);
-    await markDamaged(this.#vault, this.#uuid, marked).catch(() => undefined);
-    throw fault ?? damaged(disk.point, `The disk ${disk.target}`, `${bad[0]} is not what was written`);
+    const found =
+      fault ?? damaged(disk.point, `The disk ${disk.target}`, `${bad[0]} is not what was written`);
+    await markDamaged(this.#vault, this.#uuid, marked).catch((error: unknown) => {
+      throw notMarked(found, error);
+    });
+    throw found;
   }
 
   async #objectsOf(layers: readonly Layer[]): Promise<StoredObject[]> {
