@@ -11,7 +11,10 @@ export const needsPrefix = 'needs.';
 const count = z.number().int().nonnegative();
 const mostNumber = 2 ** 22;
 
-/** For each ID: the bytes of the objects that are needed of it, and the runs of their numbers, from the first to the last. */
+/**
+ * Each entry has an ID, the bytes of the objects that are needed of it, and the runs of their numbers, from
+ * the first to the last.
+ */
 const needsSchema = z.array(
   z.object({
     id: z.string().max(200),

@@ -11,7 +11,7 @@ export const touchedRemedy =
 const hiddenRemedy =
   'Remove any lifecycle rule from the bucket. If it has none, someone has its access key: replace that, and the keys of the hosts. Locked points are unharmed.';
 
-/** Not the probes, and not another vault in a folder of this one. */
+/** False for the probes, and for another vault in a folder of this one. */
 const isGuarded = (key: string): boolean =>
   key === readmeKey || key === secondReadmeKey || parseKey(key) !== undefined;
 

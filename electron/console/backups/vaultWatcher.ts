@@ -30,7 +30,7 @@ interface Options {
   clock: Clock;
 }
 
-/** For one look at a bucket. The others wait for it. */
+/** One look at a bucket may take this long. The other buckets wait for it. */
 const lookMs = hourMs / 4;
 const everyMs = 6 * hourMs;
 const idOf = ({ clusterId, name }: Named): string => `vault ${clusterId} ${name}`;

@@ -24,7 +24,7 @@ const mayRepeat = (one: Listed, other: Listed): boolean =>
   one.bytes === other.bytes &&
   !(one.isMarker || other.isMarker || one.key.startsWith(probesFolder)) &&
   Math.abs(one.at - other.at) < 15 * minuteMs;
-/** In one listing. So many repetitions are no accident. */
+/** One listing compares at most this many objects. More repetitions are no accident. */
 const mostComparisons = 100;
 /** Encrypted objects differ from their first bytes on. */
 const headBytes = 4096;

@@ -40,7 +40,7 @@ export async function isSoundImage(runner: Runner, image: DiskImage): Promise<bo
   }
 }
 
-/** Without a backing file and snapshots. Source: docs/interop/qcow2.txt of QEMU. */
+/** True if the image has no backing file and no snapshots. Source: docs/interop/qcow2.txt of QEMU. */
 const isLoneQcow2 = (head: Buffer, isEncrypted: boolean): boolean =>
   unfitHeader(head, isEncrypted) === undefined &&
   head.readBigUInt64BE(8) === 0n &&

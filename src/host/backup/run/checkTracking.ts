@@ -39,7 +39,7 @@ export async function partMatches(
   options: TransferOptions,
 ): Promise<boolean> {
   const dataInPoint = async (first: number, count: number): Promise<Range[]> => {
-    // Only the hashes of this part: they may have to cross a network, and those of 4 TB are 2 GB.
+    // We read only this part's hashes: they may have to cross a network, and those of 4 TB are 2 GB.
     const stripes = withinPart({ first, ranges: [{ start: 0, end: count }] }, part, from.size).filter(
       ({ start, end }) =>
         [start, end - 1].some((block) => pages.has(Math.floor((first + block) / pageBlocks))),

@@ -10,7 +10,10 @@ const secretsSchema = z
   .partial();
 export type Secrets = z.infer<typeof secretsSchema> & { region?: string | undefined };
 
-/** In lower case, and only their letters: of AWS, MinIO, rclone, s3cmd, Ceph, Wasabi, B2, Garage and Scaleway. */
+/**
+ * These are the names that AWS, MinIO, rclone, s3cmd, Ceph, Wasabi, B2, Garage and Scaleway give to keys. A
+ * name is compared in lower case, and only by its letters.
+ */
 const names = {
   accessKey: /^((aws|scw)?accesskey(id)?|(b?application)?keyid)$/,
   secretKey: /^((aws|scw)?secret(access)?key|b?applicationkey)$/,

@@ -104,7 +104,7 @@ export function addRestoreCommands(backup: Command, context: BackupContext): voi
       const { download } = found.point.seal ?? {};
       const readsTwice = places.some((place) => 'device' in place);
       tellDownload(context, readsTwice ? 'restoreTwice' : 'restore', download);
-      // Only files are kept for the next restore. Without a folder, the disks may become volumes.
+      // A later restore can continue only a file. If the disks may become volumes, this one waits instead.
       const waits = places.length > 0 || folder === undefined;
       const outcome = await whileRestoring({ waits }, async (source): Promise<Outcome> => {
         const { signal } = source;

@@ -20,7 +20,7 @@ const readers = 2;
 
 export interface JobSource extends Pick<Image, 'size' | 'read'> {
   pace?: Pace | undefined;
-  /** Only if the other machine can tell: what `hashesOf` would make of these bytes with SHA-256. */
+  /** Set if the other machine can hash these bytes itself, as `hashesOf` would with SHA-256. */
   hashes?: ((offset: number, length: number) => Promise<Buffer>) | undefined;
 }
 

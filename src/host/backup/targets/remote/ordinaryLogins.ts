@@ -132,7 +132,7 @@ interface Attempt {
   address?: string | undefined;
 }
 
-/** Only the machine's own refusal counts as one. */
+/** A login counts as refused only if the machine itself has refused it. */
 function readAttempt({ code, stderr }: { code: number; stderr: string }): Attempt {
   const lines = stderr.split(/\r?\n/).filter((line) => line !== '');
   const last = (pattern: RegExp): string | undefined =>

@@ -187,8 +187,8 @@ export interface DiskReader extends Pick<Image, 'size' | 'read' | 'close'> {
   /** Announces the ranges of bytes that will be read next, in this order. A vault then downloads ahead. */
   expect?(ranges: readonly Range[]): void;
   /**
-   * Only in a vault. From now on, `read` and `hashes` leave out what is damaged or gone, and give what lies below it. Only
-   * the hashes of the blocks then tell what is wrong.
+   * Only a vault has this. After the call, `read` and `hashes` leave out what is damaged or gone, and give
+   * what lies below it. Only the hashes of the blocks then tell what is wrong.
    */
   skipDamage?(): void;
   /** Hashes as stored there, unchecked. Beyond the end of the list they are zeros. */

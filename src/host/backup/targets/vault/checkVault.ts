@@ -30,7 +30,7 @@ export interface VmInVault {
 
 export interface CheckOptions {
   probes: boolean;
-  /** For the daily check: it deletes what has expired, and tells of its trouble here. */
+  /** The daily check gives this. It then deletes what has expired, and reports its trouble here. */
   tidies?: ((work: () => Promise<unknown>) => Promise<void>) | undefined;
 }
 

@@ -129,6 +129,6 @@ export function flawAtSetUp(
   return verdict?.flaw;
 }
 
-/** For the check of a vault that is set up as locked. */
+/** Returns what the check must report of a vault that is set up as locked. */
 export const loginProblem = (verdict: LoginVerdict | undefined): string[] =>
   verdict?.flaw === undefined ? [] : [`It is not locked, since ${verdict.flaw}.`];

@@ -165,7 +165,7 @@ function keysOf({ keys, intruder }: WantedVault, before: VaultSettings | undefin
   return keys;
 }
 
-/** Without what they say of their disks, which would fill the memory. */
+/** Leaves out what the seals say of their disks, which would fill the memory. */
 async function sealsOfAll(vault: Pick<Vault, 'store' | 'keys' | 'notes'>): Promise<Seals[]> {
   const all: Seals[] = [];
   let trouble: MinimeError | undefined;

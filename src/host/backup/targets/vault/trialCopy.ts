@@ -57,6 +57,7 @@ export async function trialCopy(
     });
   } finally {
     await localFiles.rm(notes, { recursive: true, force: true });
+    // A trial that cannot be deleted takes a few kilobytes, and must not hide the verdict on the store.
     if (given.mode !== 'locked') await removeAll(vault).catch(() => undefined);
   }
 }

@@ -188,7 +188,10 @@ export const sha256 = (bytes: Buffer): string => createHash('sha256').update(byt
 
 export const hashKindOf = ({ hashes }: { hashes: ListSums }): HashKind => hashes.kind ?? 'sha256';
 
-/** Equal only for equal lists, and the same in every release. Of a list without a `kind`, it does not vouch for `used`. */
+/**
+ * This ID is equal only for equal lists, and is the same in every release. For a list without a `kind`, it
+ * does not vouch for `used`.
+ */
 export const listId = ({ kind, sha256: whole = '', used }: Partial<ListSums>): string =>
   kind === undefined ? whole : sha256(Buffer.from(`${kind} ${used?.pages} ${used?.sha256}`));
 

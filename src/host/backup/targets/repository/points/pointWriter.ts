@@ -45,7 +45,7 @@ export interface PointOptions {
   longestChain?: number;
   /** Tells whether all hosts that may need the point can read a manifest of format 2. Default: they cannot. */
   mayUseFormat2?: () => Promise<boolean>;
-  /** For a copy: the disks of its source, whose kinds of hashes it takes, so that their lists can be compared. */
+  /** A copy takes the kinds of hashes from these disks of its source, so that the lists can be compared. */
   like?: readonly ManifestDisk[];
 }
 

@@ -25,7 +25,7 @@ export interface Inventory {
   unmarked: string[];
   /** Objects and marks that none of the seals needs. */
   unneeded: Listed[];
-  /** For each point, a few of the objects that it needs. */
+  /** The samples are a few of the objects that each point needs. */
   samples: Map<Sealed, ObjectVersion[]>;
 }
 

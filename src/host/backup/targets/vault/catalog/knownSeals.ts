@@ -17,7 +17,7 @@ import { type Vault } from './vault.ts';
 type KnownSeal = Sealed & { goneAt?: number | undefined };
 
 const ending = '.seals-1.json';
-/** Only a file of format 1, which has every part of every seal, can be larger. Its seals are fetched again. */
+/** A file of format 1 lists every part of every seal, and can exceed this. Its seals are fetched again. */
 const mostBytes = 64 * MiB;
 
 /** Format 1 is an array. Its releases take format 2 for an empty file. */

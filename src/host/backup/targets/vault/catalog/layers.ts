@@ -22,12 +22,12 @@ export type StoredPart = Part & ObjectVersion;
 
 /** Some parts of one disk, all of one point: a list of format 2, or a disk in a seal of format 1. */
 export interface Layer {
-  /** Equal for the same parts, whichever point needs them. */
+  /** The same parts have the same name, whichever point needs them. */
   name: string;
   target: string;
   /** The list or the seal. */
   object: StoredObject;
-  /** Only in format 2. */
+  /** Only format 2 has lists. */
   list?: UsedList;
   /** False if the point does not need the part with this index any more. */
   isUsed: (index: number) => boolean;
@@ -36,7 +36,7 @@ export interface Layer {
 }
 
 export interface Needed {
-  /** In the order in which they are applied. */
+  /** The layers are in the order in which they are applied. */
   layers: Layer[];
   /** The seals of its chain, and what tells a watcher of its needs. */
   others: StoredObject[];

@@ -59,7 +59,7 @@ export class VaultDraft {
     this.#number = Math.max(this.#number, number);
   }
 
-  /** For the next object of this point. */
+  /** Returns the name of the next object of this point. */
   newName(file: string): string {
     return `${file}.${numberedName(this.#number++)}`;
   }

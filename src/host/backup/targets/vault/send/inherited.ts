@@ -27,7 +27,7 @@ export interface InheritedPart {
 export interface Inherited {
   /** The disk in the base. */
   last: ManifestDisk;
-  /** In their order. They include the parts that were dropped earlier, since an index names a part. */
+  /** The layers are in order. They include the parts dropped earlier, since an index names a part. */
   layers: { layer: Layer; parts: InheritedPart[] }[];
   /** The blocks whose data or hashes were in lost parts. They are sent whole, whether they have changed or not. */
   mended: Record<'data' | 'hashes', Range[]>;

@@ -26,7 +26,7 @@ export interface PackedFrame extends Frame {
 export interface PartOptions {
   recipients: readonly string[];
   partBytes: number;
-  /** For the files of large parts. They have no name, so none is left after a crash. */
+  /** Large parts are put together in this folder. Their files have no name, so a crash leaves none. */
   spool: string;
 }
 

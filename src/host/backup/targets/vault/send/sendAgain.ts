@@ -104,9 +104,12 @@ class Mover {
   readonly #vault: Readable;
   readonly #chosen: Set<InheritedPart>;
   readonly #options: MoverOptions;
-  /** Only of the parts that reach into the present page. */
+  /** Holds only the parts that reach into the present page. */
   readonly #contents = new Map<InheritedPart, Content>();
-  /** For each block that is selected and not sent yet. The next page is selected while the last job of this one is read. */
+  /**
+   * Has an entry for each block that is selected and not sent yet. The next page is selected while the last
+   * job of this one is read.
+   */
   readonly #byBlock = new Map<number, Candidate[]>();
   #spent = 0;
   /** All before this byte of the file is done. */
@@ -126,7 +129,7 @@ class Mover {
     }
   }
 
-  /** For the list of hashes: sends those of this page, and selects no block. */
+  /** Sends the old hashes of this page again, and selects no block. */
   async withHashes(first: number, hashes: Buffer, send: Send): Promise<Range[]> {
     const start = first * hashBytes;
     const candidates = await this.#candidatesIn({ start, end: start + hashes.length });
@@ -140,7 +143,7 @@ class Mover {
     return [];
   }
 
-  /** For the data: sends the zeros of this page, and selects the other blocks that an old part has written. */
+  /** Sends the zeros of this page, and selects the other blocks that an old part has written. */
   async blocksOf(first: number, hashes: Buffer, send: Send): Promise<Range[]> {
     const { size } = this.#options;
     const start = first * blockBytes;

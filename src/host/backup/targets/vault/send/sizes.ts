@@ -16,7 +16,7 @@ import type { BasePoint } from './inherited.ts';
  */
 const bytesOfList = 2048;
 const spareBytes = 4 * MiB;
-/** For the point of a list in `uses`. */
+/** The point of a list takes this much room in `uses`. */
 const bytesOfUse = 40;
 
 /** No less than the disk has: each GiB counts that is not all zeros. */
