@@ -36,6 +36,18 @@ test('a restore fails if the VM has returned meanwhile and is off again, and can
     expect(running(site)).toEqual([{ host: 'n1', data: [1] }]);
   }));
 
+test('a restore fails if the VM has run meanwhile on a host that is dead again, and cannot tell of that', () =>
+  withWeb({ local: true }, async (site) => {
+    await kill(site, 'n3');
+    const task = await beginRestore(site, 'n1');
+    await site.wait(10);
+    site.cluster.powerOn('n3');
+    await site.wait(20);
+    site.write('web');
+    await kill(site, 'n3');
+    expect((await site.task('n1', task)).error?.message).toContain('was started on n3 during its restore');
+  }));
+
 test('without a keeper, a restore still minds an ESXi host whose management hangs', () =>
   VmwareSite.run(onEsxi, async (site) => {
     await site.backUp('web');

@@ -234,7 +234,7 @@ export const recordOfCopies: Mutation[] = [
     to: 'false',
     caughtBy: {
       file: 'test/scenarios/ordersCrossed.test.ts',
-      name: 'a restore fails if the VM has returned meanwhile and is off again, and can be repeated',
+      name: 'a restore fails if the VM has run meanwhile on a host that is dead again, and cannot tell of that',
     },
   },
   {
