@@ -5,6 +5,7 @@ import { expect, test } from 'vitest';
 import type { BackupTask } from '../../../src/contract/backups/backupStatus.ts';
 import type { Snapshot } from '../../../src/contract/console-api/consoleApi.ts';
 import type { SnapshotChange } from '../../../src/contract/vm/vmSnapshot.ts';
+import { lostForSnapshots } from '../../../src/host/backup/sources/libvirt/trackingPlan.ts';
 import { runBackupTask } from '../../support/backupTasks.ts';
 import type { LabConsole } from '../../support/labConsole.ts';
 import { overdueOnce } from '../../support/schedule.ts';
@@ -162,10 +163,9 @@ export function backupTests(site: () => Site): void {
     });
     const points = await pointsOf(site(), uuid);
     expect(points.map(({ host }) => host)).toEqual(['n2', 'n3']);
-    expect(points.map(({ disks }) => disks.map(({ readAll }) => readAll))).toEqual([
-      [expect.any(String), expect.any(String)],
-      [undefined, undefined],
-    ]);
+    // A VM with snapshots is tracked in memory, which does not migrate. All of it is read, and little is stored.
+    expect(points[1]?.disks.map(({ readAll }) => readAll)).toEqual([lostForSnapshots, lostForSnapshots]);
+    expect(points[1]?.stored).toBeLessThan((points[0]?.stored ?? 0) / 2);
     for (const host of ['n2', 'n3'])
       expect(await lab.exec(host, ['find', '/var/lib/libvirt', '-name', '*minime-backup*'])).toBe('');
 
