@@ -62,6 +62,19 @@ describe('a download', () => {
     expect(site.store.counts.downloaded / point.seal.download).toBeCloseTo(1, 1);
   });
 
+  test('of changes that are scattered over a large disk needs few requests', async () => {
+    const site = await new SampleVault().open();
+    site.disks.vda = Buffer.alloc(136 * MiB);
+    for (let place = 0; place < 8; place++) randomBytes(65_536).copy(site.disks.vda, place * 17 * MiB);
+    site.backUp();
+    await site.copy();
+    const point = await latestOf(site);
+    const get = vi.spyOn(site.store, 'get');
+    expect(await restored(point)).toEqual(sumsOf(site.disks));
+    const ofData = get.mock.calls.filter(([{ key }]) => /vda\.whole\.0/.test(key));
+    expect(ofData.length).toBe(objectsLike(site, /vda\.whole\.0/).length);
+  });
+
   test('for the verification of all points reads each part once, and finds damage that only an old point has', async () => {
     const site = await afterNights(8, 7, (disk) => randomBytes(65_536).copy(disk));
     site.store.counts.downloaded = 0;

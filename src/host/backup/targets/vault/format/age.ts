@@ -2,10 +2,11 @@
 // cipher in JavaScript is seven times as slow as Node's, so the payload is done here.
 
 import { hkdfSync } from 'node:crypto';
-import { Decrypter, Encrypter } from 'age-encryption';
+import { Encrypter } from 'age-encryption';
 import { free } from '../../../images/deadBuffers.ts';
 import { decryptChunk, encryptChunk, tagBytes } from './cipher.ts';
 import { damage } from './damage.ts';
+import { decrypterOf } from './decrypters.ts';
 
 export const chunkBytes = 64 * 1024;
 const nonceBytes = 16;
@@ -95,9 +96,7 @@ export class AgeFile {
     )?.[0];
     if (header === undefined) throw damage('it is no file of age');
     const head = Buffer.from(beginning.subarray(0, header.length + nonceBytes));
-    const decrypter = new Decrypter();
-    decrypter.addIdentity(identity);
-    const fileKey = await decrypter
+    const fileKey = await (await decrypterOf(identity))
       .decryptHeader(Uint8Array.from(head.subarray(0, header.length)))
       .catch(() => {
         throw damage('no key of this vault opens it');

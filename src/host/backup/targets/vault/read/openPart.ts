@@ -30,6 +30,14 @@ export interface Window {
   end: number;
 }
 
+/** The most bytes that come with one request. With 0, each frame has a request of its own. */
+export interface WindowSizes {
+  /** The limit for frames that are close to each other in the file, and so are used up together. */
+  close: number;
+  /** The limit for any frames. A reader may hold such a window of every night at once. */
+  scattered: number;
+}
+
 /** A part up to this size comes with the request for its index. */
 const smallBytes = 4 * chunkBytes;
 const hashedAtOnce = 4 * MiB;
@@ -47,27 +55,27 @@ export class OpenPart {
     part: StoredPart,
     file: AgeFile,
     beginning: Buffer,
-    windowBytes: number,
+    sizes: WindowSizes,
   ) {
     this.#vault = vault;
     this.#part = part;
     this.#file = file;
     this.entries = parseIndex(beginning).map((entry) => ({ ...entry, windows: [] }));
-    this.windows = windowsOf(this.entries, Math.ceil(beginning.length / chunkBytes), windowBytes);
+    this.windows = windowsOf(this.entries, Math.ceil(beginning.length / chunkBytes), sizes);
     const last = this.windows.at(-1)?.chunks ?? { start: 0, end: 0 };
     if (last.end > file.chunks) throw damage(`${part.name} is shorter than its index says`);
     // With its prints, a reader of all frames has seen the whole part.
-    if (windowBytes > 0 && last.start > 0) last.end = file.chunks;
+    if (sizes.close > 0 && last.start > 0) last.end = file.chunks;
   }
 
-  /** `beginning`: the plain content of its first window. `windowBytes`: with 0, each frame has a request of its own. */
+  /** `beginning` is the plain content of its first window. */
   static open(
     vault: Readable,
     wanted: StoredPart,
-    windowBytes: number,
+    sizes: WindowSizes,
   ): Promise<{ open: OpenPart; beginning: Buffer }> {
     return inAnyVersion(vault, wanted, async (part) => {
-      const isSmall = part.bytes <= smallBytes;
+      const isSmall = part.bytes <= Math.max(smallBytes, sizes.scattered);
       const stored = await vault.store.get(part, 0, isSmall ? part.bytes : beginningBytes);
       const file = await AgeFile.open(
         stored,
@@ -77,7 +85,7 @@ export class OpenPart {
       if (sha256(file.head) !== part.head) throw damage(`${part.name} is not the file that was written`);
       const beginning = file.plain(0, isSmall ? file.chunks : 1, stored);
       free(stored);
-      return { open: new OpenPart(vault, part, file, beginning, windowBytes), beginning };
+      return { open: new OpenPart(vault, part, file, beginning, sizes), beginning };
     });
   }
 
@@ -98,8 +106,8 @@ export class OpenPart {
   }
 }
 
-/** `first`: the chunks that came with the index. A window is held as long as its frames, so these must be close in the file too. */
-function windowsOf(entries: readonly Entry[], first: number, windowBytes: number): Window[] {
+/** The `first` chunks came with the index. A window is held until the last of its frames is unpacked. */
+function windowsOf(entries: readonly Entry[], first: number, sizes: WindowSizes): Window[] {
   let last: Window = { chunks: { start: 0, end: first }, waiting: new Set(), end: 0 };
   let beganAt = 0;
   const windows = [last];
@@ -107,10 +115,8 @@ function windowsOf(entries: readonly Entry[], first: number, windowBytes: number
     const end = Math.ceil((entry.at + entry.length) / chunkBytes);
     const before = last;
     const beginsInLast = entry.at < last.chunks.end * chunkBytes;
-    const grows =
-      windows.length > 1 &&
-      (end - last.chunks.start) * chunkBytes <= windowBytes &&
-      Math.abs(entry.start - beganAt) < narrowBytes;
+    const mostBytes = Math.abs(entry.start - beganAt) < narrowBytes ? sizes.close : sizes.scattered;
+    const grows = windows.length > 1 && (end - last.chunks.start) * chunkBytes <= mostBytes;
     if (end > last.chunks.end && !grows) {
       last = { chunks: { start: last.chunks.end, end }, waiting: new Set(), end: 0 };
       beganAt = entry.start;
@@ -138,7 +144,7 @@ export function packedFrame({ at, length, windows }: Entry, contents: readonly B
 
 /** The prints of all that a part holds. A part that does not end with them is downloaded whole. */
 export async function fetchPrints(vault: Readable, part: StoredPart, unit: number): Promise<Buffer> {
-  const { open, beginning } = await OpenPart.open(vault, part, hashedAtOnce);
+  const { open, beginning } = await OpenPart.open(vault, part, { close: hashedAtOnce, scattered: 0 });
   if (part.printsAt !== undefined) {
     const start = Math.floor(part.printsAt / chunkBytes);
     const plain = await open.plain({ start, end: open.chunks });

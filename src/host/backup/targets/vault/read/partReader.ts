@@ -16,8 +16,14 @@ const overlap = (one: Range, other: Range): boolean => one.start < other.end && 
 
 /** Reads here and there keep what they have fetched. Reads in order hold only a few frames of each night. */
 const budgets = { hereAndThere: 48 * MiB, inOrder: 192 * MiB };
-/** When the file is read in order: the size of a request, how many are under way, and how much may wait for its reader. */
-const [windowBytes, requestsAtOnce, mostAhead] = [MiB, 12, 8 * MiB];
+/** When the file is read in order, a request has up to this size. */
+const windowBytes = MiB;
+/** The changes of a night are scattered, and their requests are small. Only many at once fill a long line. */
+const requestsAtOnce = 48;
+/** So many bytes may be under way, or wait for their reader. */
+const mostAhead = 12 * MiB;
+/** The windows of scattered changes share this, since one of every night is held at the same time. */
+const scatteredBytes = 32 * MiB;
 /** Jobs are read a little out of order. */
 const lagBytes = 4 * MiB;
 const layersAtOnce = 16;
@@ -34,6 +40,7 @@ export class PartReader {
   onWhole: (part: StoredPart) => void = () => undefined;
   readonly #vault: Readable;
   readonly #parts: readonly StoredPart[];
+  readonly #scattered: number;
   readonly #open = new LRUCache<StoredPart, Promise<OpenPart>>({ max: 4096 });
   readonly #held = new HeldBytes(budgets.hereAndThere);
   /** The windows of each part that were never downloaded. */
@@ -53,6 +60,7 @@ export class PartReader {
   constructor(vault: Readable, parts: readonly StoredPart[]) {
     this.#vault = vault;
     this.#parts = parts;
+    this.#scattered = Math.min(windowBytes, scatteredBytes / greatestOverlap(parts));
   }
 
   /** These ranges ascend, and will be read next. */
@@ -136,8 +144,9 @@ export class PartReader {
     const opening = this.#opening(async () => {
       if (this.#isClosed) throw new Error('the reader is closed');
       // A small request lets a damaged chunk cost only its own frames.
-      const size = this.#isInOrder && !this.skipsDamage ? windowBytes : 0;
-      const { open, beginning } = await OpenPart.open(this.#vault, part, size);
+      const isLarge = this.#isInOrder && !this.skipsDamage;
+      const sizes = isLarge ? { close: windowBytes, scattered: this.#scattered } : { close: 0, scattered: 0 };
+      const { open, beginning } = await OpenPart.open(this.#vault, part, sizes);
       if (open.windows.at(-1)?.chunks.end === open.chunks)
         this.#unseen.set(open, { part, windows: new Set(open.windows) });
       for (const window of open.windows.slice(0, 1)) {
@@ -208,6 +217,19 @@ export class PartReader {
       });
     }
   }
+}
+
+/** Returns how many of these ranges cover one and the same byte at most. */
+function greatestOverlap(ranges: readonly Range[]): number {
+  const ends = ranges.map(({ end }) => end).sort((one, other) => one - other);
+  const starts = ranges.map(({ start }) => start).sort((one, other) => one - other);
+  let ended = 0;
+  let greatest = 1;
+  for (const [index, start] of starts.entries()) {
+    while ((ends[ended] ?? Number.POSITIVE_INFINITY) <= start) ended++;
+    greatest = Math.max(greatest, index + 1 - ended);
+  }
+  return greatest;
 }
 
 /** The first byte of `range` that is within one of these, which ascend. */

@@ -9,6 +9,9 @@ import { PartReader } from './partReader.ts';
 /** `fill(0)` takes ten times as long on memory that threads share. */
 const zeros = Buffer.alloc(4096);
 
+/** Each night has a list, and most are a kilobyte long. */
+const listsAtOnce = 32;
+
 /** A disk of this size, with the parts of these layers applied in turn. `onWhole`: see `PartReader`. */
 export function vaultDisk(
   vault: Readable,
@@ -24,7 +27,7 @@ export function vaultDisk(
       (error: unknown) => (skipsDamage && isDamage(error) ? [] : Promise.reject(error)),
     );
   const open = async (): Promise<Record<'data' | 'hashes', PartReader>> => {
-    const parts = (await pMap(layers, partsOf, { concurrency: 16 })).flat();
+    const parts = (await pMap(layers, partsOf, { concurrency: listsAtOnce })).flat();
     const readerOf = (areHashes: boolean): PartReader => {
       const own = parts.filter((part) => isOfHashes(part) === areHashes);
       return Object.assign(new PartReader(vault, own), { skipsDamage }, onWhole && { onWhole });
