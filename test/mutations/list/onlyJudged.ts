@@ -143,7 +143,7 @@ export const onlyJudged: Mutation[] = [
     caughtBy: {
       rule: 'outdated-start',
       sequence:
-        'local autostart job careless small-n2 replica shares-nothing witness; 1s shut-down web n3; 30s kill n3; 70s start-replica web n1; 1s lose-tracking web; 3s kill n1; 12s boot n3; 4e discard-copy web n3; done roll-back web n3 no newest; done reset n3; 45s confirm-off n1; 45s force-off web n3; 1e start web n3; 3s back-up web n3; 2e drill n3; 0s kill n3; 3s confirm-off n3; done boot n1',
+        'local autostart job careless small-n2 replica shares-nothing witness; 1s shut-down web n3; 30s kill n3; 70s start-replica web n1; 3s kill n1; 12s boot n3; 100s confirm-off n1; 45s start web n3; 30s shut-down web n3; 30s boot n1',
     },
   },
 ];

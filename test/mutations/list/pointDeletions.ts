@@ -65,7 +65,7 @@ export const pointDeletions: Mutation[] = [
     to: 'false',
     caughtBy: {
       file: 'src/host/backup/targets/repository/prune.system.test.ts',
-      name: 'restore points that build on each other > stay while one between them cannot be read',
+      name: 'restore points that build on each other > stay below one that cannot be read, although a later full point could be restored',
     },
   },
   {

@@ -10,7 +10,7 @@ import { workers } from '../../worker/work.ts';
 import { signingKeys } from './key.ts';
 import { type Point, placeOfPoint } from './points/points.ts';
 import { PointWriter } from './points/pointWriter.ts';
-import { deletePoint, keep, keepForRestore, prune } from './prune.ts';
+import { deletePoint, disposable, keep, keepForRestore, prune } from './prune.ts';
 import { leastVerified, verify } from './verify.ts';
 
 const onlyLast = { last: 1, days: 0, weeks: 0, months: 0, years: 0 };
@@ -47,6 +47,19 @@ describe('restore points that build on each other', () => {
     await expect(deleting).rejects.toMatchObject({ kind: 'conflict' });
     await show();
     expect(await site.verdicts()).toEqual([true, true, true]);
+  });
+
+  it('stay below one that cannot be read, although a later full point could be restored', async () => {
+    await site.backUp('all', { full: true });
+    const show = await hide(made[1]);
+    const unwanted = await disposable(await site.points(), onlyLast, now, { merges: true });
+    expect(unwanted.map(({ folder }) => folder)).toEqual([made[2].folder]);
+    await prune(await site.points(), onlyLast, now);
+    await show();
+    expect((await site.points()).good.slice(0, 2)).toMatchObject(
+      made.slice(0, 2).map(({ folder }) => ({ folder })),
+    );
+    expect(await site.verdicts()).not.toContain(false);
   });
 
   it('stay as long as an admin or a restore wants, also if that began while they were verified', async () => {

@@ -270,7 +270,7 @@ test('the weekly sample finds rot, and the next copy of any host is a full one',
   const site = await afterFirstCopy();
   const sample = () => sampleParts(site.vault, vm.uuid, () => undefined);
   expect(await sample()).toEqual({ points: 1, sampled: 1, problems: [] });
-  for (const { key, content } of site.store.objects) if (key.startsWith('data/')) content[400] ^= 1;
+  for (const { key, content } of site.store.objects) if (/^data\/.*\.whole\./.test(key)) content[400] ^= 1;
   expect((await sample()).problems).toHaveLength(1);
   expect(await problems(site)).toContain('damaged: 1');
   expect((await site.copy()).sent).toBeGreaterThan(2 * MiB);
@@ -330,10 +330,22 @@ describe('nothing good is lost', () => {
 
   test('to one failed read of a seal', async () => {
     const site = await withTwoChains();
-    vi.spyOn(site.store, 'get').mockRejectedValueOnce(
-      new MinimeError({ kind: 'storage', message: 'Its disk has errors.' }),
-    );
+    site.store.time += 100 * dayMs;
+    const before = site.store.objects.length;
+    // The second seal builds on the first, which has expired.
+    const second = site.store.objects.filter(({ key }) => key.startsWith('seals/'))[1];
+    const get = site.store.get.bind(site.store);
+    const failing = vi
+      .spyOn(site.store, 'get')
+      .mockImplementation((object, ...range) =>
+        object.key === second.key
+          ? Promise.reject(new MinimeError({ kind: 'storage', message: 'Its disk has errors.' }))
+          : get(object, ...range),
+      );
     await expect(tidy(site)).rejects.toThrow('are not deleted');
+    expect(site.store.objects).toHaveLength(before);
+    failing.mockRestore();
+    expect(await tidy(site)).toBe(2);
   });
 
   test('to a move into another bucket', async () => {
