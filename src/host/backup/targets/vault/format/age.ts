@@ -13,8 +13,8 @@ const nonceBytes = 16;
 const storedBytes = chunkBytes + tagBytes;
 /** Ours have two recipients, and 282 bytes with their nonce. */
 const mostHeadBytes = 1024;
-/** The header and the first chunk are within so many bytes. */
-export const beginningBytes = mostHeadBytes + storedBytes;
+/** The header and so many chunks are within these bytes. */
+export const bytesUpTo = (chunks: number): number => mostHeadBytes + chunks * storedBytes;
 
 const payloadKey = (fileKey: Uint8Array, head: Buffer): Buffer =>
   Buffer.from(hkdfSync('sha256', fileKey, head.subarray(-nonceBytes), 'payload', 32));

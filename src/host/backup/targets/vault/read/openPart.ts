@@ -7,7 +7,7 @@ import { free, sweep } from '../../../images/deadBuffers.ts';
 import { sha256 } from '../../repository/points/manifest.ts';
 import { isDamage } from '../../repository/trouble.ts';
 import { inAnyVersion, type Readable, type StoredObject, type StoredPart } from '../catalog/layers.ts';
-import { AgeFile, beginningBytes, chunkBytes } from '../format/age.ts';
+import { AgeFile, bytesUpTo, chunkBytes } from '../format/age.ts';
 import { damage } from '../format/damage.ts';
 import { narrowBytes, parseIndex } from '../format/frames.ts';
 import { fromSkippable, printsOf } from '../format/prints.ts';
@@ -76,14 +76,21 @@ export class OpenPart {
   ): Promise<{ open: OpenPart; beginning: Buffer }> {
     return inAnyVersion(vault, wanted, async (part) => {
       const isSmall = part.bytes <= Math.max(smallBytes, sizes.scattered);
-      const stored = await vault.store.get(part, 0, isSmall ? part.bytes : beginningBytes);
+      // A part with scattered changes is needed from its first place on, so their first window comes at once.
+      const isScattered = part.end - part.start > Math.max(narrowBytes, 2 * part.bytes);
+      const first = isScattered ? Math.max(1, Math.floor(sizes.scattered / chunkBytes)) : 1;
+      const stored = await vault.store.get(
+        part,
+        0,
+        Math.min(part.bytes, isSmall ? part.bytes : bytesUpTo(first)),
+      );
       const file = await AgeFile.open(
         stored,
         part.bytes,
         keysOfPeriod(vault.keys, periodOf(part.key)).reading,
       );
       if (sha256(file.head) !== part.head) throw damage(`${part.name} is not the file that was written`);
-      const beginning = file.plain(0, isSmall ? file.chunks : 1, stored);
+      const beginning = file.plain(0, isSmall ? file.chunks : Math.min(first, file.chunks), stored);
       free(stored);
       return { open: new OpenPart(vault, part, file, beginning, sizes), beginning };
     });
@@ -100,7 +107,7 @@ export class OpenPart {
     try {
       return this.#file.plain(start, end, stored, from);
     } finally {
-      sweep(3 * stored.length);
+      sweep(stored.length);
       free(stored);
     }
   }

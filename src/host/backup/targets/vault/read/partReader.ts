@@ -19,7 +19,7 @@ const budgets = { hereAndThere: 48 * MiB, inOrder: 192 * MiB };
 /** When the file is read in order, a request has up to this size. */
 const windowBytes = MiB;
 /** The changes of a night are scattered, and their requests are small. Only many at once fill a long line. */
-const requestsAtOnce = 48;
+const requestsAtOnce = 64;
 /** So many bytes may be under way, or wait for their reader. */
 const mostAhead = 12 * MiB;
 /** The windows of scattered changes share this, since one of every night is held at the same time. */

@@ -10,7 +10,7 @@ import { PartReader } from './partReader.ts';
 const zeros = Buffer.alloc(4096);
 
 /** Each night has a list, and most are a kilobyte long. */
-const listsAtOnce = 32;
+const listsAtOnce = 64;
 
 /** A disk of this size, with the parts of these layers applied in turn. `onWhole`: see `PartReader`. */
 export function vaultDisk(
