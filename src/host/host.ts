@@ -10,6 +10,7 @@ import type { Hypervisor } from './ports/hypervisor.ts';
 import type { Logins } from './ports/logins.ts';
 import type { Machine } from './ports/machine.ts';
 import type { Messenger } from './ports/messenger.ts';
+import type { Packages } from './ports/packages.ts';
 import type { Peers } from './ports/peers.ts';
 import type { QuorumDisks } from './ports/quorumDisks.ts';
 import { type SelfTests } from './ports/selfTests.ts';
@@ -94,6 +95,8 @@ export interface Host {
   bitmaps?(): Promise<VmBitmaps>;
   /** Loaded on first use. Undefined on embedded hosts, which reach no other machine. */
   logins?(): Promise<Logins>;
+  /** Loaded on first use. */
+  packages?(): Promise<Packages>;
   /** Undefined on embedded hosts, which have only files. */
   volumes?: Volumes;
   config(): Promise<HostConfig | undefined>;

@@ -50,6 +50,8 @@ export const eventKinds = [
   'pause',
   /** The whole site was shut down. */
   'site-stop',
+  /** The packages of the hosts were updated. */
+  'update',
   /** An event kind of a newer version. */
   'other',
 ] as const;

@@ -28,6 +28,7 @@ import { snapshotChangeSchema, vmSnapshotsSchema } from '../vm/vmSnapshot.ts';
 import { startOfferSchema } from '../vm/vmStart.ts';
 import { hostStatusSchema, sectionNames, syncReportSchema } from './hostState.ts';
 import { loadSampleSchema, loadSpans } from './load.ts';
+import { updateCalls } from './updateCalls.ts';
 import { vmwareCalls } from './vmwareCalls.ts';
 import { vmwareFailoverCalls } from './vmwareFailoverCalls.ts';
 
@@ -366,6 +367,7 @@ export const hostCalls = {
   /** Returns once the self-test runs; see `selfTest` in the section `system`. Rejects with `busy` while real VMs need the host. */
   'selfTest.start': { params: empty, result: empty },
   'selfTest.cancel': { params: empty, result: empty },
+  ...updateCalls,
   ...vmwareCalls,
   ...vmwareFailoverCalls,
 } as const;

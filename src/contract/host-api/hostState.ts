@@ -7,6 +7,7 @@ import { failoverDetailsSchema, failoverSummarySchema } from '../cluster/failove
 import { notificationViewSchema } from '../cluster/notifications.ts';
 import { policySchema } from '../cluster/policy.ts';
 import { stopTimesSchema, upsSchema } from '../cluster/stopTimes.ts';
+import { updateRunSchema } from '../cluster/update.ts';
 import { findingSchema } from '../finding.ts';
 import { copyLabelSchema } from '../vm/copies.ts';
 import { replicasSectionSchema } from '../vm/replicas.ts';
@@ -294,6 +295,8 @@ export const policySectionSchema = z.object({
   ups: upsSchema.optional(),
   /** How long shutdowns took. Absent from hosts with an older version. */
   stopTimes: stopTimesSchema.optional(),
+  /** The last run of *Update all hosts*. Absent if there was none. */
+  update: updateRunSchema.optional().catch(undefined),
   /** Problems of the policy document: it cannot be read, contradicts itself … */
   problems: z.array(findingSchema),
 });

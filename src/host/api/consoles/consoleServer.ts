@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
 import { createMessageConnection, StreamMessageReader } from 'vscode-jsonrpc/node';
 import type { z } from 'zod';
+import { MinimeError } from '../../../contract/errors.ts';
 import {
   HOST_PROTOCOL,
   type HostCallName,
@@ -199,6 +200,10 @@ export function consoleHandlers(
     'backup.keep': (params, { signal }) => host.backupWork.do('keep', params, { signal }),
     'backup.delete': (params, { signal }) => host.backupWork.do('delete', params, { signal }),
     'moves.cancel': () => done(host.agent.cancelMoves()),
+    'update.preview': cannotUpdate,
+    'update.begin': cannotUpdate,
+    'update.continue': cannotUpdate,
+    'update.cancel': cannotUpdate,
     'vmware.key': async () => ({ line: await vmwareKey(host) }),
     'vmware.add': (params) => done(addVmwareHost(host, params)),
     'vmware.remove': (params) => done(removeVmwareHost(host, params)),
@@ -251,5 +256,8 @@ export async function serve(
   await sections.leave(push);
   connection.dispose();
 }
+
+const cannotUpdate = (): Promise<never> =>
+  Promise.reject(new MinimeError({ kind: 'unsupported', message: 'This host cannot update its packages.' }));
 
 const done = (work: Promise<void>): Promise<Record<string, never>> => work.then(() => ({}));

@@ -40,6 +40,7 @@ const groups: Record<EventKind, EventGroup> = {
   vmware: 'changes',
   pause: 'changes',
   'site-stop': 'hosts',
+  update: 'hosts',
   other: 'hosts',
 };
 
