@@ -11,7 +11,7 @@ import type { Need } from './suites.ts';
 
 const systemPackages = [
   ...['qemu-utils', 'xfsprogs', 'e2fsprogs', 'pacemaker-cli-utils', 'libvirt-clients', 'perl'],
-  ...['openssh-client', 'procps', 'systemd', 'mount', 'python3', 'prometheus'],
+  ...['openssh-client', 'procps', 'systemd', 'mount', 'python3', 'python3-apt', 'lsb-release', 'prometheus'],
   ...['python3-aiosmtpd', 'python3-boto3', 'openssl', 'age', 'zstd'],
   // For simulated ESXi hosts.
   ...['busybox', 'gcc', 'libc6-dev', 'nasm', 'openssh-server', 'qemu-system-x86', 'iputils-ping'],

@@ -92,7 +92,7 @@ export type FindingId =
   | 'sync-newer' | 'sync-too-old' | 'system-disk-full' | 'system-disk-nearly-full' | 'system-disk-read-only'
   | 'timeouts-do-not-fit' | 'trial-start' | 'unencrypted-heartbeat' | 'uneven-links'
   | 'unparsable-corosync-conf' | 'unreachable' | 'unsupported-distribution' | 'untested-distribution'
-  | 'autostart-taken-over'
+  | 'autostart-taken-over' | 'unattended-upgrades' | 'unattended-upgrades-unknown'
   | 'virtual-ip-away' | 'virtual-ip-down' | 'vm-acceleration-missing' | 'vm-adapted' | 'vm-autostart'
   | 'vm-base-image-local' | 'vm-bridge-missing' | 'vm-brings-hosts-down' | 'vm-card-missing'
   | 'fenced-by-admin' | 'witness-lost' | 'witness-needed' | 'witness-rule-outdated' | 'witness-unfit'

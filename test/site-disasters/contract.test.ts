@@ -14,7 +14,7 @@ const exemptOnHosts = {
   'it only changes what admins are shown':
     'problems.acknowledge problems.accept problems.withdraw notifications.set notifications.test',
   'it touches no VM and no copy of one': `virtualIp.add virtualIp.move virtualIp.remove backup.look backup.trust
-    backup.keep site.setUps vmware.networks vault.set vault.remove vault.disks`,
+    backup.keep updaters.restrain site.setUps vmware.networks vault.set vault.remove vault.disks`,
   'it resets a host that runs no VM, which the fault "reset" draws': 'watchdog.test',
   'the agent does the same every minute': 'backup.due',
   'it chooses among hosts, not among copies; test/scenarios draws policies': 'policy.set',
@@ -44,7 +44,7 @@ const exemptInConsole = {
     backups.restoreHost files.open files.list files.download files.close vmware.findWorkstation vmware.dismiss
     vmware.previewImport vault.newSheet vault.watch vault.unwatch`,
   'it makes a call of hosts that has another name':
-    'hosts.sync hosts.selfTest drill.run failover.confirmFenced deploy.fenceTest deploy.watchdogTest backups.makeDisk backups.leaveDisk',
+    'hosts.sync hosts.restrainUpdaters hosts.selfTest drill.run failover.confirmFenced deploy.fenceTest deploy.watchdogTest backups.makeDisk backups.leaveDisk',
   'it installs packages or keys': `deploy.installFenceAgent backups.installFileTools backups.prepareMachine
     backups.leaveMachine`,
   'it comes before Minime has promised anything, or ends all promises': 'deploy.alone deploy.removeCluster',

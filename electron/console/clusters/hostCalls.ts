@@ -57,6 +57,8 @@ export function createHostCalls(options: HostCallsOptions): HostCalls {
     'hosts.updates': async ({ hostId }) => ({ updates: await readUpdates(sessions.get(hostId)) }),
     'hosts.selfTest': ({ hostId, action }) =>
       sessions.get(hostId).vmcl().call(`selfTest.${action}`, {}, { timeoutMs: 90_000 }),
+    'hosts.restrainUpdaters': ({ hostId, updaters }) =>
+      sessions.get(hostId).vmcl().call('updaters.restrain', { updaters }, { timeoutMs: 90_000 }),
     'hosts.sync'({ hostId }) {
       const session = sessions.get(hostId);
       const { address } = session.view().entry;

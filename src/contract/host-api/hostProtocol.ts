@@ -138,6 +138,11 @@ export const hostCalls = {
   'site.stop': { params: siteStopRequestSchema, result: z.object({ untold: z.array(z.string()) }) },
   /** Sets the time that the UPS allows for a stop of the site. Without `seconds`, removes it. */
   'site.setUps': { params: upsSchema.extend({ by }), result: empty },
+  /** Keeps these `updaters` of the section `system` from restarting the engine. Rejects with `conflict` if that has no effect. */
+  'updaters.restrain': {
+    params: z.object({ updaters: z.array(z.string().max(100)).max(50) }),
+    result: empty,
+  },
   /** Queries every fence device through this host. Takes as long as the slowest device. Changes nothing. */
   'fence.devices': { params: empty, result: fenceDevicesSchema },
   /**

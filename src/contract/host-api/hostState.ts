@@ -58,6 +58,8 @@ export const systemSectionSchema = z.object({
   vmclVersion: z.string(),
   /** VMs outside `qemu:///system`, which Minime neither backs up nor restarts. At most 200. */
   foreignVms: z.array(foreignVmSchema).optional(),
+  /** Programs whose unattended updates may restart Corosync, such as `unattended-upgrades`. Absent if there are none. */
+  updaters: z.array(z.string()).optional(),
   /** What runs the VMs. */
   hypervisor: z.object({
     /** `embedded`: simulated, in the embedded cluster. */

@@ -1,6 +1,7 @@
 import type { NfsMount } from '../../contract/cluster/storageLocks.ts';
 import type { BlockDevice } from '../../contract/host-api/blockDevice.ts';
 import type { ForeignVm } from '../../contract/host-api/hostState.ts';
+import type { UpdaterId } from '../../contract/host-api/unattendedUpgrades.ts';
 import type { Denial } from '../../provision/denials.ts';
 
 /** CPU time of all cores since boot, in clock ticks. */
@@ -45,8 +46,18 @@ export interface ThinPool {
   free: number;
 }
 
+/** The programs that install updates without an admin. */
+export interface Updaters {
+  /** Those that may restart the engine or the host. Cheap to ask often. */
+  risky(): Promise<UpdaterId[]>;
+  /** Writes the files of their remedies. */
+  restrain(ids: readonly UpdaterId[]): Promise<void>;
+}
+
 /** The host as a machine, as its kernel reports it. */
 export interface Machine {
+  /** Undefined on embedded hosts, which have no such programs. */
+  readonly updaters?: Updaters;
   identity(): Promise<MachineIdentity>;
   cpu(): Promise<CpuTicks & { cores: number }>;
   /** Bytes. `free`: what a new VM could use without swapping. */

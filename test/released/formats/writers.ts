@@ -155,6 +155,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/adapters/linux/quorum-disk/diskFiles.ts': [4, 'diskOwner', 'diskHolder'],
     'src/host/adapters/linux/runner/fileLock.ts': [1, 'temporary'],
     'src/host/adapters/linux/runner/unnamedFile.ts': [2, 'temporary'],
+    'src/host/adapters/linux/unattended/linuxUpdaters.ts': [1, 'foreign'],
     'src/host/cluster/load/loadLog.ts': [3, 'load'],
     'src/host/actions/migration/automatic.ts': [1, 'temporary'],
     'src/host/cluster/notify/outbox.ts': [1, 'outbox'],

@@ -2,6 +2,7 @@ import { basename, dirname } from 'node:path/posix';
 import { beatFile } from '../../../../src/contract/cluster/heartbeats.ts';
 import { type Finding } from '../../../../src/contract/finding.ts';
 import type { HostConfig, Manifest } from '../../../../src/contract/host-api/manifest.ts';
+import { remedyFiles } from '../../../../src/contract/host-api/unattendedUpgrades.ts';
 import { documentsFolder, hostPaths } from '../../../../src/contract/hostPaths.ts';
 import { testCommand } from '../../ssh/command/files.ts';
 import { property } from '../cib/compare.ts';
@@ -254,8 +255,8 @@ const deleteSteps = (node: Node, files: readonly string[]): Step[] => [
     },
   }),
   commandStep(node, 'clean', 'files', 'Delete the files', {
-    argv: ['rm', '--force', '--', ...files],
-    done: absent(files),
+    argv: ['rm', '--force', '--', ...files, ...remedyFiles],
+    done: absent([...files, ...remedyFiles]),
   }),
 ];
 

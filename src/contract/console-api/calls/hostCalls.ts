@@ -30,6 +30,11 @@ export const hostCalls = {
   'hosts.glance': { input: hostId, output: z.object({ glance: hostGlanceSchema.nullable() }) },
   /** What dialogs offer instead of asking for it. */
   'hosts.places': { input: z.union([hostId, ofNode]), output: hostPlacesSchema },
+  /** Keeps these `updaters` of the host's section `system` from restarting the engine. */
+  'hosts.restrainUpdaters': {
+    input: hostId.extend({ updaters: z.array(z.string().max(100)).max(50) }),
+    output: nothing,
+  },
   'hosts.sync': { input: hostId, output: operationStarted },
   /** The host reports progress and result in its section `system`. */
   'hosts.selfTest': { input: hostId.extend({ action: z.enum(['start', 'cancel']) }), output: nothing },

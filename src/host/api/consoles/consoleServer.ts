@@ -74,6 +74,7 @@ import { giveMoveCommand } from '../../vmware/moves/commands.ts';
 import { decideCopy, previewCopyDecision } from '../copy-actions/decideCopy.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
 import { type Handler, logIfUnsent, registerCall } from '../register.ts';
+import { restrainUpdaters } from '../sections/unattendedUpgrades.ts';
 import { checkMembership, proveMembership } from './membership.ts';
 import type { SectionChange } from './monitor.ts';
 import { readOnlyHandler } from './readCalls.ts';
@@ -120,6 +121,8 @@ export function consoleHandlers(
     'ha.resume': (request, context) => resume(host, request, context).then(() => ({})),
     'site.stop': (request) => stopSite(host, request),
     'site.setUps': ({ seconds, by }) => done(setUps(host, seconds, by)),
+    'updaters.restrain': ({ updaters }) =>
+      done(restrainUpdaters(host, updaters).finally(() => sections.refresh('system'))),
     'fence.devices': () => host.engine.fenceDevices(),
     'manifest.verify': async () => verifyManifest(host.paths.manifest, await nodeNameOf(host)),
     'policy.set': async ({ policy, editedBy, changes }) => ({

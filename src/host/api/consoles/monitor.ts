@@ -172,6 +172,10 @@ export class HostMonitor {
     await Promise.all(refreshers.map((refresher) => refresher.stop()));
   }
 
+  refresh(section: SectionName): void {
+    this.#request(section);
+  }
+
   #request(...sections: SectionName[]): void {
     for (const section of sections) this.#refreshers[section].request();
   }

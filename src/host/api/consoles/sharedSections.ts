@@ -1,4 +1,4 @@
-import type { HostStatus } from '../../../contract/host-api/hostState.ts';
+import type { HostStatus, SectionName } from '../../../contract/host-api/hostState.ts';
 import type { Host } from '../../host.ts';
 import { type SectionReaders, sectionReaders } from '../sectionReaders.ts';
 import { readStatus } from '../status.ts';
@@ -32,6 +32,11 @@ export class SharedSections {
     const { monitor, started } = this.#following;
     await started;
     return monitor.status();
+  }
+
+  /** For a change that the monitor cannot notice by itself. */
+  refresh(section: SectionName): void {
+    this.#following?.monitor.refresh(section);
   }
 
   async leave(onChange: Follower): Promise<void> {

@@ -19,6 +19,7 @@ import { newerLateMoves } from '../../protection/sync/lateMoves.ts';
 import { systemDiskFinding, systemDiskTrouble } from '../../protection/sync/systemDisk.ts';
 import { findingOf } from '../../util/findingOf.ts';
 import { hostTimeZone } from '../../util/timeZone.ts';
+import { readUpdaters } from './unattendedUpgrades.ts';
 
 export async function readSystem(
   host: Host,
@@ -52,6 +53,8 @@ export async function readSystem(
     return undefined;
   });
   problems.push(...(await deliveryProblems(host, nodeName)));
+  const updaters = await readUpdaters(host, nodeName);
+  problems.push(...updaters.problems);
   const { selfTest, problems: failures } = await readSelfTest(host, nodeName);
   return {
     hostname: identity.hostname,
@@ -66,6 +69,7 @@ export async function readSystem(
     hypervisor: { kind: host.hypervisor.kind, reachable: version !== undefined, version },
     selfTest,
     foreignVms,
+    ...(updaters.risky.length === 0 ? {} : { updaters: updaters.risky }),
     problems: [...problems, ...failures],
   };
 }

@@ -22,6 +22,7 @@ import { EsxiRemedy } from '../vmware/hosts/EsxiRemedy.tsx';
 import { AcceptRisk } from './AcceptRisk.tsx';
 import { DownVms } from './DownVms.tsx';
 import { actionsOf, type ProblemAction } from './problemActions.ts';
+import { RestrainUpdaters } from './RestrainUpdaters.tsx';
 import { texts } from './texts.ts';
 
 const words = texts.actions;
@@ -86,6 +87,8 @@ function Action({ cluster, clusterId, action }: ActionProps) {
       return <a href={action.href}>{action.text}</a>;
     case 'self-test':
       return <TestAgain hostId={action.hostId} />;
+    case 'restrain-updaters':
+      return <RestrainUpdaters cluster={cluster} />;
     case 'copy':
       return <Command text={action.command} />;
     case 'test-fencing':

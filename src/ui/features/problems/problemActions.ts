@@ -14,6 +14,7 @@ export type ProblemAction =
   | { kind: 'test-watchdog'; host: string | undefined }
   | { kind: 'addHost' | 'addWitness' | 'changeWitness' | 'finishChange' }
   | { kind: 'resume-ha' }
+  | { kind: 'restrain-updaters' }
   | { kind: 'pause-ha'; text: string }
   | { kind: 'confirm-off'; host: string }
   | { kind: 'confirm-missing' }
@@ -88,6 +89,7 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
   if (id === 'fencing-never-tested') actions.push({ kind: 'test-fencing' });
   if (id === 'watchdog-not-tested' || id === 'watchdog-test-failed')
     actions.push({ kind: 'test-watchdog', host: name });
+  if (id === 'unattended-upgrades') actions.push({ kind: 'restrain-updaters' });
   if (id === 'change-unfinished') actions.push({ kind: 'finishChange' });
   if (id === 'watchdog-awaits-third') actions.push({ kind: 'addWitness' }, { kind: 'addHost' });
   if (id === 'witness-lost' && !cluster.viewFrom.embedded) actions.push({ kind: 'changeWitness' });

@@ -29,6 +29,15 @@ const actions = {
   resume: (vms: number) => (vms === 1 ? 'Resume' : `Resume ${count(vms, 'VM')}`),
 };
 
+const updaters = {
+  open: 'Leave these updates to Minime…',
+  title: 'Leave these updates to Minime?',
+  action: 'Write the files',
+  file: (path: string, hosts: string) => `New file ${path} on ${hosts}:`,
+  afterwards:
+    'From now on, install these updates with "Update all hosts". Minime deletes the files when a host leaves the cluster.',
+};
+
 const acknowledge = {
   open: 'Acknowledge…',
   openOf: (problem: string) => `Acknowledge: ${problem}`,
@@ -78,4 +87,4 @@ const down = {
   leaveOffMeaning: 'Minime stops trying to start what you leave off. You can start it yourself at any time.',
 };
 
-export const texts = { screen, actions, accept, acknowledge, acknowledged, down };
+export const texts = { updaters, screen, actions, accept, acknowledge, acknowledged, down };

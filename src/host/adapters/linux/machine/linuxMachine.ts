@@ -15,6 +15,7 @@ import { CachedValue } from '../../../util/cachedValue.ts';
 import { parseFstab, parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../../util/proc.ts';
 import { mountAt, mountsNow } from '../libvirt/definitions/realPath.ts';
 import { toolEnvironment } from '../runner/startTool.ts';
+import { LinuxUpdaters } from '../unattended/linuxUpdaters.ts';
 import { findForeignVms } from './foreignVms.ts';
 import { isLocked, withLockedFile } from './imageLocks.ts';
 import { lacksRules } from './lacksRules.ts';
@@ -66,6 +67,7 @@ interface Address {
 const bootedFile = '/run/minime/booted';
 
 export class LinuxMachine implements Machine {
+  readonly updaters: LinuxUpdaters;
   readonly #runner: Runner;
   readonly #bootedFile: string;
   /** The agent asks for its identity every second. */
@@ -75,6 +77,7 @@ export class LinuxMachine implements Machine {
 
   constructor(runner: Runner, bootedPath: string = bootedFile) {
     this.#runner = runner;
+    this.updaters = new LinuxUpdaters(runner);
     this.#bootedFile = bootedPath;
     this.#addresses = new CachedValue(() => this.#readAddresses(), {
       maximumAgeMs: networkValidMs,
