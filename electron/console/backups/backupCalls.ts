@@ -96,7 +96,7 @@ export function createBackupCalls({ sessions, editor }: { sessions: Sessions; ed
     'backups.keep': ({ clusterId, node, ...point }) =>
       askMember(sessions, clusterId, node, 'backup.keep', point),
     'backups.delete': ({ clusterId, node, ...point }) =>
-      askMember(sessions, clusterId, node, 'backup.delete', point),
+      askMember(sessions, clusterId, node, 'backup.delete', { ...point, by: editor }),
   };
 }
 

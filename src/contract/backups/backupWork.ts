@@ -376,7 +376,8 @@ export const backupWork = {
     result: probeReportSchema,
   },
   keep: { params: ofPoint.extend({ keep: z.boolean() }), result: nothing },
-  delete: { params: ofPoint, result: nothing },
+  /** `name`: of the VM, if one of its points tells it. */
+  delete: { params: ofPoint, result: z.object({ name: z.string().optional() }) },
 } as const;
 
 export type BackupWorkName = keyof typeof backupWork;

@@ -366,7 +366,7 @@ export const hostCalls = {
   'backup.pools': { params: empty, result: volumePoolsSchema },
   'backup.previewImport': backupWork['preview-import'],
   'backup.keep': backupWork.keep,
-  'backup.delete': backupWork.delete,
+  'backup.delete': { params: backupWork.delete.params.extend({ by }), result: empty },
   /** Stops the moves that this host carries out. A VM that is being migrated stays here. */
   'moves.cancel': { params: empty, result: empty },
   /** Returns once the self-test runs; see `selfTest` in the section `system`. Rejects with `busy` while real VMs need the host. */

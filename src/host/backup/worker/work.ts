@@ -47,7 +47,7 @@ import { signingKeys } from '../targets/repository/key.ts';
 import { readBoot, readScreen } from '../targets/repository/points/bootNotes.ts';
 import { isDeleted, type Point, restorable, storedDisk } from '../targets/repository/points/points.ts';
 import { foreignVms, trustAll } from '../targets/repository/points/trust.ts';
-import { deletePoint, endUsesOf, keep } from '../targets/repository/prune.ts';
+import { deletePoint, endUsesOf, keep, vmNameOf } from '../targets/repository/prune.ts';
 import type { PointUse, Repository } from '../targets/repository/repository.ts';
 import { usesIn, writable } from '../targets/repository/repository.ts';
 import { timeZonesOf } from '../targets/repository/retention.ts';
@@ -336,7 +336,7 @@ export function workers(platform: Platform): Workers {
         if (!signal.aborted) throw error;
         if (!(await isDeleted(repository, at))) throw mergeWaits(point);
       }
-      return {};
+      return { name: vmNameOf(points) };
     },
   };
 }

@@ -30,6 +30,7 @@ import {
   repositoryCommand,
   toNumber,
 } from './context.ts';
+import { notingDeletions } from './deletions.ts';
 import { type FindOptions, findPoint, findPoints } from './findPoints.ts';
 import { tellDownload } from './restoreSource.ts';
 
@@ -168,11 +169,14 @@ export function addPointCommands(backup: Command, context: BackupContext): void 
           prune(points, retention, now, {
             merger: mergerOf(host, there, { signal, onProgress: mergeLines(context, flags) }),
           });
-        old.push(
-          ...(yes === true
-            ? await withExplainedErrors(there, () => untilStopped(pruning))
-            : await disposable(points, retention, now, { merges: there.merging !== undefined })),
-        );
+        const unwanted = await disposable(points, retention, now, { merges: there.merging !== undefined });
+        const doomed = unwanted.map(({ manifest: { vm: of, name } }) => ({
+          uuid: of.uuid,
+          name,
+          vm: of.name,
+        }));
+        const work = () => withExplainedErrors(there, () => untilStopped(pruning));
+        old.push(...(yes === true ? await notingDeletions(host, repository, there, doomed, work) : unwanted));
       }
       const names = old.map(({ manifest }) => ({ vm: manifest.vm, name: manifest.name }));
       const heading = yes === true ? 'Deleted:' : 'Would be deleted (do it with --yes):';

@@ -8,7 +8,7 @@ import { missing } from '../../../backup/targets/findPoints.ts';
 import { openRepository } from '../../../backup/targets/openRepository.ts';
 import { signingKeys } from '../../../backup/targets/repository/key.ts';
 import { unfinishedOf } from '../../../backup/targets/repository/points/points.ts';
-import { deletePoint } from '../../../backup/targets/repository/prune.ts';
+import { deletePoint, vmNameOf } from '../../../backup/targets/repository/prune.ts';
 import { notInVault } from '../../../backup/targets/repository/repository.ts';
 import { survey } from '../../../backup/targets/repository/survey.ts';
 import { withExplainedErrors } from '../../../backup/targets/repository/trouble.ts';
@@ -22,6 +22,7 @@ import {
   mergeLines,
   repositoryCommand,
 } from './context.ts';
+import { notingDeletions } from './deletions.ts';
 import { type FindOptions, findVm } from './findPoints.ts';
 
 interface RepositoryFlags extends FindOptions {
@@ -83,7 +84,9 @@ export function addRepositoryCommands(backup: Command, context: BackupContext): 
             { uuid, name },
             mergerOf(platform.host, repository, { signal, onProgress }),
           );
-        await withExplainedErrors(repository, () => untilStopped(deleting));
+        const work = () => withExplainedErrors(repository, () => untilStopped(deleting));
+        const doomed = [{ uuid, name, vm: vmNameOf(points) ?? uuid }];
+        await notingDeletions(platform.host, flags.repository, repository, doomed, work);
       }
       const deleted = flags.yes === true;
       const moment = new Date(timeOf(name)).toISOString();

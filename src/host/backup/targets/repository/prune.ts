@@ -162,6 +162,10 @@ export async function deletePoint(
   if (!merged.includes(name)) throw cannotMerge(name, heirs);
 }
 
+/** The latest name that these points have of their VM. */
+export const vmNameOf = ({ good, bad, leaving = [] }: Points): string | undefined =>
+  (good.at(-1) ?? leaving.at(-1))?.manifest.vm.name ?? bad.findLast(({ vmName }) => vmName)?.vmName;
+
 /** Removes what a backup that is not finished has stored. */
 export async function deleteSlices(repository: Repository, points: Points): Promise<void> {
   for (const slice of unfinishedOf(points).map(placeOfPoint).reverse()) {
