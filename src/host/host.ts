@@ -3,6 +3,7 @@ import { MinimeError } from '../contract/errors.ts';
 import type { HostConfig } from '../contract/host-api/manifest.ts';
 import type { BackupHooks } from './ports/backupHooks.ts';
 import type { BackupWork } from './ports/backupWork.ts';
+import type { ChangeLog } from './ports/changeLog.ts';
 import type { Clock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
 import type { Heartbeats } from './ports/heartbeats.ts';
@@ -99,6 +100,8 @@ export interface Host {
   packages?(): Promise<Packages>;
   /** Undefined on embedded hosts, which have only files. */
   volumes?: Volumes;
+  /** Undefined on embedded hosts, which have only one log and only root. */
+  changeLog?: ChangeLog;
   config(): Promise<HostConfig | undefined>;
   clusterKey(): Promise<Buffer>;
   /**

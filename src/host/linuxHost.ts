@@ -11,6 +11,7 @@ import { configAtStart, readClusterKey, readHostConfig } from './adapters/linux/
 import { LibvirtHypervisor, type LibvirtOptions } from './adapters/linux/libvirt/libvirtHypervisor.ts';
 import { linuxVolumes } from './adapters/linux/libvirt/storage/linuxVolumes.ts';
 import { agentBySocket } from './adapters/linux/machine/agentSocket.ts';
+import { journalChangeLog } from './adapters/linux/machine/changeLog.ts';
 import { LinuxMachine } from './adapters/linux/machine/linuxMachine.ts';
 import { linuxMessenger } from './adapters/linux/machine/linuxMessenger.ts';
 import { PacemakerEngine } from './adapters/linux/pacemaker/pacemakerEngine.ts';
@@ -101,6 +102,7 @@ export function linuxHost(
     bitmaps: async () =>
       (await import('./backup/sources/libvirt/linuxBitmaps.ts')).linuxBitmaps(host, runner),
     logins: async () => (await import('./backup/targets/remote/ordinaryLogins.ts')).ordinaryLogins(runner),
+    changeLog: journalChangeLog(runner),
     volumes: linuxVolumes(runner),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),

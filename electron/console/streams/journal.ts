@@ -47,10 +47,12 @@ export const latestJournalArguments = (lines: number): string[] => [
 ];
 
 /**
- * Calls from other hosts, and disks of restore points for VMs. Selected by identifier, because the first
- * unit's sshd also logs every connection, and the second one has many instances.
+ * Calls from other hosts, disks of restore points for VMs, and what admins have changed. Selected by identifier,
+ * because the first unit's sshd also logs every connection, the second one has many instances, and the third is none.
  */
-const byIdentifier = ['minime-dispatch', 'minime-restore-points'].map((name) => `SYSLOG_IDENTIFIER=${name}`);
+const byIdentifier = ['minime-dispatch', 'minime-restore-points', 'minime-changes'].map(
+  (name) => `SYSLOG_IDENTIFIER=${name}`,
+);
 
 /**
  * `+` separates alternatives. Within an alternative, values of the same field are combined with OR, different

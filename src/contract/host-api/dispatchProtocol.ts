@@ -18,6 +18,7 @@ import { replicasSectionSchema } from '../vm/replicas.ts';
 import { startOutcomeSchema } from '../vm/startOutcome.ts';
 import { startStateSchema } from '../vm/startStates.ts';
 import { vmUuidSchema } from '../vm/vm.ts';
+import { adminCallSchema } from './adminCall.ts';
 import { hostDisksSchema } from './blockDevice.ts';
 import { hostStatusSchema } from './hostState.ts';
 import { vmAbilitiesSchema } from './selfTest.ts';
@@ -44,6 +45,8 @@ export const dispatchCalls = {
     params: z.object({ protocol: z.number().int() }),
     result: z.object({ host: z.string(), withoutAgent: z.boolean().optional() }),
   },
+  /** Answers a call of the console for an admin who runs a command on the calling host. Absent up to 0.4.1. */
+  'admin.call': { params: adminCallSchema, result: z.object({ result: z.unknown() }) },
   survey: { params: nothing, result: hostSurveySchema },
   /** What this host knows of another one, which may have failed. Rejects while Corosync does not run here. */
   'host.fate': { params: z.object({ host: z.string() }), result: hostFateSchema },

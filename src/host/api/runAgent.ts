@@ -1,5 +1,5 @@
 import { aborted, pause } from '../../util/time.ts';
-import { carryOut, listen } from '../adapters/linux/machine/agentSocket.ts';
+import { carryOut, listen, loginOfRelay } from '../adapters/linux/machine/agentSocket.ts';
 import { Agent } from '../agent/agent.ts';
 import { holdOwnHomeIfAlone } from '../agent/heldHomes.ts';
 import { allSent } from '../cluster/notify/send.ts';
@@ -57,9 +57,8 @@ export async function runAgent(
       if (home !== undefined) return mount(home);
       // Consoles see the last known state, but the current one decides what they may do.
       const isReadOnly = asked === 'serve --read-only';
-      return isReadOnly || asked === 'serve'
-        ? (socket) => serve(host, socket, socket, { sections, isReadOnly })
-        : undefined;
+      const login = loginOfRelay(isReadOnly ? 'serve' : asked);
+      return login && ((socket) => serve(host, socket, socket, { sections, isReadOnly, login }));
     },
   });
   await agent.begin();

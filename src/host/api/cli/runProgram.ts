@@ -7,6 +7,7 @@ import type { Host } from '../../host.ts';
 import { pluginCodes } from '../monitoring/pluginCodes.ts';
 import type { Terminal } from './context.ts';
 import { exitCodeOf, exitCodes, reasonOf } from './exitCodes.ts';
+import { logCommand } from './logCommand.ts';
 
 /** `vmcl`, still without commands. */
 export const emptyProgram = ({ version }: Host, { output, error }: Terminal): Command =>
@@ -58,6 +59,7 @@ export async function runProgram(
   for (const stream of new Set([terminal.output, terminal.error])) outliveReader(stream);
   const withAllBelow = (command: Command): Command[] => [command, ...command.commands.flatMap(withAllBelow)];
   for (const command of withAllBelow(program)) command.exitOverride();
+  program.hook('preAction', (_program, command) => logCommand(host, command));
   const began = performance.now();
   try {
     await program.parseAsync(argv, { from: 'user' });

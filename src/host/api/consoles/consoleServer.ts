@@ -1,7 +1,8 @@
 import type { Readable } from 'node:stream';
 import { createMessageConnection, StreamMessageReader } from 'vscode-jsonrpc/node';
-import type { z } from 'zod';
 import { MinimeError } from '../../../contract/errors.ts';
+import type { Login } from '../../../contract/host-api/adminCall.ts';
+import { hostCallEffects } from '../../../contract/host-api/callEffects.ts';
 import {
   HOST_PROTOCOL,
   type HostCallName,
@@ -38,6 +39,7 @@ import {
   makeBackupDisk,
   removeBackupDisk,
 } from '../../backup/schedule/clusterDisks.ts';
+import { noteDeletedPoints } from '../../backup/schedule/deletedPoints.ts';
 import { askForBackup, mustBeTaken } from '../../backup/schedule/requests.ts';
 import { setBackupSettings } from '../../backup/schedule/settings.ts';
 import { forgetVault, setUpVault, spareDisks } from '../../backup/schedule/vaultSetUp.ts';
@@ -73,6 +75,7 @@ import {
 import { giveMoveCommand } from '../../vmware/moves/commands.ts';
 import { decideCopy, previewCopyDecision } from '../copy-actions/decideCopy.ts';
 import { decideVmAnywhere } from '../decideVm.ts';
+import { loginHere } from '../logChange.ts';
 import { type Handler, logIfUnsent, registerCall } from '../register.ts';
 import { restrainUpdaters } from '../sections/unattendedUpgrades.ts';
 import { checkMembership, proveMembership } from './membership.ts';
@@ -89,6 +92,8 @@ interface ServeOptions {
   sections?: SharedSections;
   /** True for an account that must not change anything. It is not trusted like root either. */
   isReadOnly?: boolean;
+  /** Whose SSH connection it is. By default, that of this process. */
+  login?: Login;
 }
 
 /** What answers each call of one console. `push` gets the changes that it subscribes to. */
@@ -201,7 +206,11 @@ export function consoleHandlers(
     'backup.pools': async () => ({ pools: await devicePools(host) }),
     'backup.previewImport': (params, { signal }) => host.backupWork.do('preview-import', params, { signal }),
     'backup.keep': (params, { signal }) => host.backupWork.do('keep', params, { signal }),
-    'backup.delete': (params, { signal }) => host.backupWork.do('delete', params, { signal }),
+    'backup.delete': async ({ by, ...params }, { signal }) => {
+      const { name = params.vm } = await host.backupWork.do('delete', params, { signal });
+      await noteDeletedPoints(host, params.folder, [{ vm: name, point: params.point }], by);
+      return {};
+    },
     'moves.cancel': () => done(host.agent.cancelMoves()),
     'update.preview': cannotUpdate,
     'update.begin': cannotUpdate,
@@ -230,7 +239,7 @@ export async function serve(
   host: Host,
   input: Readable,
   output: NodeJS.WritableStream,
-  { sections = new SharedSections(host), isReadOnly = false }: ServeOptions = {},
+  { sections = new SharedSections(host), isReadOnly = false, login }: ServeOptions = {},
 ): Promise<void> {
   const connection = isReadOnly
     ? boundedConnection(input, output, {
@@ -243,11 +252,20 @@ export async function serve(
     if (open) logIfUnsent(host, connection.sendNotification('section', change));
   };
   const handlers = consoleHandlers(host, sections, push);
+  const caller = login ?? (() => loginHere(host));
   for (const name of Object.keys(handlers) as HostCallName[]) {
     // Each handler takes the parameters that the schema of its own call produces.
     const handler = handlers[name] as Handler<unknown, unknown>;
     const allowed = isReadOnly ? readOnlyHandler(host, name, handler) : handler;
-    registerCall(connection, host, name, hostCalls[name].params as z.ZodType, allowed);
+    // A read-only account changes nothing, and must not be able to flood the log.
+    const effect = isReadOnly ? 'reads' : hostCallEffects[name];
+    registerCall(connection, host, {
+      name,
+      schema: hostCalls[name].params,
+      effect,
+      handler: allowed,
+      caller,
+    });
   }
   const closed = new Promise<void>((resolve) => connection.onClose(resolve)).then(() => {
     open = false;

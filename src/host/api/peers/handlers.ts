@@ -60,10 +60,15 @@ import { endSurvival } from '../../store/survivor.ts';
 import { stateOfOrphan } from '../../vmware/acceptLoss.ts';
 import { answerKeeperState } from '../../vmware/keeperState.ts';
 import { receiveVmLists } from '../../wanted/vmLists.ts';
+import { answerCommand } from '../consoles/answerCommand.ts';
 import { statusForPeer } from '../healthStatus.ts';
+import type { CallContext } from '../register.ts';
 
 type Handlers = {
-  [K in DispatchCallName]: (params: DispatchCallParams<K>) => Promise<DispatchCallResult<K>>;
+  [K in DispatchCallName]: (
+    params: DispatchCallParams<K>,
+    context?: CallContext,
+  ) => Promise<DispatchCallResult<K>>;
 };
 
 /**
@@ -78,6 +83,9 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
       if (Math.abs(protocol - DISPATCH_PROTOCOL) > 1) throw otherProtocol(protocol);
       return { host: await nodeNameOf(host), withoutAgent };
     },
+    'admin.call': async ({ call, params, login }, context) => ({
+      result: await answerCommand(host, { ...login, peer: asker }, call, params, context),
+    }),
     survey: async () => {
       const [own, replicas] = await Promise.all([surveyHost(host), judgeReplicas(host)]);
       return replicas.length === 0 ? own : { ...own, replicas };

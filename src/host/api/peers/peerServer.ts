@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 import type { MessageConnection } from 'vscode-jsonrpc/node';
-import type { z } from 'zod';
+import { dispatchCallEffects } from '../../../contract/host-api/callEffects.ts';
 import {
   DISPATCH_PREAMBLE,
   type DispatchCallName,
@@ -8,13 +8,8 @@ import {
 } from '../../../contract/host-api/dispatchProtocol.ts';
 import type { Host } from '../../host.ts';
 import { boundedConnection } from '../../util/boundedConnection.ts';
-import { registerCall } from '../register.ts';
+import { type Call, registerCall } from '../register.ts';
 import { dispatchHandlers } from './handlers.ts';
-
-/** Calls that change what runs or is kept here. The log shows which host made them. */
-const noted: ReadonlySet<DispatchCallName> = new Set([
-  ...(['vm.start', 'vm.expect', 'vm.moveTo', 'vm.forget', 'vm.decide'] as const),
-]);
 
 /**
  * Serves another host, `peer`, on a pair of streams until the input ends, then waits for unfinished calls:
@@ -53,20 +48,16 @@ function registerAll(
   handlers: ReturnType<typeof dispatchHandlers>,
 ): void {
   for (const name of Object.keys(handlers) as DispatchCallName[]) {
-    // Each handler takes the parameters that the schema of its own call produces.
-    const handler = handlers[name] as (params: unknown) => Promise<unknown>;
-    registerCall(connection, host, name, dispatchCalls[name].params as z.ZodType, async (params) => {
-      if (noted.has(name)) {
-        const { uuid, home } = params as { uuid?: string; home?: string };
-        host.log.info({ peer, call: name, uuid, home }, 'answering another host');
-      }
-      const answer = handler(params);
+    const handler: Call['handler'] = async (params, context) => {
+      const answer = handlers[name](params, context);
       underWay.add(answer);
       try {
         return await answer;
       } finally {
         underWay.delete(answer);
       }
-    });
+    };
+    const [schema, effect] = [dispatchCalls[name].params, dispatchCallEffects[name]];
+    registerCall(connection, host, { name, schema, effect, handler, caller: { peer } });
   }
 }

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { createConnection, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MinimeError } from '../../../../contract/errors.ts';
+import type { Login } from '../../../../contract/host-api/adminCall.ts';
 import type { Host } from '../../../host.ts';
 
 /** In a folder that only root can write to. */
@@ -47,6 +48,15 @@ export async function carryOut(agent: AgentCommands, command: string): Promise<v
       message: `The agent does not know the order ${command}.`,
     });
   await agent[method](rest.join(' '));
+}
+
+/**
+ * Whose console the relay has connected. Undefined if `asked` is no request to serve one. The relay of an earlier
+ * release names no account.
+ */
+export function loginOfRelay(asked: string): Login | undefined {
+  const found = /^serve(?: --account (\S{1,100})(?: --from (\S{1,100}))?)?$/.exec(asked);
+  return found === null ? undefined : { account: found[1] ?? 'unknown', from: found[2] };
 }
 
 export interface AgentHandlers {
