@@ -38,6 +38,7 @@ export const limits = {
   media: count(32, 'Media that a restore point keeps. More are left out, and named.'),
   pointsAtOnce: count(16, 'Restore points of a VM that are read at the same time. The others wait.'),
   backupSettingsInput: bytes(4 * MiB, 'The input of `vmcl backup settings --set`. More is refused.'),
+  policyInput: bytes(4 * MiB, 'The input of `vmcl policy set`. More is refused.'),
   backupHooks: count(32, 'Files in the folder of backup hooks. With more, none is run, which is a warning.'),
   backupHook: bytes(4 * MiB, 'A backup hook. A larger one is not run: call it from a script.'),
   backupHookOutput: bytes(4 * KiB, 'What is kept of the output of a backup hook, counted from its end.'),

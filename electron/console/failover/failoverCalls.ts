@@ -1,7 +1,7 @@
 import { mayGoOnAlone } from '../../../src/contract/cluster/lastVote.ts';
 import type { Policy } from '../../../src/contract/cluster/policy.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
-import { policyProblems } from '../../../src/planner/rules/policyProblems.ts';
+import { requireConsistent } from '../../../src/planner/rules/policyProblems.ts';
 import {
   ask,
   askMember,
@@ -110,19 +110,6 @@ function waitingForWord(members: readonly MemberSession[], target: string): Memb
       return view !== undefined && mayGoOnAlone(view);
     })
     .sort((a, b) => confirmed(b) - confirmed(a))[0];
-}
-
-/** Throws `invalid-input` with all contradictions in `cause`. */
-function requireConsistent(policy: Policy, nameOf: (uuid: string) => string): void {
-  const problems = policyProblems(policy, nameOf);
-  const [first] = problems;
-  if (first === undefined) return;
-  throw new MinimeError({
-    kind: 'invalid-input',
-    message: 'The policy contradicts itself, so it was not applied.',
-    cause: problems.map(({ title }) => title).join(' '),
-    remedy: first.remedy,
-  });
 }
 
 /** Throws `conflict` if there is any sign that the host is alive, because its VMs would then run twice. */

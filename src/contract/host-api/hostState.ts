@@ -310,7 +310,20 @@ export const failoverSectionSchema = z.object({
    * quorum disk. Absent while that disk is not mounted here.
    */
   movedAway: z
-    .array(z.object({ uuid: z.string(), name: z.string(), to: z.string(), at: epochMs }))
+    .array(
+      z.object({
+        /** Identifies the VM. */
+        uuid: z.string(),
+        /** Name of the VM. */
+        name: z.string(),
+        /** The host that has it now. */
+        to: z.string(),
+        /** When it was moved. */
+        at: epochMs,
+        /** Set if an admin has migrated it there. */
+        chosen: z.literal(true).optional(),
+      }),
+    )
     .optional(),
   /** The moves of VMs that this host carries out (maintenance, failback), or the last ones that ended. */
   moves: z

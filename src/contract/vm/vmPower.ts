@@ -73,6 +73,8 @@ export function isDone(action: PowerAction, { state, pause }: PowerState): boole
 export const vmResultSchema = z.object({
   uuid: z.string(),
   problem: errorInfoSchema.optional(),
+  /** Set if the VM was in that state already. Absent up to 0.4.1. */
+  wasDone: z.literal(true).optional(),
   /** Set if the VM was started or stopped, but a failover would not know that. */
   unsaved: errorInfoSchema.optional(),
 });

@@ -42,6 +42,9 @@ const vmclCommands = [
   'note',
   'confirm-off',
   'fence',
+  'maintenance',
+  'vm',
+  'policy',
 ];
 
 /** The programs of an embedded host. For all others, an error names the missing program. */

@@ -75,7 +75,8 @@ export async function actOnVmware(
         const vm = vmIn(state, { uuid, vmx }, name);
         await actions[action](reached, vm, state.freeLicence);
         done.push(vm.name);
-        return { uuid };
+        const wasDone = action === 'start' ? vm.power === 'on' : stops && vm.power === 'off';
+        return wasDone ? { uuid, wasDone } : { uuid };
       } catch (error) {
         return { uuid, problem: toErrorInfo(error, { host: name }) };
       }

@@ -1,4 +1,5 @@
 import type { Policy } from '../../contract/cluster/policy.ts';
+import { MinimeError } from '../../contract/errors.ts';
 import type { Finding } from '../../contract/finding.ts';
 import type { FindingId } from '../../contract/findingIds.ts';
 
@@ -13,6 +14,19 @@ export function policyProblems(policy: Policy, nameOf: (uuid: string) => string)
     ...groupsTooSmall(policy),
     ...contradictions(policy, nameOf),
   ];
+}
+
+/** Throws `invalid-input` for a policy with contradictions, which neither a console nor a command may apply. */
+export function requireConsistent(policy: Policy, nameOf: (uuid: string) => string): void {
+  const problems = policyProblems(policy, nameOf);
+  const [first] = problems;
+  if (first === undefined) return;
+  throw new MinimeError({
+    kind: 'invalid-input',
+    message: 'The policy contradicts itself, so it was not applied.',
+    cause: problems.map(({ title }) => title).join(' '),
+    remedy: first.remedy,
+  });
 }
 
 function warning(id: FindingId, subject: string, title: string, cause: string, remedy: string): Finding {

@@ -1,5 +1,6 @@
 import type { Mutation } from '../mutation.ts';
 import { allIsWell } from './allIsWell.ts';
+import { commands } from './commands.ts';
 import { esxiFailover } from './esxiFailover.ts';
 import { formatting } from './formatting.ts';
 import { homeState } from './homeState.ts';
@@ -33,6 +34,7 @@ const changes: Mutation[] = [
   ...replicaStates,
   ...esxiFailover,
   ...starts,
+  ...commands,
   ...pointDeletions,
   ...vaultData,
   ...vmDeletions,

@@ -16,18 +16,19 @@ const moveToTimeoutMs = 45_000;
 export async function beginMaintenance(host: Host, by?: string): Promise<void> {
   const self = await nodeNameOf(host);
   if (!(await hasFlag(host, 'maintenance-unshared'))) await clearFlag(host, 'maintenance-to-share');
-  await enterMaintenance(host, self);
+  const isNew = await enterMaintenance(host, self);
   if (!(await host.engine.state()).quorate) {
     await setFlag(host, 'maintenance-unshared');
     await setFlag(host, 'maintenance-to-share');
   }
-  await noteEvent(host, {
-    kind: 'maintenance-begun',
-    severity: 'info',
-    host: self,
-    text: `${self} entered maintenance.`,
-    by,
-  });
+  if (isNew)
+    await noteEvent(host, {
+      kind: 'maintenance-begun',
+      severity: 'info',
+      host: self,
+      text: `${self} entered maintenance.`,
+      by,
+    });
   await addRequest(host, { kind: 'evacuate', reason: 'maintenance' });
   await host.agent.startMoves();
 }

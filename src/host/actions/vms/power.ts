@@ -63,6 +63,7 @@ export async function powerVms(
   return uuids.map((uuid) => {
     const problem = problems.get(uuid);
     if (problem !== undefined) return { uuid, problem };
+    if (!due.some((vm) => vm.uuid === uuid)) return { uuid, wasDone: true };
     return unsaved !== undefined && done.some((vm) => vm.uuid === uuid) ? { uuid, unsaved } : { uuid };
   });
 }

@@ -26,6 +26,7 @@ import { dispatch } from '../peers/peerServer.ts';
 import { runAgent } from '../runAgent.ts';
 import { sectionReaders } from '../sectionReaders.ts';
 import { readStatus } from '../status.ts';
+import { adminHere } from './admin.ts';
 import type { Terminal } from './context.ts';
 import { addCopiesCommands } from './copies.ts';
 import { exitCodes } from './exitCodes.ts';
@@ -35,6 +36,9 @@ import { addPauseCommands, addSiteCommands } from './pause.ts';
 import { addRemovalSteps } from './removalSteps.ts';
 import { addReplicaCommands } from './replicas.ts';
 import { emptyProgram } from './runProgram.ts';
+import { addMaintenanceCommands } from './scripts/maintenance.ts';
+import { addPolicyCommands } from './scripts/policy.ts';
+import { addVmCommands } from './scripts/vms.ts';
 import { statusText } from './statusText.ts';
 import { untilStopped } from './untilStopped.ts';
 import { addVmwareCommands } from './vmware.ts';
@@ -174,7 +178,7 @@ export function vmclProgram(
       'start a VM (name or uuid) that is down, even if hosts may have failed because of it; on any host',
     )
     .action(async (vm: string) => {
-      await decideVmAnywhere(host, vm, 'try-again');
+      await decideVmAnywhere(host, vm, 'try-again', await adminHere(host));
       finish(exitCodes.done);
     });
 
@@ -182,7 +186,7 @@ export function vmclProgram(
     .command('leave-off <vm>')
     .description('stop trying to start a VM (name or uuid) that is down; on any host')
     .action(async (vm: string) => {
-      await decideVmAnywhere(host, vm, 'leave-off');
+      await decideVmAnywhere(host, vm, 'leave-off', await adminHere(host));
       finish(exitCodes.done);
     });
 
@@ -224,6 +228,9 @@ export function vmclProgram(
 
   addRemovalSteps(program, host, finish, print);
 
+  addMaintenanceCommands(program, { host, terminal, finish });
+  addVmCommands(program, { host, terminal, finish });
+  addPolicyCommands(program, { host, terminal, finish });
   addFencing(program, host, finish, terminal);
   addPauseCommands(program, { host, terminal, finish });
   addSiteCommands(program, { host, terminal, finish });

@@ -37,6 +37,8 @@ const ofClusters = [
   'autostart',
   'disk',
   'fence',
+  'maintenance',
+  'migrate',
   'test-watchdog',
   'confirm-off',
   'disks',

@@ -61,7 +61,10 @@ async function readMovedAway(
     const found = await withTimeout(readMoved(disk), answerMs, { clock: host.clock });
     if (found.state === 'good') {
       const own = ownOnly(found.value);
-      return { vms: own.map(({ uuid, name, to, at }) => ({ uuid, name, to, at })), problems: [] };
+      return {
+        vms: own.map(({ uuid, name, to, at, chosen }) => ({ uuid, name, to, at, ...(chosen && { chosen }) })),
+        problems: [],
+      };
     }
     if (found.state === 'missing') return { vms: [], problems: [] };
     return {

@@ -35,10 +35,10 @@ export async function readMaintenance(host: Host): Promise<PolicySection['mainte
   );
 }
 
-/** Excludes a host from planning. Does nothing if it is in maintenance already. */
-export async function enterMaintenance(host: Host, name: string): Promise<void> {
+/** Excludes a host from planning. Does nothing, and returns false, if it is in maintenance already. */
+export async function enterMaintenance(host: Host, name: string): Promise<boolean> {
   const text = JSON.stringify({ since: host.clock.now() });
-  await host.engine.createDocument(hostDocuments.maintenance(name), text);
+  return await host.engine.createDocument(hostDocuments.maintenance(name), text);
 }
 
 export async function leaveMaintenance(host: Host, name: string): Promise<void> {
