@@ -7,7 +7,7 @@ import type { Host } from '../../host.ts';
  */
 const ourResource = /^(quorum-disk|vmcl-agent)-(.+)$/;
 
-/** Returns the home whose quorum disk this Pacemaker resource belongs to, or undefined for any other resource. */
+/** The home whose quorum disk this Pacemaker resource belongs to, or undefined for any other resource. */
 export const homeOfResource = (resource: string): string | undefined => ourResource.exec(resource)?.[2];
 
 /**
