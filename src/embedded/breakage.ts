@@ -1,9 +1,11 @@
 import { join } from 'node:path';
+import type { PackageFault, UpdateOffer } from '../contract/console-api/embedded.ts';
 import { MinimeError } from '../contract/errors.ts';
 import { deleteAllBackups } from './backup/embeddedVault.ts';
 import type { EmbeddedCluster } from './embeddedCluster.ts';
 import type { Boot } from './world/boot.ts';
 import type { StartFault } from './world/embeddedHost.ts';
+import { publish, setFault } from './world/hostPackages.ts';
 import { type DiskFault, isShared, quorumDiskBytes, type SharedDisk } from './world/sharedStorage.ts';
 
 export function partition(cluster: EmbeddedCluster, hosts: readonly string[]): void {
@@ -25,6 +27,20 @@ export function mendLink(cluster: EmbeddedCluster, link: number, host: string): 
 export function healNetwork(cluster: EmbeddedCluster): void {
   cluster.network.mend();
   cluster.engine.networkChanged();
+}
+
+/** The mirror publishes updates. A host learns of them when it fetches its lists. */
+export function offerUpdates(cluster: EmbeddedCluster, offer: UpdateOffer): void {
+  for (const { packages } of cluster.hosts.values()) publish(packages, offer);
+}
+
+export function setPackageFault(
+  cluster: EmbeddedCluster,
+  host: string,
+  fault: PackageFault,
+  isThere: boolean,
+): void {
+  setFault(cluster.host(host).packages, fault, isThere);
 }
 
 export function setStartFault(

@@ -34,6 +34,7 @@ export interface ClusterParts {
   startEngine(boot: Boot, parts: 'membership' | 'all'): void;
   stopEngine(boot: Boot, parts: 'pacemaker' | 'all'): Promise<void>;
   shutDown(name: string): Promise<void>;
+  reboot(name: string): Promise<void>;
   host(name: string): EmbeddedHost;
   configOf(host: string): HostConfig;
   clusterKeyOf(host: string): Buffer;

@@ -238,6 +238,12 @@ export class EmbeddedCluster {
     this.#die(name, 'is off');
   }
 
+  async reboot(name: string): Promise<void> {
+    if ((await this.#stop(name, 'begins to reboot')) === undefined) return;
+    this.#die(name, 'is down for its reboot');
+    this.powerOn(name);
+  }
+
   /** Like `systemctl soft-reboot`: everything restarts except the kernel. */
   async softReboot(name: string): Promise<void> {
     const boot = await this.#stop(name, 'begins a soft reboot');

@@ -15,6 +15,7 @@ import { EmbeddedClusterEngine } from './ports/embeddedClusterEngine.ts';
 import { EmbeddedHypervisor } from './ports/embeddedHypervisor.ts';
 import { EmbeddedMachine } from './ports/embeddedMachine.ts';
 import { embeddedMessenger } from './ports/embeddedMessenger.ts';
+import { EmbeddedPackages } from './ports/embeddedPackages.ts';
 import { EmbeddedPeers } from './ports/embeddedPeers.ts';
 import { EmbeddedQuorumDisks, embeddedMounts } from './ports/embeddedQuorumDisks.ts';
 import { migrate } from './ports/migration.ts';
@@ -153,6 +154,7 @@ export function hostProgram(
       isConnected: () =>
         cluster.network.keepsGateway.has(boot.host) || cluster.network.connected(boot.host, 'the gateway'),
     }),
+    packages: () => life.receive(Promise.resolve(portIn(life, new EmbeddedPackages(cluster, boot)))),
     config: () => life.receive(Promise.resolve(configNow())),
     clusterKey: () => life.receive(Promise.resolve(cluster.clusterKeyOf(boot.host))),
     agent: {

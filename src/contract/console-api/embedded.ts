@@ -10,6 +10,21 @@ const vm = z.string().min(1);
 /** Heartbeat links count from 0. */
 const link = z.number().int().min(0).max(1);
 
+/** What the mirror of the embedded hosts can publish. A kernel needs a reboot. */
+const updateOffers = ['with-kernel', 'without-kernel', 'broken-qemu', 'mended-qemu'] as const;
+export type UpdateOffer = (typeof updateOffers)[number];
+
+/** What an update can meet on a host. `question`: dpkg asks one. `never-returns`: the host stays off after its reboot. */
+export const packageFaults = [
+  'mirror-fails',
+  'lock-held',
+  'question',
+  'boot-full',
+  'no-reboot',
+  'never-returns',
+] as const;
+export type PackageFault = (typeof packageFaults)[number];
+
 /**
  * What can be done to the embedded cluster. Hosts are identified by name, VMs by UUID. Every fault can be
  * undone; see `EmbeddedFault`.
@@ -51,6 +66,9 @@ export const embeddedActionSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('vm-disk'), vm, becomes: z.enum(['there', 'deleted']) }),
   /** Root on this host deletes the disks of all VMs and all backups that he can. Only the disks can be brought back. */
   z.object({ kind: z.literal('intruder'), host }),
+  /** Publishes updates for all hosts of this host's cluster. */
+  z.object({ kind: z.literal('offer-updates'), host, offer: z.enum(updateOffers) }),
+  z.object({ kind: z.literal('package-fault'), host, fault: z.enum(packageFaults), isThere: z.boolean() }),
   /** Whether fencing this host succeeds. */
   z.object({ kind: z.literal('fencing'), host, works: z.boolean() }),
   z.object({ kind: z.literal('hypervisor'), host, answers: z.boolean() }),

@@ -21,6 +21,7 @@ import type { Boot } from '../world/boot.ts';
 import { type Domain, domainOf, embeddedPlatform, machineTypes, withoutAlias } from '../world/domains.ts';
 import type { EmbeddedHost } from '../world/embeddedHost.ts';
 import type { Guests } from '../world/guests.ts';
+import { qemuProblem } from '../world/hostPackages.ts';
 import { cpuTime, type Power } from '../world/power.ts';
 import { EmbeddedSnapshots } from './embeddedSnapshots.ts';
 import { bridgeProblem, EmbeddedTrials } from './embeddedTrials.ts';
@@ -180,7 +181,8 @@ export class EmbeddedHypervisor implements Hypervisor {
   async start(uuid: string, signal?: AbortSignal): Promise<void> {
     const domain = this.#domain(uuid);
     const { spec, name } = domain;
-    const missing = bridgeProblem(this.#options.host, domain) ?? lostPoint(this.#options.guests, domain);
+    const { host, guests } = this.#options;
+    const missing = qemuProblem(host.packages) ?? bridgeProblem(host, domain) ?? lostPoint(guests, domain);
     if (missing !== undefined) throw this.#failed(missing);
     const disk = spec.disks[0]?.source;
     if (disk?.kind !== 'file') throw this.#failed(`${name} has no disk.`);

@@ -11,6 +11,7 @@ import { sleepOn, type WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';
 import { type Domain, domainOf, embeddedPlatform } from '../world/domains.ts';
 import type { EmbeddedHost } from '../world/embeddedHost.ts';
+import { qemuPackage, qemuProblem } from '../world/hostPackages.ts';
 
 export interface EmbeddedTrialsOptions {
   clock: WorldClock;
@@ -36,7 +37,11 @@ function startProblem(host: EmbeddedHost, domain: Domain): string | undefined {
   if ([...host.domains.values()].some(({ name, uuid }) => name === domain.name && uuid !== domain.uuid))
     return `another VM is called ${domain.name} there`;
   const isBroken = host.startFaults.get(domain.name)?.kind === 'fails';
-  return bridgeProblem(host, domain) ?? (isBroken ? `${domain.name} cannot be started here.` : undefined);
+  return (
+    qemuProblem(host.packages) ??
+    bridgeProblem(host, domain) ??
+    (isBroken ? `${domain.name} cannot be started here.` : undefined)
+  );
 }
 
 /**
@@ -66,9 +71,8 @@ export class EmbeddedTrials implements VmTrials {
     return { obstacles: problem === undefined ? [] : [obstacleOf(problem)], leftOut: [] };
   }
 
-  /** Embedded hosts have no packages. */
   async surroundings(): Promise<string> {
-    return '';
+    return `${this.#options.host.packages.installed[qemuPackage] ?? ''}`;
   }
 
   /** Trials leave nothing behind. */

@@ -10,6 +10,7 @@ import { overlayBitmap } from '../world/bitmaps.ts';
 import type { Boot, Instance } from '../world/boot.ts';
 import { type Guest } from '../world/boot.ts';
 import { type Domain, domainOf } from '../world/domains.ts';
+import { qemuProblem } from '../world/hostPackages.ts';
 import { lostPoint } from './pull.ts';
 
 const steps = 4;
@@ -30,6 +31,8 @@ export async function migrate(
   const migration = new Migration(cluster, source, uuid, target, options.overlays?.mark);
   const { vm, domain, to } = migration.parts();
   vm.migrations++;
+  const broken = qemuProblem(cluster.host(target).packages);
+  if (broken !== undefined) throw migration.failed(broken);
   if (!(await isExpected(cluster, to, source.host, uuid)))
     throw migration.failed(`${target} does not expect it`);
   to.arriving.set(uuid, domain);

@@ -8,8 +8,10 @@ import {
   healNetwork,
   intrude,
   mendLink,
+  offerUpdates,
   partition,
   setDiskFault,
+  setPackageFault,
   setStartFault,
   setVmStorage,
   shutDownVm,
@@ -86,6 +88,10 @@ export async function act(rigs: readonly Rig[], action: EmbeddedAction): Promise
     }
     case 'intruder':
       return await intrude(withHost(rigs, action.host), action.host);
+    case 'offer-updates':
+      return offerUpdates(withHost(rigs, action.host), action.offer);
+    case 'package-fault':
+      return setPackageFault(withHost(rigs, action.host), action.host, action.fault, action.isThere);
     case 'fencing':
       withHost(rigs, action.host).host(action.host).fencing = action.works ? 'works' : 'fails';
       return;

@@ -3,11 +3,13 @@ import type { EmbeddedCluster } from '../embeddedCluster.ts';
 import type { EmbeddedHost } from '../world/embeddedHost.ts';
 import { quorumDiskBytes } from '../world/sharedStorage.ts';
 import { esxiFaults } from './esxiFaults.ts';
+import { faultsOfPackages } from './packageFaults.ts';
 
 /** The faults currently injected into a cluster, each with the action that repairs it. */
 export function faultsOf(cluster: EmbeddedCluster, tampered: readonly string[]): EmbeddedFault[] {
   return [
     ...[...cluster.hosts.values()].flatMap((host) => hostFaults(host)),
+    ...faultsOfPackages(cluster),
     ...networkFaults(cluster),
     ...diskFaults(cluster),
     ...storageFaults(cluster),

@@ -5,7 +5,13 @@ import { readPolicy, setPolicy } from '../../host/cluster/policy/policy.ts';
 import type { Host } from '../../host/host.ts';
 import { sync } from '../../host/protection/sync/sync.ts';
 import { changeReplicaSettings } from '../../host/replicas/changeSettings.ts';
-import { type ChangedDefinition, changeDefinition, overwrite, tamperedText } from '../breakage.ts';
+import {
+  type ChangedDefinition,
+  changeDefinition,
+  offerUpdates,
+  overwrite,
+  tamperedText,
+} from '../breakage.ts';
 import { uuidOf } from '../description.ts';
 import { EmbeddedCluster } from '../embeddedCluster.ts';
 import { enrolEsxi } from '../enrolEsxi.ts';
@@ -82,7 +88,9 @@ export class Rig {
   async start(): Promise<void> {
     const { cluster } = this;
     const kept = await this.#saved.read();
-    if (kept !== undefined) restoreWorld(cluster, kept);
+    // A new site has something to install, so that an admin can try the update at once.
+    if (kept === undefined) offerUpdates(cluster, 'with-kernel');
+    else restoreWorld(cluster, kept);
     await cluster.prepare();
     const systems = await this.#savedBare.read();
     if (systems !== undefined) cluster.bare?.restore(systems);

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
 import { domainOf } from '../world/domains.ts';
+import { hostPackagesSchema } from '../world/hostPackages.ts';
 
 const startFaultSchema = z.object({
   kind: z.enum(['fails', 'hangs', 'hangs-undying']),
@@ -16,6 +17,7 @@ export const worldStateSchema = z.object({
     z.object({
       on: z.boolean(),
       boots: z.number().int(),
+      packages: hostPackagesSchema.optional(),
       fencing: z.enum(['works', 'fails']),
       hypervisorAnswers: z.boolean(),
       hasBridge: z.boolean(),
@@ -50,6 +52,7 @@ export function captureWorld(cluster: EmbeddedCluster, begun: boolean): WorldSta
         {
           on: host.plugged && host.boot !== undefined,
           boots: host.boots,
+          packages: structuredClone(host.packages),
           fencing: host.fencing,
           hypervisorAnswers: host.hypervisorAnswers,
           hasBridge: host.hasBridge,
@@ -86,6 +89,7 @@ export function restoreWorld(cluster: EmbeddedCluster, state: WorldState): void 
     const host = cluster.hosts.get(name);
     if (host === undefined) continue;
     host.boots = kept.boots;
+    host.packages = kept.packages ?? host.packages;
     host.fencing = kept.fencing;
     host.hypervisorAnswers = kept.hypervisorAnswers;
     host.hasBridge = kept.hasBridge;

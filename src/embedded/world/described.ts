@@ -3,6 +3,7 @@ import { WallClock } from '../time/wallClock.ts';
 import type { Guest } from './boot.ts';
 import { type Domain, domainOf, xmlOf } from './domains.ts';
 import type { EmbeddedHost } from './embeddedHost.ts';
+import { freshPackages } from './hostPackages.ts';
 import { MovingLoad } from './load.ts';
 import { localFolder, sharedFolder } from './sharedStorage.ts';
 
@@ -20,6 +21,7 @@ export function describedHost(
     domains: new Map(),
     boot: undefined,
     boots: 0,
+    packages: freshPackages(),
     fencing: 'works',
     plugged: true,
     wallClock: new WallClock(),

@@ -3,6 +3,7 @@ import type { WallClock } from '../time/wallClock.ts';
 import type { Boot } from './boot.ts';
 import type { DataDisk } from './dataDisk.ts';
 import type { Domain } from './domains.ts';
+import type { HostPackages } from './hostPackages.ts';
 import type { MovingLoad } from './load.ts';
 
 /** What happens when a VM is started on a host with this fault. */
@@ -31,6 +32,7 @@ export interface EmbeddedHost {
   keptSnapshots: Map<string, { since: number; snapshots: readonly Snapshot[] }>;
   boot: Boot | undefined;
   boots: number;
+  packages: HostPackages;
   wallClock: WallClock;
   /** Result of fencing this host. */
   fencing: 'works' | 'fails';
