@@ -103,6 +103,10 @@ export function linuxHost(
       (await import('./backup/sources/libvirt/linuxBitmaps.ts')).linuxBitmaps(host, runner),
     logins: async () => (await import('./backup/targets/remote/ordinaryLogins.ts')).ordinaryLogins(runner),
     changeLog: journalChangeLog(runner),
+    packages: async () => {
+      const { findManager, linuxPackages } = await import('./adapters/linux/packages/linuxPackages.ts');
+      return linuxPackages(await findManager(runner), { runner, machine, folder: join(runFolder, 'update') });
+    },
     volumes: linuxVolumes(runner),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),

@@ -196,6 +196,8 @@ export const notificationKinds = [
   'witness-lost',
   /** The witness votes again. */
   'witness-back',
+  /** An update of all hosts has stopped at a failure. */
+  'update-stopped',
   /** An admin chose "Send test". */
   'test',
 ] as const;

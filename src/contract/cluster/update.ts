@@ -84,7 +84,7 @@ export const updateSteps = {
 } as const;
 export type UpdateStep = keyof typeof updateSteps;
 
-const updatedHostSchema = z.object({
+export const updatedHostSchema = z.object({
   /** Name of the host in the cluster. */
   host: z.string(),
   /** What it does now. In a run that has stopped or was closed, the step that it did not finish. */
@@ -99,6 +99,14 @@ const updatedHostSchema = z.object({
   hasRebooted: z.literal(true).optional(),
   /** Names of the VMs that were shut down for its turn, and have not been started again. */
   stoppedVms: z.array(z.string()).optional(),
+  /** UUIDs of the VMs that ran there when its turn began. Absent once it has ended. */
+  ranHere: z.array(z.string()).optional(),
+  /** Set while the run keeps it out of service. */
+  isOut: z.literal(true).optional(),
+  /** Set if an earlier attempt may have installed something. */
+  isRepeated: z.literal(true).optional(),
+  /** The boot in which it has begun to install, or which its reboot must end. */
+  bootId: z.string().max(200).optional(),
 });
 
 /** Output of `vmcl update status --json`. */

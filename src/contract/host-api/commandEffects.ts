@@ -20,7 +20,7 @@ const reading = [
   ...['vmware status', 'vmware key', 'vmware rehearse', 'vmware vmx'],
   ...['backup browse', 'backup disks', 'backup files', 'backup hooks list', 'backup list', 'backup ssh-key'],
   ...['backup status', 'backup tasks', 'backup vault list', 'backup vault policy', 'backup vault sheet'],
-  'backup vault watch',
+  ...['backup vault watch', 'update preview', 'update status'],
 ];
 
 /** Services run these, and keep a log of their own. */
@@ -48,5 +48,6 @@ export const changesOnlyWith: Readonly<Record<string, string>> = {
   'backup vault remove': 'yes',
   'copies choose': 'yes',
   'copies remove': 'yes',
+  'update begin': 'yes',
   'vmware probe': 'again',
 };

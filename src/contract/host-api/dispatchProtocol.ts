@@ -9,6 +9,12 @@ import { failoverRecordSchema } from '../cluster/failover.ts';
 import { beatSchema } from '../cluster/heartbeats.ts';
 import { pauseReportSchema, pauseSteps, pauseWishSchema, siteStopRequestSchema } from '../cluster/pause.ts';
 import { stopTimesSchema } from '../cluster/stopTimes.ts';
+import {
+  hostUpdatePreviewSchema,
+  updatedHostSchema,
+  updateRunSchema,
+  updateWishSchema,
+} from '../cluster/update.ts';
 import { nodeNameSchema } from '../deployment/deployment.ts';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
@@ -357,6 +363,23 @@ export const dispatchCalls = {
   'site.stop': { params: siteStopRequestSchema, result: nothing },
   /** How long VMs took to shut down on the calling host. The newest time of each VM counts. */
   'stopTimes.note': { params: stopTimesSchema.pick({ vms: true }), result: nothing },
+  /** What an update of all hosts would do to this one. `refresh`: it first fetches its package lists. */
+  'update.preview': {
+    params: updateWishSchema.extend({ refresh: z.boolean() }),
+    result: hostUpdatePreviewSchema,
+  },
+  /** The last update, for a host whose engine is down. Rejects unless this host is a member with quorum. */
+  'update.run': { params: nothing, result: z.object({ run: updateRunSchema.nullable() }) },
+  /** Writes the entry of the calling host into that run, if it has the turn. A `failure` stops the run. */
+  'update.note': {
+    params: z.object({
+      id: z.uuid(),
+      attempt: z.number().int(),
+      entry: updatedHostSchema,
+      failure: errorInfoSchema.optional(),
+    }),
+    result: z.object({ run: updateRunSchema.nullable() }),
+  },
   'replica.list': { params: nothing, result: replicasSectionSchema },
   /** Prepares the replica of this `pass` for a live migration from the calling host. Returns when the VM runs here, or rejects. */
   'replica.receive': { params: uuid.extend({ pass: z.uuid(), resumes: z.boolean() }), result: nothing },

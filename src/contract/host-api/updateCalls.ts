@@ -19,7 +19,7 @@ export const updateCalls = {
    * obstacle or would stop a VM that is not in `mayStop`.
    */
   'update.begin': { params: updateOrderSchema, result: withRun },
-  /** Tries the step at which the run has stopped again. Does nothing to a run that is running or done. */
+  /** Goes on with a run that has stopped. Does nothing to a run that is running or done. */
   'update.continue': { params: aboutRun, result: withRun },
   /**
    * Closes a run that has stopped, and leaves the hosts as they are. In one that is running, a host that has begun

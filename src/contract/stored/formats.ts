@@ -103,6 +103,7 @@ export const storedFormats = {
   siteStopOrder: 'cib/site-stop-*',
   sentSummary: 'cib/summary-*',
   unsentRunRecords: 'cib/unsent-run-records-*',
+  update: 'cib/update-*',
   ups: 'cib/ups-*',
   vaultSettings: 'cib/vaults-*',
   vmwareSettings: 'cib/vmware-*',
@@ -155,6 +156,8 @@ export const disposableFiles = [
   'state/{cluster.xml,first-cib.xml,loaded.cil}',
   // It is empty, and only tells systemd of the pause in `pause.json`.
   'state/engine-held',
+  // It lasts for one host's turn in an update, which can do without it.
+  'state/update-turn.json',
   // Hosts with backup hooks enter anew what they use.
   'cib/backup-users-*',
   'quorum/*/{monitor,tmp/*,**.new}',

@@ -2,6 +2,7 @@ import type { ErrorInfo } from '../../contract/errors.ts';
 import { shareMaintenance } from '../actions/migration/calls.ts';
 import { followOutOfPause } from '../actions/pause/leftBehind.ts';
 import type { SelfTestSchedule } from '../actions/self-test/schedule.ts';
+import { UpdateWatch } from '../actions/update/updateWatch.ts';
 import { deliverWaiting } from '../cluster/notify/deliver.ts';
 import { forgetStarted } from '../cluster/run-files/failedStarts.ts';
 import type { Host } from '../host.ts';
@@ -74,6 +75,7 @@ export function beginWatches(
   const members = new MembersWatch(cachedHost);
   const locks = new LockTest({ ...host, hypervisor: cachedHost.hypervisor });
   const reports = new RoutineReports(host, self);
+  const updates = new UpdateWatch(host, cachedHost, self);
   const lookAfter = async (): Promise<void> => {
     if (await unattended.look()) startOwnVms();
     await shareMaintenance(host).catch((error: unknown) =>
@@ -119,6 +121,8 @@ export function beginWatches(
       ),
     ),
     every(10_000, 'send the notifications that wait', () => deliverWaiting(host)),
+    updates,
+    every(10_000, 'look after the update of all hosts', () => updates.look()),
     every(60_000, 'try the locks of the shared storage', tryLocks, 15_000),
     every(120_000, 'send the ping or the summary of backups', () => reports.look()),
     every(untriedLookMs, 'check that other hosts have tried its VMs', () => reportUntriedVms(host, self)),

@@ -18,8 +18,11 @@ export type Installation =
 
 /** The package manager of the host. Each error has a cause and a remedy. */
 export interface Packages {
-  /** Fetches the package lists. Rejects if a mirror fails, and with `busy` if another program holds the lock. */
-  refresh(): Promise<void>;
+  /**
+   * Fetches the package lists, and with `download` the updates too. Rejects if a mirror fails, and with `busy` if
+   * another program holds the lock.
+   */
+  refresh(options?: { download?: boolean }): Promise<void>;
   /** Goes by the lists that were fetched last. Changes nothing. */
   pending(): Promise<PendingUpdates>;
   /**
@@ -31,3 +34,11 @@ export interface Packages {
   /** Begins a clean reboot, and does not wait for it. Only a new boot ID proves that it has happened. */
   reboot(): Promise<void>;
 }
+
+/** True if these updates write to `/boot`, and take effect only at a boot. */
+export const bringsKernel = (updates: readonly PackageUpdate[]): boolean =>
+  updates.some(({ name }) =>
+    /^(linux-image-|kernel(-(core|default|rt|uek)(-core|-base)?)?$|(intel|amd64)-microcode$|microcode_ctl$|ucode-)/.test(
+      name,
+    ),
+  );

@@ -41,6 +41,7 @@ import { addPolicyCommands } from './scripts/policy.ts';
 import { addVmCommands } from './scripts/vms.ts';
 import { statusText } from './statusText.ts';
 import { untilStopped } from './untilStopped.ts';
+import { addUpdateCommands } from './update.ts';
 import { addVmwareCommands } from './vmware.ts';
 
 export interface ProgramOptions {
@@ -234,6 +235,7 @@ export function vmclProgram(
   addFencing(program, host, finish, terminal);
   addPauseCommands(program, { host, terminal, finish });
   addSiteCommands(program, { host, terminal, finish });
+  addUpdateCommands(program, { host, terminal, finish });
   addCopiesCommands(program, { host, terminal, finish });
   addReplicaCommands(program, { host, terminal, finish });
   addVmwareCommands(program, { host, terminal, finish });

@@ -1,6 +1,5 @@
 import type { Readable } from 'node:stream';
 import { createMessageConnection, StreamMessageReader } from 'vscode-jsonrpc/node';
-import { MinimeError } from '../../../contract/errors.ts';
 import type { Login } from '../../../contract/host-api/adminCall.ts';
 import { hostCallEffects } from '../../../contract/host-api/callEffects.ts';
 import {
@@ -22,6 +21,8 @@ import { pause } from '../../actions/pause/pause.ts';
 import { resume } from '../../actions/pause/resume.ts';
 import { startSelfTest } from '../../actions/self-test/calls.ts';
 import { stopSite } from '../../actions/shutdown/stopSite.ts';
+import { beginUpdate, cancelUpdate, continueUpdate } from '../../actions/update/calls.ts';
+import { previewUpdate } from '../../actions/update/preview.ts';
 import { changeSnapshot } from '../../actions/vms/changeSnapshot.ts';
 import { migrateVm } from '../../actions/vms/migrate.ts';
 import { powerVms } from '../../actions/vms/power.ts';
@@ -212,10 +213,10 @@ export function consoleHandlers(
       return {};
     },
     'moves.cancel': () => done(host.agent.cancelMoves()),
-    'update.preview': cannotUpdate,
-    'update.begin': cannotUpdate,
-    'update.continue': cannotUpdate,
-    'update.cancel': cannotUpdate,
+    'update.preview': (wish) => previewUpdate(host, wish),
+    'update.begin': async (order) => ({ run: await beginUpdate(host, order) }),
+    'update.continue': async (about) => ({ run: await continueUpdate(host, about) }),
+    'update.cancel': async (about) => ({ run: await cancelUpdate(host, about) }),
     'vmware.key': async () => ({ line: await vmwareKey(host) }),
     'vmware.add': (params) => done(addVmwareHost(host, params)),
     'vmware.remove': (params) => done(removeVmwareHost(host, params)),
@@ -277,8 +278,5 @@ export async function serve(
   await sections.leave(push);
   connection.dispose();
 }
-
-const cannotUpdate = (): Promise<never> =>
-  Promise.reject(new MinimeError({ kind: 'unsupported', message: 'This host cannot update its packages.' }));
 
 const done = (work: Promise<void>): Promise<Record<string, never>> => work.then(() => ({}));

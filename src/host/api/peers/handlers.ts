@@ -21,6 +21,8 @@ import { pauseReport } from '../../actions/pause/report.ts';
 import { beginPause, takeStep } from '../../actions/pause/steps.ts';
 import { expectTestVm, isTestVmLeaving, testsOf } from '../../actions/self-test/calls.ts';
 import { joinSiteStop } from '../../actions/shutdown/stopSite.ts';
+import { currentRun, takeNote } from '../../actions/update/calls.ts';
+import { previewHost } from '../../actions/update/preview.ts';
 import { listDisks } from '../../backup/targets/cluster-disk/prepareDisk.ts';
 import { manifestFormat } from '../../backup/targets/repository/points/manifest.ts';
 import { sendingLock } from '../../backup/targets/vault/otherHosts.ts';
@@ -193,6 +195,9 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'pause.step': ({ step }) => takeStep(host, step).then(() => ({})),
     'site.stop': (request) => joinSiteStop(host, request).then(() => ({})),
     'stopTimes.note': ({ vms }) => keepVmStops(host, vms).then(() => ({})),
+    'update.preview': (wish) => previewHost(host, wish),
+    'update.run': async () => ({ run: await currentRun(host) }),
+    'update.note': async (note) => ({ run: await takeNote(host, asker, note) }),
     'replica.list': () => readReplicasSection(host),
     'replica.receive': (vm) => receiveWithReplica(host, asker, vm).then(() => ({})),
     'replica.handOver': (asked) => handOver(host, asked),

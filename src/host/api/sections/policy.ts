@@ -3,6 +3,7 @@ import type { Finding } from '../../../contract/finding.ts';
 import type { PolicySection } from '../../../contract/host-api/hostState.ts';
 import { noVmware } from '../../../contract/vmware/vmwareSettings.ts';
 import { policyProblems } from '../../../planner/rules/policyProblems.ts';
+import { readUpdate } from '../../actions/update/record.ts';
 import { agentProblems } from '../../agent/health/agentProblems.ts';
 import { viewNotifications } from '../../cluster/notify/settings.ts';
 import { acknowledgedProblems, readAcknowledged } from '../../cluster/policy/acknowledged.ts';
@@ -35,6 +36,7 @@ export async function readPolicySection(
       viewNotifications(host),
       readAcknowledged(host),
     ]);
+  const { update, problems: ofUpdate } = await readUpdate(host);
   return {
     policy: found?.policy ?? null,
     maintenance,
@@ -46,10 +48,12 @@ export async function readPolicySection(
     // The Overview then asks for the time again. The policy must still be shown.
     ups: await upsSetting.read(host.engine).catch(() => undefined),
     stopTimes: await readStopTimes(host),
+    update,
     problems: [
       // Not while it only restarts: a console would show that for minutes.
       ...((await isAgentDown(host, false)) ? await agentProblems(host, 1000) : []),
       ...problems,
+      ...ofUpdate,
       ...notifications.problems,
       ...(await acknowledgedProblems(host)),
       ...(found === null ? [] : policyProblems(found.policy, nameOf)),

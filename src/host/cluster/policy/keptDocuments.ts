@@ -8,7 +8,7 @@ import { rm } from '../../util/files.ts';
 /* Jobs, priorities and notifications follow a host that grows into a cluster, and the last host of one that shrinks. */
 
 /** These are about hosts, fencing and failovers of one cluster. */
-const staysBehind = /^(disk|alarm|drill|maintenance|fence|question|failover)-/;
+const staysBehind = /^(disk|alarm|drill|maintenance|fence|question|failover|update)-/;
 
 /**
  * Gives the cluster what this host kept while it was alone. If cut short, the next call does the rest. Never rejects.

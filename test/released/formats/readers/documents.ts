@@ -1,5 +1,6 @@
 import { hostSurveySchema } from '../../../../src/contract/host-api/survey.ts';
 import { orderSchema } from '../../../../src/host/actions/shutdown/orderThroughEngine.ts';
+import { updateRecord } from '../../../../src/host/actions/update/record.ts';
 import { readBackupSettings } from '../../../../src/host/backup/schedule/settings.ts';
 import { readVaultSettings } from '../../../../src/host/backup/targets/vault/settings.ts';
 import { drillOf } from '../../../../src/host/cluster/history/drillMark.ts';
@@ -66,6 +67,7 @@ export const documentReaders = {
     await readChannels(aloneIn(sample)),
     await decrypted(sample.host, sample.text),
   ],
+  update: shared(updateRecord),
   ups: shared(upsSetting),
   policy: whole((sample) => readPolicy(aloneIn(sample))),
   question: whole(({ names, json }) =>

@@ -1,0 +1,26 @@
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { Host } from '../../host.ts';
+import { writeAtomically } from '../../util/atomicFile.ts';
+import { mkdir, rm } from '../../util/files.ts';
+import { readJsonIfExists } from '../../util/filesIfThere.ts';
+
+/** A host has this file during its turn. It then asks the others for the run while its own engine is down. */
+const memorySchema = z.object({
+  run: z.string(),
+  /** The fingerprints of the definitions that passed their trial here before the installation. */
+  passed: z.array(z.string()),
+});
+type Memory = z.infer<typeof memorySchema>;
+
+const pathOf = (host: Host): string => join(host.paths.state, 'update-turn.json');
+
+export const recall = (host: Host): Promise<Memory | undefined> =>
+  readJsonIfExists(pathOf(host), memorySchema);
+
+export async function remember(host: Host, memory: Memory): Promise<void> {
+  await mkdir(host.paths.state, { recursive: true, mode: 0o755 });
+  await writeAtomically(pathOf(host), JSON.stringify(memory));
+}
+
+export const forget = (host: Host): Promise<void> => rm(pathOf(host), { force: true });

@@ -1,0 +1,70 @@
+import { isOpenRun, turnOf, type UpdatedHost, type UpdateRun } from '../../../contract/cluster/update.ts';
+import type { ErrorInfo } from '../../../contract/errors.ts';
+import type { DispatchCallParams } from '../../../contract/host-api/dispatchProtocol.ts';
+
+/* These functions make every change of a run. They are pure, and return their argument if nothing changes. */
+
+export type Note = DispatchCallParams<'update.note'>;
+
+/** True while the host has installed nothing, so that it can simply return to service. */
+export const isUntouched = ({ step }: UpdatedHost): boolean =>
+  step === 'waiting' || step === 'checking' || step === 'emptying';
+
+const withEntry = (run: UpdateRun, entry: UpdatedHost): UpdateRun => ({
+  ...run,
+  hosts: run.hosts.map((each) => (each.host === entry.host ? entry : each)),
+});
+
+export const stopped = (run: UpdateRun, failure: ErrorInfo, now: number): UpdateRun =>
+  run.state === 'running' ? { ...run, state: 'stopped', failure, endedAt: now } : run;
+
+/**
+ * Takes the note of the host that has the turn. Once the run has stopped, that host may still say that it has returned
+ * to service, but it gets no further step.
+ */
+export function noted(run: UpdateRun, { id, attempt, entry, failure }: Note, now: number): UpdateRun {
+  const turn = turnOf(run);
+  if (id !== run.id || attempt !== run.attempt || turn?.host !== entry.host) return run;
+  if (run.state !== 'running') return entry.step === turn.step ? withEntry(run, entry) : run;
+  const next = withEntry(run, entry);
+  if (failure !== undefined) return stopped(next, failure, now);
+  const following = turnOf(next);
+  if (following === undefined) return { ...next, state: 'done', isCancelled: undefined, endedAt: now };
+  return run.isCancelled === true && following.host !== entry.host ? closed(next, now) : next;
+}
+
+/**
+ * | it has stopped at | it continues at | because |
+ * |---|---|---|
+ * | `checking`, `emptying` | `checking` | VMs and free memory have changed since |
+ * | `installing`, `proving` | `installing` | a mended package may be on offer, and the next host would get what is |
+ * | any other step | that step | |
+ */
+export function continued(run: UpdateRun, now: number): UpdateRun {
+  const turn = turnOf(run);
+  if (run.state !== 'stopped' || turn === undefined) return run;
+  const installsAgain = turn.step === 'installing' || turn.step === 'proving';
+  const entry: UpdatedHost = {
+    ...turn,
+    ...(isUntouched(turn) && { step: 'checking' }),
+    ...(installsAgain && { step: 'installing', bootId: undefined, isRepeated: true }),
+    since: now,
+    detail: undefined,
+  };
+  const cleared = { failure: undefined, endedAt: undefined, isCancelled: undefined };
+  return { ...withEntry(run, entry), ...cleared, state: 'running', attempt: run.attempt + 1 };
+}
+
+const closed = (run: UpdateRun, now: number): UpdateRun => ({
+  ...run,
+  state: 'closed',
+  isCancelled: undefined,
+  endedAt: now,
+});
+
+export function cancelled(run: UpdateRun, now: number): UpdateRun {
+  if (!isOpenRun(run)) return run;
+  const turn = turnOf(run);
+  if (run.state === 'stopped' || turn === undefined || isUntouched(turn)) return closed(run, now);
+  return run.isCancelled === true ? run : { ...run, isCancelled: true };
+}
