@@ -22,6 +22,7 @@ export const lengthyTests: readonly string[] = [
   'src/ui/features/backups/points/PointsPanel.test.tsx',
   'src/ui/features/overview/overview.test.tsx',
   'src/ui/features/priorities/PrioritiesScreen.test.tsx',
+  'test/health/deadGuests.test.ts',
   'test/health/everyError.test.ts',
   'test/health/site.test.ts',
   'test/released/offered.test.ts',

@@ -42,6 +42,8 @@ export const findingSchema = z.object({
     .optional(),
   /** VMs whose own disks have failed. The admin can start each from its replica, or from another state. */
   stranded: z.array(z.object({ uuid: z.string(), name: z.string() })).optional(),
+  /** Running VMs whose network has no uplink on `host`. The admin can migrate them. */
+  cutOff: z.array(z.object({ uuid: z.string(), name: z.string() })).optional(),
   /** A copy of a VM that is not the VM, or not the only one. The admin can choose or remove it. */
   copy: namedCopySchema.optional(),
 });

@@ -102,6 +102,7 @@ export type FindingId =
   | 'witness-delay' | 'witness-not-cleaned' | 'witness-version'
   | 'change-unfinished' | 'host-taken-as-off' | 'watchdog-awaits-third'
   | 'replica-untidy' | 'vm-bitmap-in-the-way' | 'vm-disk-failed'
+  | 'guest-hung' | 'uplink-no-carrier' | 'vmware-vm-hung'
   | 'replica-at-risk' | 'replica-unused' | 'vm-replica-copying' | 'vm-replica-missing' | 'vm-replica-old'
   | 'vm-cpu-differs' | 'vm-crashed' | 'vm-disk-local' | 'vm-disk-unknown' | 'vm-ends-again' | 'vm-file-local'
   | 'vm-host-device' | 'vm-host-thing' | 'vm-lock-never-ends' | 'vm-machine-missing' | 'vm-medium-local'

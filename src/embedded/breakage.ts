@@ -3,7 +3,7 @@ import type { PackageFault, UpdateOffer } from '../contract/console-api/embedded
 import { MinimeError } from '../contract/errors.ts';
 import { deleteAllBackups } from './backup/embeddedVault.ts';
 import type { EmbeddedCluster } from './embeddedCluster.ts';
-import type { Boot } from './world/boot.ts';
+import type { Boot, Instance } from './world/boot.ts';
 import type { StartFault } from './world/embeddedHost.ts';
 import { publish, setFault } from './world/hostPackages.ts';
 import { type DiskFault, isShared, quorumDiskBytes, type SharedDisk } from './world/sharedStorage.ts';
@@ -110,6 +110,26 @@ export function shutDownVm(cluster: EmbeddedCluster, vm: string): void {
 export function crashVm(cluster: EmbeddedCluster, vm: string): void {
   const { holder, uuid } = cluster.guests.named(vm);
   if (holder !== undefined) cluster.powerOf(holder.boot).crash(uuid);
+}
+
+/** Silences the guest of a running VM, or with undefined lets it continue. */
+export function silenceGuest(
+  cluster: EmbeddedCluster,
+  vm: string,
+  why: NonNullable<Instance['silent']>['why'] | undefined,
+): void {
+  const { holder } = cluster.guests.named(vm);
+  if (holder?.state !== 'running') return;
+  holder.silent = why && { why, since: holder.silent?.since ?? cluster.options.clock.elapsed() };
+  cluster.tell(holder.boot.host, `the guest of ${vm} ${why === undefined ? 'continues' : 'falls silent'}`);
+  cluster.options.onChange?.();
+}
+
+/** The watchdog of a running VM resets its guest, in the same process. */
+export function resetGuest(cluster: EmbeddedCluster, vm: string): void {
+  silenceGuest(cluster, vm, undefined);
+  for (const listener of [...(cluster.guests.named(vm).holder?.boot.hypervisorListeners ?? [])])
+    listener({ kind: 'changed', guest: { vm, what: 'watchdog-reset' } });
 }
 
 /** An admin starts the VM with the hypervisor's own tool. */

@@ -12,6 +12,7 @@ import { embeddedBackupWork } from './backup/embeddedBackupWork.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import type { DiskPatience } from './files/diskPatience.ts';
 import { EmbeddedClusterEngine } from './ports/embeddedClusterEngine.ts';
+import { embeddedGuests, embeddedUplinks } from './ports/embeddedGuests.ts';
 import { EmbeddedHypervisor } from './ports/embeddedHypervisor.ts';
 import { EmbeddedMachine } from './ports/embeddedMachine.ts';
 import { embeddedMessenger } from './ports/embeddedMessenger.ts';
@@ -146,6 +147,8 @@ export function hostProgram(
         (mail) => cluster.options.onMail?.({ ...mail, host: boot.host }),
       ),
     ),
+    guests: portIn(life, embeddedGuests(cluster, boot)),
+    uplinks: portIn(life, embeddedUplinks(embedded)),
     backupWork: portIn(life, embeddedBackupWork(cluster, boot, life)),
     // ESXi hosts and the gateway are on the side of a partition that was not split off.
     vmware: cluster.esxi.portFor({

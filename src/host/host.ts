@@ -6,6 +6,7 @@ import type { BackupWork } from './ports/backupWork.ts';
 import type { ChangeLog } from './ports/changeLog.ts';
 import type { Clock } from './ports/clock.ts';
 import type { ClusterEngine } from './ports/clusterEngine.ts';
+import type { GuestProbes } from './ports/guests.ts';
 import type { Heartbeats } from './ports/heartbeats.ts';
 import type { Hypervisor } from './ports/hypervisor.ts';
 import type { Logins } from './ports/logins.ts';
@@ -15,6 +16,7 @@ import type { Packages } from './ports/packages.ts';
 import type { Peers } from './ports/peers.ts';
 import type { QuorumDisks } from './ports/quorumDisks.ts';
 import { type SelfTests } from './ports/selfTests.ts';
+import type { Uplinks } from './ports/uplinks.ts';
 import { type VmBitmaps } from './ports/vmBitmaps.ts';
 import type { VmwareHosts } from './ports/vmware.ts';
 import type { Volumes } from './ports/volumes.ts';
@@ -102,6 +104,9 @@ export interface Host {
   volumes?: Volumes;
   /** Undefined on embedded hosts, which have only one log and only root. */
   changeLog?: ChangeLog;
+  /** Without them, as in tests of other things, guests and their networks are not watched. */
+  guests?: GuestProbes;
+  uplinks?: Uplinks;
   config(): Promise<HostConfig | undefined>;
   clusterKey(): Promise<Buffer>;
   /**

@@ -8,12 +8,15 @@ import { Transfer } from './adapters/linux/bulk/transfer.ts';
 import { fencedRun, linuxHeartbeats } from './adapters/linux/heartbeats/linuxHeartbeats.ts';
 import { linuxHooks } from './adapters/linux/hooks/linuxHooks.ts';
 import { configAtStart, readClusterKey, readHostConfig } from './adapters/linux/hostConfig.ts';
+import { LinuxGuests } from './adapters/linux/libvirt/guests/linuxGuests.ts';
 import { LibvirtHypervisor, type LibvirtOptions } from './adapters/linux/libvirt/libvirtHypervisor.ts';
+import { libvirtPaths } from './adapters/linux/libvirt/paths.ts';
 import { linuxVolumes } from './adapters/linux/libvirt/storage/linuxVolumes.ts';
 import { agentBySocket } from './adapters/linux/machine/agentSocket.ts';
 import { journalChangeLog } from './adapters/linux/machine/changeLog.ts';
 import { LinuxMachine } from './adapters/linux/machine/linuxMachine.ts';
 import { linuxMessenger } from './adapters/linux/machine/linuxMessenger.ts';
+import { LinuxUplinks } from './adapters/linux/machine/linuxUplinks.ts';
 import { PacemakerEngine } from './adapters/linux/pacemaker/pacemakerEngine.ts';
 import { bindMounts } from './adapters/linux/quorum-disk/bindMounts.ts';
 import { Ext4QuorumDisks } from './adapters/linux/quorum-disk/ext4QuorumDisks.ts';
@@ -108,6 +111,8 @@ export function linuxHost(
       return linuxPackages(await findManager(runner), { runner, machine, folder: join(runFolder, 'update') });
     },
     volumes: linuxVolumes(runner),
+    guests: new LinuxGuests(runner),
+    uplinks: new LinuxUplinks(runner, { devices: '/sys/class/net', networks: libvirtPaths.activeNetworks }),
     exclusively: (what, work, waitS = lockWaitSeconds) =>
       withFileLock(runner, join(runFolder, `${what}.lock`), waitS, work),
     agent: agentBySocket,

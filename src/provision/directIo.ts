@@ -65,3 +65,9 @@ sysseek $disk, 0, 0 or die "$!\\n";
 (syswrite($disk, $buffer, $size, $at) // die "$!\\n") == $size or exit 1`,
   ...['--', path, '512'],
 ];
+
+/** Reads the first block. Exits with the error number, or with 1 if the file is shorter. Needs Perl. */
+export const probeStartCommand = (path: string): string[] => [
+  ...['perl', '-e', perlRead('O_RDONLY')],
+  ...['--', path, '4096'],
+];

@@ -6,7 +6,7 @@ import { actions } from './actions/all.ts';
 /** Why calls of hosts are not drawn. */
 const exemptOnHosts = {
   'it changes nothing': `hello member.prove member.check status subscribe load.history fence.devices manifest.verify
-    failover.get drill.rehearse vm.needs vm.snapshots vm.targets vm.startTargets backupDisk.list backup.survey
+    failover.get drill.rehearse vm.lastScreen vm.needs vm.snapshots vm.targets vm.startTargets backupDisk.list backup.survey
     backup.sshKey backup.points backup.changes backup.screen backup.previewRestore backup.previewImport backup.pools vmware.key
     vmware.testBoard vmware.rehearse copies.preview vm.states`,
   'it works on a VM or a definition of its own':

@@ -17,6 +17,7 @@ import { vmNames } from '../clusters/vmNames.ts';
 import type { CallHandlers, CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
 import { forecast } from './forecast.ts';
+import { policyKeeper } from './policyKeeper.ts';
 import { fetchRecord, type PastRecords } from './records.ts';
 
 type FailoverCalls = CallsOf<
@@ -37,8 +38,8 @@ export function createFailoverCalls({ sessions, records, editor }: FailoverCalls
     async 'policy.set'({ clusterId, policy, changes }) {
       const cluster = findCluster(sessions.views(), clusterId);
       requireConsistent(policy, vmNames(sessions));
-      const { session } = quorateMember(sessions, cluster);
-      return await ask(session, 'policy.set', { policy, editedBy: editor, changes });
+      const { session } = policyKeeper(sessions, cluster, policy);
+      return await ask(session, 'policy.set', { policy, editedBy: editor, changes, knowsHungRules: true });
     },
     'policy.forecast': ({ clusterId, policy, failed }) =>
       forecast(sessions.views(), { clusterId, policy, failed, records: records.of(clusterId) }),

@@ -16,7 +16,14 @@ import { type NamedVm, VmSteps } from './vmSteps.ts';
 
 export type VmCalls = Pick<
   CallHandlers,
-  'vm.needs' | 'vm.power' | 'vm.targets' | 'vm.migrate' | 'vm.startTargets' | 'vm.startChoices' | 'vm.startOn'
+  | 'vm.lastScreen'
+  | 'vm.needs'
+  | 'vm.power'
+  | 'vm.targets'
+  | 'vm.migrate'
+  | 'vm.startTargets'
+  | 'vm.startChoices'
+  | 'vm.startOn'
 > &
   SnapshotCalls &
   CopyCalls;
@@ -52,6 +59,8 @@ export function createVmCalls(options: VmCallsOptions): VmCalls {
   return {
     ...createSnapshotCalls(options),
     ...createCopyCalls(options),
+    'vm.lastScreen': ({ clusterId, node, uuid }) =>
+      askMember(sessions, clusterId, node, 'vm.lastScreen', { uuid }),
     'vm.needs': ({ clusterId, node, uuid }) => askMember(sessions, clusterId, node, 'vm.needs', { uuid }),
     'vm.power'({ clusterId, action, vms: given }) {
       const vms = named(given);

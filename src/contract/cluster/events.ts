@@ -50,6 +50,12 @@ export const eventKinds = [
   'pause',
   /** The whole site was shut down. */
   'site-stop',
+  /** A guest hangs, or is kept as it crashed. */
+  'guest-dead',
+  /** A guest has reported a panic, or its watchdog has fired. */
+  'guest-fault',
+  /** A network of running VMs has no carrier on its uplink. */
+  'uplink-lost',
   /** The packages of the hosts were updated. */
   'update',
   /** An event kind of a newer version. */
@@ -104,6 +110,8 @@ const outages: readonly EventKind[] = [
   'sync-failed',
   'notification-failed',
   'backups-failing',
+  'guest-dead',
+  'uplink-lost',
   'vms-paused',
   'system-disk',
 ];

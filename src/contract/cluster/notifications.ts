@@ -198,6 +198,14 @@ export const notificationKinds = [
   'witness-back',
   /** An update of all hosts has stopped at a failure. */
   'update-stopped',
+  /** A guest hangs, has reported a panic, or was stopped by its watchdog. */
+  'guest-dead',
+  /** A guest that hung works again without a restart. */
+  'guest-back',
+  /** A network of running VMs has no carrier on its uplink. */
+  'uplink-lost',
+  /** That uplink has a carrier again, or its VMs have left. */
+  'uplink-back',
   /** An admin chose "Send test". */
   'test',
 ] as const;

@@ -56,6 +56,8 @@ export const vmRuleSchema = z.object({
    * of higher priority.
    */
   preferredHosts: z.array(hostName).min(1).optional(),
+  /** `restart`: a KVM guest that hangs is restarted like a VM that has crashed. Absent to only report it. */
+  whenHung: z.literal('restart').optional(),
 });
 
 export const groupRuleSchema = z.object({

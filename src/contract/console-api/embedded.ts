@@ -74,6 +74,10 @@ export const embeddedActionSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('hypervisor'), host, answers: z.boolean() }),
   /** Removes or restores the network bridge of a host. All VMs need it. */
   z.object({ kind: z.literal('bridge'), host, becomes: z.enum(['there', 'missing']) }),
+  /** Pulls or plugs the cable of that bridge's uplink. */
+  z.object({ kind: z.literal('uplink'), host, works: z.boolean() }),
+  /** Hangs the guest of a running VM, lets it continue, or has its watchdog reset it. */
+  z.object({ kind: z.literal('guest'), vm, becomes: z.enum(['hung', 'well', 'reset']) }),
   /** Breaks or mends a part of an ESXi host. `network`: that of its management. `hostd`: the service behind its API. */
   z.object({
     kind: z.literal('esxi'),

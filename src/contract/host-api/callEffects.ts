@@ -49,6 +49,7 @@ export const hostCallEffects: { [K in HostCallName]: EffectOf<HostCallParams<K>>
   'vm.states': 'reads',
   'replica.start': 'changes',
   'replica.discard': 'changes',
+  'vm.lastScreen': 'reads',
   'vm.needs': 'reads',
   'vm.snapshots': 'reads',
   'vm.changeSnapshot': 'changes',

@@ -17,6 +17,7 @@ import { upsSchema } from '../cluster/stopTimes.ts';
 import { virtualIpNameSchema, virtualIpSpecSchema } from '../cluster/virtualIp.ts';
 import { findingSchema } from '../finding.ts';
 import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../vm/copies.ts';
+import { lastScreenSchema } from '../vm/guestWatch.ts';
 import { replicaChangeSchema, replicaLossSchema, replicaStartSchema } from '../vm/replicas.ts';
 import { startStatesQuestionSchema, startStatesSchema } from '../vm/startStates.ts';
 import { trialObstacleSchema } from '../vm/trial.ts';
@@ -163,6 +164,8 @@ export const hostCalls = {
       editedBy: z.string().max(200),
       /** The differences, one line each, for the history. */
       changes: z.array(z.string()).max(50).optional(),
+      /** Without it, the rules `whenHung` that `policy` lacks are kept: an older console has not seen them. */
+      knowsHungRules: z.literal(true).optional(),
     }),
     result: z.object({ revision: z.number().int() }),
   },
@@ -230,6 +233,8 @@ export const hostCalls = {
     params: z.object({ uuid: vmUuidSchema }),
     result: z.object({ needs: z.array(vmNeedSchema) }),
   },
+  /** The screen of a VM of this host when its guest was last found dead. Rejects with `not-found`. */
+  'vm.lastScreen': { params: z.object({ uuid: vmUuidSchema }), result: lastScreenSchema },
   /** Snapshots of a VM of this host that an admin can revert to, oldest first. */
   'vm.snapshots': {
     params: z.object({ uuid: vmUuidSchema }),

@@ -10,6 +10,7 @@ import { stopTimesSchema, upsSchema } from '../cluster/stopTimes.ts';
 import { updateRunSchema } from '../cluster/update.ts';
 import { findingSchema } from '../finding.ts';
 import { copyLabelSchema } from '../vm/copies.ts';
+import { guestWatchSchema } from '../vm/guestWatch.ts';
 import { replicasSectionSchema } from '../vm/replicas.ts';
 import { trialsSectionSchema } from '../vm/trial.ts';
 import { pauseSchema, vmStates } from '../vm/vm.ts';
@@ -151,6 +152,8 @@ export const vmSchema = z.object({
   protection: protectionSchema,
   /** Set if this copy is not the VM, or not the only one. Minime does not start it. */
   copy: copyLabelSchema.optional(),
+  /** Whether its guest is watched for hangs. Absent while it is off, and from hosts up to 0.4.1. */
+  guest: guestWatchSchema.optional(),
 });
 
 /** Extracts UUID and name from an entry about a VM that is otherwise invalid. */
@@ -269,6 +272,8 @@ export const quorumDisksSectionSchema = z.object({
 
 /** The policy of the cluster as this host reads it. */
 export const policySectionSchema = z.object({
+  /** Set if this host can store the rule `whenHung`. Hosts up to 0.4.1 drop it from an edit. */
+  knowsHungRules: z.literal(true).optional(),
   /**
    * Null if this host belongs to no cluster, or if no one has edited the policy yet and the initial one
    * applies.

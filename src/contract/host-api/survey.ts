@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { heardSchema } from '../cluster/heartbeats.ts';
 import { heldReplicaSchema } from '../vm/replicas.ts';
 import { surveyedTrialSchema } from '../vm/trial.ts';
+import { deadUplinkSchema } from '../vm/uplinks.ts';
 
 /**
  * A survey is what a host reports when a failover, a move or a forecast is planned. It is always read anew
@@ -93,6 +94,8 @@ export const hostSurveySchema = z.object({
   inDoubt: z.array(vmInDoubtSchema).optional(),
   /** Results of trials of other hosts' VMs on this host. */
   trials: z.array(surveyedTrialSchema).optional(),
+  /** Networks of VMs that have no uplink on this host. Absent if there are none. */
+  deadUplinks: z.array(deadUplinkSchema).optional(),
   /** The replicas that this host stores as their receiver. */
   replicas: z.array(heldReplicaSchema).optional(),
 });

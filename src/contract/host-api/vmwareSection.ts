@@ -23,7 +23,7 @@ export type VmwareNeeds = z.infer<typeof vmwareNeedsSchema>;
 export const vmwareVmViewSchema = vmwareVmSchema
   .pick({
     ...{ uuid: true, name: true, vmx: true, power: true, valid: true, memory: true, vcpus: true },
-    ...{ cpuMhz: true, hasTools: true, tracksChanges: true, networks: true },
+    ...{ cpuMhz: true, hasTools: true, heartbeat: true, tracksChanges: true, networks: true },
   })
   .extend({
     /** While it is not valid: the UUID that this `.vmx` had before, if that is known. */

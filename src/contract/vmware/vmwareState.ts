@@ -97,6 +97,8 @@ export const vmwareVmSchema = z.object({
   hasTools: z.boolean(),
   /** Set if Workstation says only that they are installed. A shutdown is worth trying, but the guest may still be booting. */
   toolsUnconfirmed: z.literal(true).optional(),
+  /** The heartbeat of the Tools. Absent if they do not run, and on Workstation. */
+  heartbeat: z.enum(['beats', 'lost']).optional(),
   /** Changed block tracking is switched on. */
   tracksChanges: z.boolean(),
   /** Its files need a key. */

@@ -53,6 +53,8 @@ export const embeddedSource = (host: Host, cluster: ClusterParts, boot: Boot): B
         ),
       watch: async (_lastProgress, signal) => {
         for (;;) {
+          const instance = boot.instances.get(vm.uuid);
+          if (instance !== undefined) instance.backedUpAt = cluster.options.clock.elapsed();
           await host.clock.sleep(lookMs, signal);
           mustContinue();
           await mustNotDelayFailover(host);

@@ -193,6 +193,8 @@ export interface Run {
   writers: Writer[];
   /** Up to when the writes of its guest are on the disk. Undefined if the guest writes nothing by itself. */
   wroteUntil: number | undefined;
+  /** Set by tests: its guest is dead. */
+  hangs?: boolean;
   toolsRun: boolean;
 }
 

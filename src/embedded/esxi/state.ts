@@ -68,6 +68,7 @@ function shownVm({ switches }: Esxi, vm: Vm): VmwareVm {
     cpuMhz: run?.phase === 'running' && run.question === undefined ? cpuMhz : 0,
     hardwareVersion: config?.hardwareVersion ?? 0,
     hasTools: run?.toolsRun === true,
+    ...(run?.toolsRun === true && { heartbeat: run.hangs === true ? ('lost' as const) : ('beats' as const) }),
     tracksChanges: config?.tracksChanges === true,
     encrypted: config?.encrypted === true,
     needsConsolidation: links.some((link) => link?.chain.slice(1).some((each) => !isFrozen(vm, each))),

@@ -236,6 +236,7 @@ export class EmbeddedHypervisor implements Hypervisor {
     if (vm === undefined) throw this.#failed(`VM ${uuid} does not run.`);
     const { agentAfterMs } = vm.guest;
     if (agentAfterMs === null) return null;
+    if (vm.silent !== undefined) return false;
     return vm.runningSince !== undefined && this.#options.clock.now() - vm.runningSince >= agentAfterMs;
   }
 

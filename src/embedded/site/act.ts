@@ -10,11 +10,13 @@ import {
   mendLink,
   offerUpdates,
   partition,
+  resetGuest,
   setDiskFault,
   setPackageFault,
   setStartFault,
   setVmStorage,
   shutDownVm,
+  silenceGuest,
   startVm,
 } from '../breakage.ts';
 import type { EmbeddedCluster } from '../embeddedCluster.ts';
@@ -98,6 +100,14 @@ export async function act(rigs: readonly Rig[], action: EmbeddedAction): Promise
     case 'bridge':
       withHost(rigs, action.host).host(action.host).hasBridge = action.becomes === 'there';
       return;
+    case 'uplink':
+      withHost(rigs, action.host).host(action.host).lacksCarrier = !action.works;
+      return;
+    case 'guest': {
+      const { rig, name } = withVm(rigs, action.vm);
+      if (action.becomes === 'reset') return resetGuest(rig.cluster, name);
+      return silenceGuest(rig.cluster, name, action.becomes === 'hung' ? 'hung' : undefined);
+    }
     case 'esxi':
       return actOnEsxi(withEsxi(rigs, action.host), action);
     case 'hypervisor': {

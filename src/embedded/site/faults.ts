@@ -14,6 +14,7 @@ export function faultsOf(cluster: EmbeddedCluster, tampered: readonly string[]):
     ...diskFaults(cluster),
     ...storageFaults(cluster),
     ...startFaults(cluster),
+    ...guestFaults(cluster),
     ...esxiFaults(cluster.esxi),
     // If a VM was restored from a backup, its deleted old disk no longer matters.
     ...cluster.guests
@@ -43,6 +44,7 @@ function hostFaults({
   fencing,
   hypervisorAnswers,
   hasBridge,
+  lacksCarrier,
 }: EmbeddedHost): EmbeddedFault[] {
   const faults: EmbeddedFault[] = [];
   const undo = { kind: 'boot-host' as const, host };
@@ -64,6 +66,14 @@ function hostFaults({
       undo: { kind: 'hypervisor', host, answers: true },
     });
   }
+  if (lacksCarrier === true) {
+    faults.push({
+      id: `uplink-${host}`,
+      title: `The VM network of ${host} has no carrier.`,
+      host,
+      undo: { kind: 'uplink', host, works: true },
+    });
+  }
   if (!hasBridge) {
     faults.push({
       id: `bridge-${host}`,
@@ -73,6 +83,18 @@ function hostFaults({
     });
   }
   return faults;
+}
+
+function guestFaults({ guests }: EmbeddedCluster): EmbeddedFault[] {
+  return guests
+    .all()
+    .filter(({ holder }) => holder?.silent !== undefined)
+    .map(({ uuid: vm, name }) => ({
+      id: `guest-${vm}`,
+      title: `The guest of ${name} hangs.`,
+      vm,
+      undo: { kind: 'guest', vm, becomes: 'well' },
+    }));
 }
 
 function networkFaults({ network, id }: EmbeddedCluster): EmbeddedFault[] {

@@ -55,6 +55,13 @@ export interface Instance {
   stalled: boolean;
   /** True if an admin has paused it. */
   paused: boolean;
+  /**
+   * Set while its guest agent does not answer, and it sends nothing. `update`: it still writes. `storage`: it
+   * waits for its disk. `since`: by `clock.elapsed`.
+   */
+  silent?: { why: 'hung' | 'update' | 'storage'; since: number } | undefined;
+  /** When a backup of it was last seen at work, by `clock.elapsed`. */
+  backedUpAt?: number;
   /** Counts the migrations that were begun. Each ends the backup and block jobs of the process. */
   migrations: number;
   /** In bytes. */

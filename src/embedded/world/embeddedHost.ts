@@ -55,6 +55,8 @@ export interface EmbeddedHost {
   reverts?: Map<string, () => void>;
   /** True if the host has the bridge to which all VMs are connected. */
   hasBridge: boolean;
+  /** True while the uplink of that bridge has no carrier. */
+  lacksCarrier?: boolean;
   /** By VM name. */
   startFaults: Map<string, StartFault>;
 }

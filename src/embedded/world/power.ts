@@ -145,6 +145,7 @@ export class Power {
     const instance = boot.instances.get(uuid);
     if (instance === undefined || instance.state !== 'running') return;
     if (instance.run !== undefined) instance.run.askedToStopAt ??= clock.now();
+    if (instance.silent !== undefined) return;
     clock.after(timing.guestShutdownMs, () => {
       if (!boot.life.over && boot.instances.get(uuid) === instance) void this.off(uuid);
     });
@@ -156,7 +157,7 @@ export class Power {
     const instance = boot.instances.get(uuid);
     if (instance === undefined) throw new Error(`no VM ${uuid} runs on ${boot.host}`);
     await sleepOn(clock, timing.guestShutdownMs + timing.vmStartMs);
-    if (boot.instances.get(uuid) !== instance || isSuspended(instance)) {
+    if (boot.instances.get(uuid) !== instance || isSuspended(instance) || instance.silent !== undefined) {
       throw new MinimeError({ kind: 'timeout', message: `${instance.guest.name} has not rebooted.` });
     }
     if (instance.run !== undefined) instance.run.to = clock.now();

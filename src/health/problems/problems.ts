@@ -40,6 +40,8 @@ export interface Problem {
   hostId: string | null;
   /** VMs that the admin can resume. */
   resume?: PausedOnHost[] | undefined;
+  /** The UUID of a VM whose page shows the screen of its dead guest. */
+  guest?: string | undefined;
   /** Set for a risk: what the admin can accept of it. */
   acceptable?: RiskItem[] | undefined;
   /** If the reporting host is unreachable: since when. */
@@ -133,9 +135,9 @@ export const selectProblems = memoize(
         host?.freshness === 'live' ? (failovers[host.id] ?? []) : [],
       );
       const problems = vmProblems(vmRowsOf(rows, key), vmStorageRows(cluster, sections));
-      for (const { finding, host, resume } of problems) {
+      for (const { finding, host, resume, guest } of problems) {
         if (finding.id !== RUNNING_TWICE || !isLeftToHosts(finding, told))
-          sink.add(finding, key, host, { resume });
+          sink.add(finding, key, host, { resume, guest });
       }
       for (const { finding, acceptable } of risks[key] ?? []) sink.add(finding, key, null, { acceptable });
       for (const finding of vmsOnHostsInMaintenance(cluster, vmRowsOf(rows, key), {
@@ -281,7 +283,7 @@ class ProblemSink {
     finding: Finding | null | undefined,
     clusterKey: string | null,
     host: HostIdentity | null,
-    offers?: Pick<Problem, 'resume' | 'acceptable'>,
+    offers?: Pick<Problem, 'resume' | 'guest' | 'acceptable'>,
   ): void {
     if (finding === null || finding === undefined || finding.severity === 'ok') return;
     const key = [clusterKey, finding.id, finding.host, finding.subject].join('|');

@@ -4,6 +4,7 @@ import { firstOf } from '../../util/words.ts';
 import type { VmProblem } from '../site/vmProblem.ts';
 import { storageProblems, type VmStorageRow } from '../site/vmStorage.ts';
 import type { VmRow } from '../site/vms.ts';
+import { deadGuests } from './deadGuests.ts';
 import { pausedProblems } from './pausedVms.ts';
 
 /** Id of the finding about a VM that runs on several hosts. */
@@ -29,7 +30,8 @@ export function vmProblems(rows: VmRow[], storage: readonly VmStorageRow[] = [])
     ...paused,
     ...storageProblems(storage, full),
     ...rows.filter((row) => row.sync === 'tampered').map(tampered),
-    ...rows.filter((row) => row.state === 'crashed' && row.live).map(crashed),
+    ...deadGuests(rows),
+    ...rows.filter((row) => row.state === 'crashed' && row.live && !row.shown.vm.guest?.dead).map(crashed),
     ...summary(
       rows.filter((row) => row.sync === 'unreadable'),
       'definitions-unreadable',

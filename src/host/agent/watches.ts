@@ -15,6 +15,10 @@ import type { KeeperStandby } from '../vmware/standby.ts';
 import { watchBitmaps } from './bitmapWatch.ts';
 import { CopiesWatch } from './copiesWatch.ts';
 import { reportFailedAutostarts } from './failedAutostarts.ts';
+import { noteGuestEvent } from './guests/guestEvents.ts';
+import { GuestWatcher } from './guests/guestWatch.ts';
+import { guestLookMs } from './guests/judgeGuest.ts';
+import { UplinkWatcher } from './guests/uplinkWatch.ts';
 import { PeriodicLoop } from './periodicLoop.ts';
 import { ReplicaWatch } from './replicaWatch.ts';
 import { RoutineReports } from './routineReports.ts';
@@ -93,10 +97,25 @@ export function beginWatches(
     // A test would start a libvirt that an admin has stopped.
     if (!isHypervisorLost()) await selfTests?.look();
   };
+  const watchers = {
+    guests: host.guests && new GuestWatcher(cachedHost, host.guests, self),
+    uplinks: host.uplinks && new UplinkWatcher(cachedHost, host.uplinks, self),
+  };
+  const guestLoops = Object.entries(watchers).flatMap(([what, watcher]) => {
+    const look = async (): Promise<void> => {
+      // A libvirt that does not answer is a problem of its own.
+      if (!isHypervisorLost()) await watcher?.look(await cachedHost.hypervisor.vms());
+    };
+    return watcher === undefined ? [] : every(guestLookMs, `check the ${what} of the VMs`, look);
+  });
   // The witness may fail at any moment after the partner, so the votes follow each change of the engine.
   const votes = every(10_000, 'look after the votes', () => lookAfterSurvivor(host), 2000);
   return [
     votes,
+    ...guestLoops,
+    cachedHost.hypervisor.watch((event) => {
+      if (event.kind === 'changed' && event.guest !== undefined) void noteGuestEvent(host, self, event.guest);
+    }),
     host.engine.watch((what) => what === 'state' && votes.request()),
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
     every(10_000, 'end a pause that the other hosts have ended', followOthers, 2000),

@@ -284,7 +284,17 @@ export interface HypervisorFacts {
  * `changed`: this VM may have changed, or any VM if there is no `uuid`. `lost`: the hypervisor no longer
  * answers. `found`: it answers again.
  */
-export type HypervisorEvent = { kind: 'changed'; uuid?: string } | { kind: 'lost' } | { kind: 'found' };
+export type HypervisorEvent =
+  | { kind: 'changed'; uuid?: string; guest?: GuestEvent }
+  | { kind: 'lost' }
+  | { kind: 'found' };
+
+/** What a guest or its watchdog has reported. `crash-dump`: it handles its panic itself. */
+export interface GuestEvent {
+  /** The name of the VM. */
+  vm: string;
+  what: 'panic' | 'crash-dump' | 'watchdog-reset' | 'watchdog-off' | 'watchdog';
+}
 
 export interface MigrationOptions {
   signal?: AbortSignal;

@@ -5,6 +5,7 @@ import { minuteMs } from '../../util/units.ts';
 import type { Reached } from '../cluster/vmware-access/reach.ts';
 import type { KeptFiles } from './keptFiles.ts';
 import { type Leftover, Leftovers } from './leftovers.ts';
+import { nextSilentGuests, type SilentGuests } from './silentGuests.ts';
 import { StoppedVms } from './stoppedVms.ts';
 
 const pollEveryMs = 3000;
@@ -26,6 +27,7 @@ export class HostWatch {
   copiedAt: number | undefined;
   /** Why its files were not copied: most often, SSH is off. */
   choreError: ErrorInfo | undefined;
+  silentGuests?: SilentGuests;
   readonly #files: KeptFiles;
   readonly #leftovers: Leftovers;
   readonly #stopped: StoppedVms;
@@ -75,6 +77,9 @@ export class HostWatch {
     if (askedAt >= this.answeredAt) {
       this.state = state;
       this.#stopped.notice(state);
+      // While the host was silent, the heartbeat may have come and gone.
+      const before = (this.silent === undefined && this.silentGuests) || new Map();
+      this.silentGuests = nextSilentGuests(before, state, { prefix: this.reached.prefix, now: askedAt });
       this.silent = undefined;
       this.answeredAt = askedAt;
       this.#tookMs = clock.elapsed() - askedAt;

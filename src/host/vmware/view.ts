@@ -14,6 +14,7 @@ import { type CopyRecord, isOutdatedOnVmware } from '../store/register/entry.ts'
 import { findingOf } from '../util/findingOf.ts';
 import type { HostWatch } from './hostWatch.ts';
 import { protectionFindings } from './protectionFindings.ts';
+import { guestHangs } from './silentGuests.ts';
 import { vmFindings } from './vmFindings.ts';
 
 type Watched = Pick<
@@ -30,6 +31,7 @@ type Watched = Pick<
   | 'uuids'
   | 'hasMissedPoll'
   | 'lastSeen'
+  | 'silentGuests'
 >;
 
 export interface Situation {
@@ -118,6 +120,7 @@ export function keeperView(situation: Situation): { hosts: VmwareHostView[]; pro
         });
         if (moveOf.get(vm.uuid)?.phase !== 'switching' && restarts.some(({ vmx }) => vmx === vm.vmx))
           findings.push(restartPending(name, vm));
+        if (watch.silentGuests?.get(vm.vmx)?.isHung === true) findings.push(guestHangs(name, vm));
         for (const finding of live === undefined ? [] : findings) {
           const { id, severity } = finding;
           if (severity !== 'info' && !quiet.has(id) && !(passing.has(id) && isFailingOver(name, vm.vmx)))
@@ -172,6 +175,7 @@ function viewOf(vm: VmwareVm, findings: Finding[], needs: VmwareVmView['needs'])
     cpuMhz,
     hasTools,
     tracksChanges,
+    ...(vm.heartbeat && { heartbeat: vm.heartbeat }),
     networks,
     size,
     autostart: vm.autostart || undefined,

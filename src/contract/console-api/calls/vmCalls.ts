@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { copyDecisionSchema, copyPreviewSchema, copyStopSchema } from '../../vm/copies.ts';
+import { lastScreenSchema } from '../../vm/guestWatch.ts';
 import { replicaChangeSchema, replicaLossSchema, replicaStartSchema } from '../../vm/replicas.ts';
 import { startStatesQuestionSchema, startStatesSchema } from '../../vm/startStates.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
@@ -34,6 +35,8 @@ export const vmCalls = {
     input: ofNode.extend({ uuid: vmUuidSchema }),
     output: z.object({ needs: z.array(vmNeedSchema) }),
   },
+  /** The screen of a VM when its guest was last found dead. `node`: the host that has the VM. */
+  'vm.lastScreen': { input: ofNode.extend({ uuid: vmUuidSchema }), output: lastScreenSchema },
   /** Snapshots of a VM that an admin can revert to, oldest first. `node`: the host that has the VM. */
   'vm.snapshots': {
     input: clusterId.extend({ node: z.string(), uuid: vmUuidSchema }),

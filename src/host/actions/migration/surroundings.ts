@@ -1,12 +1,15 @@
 import type { Policy } from '../../../contract/cluster/policy.ts';
 import { type HostSurvey, memoryNeeded } from '../../../contract/host-api/survey.ts';
+import { noCarrierText } from '../../../contract/vm/uplinks.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import { policyOf, readPolicy } from '../../cluster/policy/policy.ts';
 import { survey } from '../../cluster/survey/survey.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
+import type { VmRecord } from '../../ports/hypervisor.ts';
 import { ordinaryMemory } from '../../ports/hypervisor.ts';
+import { networksOf } from '../../ports/uplinks.ts';
 import { PortabilityReader } from '../../protection/portability/reader.ts';
-import { disksAreShared, liveFitness } from './fitness.ts';
+import { disksAreShared, type LiveFitness, liveFitness } from './fitness.ts';
 import type { VmsHere } from './moveList.ts';
 
 /** Current state of the cluster, on which each round of moves is based. */
@@ -52,7 +55,7 @@ export async function moveContextOf(host: Host): Promise<MoveContext> {
         memory: memoryNeeded(ordinaryMemory(vm.spec), resident.get(vm.uuid)),
         vcpus: vm.spec.vcpus,
         cpuPercent,
-        ...liveFitness(vm, view),
+        ...withoutDeadUplinks(liveFitness(vm, view), vm, surveys),
       };
     },
     sharedDisks: (vm) => disksAreShared(vm, view),
@@ -63,4 +66,18 @@ export async function moveContextOf(host: Host): Promise<MoveContext> {
         (each) => each.host === there && (runs(each, uuid) || each.defined?.includes(uuid) === true),
       ),
   };
+}
+
+/** Also excludes the hosts on which the VM would have no network. */
+function withoutDeadUplinks(
+  fitness: LiveFitness,
+  { spec }: VmRecord,
+  surveys: readonly HostSurvey[],
+): LiveFitness {
+  const networks = networksOf(spec.nics);
+  const cutOff = surveys.flatMap(({ host, deadUplinks = [] }) => {
+    const dead = deadUplinks.find(({ network }) => networks.includes(network));
+    return dead === undefined ? [] : [{ host, reason: `It has ${noCarrierText(dead)}` }];
+  });
+  return { ...fitness, excluded: [...fitness.excluded, ...cutOff] };
 }

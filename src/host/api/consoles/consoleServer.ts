@@ -49,8 +49,10 @@ import { loadHistory } from '../../cluster/load/loadLog.ts';
 import { sendTest } from '../../cluster/notify/send.ts';
 import { setNotifications } from '../../cluster/notify/settings.ts';
 import { acknowledge, withdrawAcknowledgement } from '../../cluster/policy/acknowledged.ts';
-import { setPolicy } from '../../cluster/policy/policy.ts';
+import { keepingHungRules } from '../../cluster/policy/hungRules.ts';
+import { policyOf, readPolicy, setPolicy } from '../../cluster/policy/policy.ts';
 import { setUps } from '../../cluster/policy/ups.ts';
+import { readLastScreen } from '../../cluster/run-files/guestWatch.ts';
 import { askToCancel } from '../../cluster/run-files/selfTest.ts';
 import { addVirtualIp, moveVirtualIp, removeVirtualIp } from '../../cluster/virtual-ips/virtualIps.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
@@ -131,9 +133,10 @@ export function consoleHandlers(
       done(restrainUpdaters(host, updaters).finally(() => sections.refresh('system'))),
     'fence.devices': () => host.engine.fenceDevices(),
     'manifest.verify': async () => verifyManifest(host.paths.manifest, await nodeNameOf(host)),
-    'policy.set': async ({ policy, editedBy, changes }) => ({
-      revision: await setPolicy(host, policy, editedBy, changes),
-    }),
+    'policy.set': async ({ policy, editedBy, changes, knowsHungRules }) => {
+      const whole = knowsHungRules ? policy : keepingHungRules(policy, policyOf(await readPolicy(host)));
+      return { revision: await setPolicy(host, whole, editedBy, changes) };
+    },
     'failover.get': async ({ id }) => ({ record: await getRecord(host.paths, id) }),
     'drill.rehearse': ({ target }) => rehearse(host, target),
     'drill.begin': ({ target, by, expected }, context) =>
@@ -159,6 +162,7 @@ export function consoleHandlers(
     'replica.start': async (request) =>
       (await acceptLoss(host, request)) ?? (await startReplica(host, request)),
     'replica.discard': ({ uuid, by }) => done(discardOldDisks(host, uuid, by)),
+    'vm.lastScreen': ({ uuid }) => readLastScreen(host, uuid),
     'vm.needs': async ({ uuid }) => ({ needs: await readNeeds(host, uuid) }),
     'vm.snapshots': async ({ uuid }) => ({
       snapshots: await host.hypervisor.snapshots.list(uuid),

@@ -5,6 +5,7 @@ import { pause } from '../../../util/time.ts';
 import { settleMs } from '../../cluster/history/digest.ts';
 import { outboxFile } from '../../cluster/notify/outbox.ts';
 import { folderLocksFile } from '../../cluster/run-files/folderLocks.ts';
+import { guestWatchFile } from '../../cluster/run-files/guestWatch.ts';
 import { selfTestFile } from '../../cluster/run-files/selfTest.ts';
 import { isStartingVms } from '../../cluster/run-files/starting.ts';
 import { standbyStatusName, vmwareStatusName } from '../../cluster/run-files/vmwareStatus.ts';
@@ -66,6 +67,7 @@ export function sectionsOfRunFile(file: string | undefined): readonly SectionNam
   if (file === folderLocksFile) return ['system', 'vms', 'cluster'];
   if (file === vmwareStatusName || file === standbyStatusName) return ['vmware'];
   if (file === selfTestFile || file === outboxFile) return ['system'];
+  if (file === guestWatchFile) return ['vms'];
   if (file === 'syncing') return ['quorumDisks'];
   // A sync also drops VMs that are home again from the list of moved ones.
   if (file === 'sync.json') return ['quorumDisks', 'failover'];

@@ -10,6 +10,7 @@ import { readFailedStarts } from '../../cluster/run-files/failedStarts.ts';
 import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
 import { readUntriedVms } from '../../cluster/run-files/untriedVms.ts';
+import { readUplinks } from '../../cluster/run-files/uplinks.ts';
 import { configIfGood, type Host } from '../../host.ts';
 import { findingOf } from '../../util/findingOf.ts';
 
@@ -37,6 +38,7 @@ export async function readFailoverSection(host: Host): Promise<FailoverSection> 
       ...copies.problems,
       ...(await readActivity(host, 'replicas')).problems,
       ...(await readActivity(host, 'bitmaps')).problems,
+      ...(await readUplinks(host)).problems,
       ...away.problems,
       ...own.problems,
       ...moved.problems,

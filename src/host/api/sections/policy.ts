@@ -47,6 +47,7 @@ export async function readPolicySection(
     alarms: await readAlarms(host),
     // The Overview then asks for the time again. The policy must still be shown.
     ups: await upsSetting.read(host.engine).catch(() => undefined),
+    knowsHungRules: true,
     stopTimes: await readStopTimes(host),
     update,
     problems: [

@@ -1,6 +1,8 @@
 import { MinimeError } from '../../../contract/errors.ts';
 import type { Vm, VmsSection } from '../../../contract/host-api/hostState.ts';
 import type { VmStorage } from '../../../contract/host-api/storage.ts';
+import type { GuestWatch } from '../../../contract/vm/guestWatch.ts';
+import { readGuestNotes } from '../../cluster/run-files/guestWatch.ts';
 import { rememberedAutostart } from '../../copies/rememberedAutostart.ts';
 import type { Host } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
@@ -42,9 +44,11 @@ export class VmsReader {
       const view = await this.#portability.view();
       const started = await rememberedAutostart(this.#host);
       const copies = await knownCopies(this.#host);
+      const guests = await readGuestNotes(this.#host);
       const vms = records.map((record) => ({
         ...labelledVm(copies, describe(record, view), kvmCopyId(record.spec.copyMark)),
         ...(started.has(record.uuid) ? { startedByVmcl: true } : {}),
+        ...guestOf(record, guests[record.uuid]?.shown),
       }));
       return { vms, storage: await this.#storageReader.read(records, view) };
     } catch (error) {
@@ -75,6 +79,12 @@ function describe(record: VmRecord, view: PortabilityView): Vm {
     autostart: record.autostart,
     protection: judgePortability(record, view),
   };
+}
+
+/** The agent looks only now and then, so the VM may have been powered off since. */
+function guestOf({ state }: VmRecord, guest: GuestWatch | undefined): Pick<Vm, 'guest'> {
+  if (state !== 'shut-off') return guest === undefined ? {} : { guest };
+  return guest?.last === undefined ? {} : { guest: { state: 'unknown', last: guest.last } };
 }
 
 function withSince(vm: Vm, last: readonly Vm[] | undefined, now: number): Vm {

@@ -13,6 +13,8 @@ const keptSchema = z.array(
   trialSchema.extend({
     /** Fingerprint of the host at that time. If it has changed, the VM is tried again. */
     hostFingerprint: z.string(),
+    /** The networks of the VM, as in `DeadUplink`. Absent in trials of releases up to 0.4.1. */
+    networks: z.array(z.string()).optional(),
   }),
 );
 export type KeptTrial = z.infer<typeof keptSchema>[number];

@@ -2,6 +2,7 @@ import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { HostSurvey, SurveyedVm } from '../../../contract/host-api/survey.ts';
 import { type SurveyedTrial, surveyedTrials } from '../../../contract/vm/trial.ts';
+import type { DeadUplink } from '../../../contract/vm/uplinks.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
 import { withTimeout } from '../../../util/time.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
@@ -14,6 +15,7 @@ import { hasFlag } from '../run-files/flags.ts';
 import { isPaused } from '../run-files/pause.ts';
 import { type StartingVm, shutDownVms, startingVms } from '../run-files/starting.ts';
 import { readTrials } from '../run-files/trials.ts';
+import { readUplinks, withDeadUplinks } from '../run-files/uplinks.ts';
 import { runningWatchdogTest } from '../run-files/watchdogTest.ts';
 
 /**
@@ -52,7 +54,8 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     starting,
     (uuid) => measured?.vms[uuid],
   );
-  const trials = await trialsNow(host, running, processes instanceof MinimeError ? [] : processes);
+  const { dead } = await readUplinks(host);
+  const trials = await trialsNow(host, dead, running, processes instanceof MinimeError ? [] : processes);
   const unavailable =
     test !== undefined
       ? `${name} is testing its watchdog.`
@@ -78,6 +81,7 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     ...(rejoining ? { rejoining } : {}),
     ...((await isPaused(host)) ? { isPaused: true } : {}),
     ...(trials.length === 0 ? {} : { trials }),
+    ...(dead.length === 0 ? {} : { deadUplinks: dead }),
     ...(records === undefined
       ? {}
       : {
@@ -93,10 +97,11 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
 
 async function trialsNow(
   host: Host,
+  dead: readonly DeadUplink[],
   running: readonly SurveyedVm[],
   processes: readonly string[],
 ): Promise<SurveyedTrial[]> {
-  const trials = surveyedTrials(await readTrials(host));
+  const trials = surveyedTrials(withDeadUplinks(await readTrials(host), dead));
   if (!trials.some(({ devices }) => devices !== undefined)) return trials;
   const free = await answerOf(host, host.hypervisor.trials.freeDevices(), 'The kernel does not answer.');
   if (free instanceof MinimeError) return trials;

@@ -22,6 +22,7 @@ export async function hostFingerprintOf({ hypervisor, machine }: Host): Promise<
     .filter(({ folder }) => !automatic.some((one) => `${folder}/`.startsWith(one)))
     .map(({ folder, source, readOnly }) => `${folder} ${source} ${readOnly}`);
   const lists = [cards.bridges, cards.cards, storage].map((list) => [...list].sort());
-  const text = JSON.stringify([version, facts, surroundings, lists, kernel]);
+  // The last word has those trials repeated that an earlier release kept without the networks of their VMs.
+  const text = JSON.stringify([version, facts, surroundings, lists, kernel, 'networks']);
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }

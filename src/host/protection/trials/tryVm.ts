@@ -1,7 +1,9 @@
+import { parseDomain } from '../../adapters/linux/libvirt/definitions/domainXml.ts';
 import { type Definition, fingerprint } from '../../cluster/quorum-disk/format.ts';
 import type { KeptTrial } from '../../cluster/run-files/trials.ts';
 import type { Host } from '../../host.ts';
 import type { TrialResult } from '../../ports/hypervisor.ts';
+import { networksOf } from '../../ports/uplinks.ts';
 import { isReplicated, replicaSettings } from '../../replicas/settings.ts';
 import { isSameFile } from '../portability/sameFile.ts';
 import { unlessUrgent, urgentWork } from './urgentWork.ts';
@@ -45,6 +47,7 @@ export async function tryVm(
     at: host.clock.now(),
     hostFingerprint,
     definition: fingerprint(definition),
+    networks: networksOf(parseDomain(definition.content.xml).nics),
     ...(replicated && { replicated }),
     ...result,
   };

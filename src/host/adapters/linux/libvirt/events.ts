@@ -1,5 +1,6 @@
 import { existsSync, type FSWatcher, watch } from 'node:fs';
 import { MinimeError } from '../../../../contract/errors.ts';
+import type { GuestEvent } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import type { Watch } from '../../../ports/watch.ts';
 
@@ -10,7 +11,7 @@ const followingAfterMs = [5000, 20_000];
 
 export interface EventListener {
   /** Called with the name of the VM. */
-  onEvent(name: string): void;
+  onEvent(name: string, guest?: GuestEvent): void;
   /** We follow the events (again), provided that libvirt answers. */
   onStart(): void;
   /** Called some time after `onStart`: until virsh has connected, changes cause no event. */
@@ -41,6 +42,23 @@ export function domainOfEvent(line: string): string | undefined {
   return idleEvents.includes(event) || isOfBackup(event, details) ? undefined : name;
 }
 
+/** A watchdog that pauses its VM is reported as that pause. Source: virsh-domain-event.c. */
+const guestEvents = new Map<string, GuestEvent['what'] | undefined>([
+  ['lifecycle Crashed Panicked', 'panic'],
+  ['lifecycle Crashed Crashloaded', 'crash-dump'],
+  ['watchdog reset', 'watchdog-reset'],
+  ['watchdog poweroff', 'watchdog-off'],
+  ['watchdog shutdown', 'watchdog-off'],
+  ['watchdog pause', undefined],
+]);
+
+export function guestEventOf(line: string): GuestEvent | undefined {
+  const [, event, vm, details] = /event '(lifecycle|watchdog)' for domain '(.*)': (.*)/.exec(line) ?? [];
+  const key = `${event} ${details?.trim()}`;
+  const what = guestEvents.has(key) || event !== 'watchdog' ? guestEvents.get(key) : 'watchdog';
+  return vm === undefined || what === undefined ? undefined : { vm, what };
+}
+
 /** Follows libvirt's events until stopped. Reconnects whenever they end. */
 export function followEvents(runner: Runner, listener: EventListener, folders: readonly string[]): Watch {
   let stopped = false;
@@ -53,7 +71,7 @@ export function followEvents(runner: Runner, listener: EventListener, folders: r
   const start = (): void => {
     follow = runner.follow(['virsh', '--connect', 'qemu:///system', 'event', '--all', '--loop'], (line) => {
       const name = domainOfEvent(line);
-      if (name !== undefined) listener.onEvent(name);
+      if (name !== undefined) listener.onEvent(name, guestEventOf(line));
     });
     listener.onStart();
     connecting = followingAfterMs.map((ms) => setTimeout(() => listener.onFollowing(), ms).unref());

@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import type { HypervisorEvent } from '../../../ports/hypervisor.ts';
+import type { GuestEvent, HypervisorEvent } from '../../../ports/hypervisor.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import type { Watch } from '../../../ports/watch.ts';
 import type { KnownDefinitions } from './definitions/knownDefinitions.ts';
@@ -71,9 +71,9 @@ export class LibvirtWatch {
       this.#onEvent(event);
       for (const listener of [...this.#listeners]) listener(event);
     };
-    const changed = (name: string | undefined): void => {
+    const changed = (name: string | undefined, guest?: GuestEvent): void => {
       const uuid = this.#known.forgetNamed(name);
-      tell({ kind: 'changed', ...(uuid === undefined ? {} : { uuid }) });
+      tell({ kind: 'changed', ...(uuid === undefined ? {} : { uuid }), ...(guest && { guest }) });
     };
     const found = (): void => {
       if (!this.#lost) return;
@@ -96,8 +96,8 @@ export class LibvirtWatch {
     return followEvents(
       this.#runner,
       {
-        onEvent: (name) => {
-          if (!isTrialName(name)) changed(name);
+        onEvent: (name, guest) => {
+          if (!isTrialName(name)) changed(name, guest);
         },
         onFile: (folder, file) => {
           if (isTrialFile(file ?? '')) return;

@@ -240,7 +240,7 @@ export const vmCrashesRepeatedly = ({ uuid, name: vm }: Named, times: number): F
   subject: vm,
   down: [{ uuid, name: vm }],
   title: `${vm} is no longer restarted: it crashed ${times === 1 ? 'once' : `${times} times`} within an hour.`,
-  cause: `QEMU crashed or was killed. /var/log/libvirt/qemu/${vm}.log on its host may say why.`,
+  cause: `QEMU crashed or was killed, or its guest hung. /var/log/libvirt/qemu/${vm}.log on its host may say why.`,
   remedy: `Fix the cause first. ${howToDecide(vm)}`,
 });
 

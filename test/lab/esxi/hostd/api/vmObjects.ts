@@ -131,6 +131,7 @@ export function vmProperties(vm: Vm): Fields {
   const { uuid, instanceUuid, guestId, annotation } = config?.fields ?? {};
   const runtime = runtimeInfo(vm);
   const toolsRunningStatus = vm.hasTools ? 'guestToolsRunning' : 'guestToolsNotRunning';
+  const guestHeartbeatStatus = vm.hasTools ? green : simple('ManagedEntityStatus', 'gray');
   const cards = known?.vmx.devices('ethernet\\d+') ?? [];
   const files = [vm.path, ...(known?.disks.map(({ file }) => file) ?? [])];
   const datastores = record.datastores.filter((one) =>
@@ -146,6 +147,7 @@ export function vmProperties(vm: Vm): Fields {
     recentTask: refs(recentTasks(vm.id).map((task) => task.ref)),
     config,
     runtime,
+    guestHeartbeatStatus,
     guest: data('GuestInfo', {
       toolsRunningStatus,
       hostName: undefined,
@@ -173,7 +175,7 @@ export function vmProperties(vm: Vm): Fields {
         overallCpuUsage: vm.isOn ? usedMhz(vm) : undefined,
         guestMemoryUsage: vm.isOn ? usedMiB(vm) : undefined,
         hostMemoryUsage: vm.isOn ? usedMiB(vm) : undefined,
-        guestHeartbeatStatus: vm.hasTools ? green : simple('ManagedEntityStatus', 'gray'),
+        guestHeartbeatStatus,
       }),
       overallStatus: green,
     }),

@@ -28,6 +28,17 @@ export function readPicture(file: Buffer, longest = longestPng): Picture {
   return inStripes(readPng(file));
 }
 
+/** The output of `virsh screenshot` as one PNG. Throws `invalid-input`. */
+export function asPng(file: Buffer): Buffer {
+  if (file.subarray(0, signature.length).equals(signature)) return file;
+  const { width, height, data } = readPpm(file);
+  return PNG.sync.write({ width, height, data } as PNG, {
+    colorType: 2,
+    inputColorType: 2,
+    inputHasAlpha: false,
+  });
+}
+
 /** From the top left: three bytes per pixel, or four with alpha. */
 interface Pixels {
   width: number;

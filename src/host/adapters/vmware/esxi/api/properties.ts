@@ -111,6 +111,7 @@ export const readers = {
     'runtime.question': questionOf,
     'runtime.consolidationNeeded': flag,
     'guest.toolsRunningStatus': words,
+    guestHeartbeatStatus: words,
     'config.uuid': words,
     'config.version': words,
     'config.changeVersion': words,

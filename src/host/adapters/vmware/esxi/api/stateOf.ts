@@ -49,6 +49,13 @@ function datastoreFrom(id: string, { summary, host }: Properties<'Datastore'>, i
   };
 }
 
+/** Yellow is a heartbeat with gaps, as under load. Gray means that no Tools run. */
+const heartbeats = new Map<string, Pick<VmwareVm, 'heartbeat'>>([
+  ['green', { heartbeat: 'beats' }],
+  ['yellow', { heartbeat: 'beats' }],
+  ['red', { heartbeat: 'lost' }],
+]);
+
 function vmFrom(
   id: string,
   vm: Properties<'VirtualMachine'>,
@@ -74,6 +81,7 @@ function vmFrom(
     cpuMhz: Math.max(0, vm['summary.quickStats']),
     hardwareVersion: Number(/\d+/.exec(vm['config.version'])?.[0] ?? 0),
     hasTools: ['guestToolsRunning', 'guestToolsExecutingScripts'].includes(vm['guest.toolsRunningStatus']),
+    ...heartbeats.get(vm.guestHeartbeatStatus),
     tracksChanges: vm['config.changeTrackingEnabled'],
     encrypted: vm['config.keyId'] || hasEncryptedDisk,
     needsConsolidation: vm['runtime.consolidationNeeded'],
