@@ -15,6 +15,15 @@ export const vmsShots: readonly Shot[] = [
     hash: `#/clusters/${CLUSTER}/vms/uuid-files`,
     act: (page) => page.getByText('marks it as tainted').scrollIntoViewIfNeeded(),
   },
+  { name: 'guest-hung', scenario: 'deadGuests', hash: `#/clusters/${CLUSTER}/vms/uuid-erp-db` },
+  { name: 'guest-not-watched', scenario: 'deadGuests', hash: `#/clusters/${CLUSTER}/vms/uuid-mail` },
+  { name: 'guest-problems', scenario: 'deadGuests', hash: `#/clusters/${CLUSTER}/overview` },
+  {
+    name: 'guest-cut-off',
+    scenario: 'deadGuests',
+    hash: `#/clusters/${CLUSTER}/overview`,
+    act: (page) => press(page, 'Migrate 2 VMs…'),
+  },
   { name: 'vm-page', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/vms/uuid-files` },
   {
     name: 'vms',

@@ -58,6 +58,7 @@ export function hostBreakages(host: string): Breakage[] {
     breakage(ofHosts.intruder, { kind: 'intruder', host }),
     breakage(ofHosts.breakFencing, { kind: 'fencing', host, works: false }),
     breakage(ofHosts.removeBridge, { kind: 'bridge', host, becomes: 'missing' }),
+    breakage(ofHosts.pullUplink, { kind: 'uplink', host, works: false }),
     breakage(ofHosts.hangHypervisor, { kind: 'hypervisor', host, answers: false }),
   ];
 }
@@ -77,6 +78,12 @@ export const esxiBreakages = (host: string): Breakage[] =>
 export function vmBreakages({ uuid: vm, name, state }: EmbeddedVm): Breakage[] {
   const breakage = breakageOf(name);
   return [
+    ...(state === 'running'
+      ? [
+          breakage(ofVms.hangGuest, { kind: 'guest', vm, becomes: 'hung' }),
+          breakage(ofVms.resetGuest, { kind: 'guest', vm, becomes: 'reset' }),
+        ]
+      : []),
     breakage(ofVms.hangOnce, { kind: 'vm-starts', vm, how: 'hang-once' }),
     breakage(ofVms.hang, { kind: 'vm-starts', vm, how: 'hang' }),
     breakage(ofVms.fail, { kind: 'vm-starts', vm, how: 'fail' }),

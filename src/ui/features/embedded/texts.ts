@@ -65,6 +65,11 @@ const hostBreakages = {
     watch: (host: string) =>
       `${host} no longer has the bridge vmbr0. Trial starts notice within minutes, and Virtual machines shows which VMs it could not start.`,
   },
+  pullUplink: {
+    label: 'Pull the cable of its VM network',
+    watch: (host: string) =>
+      `The bridge of ${host} has no carrier. Within a minute, the Overview names its VMs and offers to migrate them.`,
+  },
   hangHypervisor: {
     label: 'Hang its hypervisor',
     watch: (host: string) => `libvirt on ${host} is not responding. The host accepts no VMs until it does.`,
@@ -90,6 +95,15 @@ const esxiBreakages = {
 
 /** The same for a VM. */
 const vmBreakages = {
+  hangGuest: {
+    label: 'Hang its guest',
+    watch: (vm: string) =>
+      `The guest of ${vm} is dead, but the VM runs. If its page says “Watched”, that is reported within three minutes. A rule under Priorities restarts it.`,
+  },
+  resetGuest: {
+    label: 'Fire its watchdog',
+    watch: (vm: string) => `${vm} was reset by its watchdog. History has the record.`,
+  },
   hangOnce: {
     label: 'Hang at the next start',
     watch: (vm: string) =>

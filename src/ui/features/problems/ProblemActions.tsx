@@ -15,6 +15,7 @@ import { ChangeButton } from '../deploy/change/ChangeDialog.tsx';
 import { FenceHostDialog } from '../deploy/FenceHostDialog.tsx';
 import { FenceTestDialog } from '../deploy/FenceTestDialog.tsx';
 import { WatchdogTestDialog } from '../deploy/WatchdogTestDialog.tsx';
+import { MigrateDialog } from '../host-choice/MigrateDialog.tsx';
 import { PauseDialog, ResumeDialog } from '../pause/PauseDialogs.tsx';
 import { texts as pauseTexts } from '../pause/texts.ts';
 import { StartFromReplica } from '../replicas/StartFromReplica.tsx';
@@ -45,6 +46,17 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
         </div>
       </div>
     );
+  if (finding.cutOff !== undefined && staleSince === null && cluster.hosts.length > 1) {
+    const { id: clusterId } = cluster;
+    const vms = finding.cutOff.map((vm) => ({ ...vm, node: finding.host ?? '' }));
+    return (
+      <div className="mm-finding-action">
+        <DialogButton text={words.migrate(vms.length)} variant="primary" size="sm">
+          {(close) => <MigrateDialog clusterId={clusterId} vms={vms} close={close} />}
+        </DialogButton>
+      </div>
+    );
+  }
   const down = finding.down ?? [];
   // A host that is out of touch reports an old state.
   const isDecidable = down.length > 0 && staleSince === null;

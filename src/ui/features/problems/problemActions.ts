@@ -72,7 +72,10 @@ const places: readonly {
 ];
 
 /** The best action first. Empty if the admin has to go to the host. Pure. */
-export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Cluster): ProblemAction[] {
+export function actionsOf(
+  { finding, hostId, staleSince, guest }: Problem,
+  cluster: Cluster,
+): ProblemAction[] {
   const { id, host: name, command } = finding;
   const actions: ProblemAction[] = [];
   const host = cluster.hosts.find((one) => one.name === name)?.host;
@@ -101,6 +104,12 @@ export function actionsOf({ finding, hostId, staleSince }: Problem, cluster: Clu
   if (id === 'host-disconnected' && hostId !== null) actions.push({ kind: 'connect', hostId });
   if (id === 'self-test-failed' && host?.freshness === 'live')
     actions.push({ kind: 'self-test', hostId: host.id });
+  if (guest !== undefined)
+    actions.push({
+      kind: 'open',
+      text: words.showGuest,
+      href: routeHref({ screen: 'vm', key: cluster.key, uuid: guest }),
+    });
   const place = places.find(({ ids }) => isOfFamily(id, ...ids));
   if (place !== undefined) {
     const href = routeHref({ screen: 'cluster', key: cluster.key, tab: place.tab });

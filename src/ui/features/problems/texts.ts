@@ -20,6 +20,8 @@ const actions = {
   openNotifications: 'Open notifications',
   openPriorities: 'Open priorities',
   showLog: 'Show log',
+  migrate: (vms: number) => (vms === 1 ? 'Migrate the VM…' : `Migrate ${vms} VMs…`),
+  showGuest: 'Show its screen',
   testAgain: 'Test again',
   testFencing: 'Test fencing…',
   testWatchdog: 'Test the watchdog…',

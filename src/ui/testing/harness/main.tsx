@@ -12,6 +12,7 @@ import { twoLeft, withSpareHost } from '../fixtures/changes.ts';
 import { backedUpHostDown, outdatedCopies } from '../fixtures/copies.ts';
 import * as embedded from '../fixtures/embedded.ts';
 import * as failovers from '../fixtures/failovers.ts';
+import { deadGuests } from '../fixtures/guests.ts';
 import * as largeClusters from '../fixtures/largeClusters.ts';
 import { editedElsewhere, policySection } from '../fixtures/policy.ts';
 import { deadDisk } from '../fixtures/replicas.ts';
@@ -37,6 +38,7 @@ const known: Record<string, () => Snapshot> = {
   restarted,
   outdatedCopies,
   deadDisk,
+  deadGuests,
   backedUpHostDown,
   hostDown: scenarios.hostDown,
   selfTested,

@@ -3,6 +3,7 @@ import { copyPreview } from '../fixtures/copies.ts';
 import { operation } from '../fixtures/deployment.ts';
 import { startStates } from '../fixtures/replicas.ts';
 import type { Handlers } from '../scriptedBridge.ts';
+import { guestScreen } from './guestScreen.ts';
 
 const names = ['kvm1', 'kvm2', 'kvm3'];
 
@@ -19,6 +20,7 @@ const vmNeeds: VmNeed[] = [
 
 /** The scripted core's answers about single VMs. */
 export const vmHandlers: Handlers = {
+  'vm.lastScreen': () => ({ png: guestScreen() }),
   'vm.needs': () => ({ needs: vmNeeds }),
   'vm.snapshots': () => ({
     snapshots: [

@@ -10,6 +10,7 @@ export function ruleMarks(policy: Policy): Map<string, string> {
   const add = (uuid: string, mark: string) => marks.set(uuid, [...(marks.get(uuid) ?? []), mark]);
   for (const [uuid, rule] of Object.entries(policy.rules.vms)) {
     if (rule.restart === 'leave-down') add(uuid, words.leaveDown);
+    if (rule.whenHung === 'restart') add(uuid, words.whenHung);
     if (rule.allowedHosts !== undefined) add(uuid, words.only(rule.allowedHosts));
     if (rule.preferredHosts !== undefined) add(uuid, words.prefers(common.preferred(rule.preferredHosts)));
   }

@@ -32,6 +32,10 @@ export function applyChange(policy: Policy, change: Change): Applied {
       return setRule(policy, change.vms, (rule) =>
         withPart(rule, 'restart', change.restart === 'restart' ? null : change.restart),
       );
+    case 'set-when-hung':
+      return setRule(policy, change.vms, (rule) =>
+        withPart(rule, 'whenHung', change.restarts ? 'restart' : null),
+      );
     case 'set-allowed':
       return setRule(policy, change.vms, (rule) => withPart(rule, 'allowedHosts', change.hosts));
     case 'set-preferred':

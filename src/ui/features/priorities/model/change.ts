@@ -35,6 +35,7 @@ export type Change =
   | { kind: 'set-threshold'; host: string | null; part: keyof Thresholds; value: number | null }
   | { kind: 'set-over-cpu'; overCpu: OverCpu }
   | { kind: 'set-restart'; vms: string[]; restart: NonNullable<VmRule['restart']> }
+  | { kind: 'set-when-hung'; vms: string[]; restarts: boolean }
   /** `hosts` is null if any host is allowed. */
   | { kind: 'set-allowed'; vms: string[]; hosts: string[] | null }
   /** `hosts` has the best one first, and is null if none is preferred. */
@@ -64,6 +65,7 @@ export function continuationOf(change: Change): string | null {
     case 'move-tier':
     case 'set-over-cpu':
     case 'set-restart':
+    case 'set-when-hung':
     case 'set-allowed':
     case 'set-preferred':
     case 'add-group':

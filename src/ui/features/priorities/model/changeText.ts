@@ -26,6 +26,7 @@ export function changeText(change: Change, nameOf: (uuid: string) => string): st
     case 'set-over-cpu':
       return words.overCpu;
     case 'set-restart':
+    case 'set-when-hung':
     case 'set-allowed':
     case 'set-preferred':
       return words.rulesOf(common.vms(change.vms, nameOf));

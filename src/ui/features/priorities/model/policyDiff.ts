@@ -27,6 +27,7 @@ export function policyDiff(
 function vmRuleLines(before: Policy, after: Policy, nameOf: (uuid: string) => string): DiffLine[] {
   const words: { [K in keyof Required<VmRule>]: (rule: VmRule) => string } = {
     restart: ({ restart = 'restart' }) => common.restart[restart],
+    whenHung: ({ whenHung }) => (whenHung === undefined ? texts.rules.reportsHang : texts.rules.restartsHang),
     allowedHosts: ({ allowedHosts }) =>
       allowedHosts === undefined ? texts.rules.allowedAny : texts.rules.allowed(allowedHosts),
     preferredHosts: ({ preferredHosts }) =>

@@ -86,12 +86,20 @@ export function RulesTab({ policy, vms, hosts, readOnly, change }: RulesTabProps
       ) : (
         <DataTable
           label={single.title}
-          columns={[single.vm, single.restart, single.allowed, single.preferred, [texts.actions, 'actions']]}
+          columns={[
+            single.vm,
+            single.restart,
+            single.whenHung,
+            single.allowed,
+            single.preferred,
+            [texts.actions, 'actions'],
+          ]}
         >
           {ruled.slice(0, MOST).map(([uuid, rule]) => (
             <Tr key={uuid}>
               <Td dataLabel={single.vm}>{vms.nameOf(uuid)}</Td>
               <Td dataLabel={single.restart}>{common.restart[rule.restart ?? 'restart']}</Td>
+              <Td dataLabel={single.whenHung}>{single.hung[rule.whenHung ?? 'report']}</Td>
               <Td dataLabel={single.allowed}>{rule.allowedHosts?.join(', ') ?? single.anyHost}</Td>
               <Td dataLabel={single.preferred}>
                 {rule.preferredHosts === undefined ? (
@@ -107,6 +115,7 @@ export function RulesTab({ policy, vms, hosts, readOnly, change }: RulesTabProps
                   edit={() => setOpen({ kind: 'vm', uuid })}
                   remove={() => {
                     change({ kind: 'set-restart', vms: [uuid], restart: 'restart' });
+                    change({ kind: 'set-when-hung', vms: [uuid], restarts: false });
                     change({ kind: 'set-allowed', vms: [uuid], hosts: null });
                     change({ kind: 'set-preferred', vms: [uuid], hosts: null });
                   }}

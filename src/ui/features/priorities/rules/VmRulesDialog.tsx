@@ -35,6 +35,7 @@ export function VmRulesDialog(props: VmRulesDialogProps) {
   const rules = vms.map((uuid) => policy.rules.vms[uuid] ?? {});
   const before = {
     restart: shared(rules.map(({ restart }) => restart ?? 'restart')),
+    whenHung: shared(rules.map(({ whenHung }) => whenHung ?? 'report')),
     allowed: shared(
       rules.map(({ allowedHosts }) =>
         allowedHosts === undefined ? 'any' : allowedHosts.toSorted().join('\n'),
@@ -43,6 +44,7 @@ export function VmRulesDialog(props: VmRulesDialogProps) {
     preferred: shared(rules.map(({ preferredHosts = [] }) => preferredHosts.join('\n'))),
   };
   const [restart, setRestart] = useState(before.restart);
+  const [whenHung, setWhenHung] = useState(before.whenHung);
   const [preferred, setPreferred] = useState<string[] | null>(
     before.preferred === 'mixed' ? null : before.preferred.split('\n').filter((host) => host !== ''),
   );
@@ -59,6 +61,8 @@ export function VmRulesDialog(props: VmRulesDialogProps) {
   const submit = () => {
     if (restart !== before.restart && (restart === 'restart' || restart === 'leave-down'))
       change({ kind: 'set-restart', vms, restart });
+    if (whenHung !== before.whenHung)
+      change({ kind: 'set-when-hung', vms, restarts: whenHung === 'restart' });
     const now = limited === 'only' ? allowed.toSorted().join('\n') : limited;
     if (now !== before.allowed && limited !== 'mixed')
       change({
@@ -96,6 +100,23 @@ export function VmRulesDialog(props: VmRulesDialogProps) {
           isChecked={restart === 'leave-down'}
           onChange={() => setRestart('leave-down')}
         />
+      </RadioGroup>
+      <RadioGroup label={words.whenHung}>
+        {before.whenHung === 'mixed' ? (
+          <Radio
+            label={words.noChange}
+            isChecked={whenHung === 'mixed'}
+            onChange={() => setWhenHung('mixed')}
+          />
+        ) : null}
+        {(['report', 'restart'] as const).map((choice) => (
+          <Radio
+            key={choice}
+            label={words.hung[choice]}
+            isChecked={whenHung === choice}
+            onChange={() => setWhenHung(choice)}
+          />
+        ))}
       </RadioGroup>
       <RadioGroup label={words.allowed}>
         {before.allowed === 'mixed' ? (

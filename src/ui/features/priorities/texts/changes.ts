@@ -49,6 +49,8 @@ const rules = {
   allowedAny: 'allowed on any host',
   prefers: (hosts: string) => `prefers ${hosts}`,
   prefersNone: 'prefers no host',
+  reportsHang: 'only reported if it hangs',
+  restartsHang: 'restarted if it hangs',
   noVm: 'no VM',
   removed: (rule: string) => `Rule ${rule} is removed`,
   added: (rule: string, kind: string, vms: string) => `New rule ${rule}: ${kind} ${vms}`,

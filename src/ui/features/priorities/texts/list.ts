@@ -91,6 +91,7 @@ const announcements = {
 
 /** The rules of a VM, for a narrow column. */
 const marks = {
+  whenHung: 'restart if hung',
   leaveDown: 'leave down',
   only: (hosts: readonly string[]) => `only ${hosts.join(', ') || 'no host'}`,
   prefers: (hosts: string) => `prefers ${hosts}`,

@@ -3,9 +3,9 @@ import type { StartOffer, StartTarget } from '../../../../contract/vm/vmStart.ts
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import { ChooseHostDialog } from '../../host-choice/ChooseHostDialog.tsx';
+import { type Target } from '../../host-choice/target.ts';
 import { texts } from '../texts/actions.ts';
-import { ChooseHostDialog } from './ChooseHostDialog.tsx';
-import type { Target } from './targets.ts';
 
 const words = texts.start;
 

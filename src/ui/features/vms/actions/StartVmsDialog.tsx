@@ -1,9 +1,9 @@
 import type { StartChoice } from '../../../../contract/vm/vmStart.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import { ChooseHostDialog } from '../../host-choice/ChooseHostDialog.tsx';
+import { Refusals } from '../../host-choice/Refusals.tsx';
+import { addressOf, type Target, type TargetsDialogProps } from '../../host-choice/target.ts';
 import { texts } from '../texts/actions.ts';
-import { ChooseHostDialog } from './ChooseHostDialog.tsx';
-import { Refusals } from './Refusals.tsx';
-import { addressOf, type Target, type TargetsDialogProps } from './targets.ts';
 
 const words = texts.startVms;
 

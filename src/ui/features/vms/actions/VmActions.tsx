@@ -12,16 +12,17 @@ import { Status } from '../../../components/status/Status.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { CopyActions } from '../../copies/CopyActions.tsx';
+import { MigrateDialog } from '../../host-choice/MigrateDialog.tsx';
+import { addressOf } from '../../host-choice/target.ts';
 import { ReplicateDialog } from '../../replicas/ReplicateDialog.tsx';
 import { ReplicaDialog } from '../../vmware/failover/ReplicaDialog.tsx';
 import { ToKvmDialog } from '../../vmware/failover/ToKvmDialog.tsx';
 import { MoveDialog } from '../../vmware/moves/MoveDialog.tsx';
 import { restartsForTracking } from '../rows/vmwareRows.ts';
 import { texts } from '../texts/actions.ts';
-import { MigrateDialog } from './MigrateDialog.tsx';
 import { StartOnDialog } from './StartOnDialog.tsx';
 import { StartVmsDialog } from './StartVmsDialog.tsx';
-import { addressOf, type OfferedAction } from './targets.ts';
+import { type OfferedAction } from './targets.ts';
 
 /** Performs an action on VMs, after a dialog if the action needs one. */
 type Act = (wanted: OfferedAction) => void;

@@ -1,6 +1,6 @@
 import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
-import { type Ability, type VmAction } from '../../../../health/inventory/inventoryVm.ts';
-import { type SiteDialogProps } from '../../../components/dialogs/dialogProps.ts';
+import { type VmAction } from '../../../../health/inventory/inventoryVm.ts';
+import type { Target } from '../../host-choice/target.ts';
 import { type ShownVm } from '../rows/shownVm.ts';
 
 /** In the order of a menu: the most destructive action comes last. */
@@ -18,16 +18,6 @@ const vmActions: readonly VmAction[] = [
   'kvm-fallback',
   'force-off',
 ];
-
-/** A VM, and the host that performs the action on it. */
-export interface Target extends Ability {
-  uuid: string;
-  name: string;
-}
-
-export type TargetsDialogProps = SiteDialogProps & { vms: readonly Target[] };
-
-export const addressOf = ({ node, uuid, onVmware }: Target) => ({ node, uuid, onVmware });
 
 export interface OfferedAction {
   action: VmAction;

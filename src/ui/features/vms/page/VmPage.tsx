@@ -16,6 +16,7 @@ import { MovesPanel } from '../../vmware/moves/MovesPanel.tsx';
 import { Migrations } from '../actions/Migrations.tsx';
 import { VmActions } from '../actions/VmActions.tsx';
 import { VmProblems } from '../actions/VmProblems.tsx';
+import { GuestWatch, VmwareGuestWatch } from '../details/GuestWatch.tsx';
 import { VmDetails } from '../details/VmDetails.tsx';
 import { VmLosses } from '../losses/VmLosses.tsx';
 import { VmNeeds } from '../needs/VmNeeds.tsx';
@@ -53,6 +54,8 @@ export function VmPage({ cluster, uuid: id }: { cluster: Cluster; uuid: string }
       ) : null}
       <VmActions cluster={cluster}>
         <VmProblems rows={[row]} />
+        {kvm && <GuestWatch cluster={cluster} row={kvm} />}
+        {row.vmware && <VmwareGuestWatch vm={row.vmware} />}
         {row.copy === undefined && !isTwin(row) ? <VmLosses cluster={cluster} row={row} /> : null}
         {isTwin(row) ? null : <MovesPanel cluster={cluster} vm={uuid} />}
         <Panel

@@ -14,13 +14,14 @@ export interface PlaceInOrder {
 /** When a failover restarts a VM, and which rules apply. */
 export function placeInOrder(policy: Policy, uuid: string, nameOf: (uuid: string) => string): PlaceInOrder {
   const tier = policy.tiers.find(({ vms }) => vms.includes(uuid));
-  const { restart, allowedHosts, preferredHosts } = policy.rules.vms[uuid] ?? {};
+  const { restart, whenHung, allowedHosts, preferredHosts } = policy.rules.vms[uuid] ?? {};
   const groups = policy.rules.groups.filter(({ vms }) => vms.includes(uuid));
   return {
     tier: (tier ?? policy.tiers.at(-1))?.name ?? '',
     place: tier === undefined ? null : tier.vms.indexOf(uuid) + 1,
     rules: [
       ...(restart === 'leave-down' ? [words.leftDown] : []),
+      ...(whenHung === 'restart' ? [words.whenHung] : []),
       ...(allowedHosts === undefined ? [] : [words.onlyOn(allowedHosts)]),
       ...(preferredHosts === undefined ? [] : [words.prefers(preferredHosts)]),
       ...groups.map(({ kind, name, vms }) =>

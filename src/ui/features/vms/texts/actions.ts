@@ -1,6 +1,7 @@
 import { actionWords } from '../../../../contract/vm/vmPower.ts';
 import type { VmAction } from '../../../../health/inventory/inventoryVm.ts';
 import { count } from '../../../../util/words.ts';
+import { takes } from '../../host-choice/texts.ts';
 
 const actions: Readonly<Record<VmAction, string>> = {
   ...actionWords,
@@ -51,35 +52,6 @@ const confirm = {
   lossesOfSeveral,
 };
 
-/** Selecting a host for VMs. */
-const hosts = {
-  asking: 'Asking the hosts',
-  tryAgain: 'Try again',
-  none: 'This cluster has no other host.',
-  /** The planner finds a host for each VM. */
-  planned: 'The best host for each',
-};
-
-/** How many of several VMs a host can take. */
-const takes = (able: number, all: number): string =>
-  able === 0
-    ? 'Can take none of them.'
-    : able === all
-      ? 'Can take all of them.'
-      : `Can take ${able} of ${all}.`;
-
-const migrate = {
-  title: (vms: string) => `Migrate ${vms}`,
-  meaning:
-    'The guest keeps running. The VM stays on the new host until someone migrates it or brings it home.',
-  action: 'Migrate',
-  to: 'To host',
-  canTake: 'Can take it now.',
-  refusal: (reason: string) => `${reason}.`,
-  refusalOf: (vm: string, reason: string) => `${vm} stays where it is: ${reason}.`,
-  takes,
-};
-
 const start = {
   title: (vm: string) => `Start ${vm}`,
   meaning: 'From then on the cluster keeps it running.',
@@ -114,4 +86,4 @@ const results = {
   forceOff: (vm: string) => `Force off ${vm}…`,
 };
 
-export const texts = { actions, menu, confirm, hosts, migrate, start, startVms, results };
+export const texts = { actions, menu, confirm, start, startVms, results };

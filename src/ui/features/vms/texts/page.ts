@@ -137,6 +137,7 @@ const priority = {
   unlisted: (tier: string) => `Tier ${tier}, last in order`,
   noRules: 'No rules.',
   leftDown: 'Minime does not restart it',
+  whenHung: 'Restarted if its guest hangs',
   onlyOn: (hosts: readonly string[]) => `Runs only on ${hosts.join(', ') || 'no host'}`,
   prefers: (hosts: readonly string[]) => `Prefers ${hosts.join(', then ')}`,
   group: (kind: GroupRule['kind'], vms: readonly string[], rule: string) =>

@@ -1,4 +1,4 @@
-import type { Target } from './targets.ts';
+import type { Target } from './target.ts';
 
 interface RefusalsProps {
   vms: readonly Target[];

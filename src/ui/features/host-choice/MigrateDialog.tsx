@@ -1,16 +1,16 @@
-import type { MigrationTarget } from '../../../../contract/vm/vmMigration.ts';
-import { useCall } from '../../../store/ConsoleContext.tsx';
-import { texts } from '../texts/actions.ts';
+import type { MigrationTarget } from '../../../contract/vm/vmMigration.ts';
+import { useCall } from '../../store/ConsoleContext.tsx';
 import { ChooseHostDialog } from './ChooseHostDialog.tsx';
 import { Refusals } from './Refusals.tsx';
-import { addressOf, type Target, type TargetsDialogProps } from './targets.ts';
+import { addressOf, type Target, type TargetsDialogProps } from './target.ts';
+import { texts } from './texts.ts';
 
 const words = texts.migrate;
 
 /** Selects the host to which VMs migrate. VMs that it cannot take stay where they are. */
 export function MigrateDialog({ clusterId, vms, close }: TargetsDialogProps) {
   const call = useCall();
-  const what = vms.length === 1 ? (vms[0]?.name ?? '') : texts.confirm.vms(vms.length);
+  const what = vms.length === 1 ? (vms[0]?.name ?? '') : words.vms(vms.length);
   const perform = ({ host, refused }: MigrationTarget) => {
     const able = vms.filter(({ uuid }) => refused.every((one) => one.uuid !== uuid));
     return call('vm.migrate', { clusterId, vms: able.map(addressOf), to: host });

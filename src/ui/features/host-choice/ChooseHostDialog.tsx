@@ -1,11 +1,11 @@
 import { Spinner } from '@patternfly/react-core';
 import { type ReactNode, useState } from 'react';
-import { FormDialog } from '../../../components/dialogs/FormDialog.tsx';
-import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
-import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
-import { useAction } from '../../../components/useAction.ts';
-import { useOnArrival } from '../../../components/useOnArrival.ts';
-import { texts } from '../texts/actions.ts';
+import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { Radio, RadioGroup } from '../../components/fields/RadioGroup.tsx';
+import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
+import { useAction } from '../../components/useAction.ts';
+import { useOnArrival } from '../../components/useOnArrival.ts';
+import { texts } from './texts.ts';
 
 const words = texts.hosts;
 
