@@ -75,6 +75,13 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     guards: ['test/lab/machine', 'test/lab/real-guest', 'test/lab/guests.ts'],
   },
   {
+    name: 'dead-guests',
+    needs: ['lab'],
+    runs: [lab('deadGuests')],
+    minutes: 8,
+    guards: ['src/host/agent/guests', 'src/host/adapters/linux/libvirt/guests'],
+  },
+  {
     name: 'cluster',
     needs: ['lab'],
     runs: [lab('cluster')],
