@@ -106,10 +106,12 @@ export function linuxHost(
       (await import('./backup/sources/libvirt/linuxBitmaps.ts')).linuxBitmaps(host, runner),
     logins: async () => (await import('./backup/targets/remote/ordinaryLogins.ts')).ordinaryLogins(runner),
     changeLog: journalChangeLog(runner),
-    packages: async () => {
-      const { findManager, linuxPackages } = await import('./adapters/linux/packages/linuxPackages.ts');
-      return linuxPackages(await findManager(runner), { runner, machine, folder: join(runFolder, 'update') });
-    },
+    packages: async () =>
+      (await import('./adapters/linux/machine/ownPackages.ts')).ownPackages(
+        runner,
+        machine,
+        join(runFolder, 'update'),
+      ),
     volumes: linuxVolumes(runner),
     guests: new LinuxGuests(runner),
     uplinks: new LinuxUplinks(runner, { devices: '/sys/class/net', networks: libvirtPaths.activeNetworks }),

@@ -1,4 +1,4 @@
-import type { ErrorInfo } from '../../../../contract/errors.ts';
+import type { ErrorInfo } from '../../contract/errors.ts';
 import type { Manager } from './manager.ts';
 
 interface Kind {

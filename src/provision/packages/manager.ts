@@ -1,5 +1,5 @@
-import type { PackageUpdate } from '../../../../contract/cluster/update.ts';
-import type { RunResult } from '../../../ports/runner.ts';
+import type { PackageUpdate } from '../../contract/cluster/update.ts';
+import type { RunResult } from './tools.ts';
 
 /** What differs between apt, dnf and zypper. No command may ask a question. */
 export interface Manager {

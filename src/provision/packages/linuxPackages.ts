@@ -1,30 +1,18 @@
-import { join } from 'node:path';
-import { type ErrorInfo, MinimeError } from '../../../../contract/errors.ts';
-import { hourMs, minuteMs } from '../../../../util/units.ts';
-import { firstOf, formatBytes } from '../../../../util/words.ts';
-import type { Machine } from '../../../ports/machine.ts';
-import { bringsKernel, type Installation, type Packages } from '../../../ports/packages.ts';
-import type { Runner, RunResult } from '../../../ports/runner.ts';
-import { writeUntilReboot } from '../../../util/atomicFile.ts';
-import { rm } from '../../../util/files.ts';
-import { readIfExists } from '../../../util/filesIfThere.ts';
+import { type ErrorInfo, MinimeError } from '../../contract/errors.ts';
+import { hourMs, minuteMs } from '../../util/units.ts';
+import { firstOf, formatBytes } from '../../util/words.ts';
 import { apt } from './apt.ts';
 import { explain } from './explain.ts';
 import type { Manager } from './manager.ts';
+import { bringsKernel, type Installation, type Packages } from './packages.ts';
 import { dnf, zypper } from './rpm.ts';
+import type { PackageTools, RunResult } from './tools.ts';
 
 const unit = 'minime-update.service';
 const reading = { timeoutMs: 2 * minuteMs };
 
-interface Options {
-  runner: Runner;
-  machine: Pick<Machine, 'identity' | 'space'>;
-  /** The script, the output and the exit code of each installation stay here until the next boot. */
-  folder: string;
-}
-
 /** Debian also offers dnf and zypper as packages, so the distribution decides, and not what is installed. */
-export async function findManager(runner: Runner): Promise<Manager> {
+export async function findManager(runner: PackageTools['runner']): Promise<Manager> {
   const script = '. /etc/os-release; echo "$ID $ID_LIKE"';
   const family = await runner.must(['sh', '-c', script]);
   if (/\b(debian|ubuntu)\b/.test(family)) return apt;
@@ -38,7 +26,7 @@ export async function findManager(runner: Runner): Promise<Manager> {
   });
 }
 
-export function linuxPackages(manager: Manager, { runner, machine, folder }: Options): Packages {
+export function linuxPackages(manager: Manager, { runner, machine, files, folder }: PackageTools): Packages {
   const failed = async (what: string, output: string): Promise<ErrorInfo> =>
     explain(manager, (await machine.identity()).hostname, what, output);
   const refusal = async (what: string, { stdout, stderr }: RunResult): Promise<MinimeError> =>
@@ -49,17 +37,17 @@ export function linuxPackages(manager: Manager, { runner, machine, folder }: Opt
   };
   const stateNow = async (): Promise<ReturnType<Manager['state']['parse']>> =>
     manager.state.parse(await runner.must(manager.state.argv, reading), (await machine.identity()).bootedAt);
-  const fileOf = (id: string, ending: 'sh' | 'log' | 'exit'): string => join(folder, `${id}.${ending}`);
+  const fileOf = (id: string, ending: 'sh' | 'log' | 'exit'): string => `${folder}/${id}.${ending}`;
 
   const installation = async (id: string): Promise<Installation> => {
     // The unit is asked first: once it has ended, its exit code is written.
     const active = (await runner.run(['systemctl', 'is-active', unit])).stdout.trim();
     if (['active', 'activating', 'deactivating'].includes(active)) return { state: 'running' };
     if (active === '') throw new MinimeError({ kind: 'busy', message: 'systemd does not answer.' });
-    const code = (await readIfExists(fileOf(id, 'exit')))?.trim();
+    const code = (await files.read(fileOf(id, 'exit')))?.trim();
     if (code === '0') return { state: 'done' };
     if (code === undefined)
-      return { state: (await readIfExists(fileOf(id, 'log'))) === undefined ? 'none' : 'lost' };
+      return { state: (await files.read(fileOf(id, 'log'))) === undefined ? 'none' : 'lost' };
     const output = await runner.must(['tail', '--bytes=200000', fileOf(id, 'log')]);
     return { state: 'failed', error: await failed('install the updates', output) };
   };
@@ -90,9 +78,9 @@ export function linuxPackages(manager: Manager, { runner, machine, folder }: Opt
         `(\n${manager.install}\n)`,
         `echo $? >'${fileOf(id, 'exit')}'`,
       ];
-      await writeUntilReboot(fileOf(id, 'sh'), `${script.join('\n')}\n`, 0o700);
+      await files.write(fileOf(id, 'sh'), `${script.join('\n')}\n`);
       // From here on, a unit that has ended without an exit code counts as lost.
-      await writeUntilReboot(fileOf(id, 'log'), '', 0o700);
+      await files.write(fileOf(id, 'log'), '');
       const described = [`--unit=${unit}`, '--description=Minime: install the updates of this host'];
       try {
         await runner.must(
@@ -100,7 +88,7 @@ export function linuxPackages(manager: Manager, { runner, machine, folder }: Opt
           reading,
         );
       } catch (error) {
-        await rm(fileOf(id, 'log'), { force: true });
+        await files.remove(fileOf(id, 'log'));
         throw error;
       }
     },
@@ -127,8 +115,8 @@ const wouldRemove = (host: string, removals: readonly string[], { byHand }: Mana
 
 /** A new kernel takes about as much as the largest one so far, and its initramfs is written beside the old one. */
 async function bootObstacles(
-  runner: Runner,
-  machine: Options['machine'],
+  runner: PackageTools['runner'],
+  machine: PackageTools['machine'],
   host: string,
 ): Promise<ErrorInfo[]> {
   const { stdout } = await runner.run([

@@ -1,4 +1,4 @@
-import type { PackageUpdate } from '../../../../contract/cluster/update.ts';
+import type { PackageUpdate } from '../../contract/cluster/update.ts';
 import type { Manager } from './manager.ts';
 
 /**
