@@ -43,6 +43,8 @@ import { type SshEnvironment, systemEnvironment } from './ssh/config/resolve.ts'
 import { streamOpeners } from './streams/openers.ts';
 import { type ConnectStreams, createStreams } from './streams/streams.ts';
 import { createSupportCalls } from './support/supportCalls.ts';
+import { notDuringUpdates } from './updates/notDuringUpdates.ts';
+import { createUpdateCalls } from './updates/updateCalls.ts';
 import { createVmCalls } from './vms/vmCalls.ts';
 import { findEsxiHosts } from './vmware/foundHosts.ts';
 import { createVmwareCalls } from './vmware/vmwareCalls.ts';
@@ -96,7 +98,9 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
   const notices = [...files.notices, ...(secretStorage.notices ?? [])];
   const events = createEventHub(checkOutputs);
   const log = createOperationsLog(files.operations.initial, { file: files.operations.file, logger });
-  const operations = createOperations({ events, clock, logger, log });
+  const operations = notDuringUpdates(createOperations({ events, clock, logger, log }), () =>
+    sessions.views(),
+  );
   const prompts = createPrompts(events);
   const environment = options.sshEnvironment ?? systemEnvironment();
   const links = createSshLinks({
@@ -201,6 +205,7 @@ export async function createConsoleCore(options: ConsoleCoreOptions): Promise<Co
     ...createDrillCalls({ sessions, operations, records, editor }),
     ...createHostPowerCalls({ sessions, operations, editor, embedded }),
     ...createSiteCalls({ sessions, operations, editor }),
+    ...createUpdateCalls({ sessions, operations, editor }),
     ...createEmbeddedCalls(embedded, holder),
     ...createGlanceCalls(sessions),
     ...createHostCalls({ inventory, sessions, operations, events, members, links }),

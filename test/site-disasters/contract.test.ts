@@ -37,7 +37,7 @@ const drawnInConsole = {
 
 const exemptInConsole = {
   'it changes nothing on a host': `snapshot settings.set embedded.start embedded.remove embedded.act operations.dismiss
-    support.save hosts.add hosts.remove hosts.connect hosts.disconnect hosts.loadHistory hosts.updates
+    support.save hosts.add hosts.remove hosts.connect hosts.disconnect hosts.loadHistory
     hosts.confirmMembers prompts.answer policy.forecast history.get deploy.facts deploy.fenceAgent deploy.findCables
     deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate deploy.reviewAlone deploy.choices deploy.previewChange
     hosts.glance hosts.places vm.startChoices backups.disks backups.stored
@@ -49,6 +49,7 @@ const exemptInConsole = {
     backups.leaveMachine`,
   'it comes before Minime has promised anything, or ends all promises': 'deploy.alone deploy.removeCluster',
   'embedded hosts have one release; the suite "update" has two': 'deploy.updateHostProgram',
+  'the embedded witness has no packages; the lab updates a real one': 'update.previewWitness update.witness',
   'it cuts a call short, as the loss of its host does': 'operations.cancel',
 };
 

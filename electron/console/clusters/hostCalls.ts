@@ -1,7 +1,6 @@
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { type CallsOf } from '../dispatch.ts';
 import type { EventHub } from '../events.ts';
-import { readUpdates } from '../inventory/hostUpdates.ts';
 import type { Inventory } from '../inventory/inventory.ts';
 import { loadHistory } from '../inventory/loadHistory.ts';
 import type { OperationContext, Operations } from '../operations/operations.ts';
@@ -54,7 +53,6 @@ export function createHostCalls(options: HostCallsOptions): HostCalls {
       return {};
     },
     'hosts.loadHistory': async (question) => ({ samples: await loadHistory(sessions, question) }),
-    'hosts.updates': async ({ hostId }) => ({ updates: await readUpdates(sessions.get(hostId)) }),
     'hosts.selfTest': ({ hostId, action }) =>
       sessions.get(hostId).vmcl().call(`selfTest.${action}`, {}, { timeoutMs: 90_000 }),
     'hosts.restrainUpdaters': ({ hostId, updaters }) =>

@@ -22,6 +22,7 @@ export {
   removeHost,
   reviewChange,
 } from './membership/change.ts';
+export { presentWitness } from './membership/machines.ts';
 export { reviewUpdate, updateHostProgram } from './membership/updateHostProgram.ts';
 export { noteDeployment } from './note.ts';
 export { plan } from './plan/plan.ts';

@@ -48,6 +48,8 @@ export interface Operations {
   /** Removes a finished operation from the list. Throws `not-found`, or `busy` while it is running. */
   dismiss(operationId: string): void;
   list(): Operation[];
+  /** The running operation that changes one of these hosts or clusters. */
+  changing(ids: readonly string[]): Operation | undefined;
   /** Cancels all operations and waits until they have ended. */
   dispose(): Promise<void>;
 }
@@ -133,15 +135,19 @@ export function createOperations(options: {
     forgetOldest();
   };
 
+  const changing = (ids: readonly string[]): Operation | undefined =>
+    [...entries.values()].find(
+      (entry) => !isFinished(entry) && entry.changes.some((one) => ids.includes(one)),
+    )?.operation;
+
   return {
+    changing,
     start(request) {
-      const other = [...entries.values()].find(
-        (entry) => !isFinished(entry) && entry.changes.some((one) => request.changes.includes(one)),
-      );
+      const other = changing(request.changes);
       if (other !== undefined) {
         throw new MinimeError({
           kind: 'busy',
-          message: `"${other.operation.title}" is still running on the same hosts.`,
+          message: `"${other.title}" is still running on the same hosts.`,
           remedy: 'Wait for its end or cancel it.',
         });
       }

@@ -8,6 +8,7 @@ import { clusterCalls } from './calls/clusterCalls.ts';
 import { deployCalls } from './calls/deployCalls.ts';
 import { hostCalls } from './calls/hostCalls.ts';
 import { clusterId, hostId, nothing, operationStarted } from './calls/shapes.ts';
+import { updateCalls } from './calls/updateCalls.ts';
 import { vaultCalls, watchedVaultSchema } from './calls/vaultCalls.ts';
 import { vmCalls } from './calls/vmCalls.ts';
 import { foundEsxiSchema, vmwareCalls } from './calls/vmwareCalls.ts';
@@ -100,6 +101,7 @@ export const consoleCalls = {
   ...hostCalls,
   ...deployCalls,
   ...clusterCalls,
+  ...updateCalls,
   ...vmCalls,
   ...backupCalls,
   ...vaultCalls,

@@ -27,6 +27,7 @@ export const operationKinds = [
   'ha-pause',
   'ha-resume',
   'site-stop',
+  'update-witness',
 ] as const;
 
 export const operationStepSchema = z.object({

@@ -29,7 +29,7 @@ interface SiteAbilities {
   /** In the order of its menu. */
   actions: readonly SiteAction[];
   /** Beyond what can be done with every Linux host. */
-  hostActions: readonly ('sync' | 'maintenance' | 'leave')[];
+  hostActions: readonly ('sync' | 'maintenance' | 'leave' | 'update')[];
 }
 
 const cluster: SiteAbilities = {
@@ -60,10 +60,10 @@ const singleHost: SiteAbilities = {
   hasQuorum: false,
   failsOver: false,
   actions: ['grow', 'stopSite', 'remove'],
-  hostActions: [],
+  hostActions: ['update'],
 };
 
-const notSetUp: SiteAbilities = { ...singleHost, actions: [] };
+const notSetUp: SiteAbilities = { ...singleHost, actions: [], hostActions: [] };
 
 /** `site`: absent for a host on which nothing is installed. */
 export function siteAbilities(site: { view: ClusterSection } | null | undefined): SiteAbilities {

@@ -18,6 +18,7 @@ import { PrioritiesScreen } from '../features/priorities/PrioritiesScreen.tsx';
 import { ProblemsScreen } from '../features/problems/ProblemsScreen.tsx';
 import { SettingsScreen } from '../features/settings/SettingsScreen.tsx';
 import { HostTerminalScreen } from '../features/terminal/HostTerminalScreen.tsx';
+import { UpdateScreen } from '../features/updates/UpdateScreen.tsx';
 import { VmViewScreen } from '../features/vm-view/VmViewScreen.tsx';
 import { VmPage } from '../features/vms/page/VmPage.tsx';
 import { VmsScreen } from '../features/vms/VmsScreen.tsx';
@@ -40,6 +41,7 @@ export function ScreenSwitch() {
     case 'cluster':
     case 'vm':
     case 'vmware-host':
+    case 'update':
     case 'failover':
     case 'restore-points':
       return <ClusterScreen key={routeHref(route)} route={route} />;
@@ -75,6 +77,7 @@ function ClusterScreen({
   if (cluster === undefined) return <UnknownPlace what="cluster" />;
   if (route.screen === 'vm') return <VmPage cluster={cluster} uuid={route.uuid} />;
   if (route.screen === 'vmware-host') return <VmwareHostScreen cluster={cluster} name={route.name} />;
+  if (route.screen === 'update') return <UpdateScreen cluster={cluster} />;
   if (route.screen === 'failover') return <RecordScreen cluster={cluster} id={route.id} />;
   if (route.screen === 'restore-points')
     return <PointsScreen cluster={cluster} uuid={route.uuid} repository={route.repository} />;

@@ -8,6 +8,7 @@ import { overviewShots } from './overview.ts';
 import { powerShots } from './power.ts';
 import { prioritiesShots } from './priorities.ts';
 import type { Shot } from './shot.ts';
+import { updatesShots } from './updates.ts';
 import { vmsShots } from './vms.ts';
 import { vmwareShots } from './vmware.ts';
 
@@ -18,6 +19,7 @@ export const shots: readonly Shot[] = [
   ...overviewShots,
   ...powerShots,
   ...hostsShots,
+  ...updatesShots,
   ...vmsShots,
   ...copiesShots,
   ...prioritiesShots,

@@ -1,4 +1,3 @@
-import { aptUpdates } from './aptUpdates.ts';
 import { type Distribution, firstGroups, type InterruptedInstall } from './distribution.ts';
 import { ownPackageOf, ubuntuPackageOf } from './fenceAgents.ts';
 
@@ -89,7 +88,6 @@ export const debian: Distribution = {
     // Without `--reinstall`, apt would try to configure the incomplete packages and fail.
     unpackAgain: (packages) => apt('install', ...options, '--reinstall', '--no-remove', '--', ...packages),
   },
-  updates: aptUpdates,
   reason: (output) => reasonOfDpkg(output) ?? /^E: (.+)$/m.exec(output)?.[1],
 };
 

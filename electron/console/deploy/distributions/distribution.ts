@@ -1,4 +1,3 @@
-import type { HostUpdates } from '../../../../src/contract/host-api/hostUpdates.ts';
 import { type ExecResult } from '../../ssh/remoteHost.ts';
 
 export type Family = 'debian' | 'rhel' | 'suse';
@@ -86,8 +85,6 @@ export interface Distribution {
   purge(packages: readonly string[]): string[];
   /** Null if the package manager repairs itself. */
   repair: PackageRepair | null;
-  /** Which updates there are. Read-only, and does not ask the network. Null if that cannot be found out. */
-  updates: { argv: readonly string[]; parse(stdout: string): HostUpdates } | null;
   /**
    * Finds the reason for a failure in the output of one of these commands. Undefined if the output contains
    * none.

@@ -5,7 +5,7 @@ import { type Distribution, firstGroups } from './distribution.ts';
  * What the RHEL family and SUSE leave to rpm itself. It needs no repository, and knows packages however they were
  * installed. Unlike dnf and zypper, it refuses a removal instead of extending it to whatever needs the packages.
  */
-export const rpm: Pick<Distribution, 'installed' | 'dependants' | 'purge' | 'repair' | 'updates'> = {
+export const rpm: Pick<Distribution, 'installed' | 'dependants' | 'purge' | 'repair'> = {
   // All of them: asked for names, rpm answers "not installed" also if it cannot open its database.
   installed: (packages) => ({
     argv: ['rpm', '--query', '--all', '--queryformat', '%{NAME}\\n'],
@@ -28,7 +28,6 @@ export const rpm: Pick<Distribution, 'installed' | 'dependants' | 'purge' | 'rep
   }),
   purge: (packages) => ['rpm', '--erase', '--', ...packages],
   repair: null,
-  updates: null,
 };
 
 /** The highest version of each package. The groups of `pattern` are the name and the version. */

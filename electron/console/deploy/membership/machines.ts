@@ -1,5 +1,6 @@
 import type { DeployContext } from '../context.ts';
 import { probeOf } from '../facts/probe.ts';
+import { QDEVICE_KEYS, QNETD } from '../plan/witness.ts';
 
 type Connected = Pick<DeployContext, 'hosts' | 'signal'>;
 
@@ -32,4 +33,15 @@ export async function hostWith(
   const texts = await Promise.all(hostIds.map((hostId) => textOn(hostId, path, context)));
   const [found, another] = hostIds.filter((_, index) => texts[index] === content);
   return another === undefined ? found : undefined;
+}
+
+/** Finds the inventory ID of the witness of these hosts. Each of them has its certificate. */
+export async function presentWitness(
+  members: readonly { hostId: string }[],
+  context: Connected,
+): Promise<string | undefined> {
+  const certificates = await Promise.all(
+    members.map(({ hostId }) => textOn(hostId, `${QDEVICE_KEYS}/witness.crt`, context)),
+  );
+  return await hostWith(`${QNETD}/qnetd-cacert.crt`, certificates.find(Boolean), context);
 }

@@ -6,12 +6,11 @@ import { listed } from '../../../../src/contract/listed.ts';
 import { type ClusterRef, type DeployContext, type Node, unreachable } from '../context.ts';
 import { testPath } from '../facts/answers.ts';
 import { probeOf } from '../facts/probe.ts';
-import { QDEVICE_KEYS, QNETD } from '../plan/witness.ts';
 import type { Intent } from '../record.ts';
 import { type Installed, survey } from '../removal/installed.ts';
 import { requireDown } from '../removal/requireDown.ts';
 import { continues, intentOf, isEmpty, type Machines } from './intent.ts';
-import { hostWith, MACHINE_ID, textOn } from './machines.ts';
+import { hostWith, MACHINE_ID, presentWitness, textOn } from './machines.ts';
 import { recordOf } from './members.ts';
 
 /* This file finds out what a change has to do now, and on which machines. It changes nothing. */
@@ -163,20 +162,19 @@ async function machinesOf(
     return machineId;
   };
   const isWitnessConcerned = base.witness !== undefined && (add !== undefined || witness !== undefined);
-  const present = isWitnessConcerned ? await machineOf(await presentWitness(found, context)) : undefined;
+  const present = isWitnessConcerned
+    ? await machineOf(
+        await presentWitness(
+          found.map(({ node }) => node),
+          context,
+        ),
+      )
+    : undefined;
   return {
     added: add && (await mustAnswer(add.host.hostId, add.host.nodeName)),
     witness: witness?.hostId ? await mustAnswer(witness.hostId, witness.address) : present,
     formerWitness: present,
   };
-}
-
-/** Each host has the certificate of its witness. */
-async function presentWitness(members: readonly Installed[], context: Reading): Promise<string | undefined> {
-  const certificates = await Promise.all(
-    members.map(({ node }) => textOn(node.hostId, `${QDEVICE_KEYS}/witness.crt`, context)),
-  );
-  return await hostWith(`${QNETD}/qnetd-cacert.crt`, certificates.find(Boolean), context);
 }
 
 /** The target with the inventory IDs of its hosts, and of the witness if that has to sign a key. */

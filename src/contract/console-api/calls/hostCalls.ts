@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { hostUpdatesSchema } from '../../host-api/hostUpdates.ts';
 import { loadSampleSchema, loadSpans } from '../../host-api/load.ts';
 import { vmUuidSchema } from '../../vm/vm.ts';
 import { hostGlanceSchema, hostPlacesSchema } from '../hostGlance.ts';
@@ -24,8 +23,6 @@ export const hostCalls = {
     }),
     output: z.object({ samples: z.array(loadSampleSchema) }),
   },
-  /** Updates of the host's own packages. Null if Minime cannot find out on its distribution. */
-  'hosts.updates': { input: hostId, output: z.object({ updates: hostUpdatesSchema.nullable() }) },
   /** Null for a host that is embedded, or does not run Linux. */
   'hosts.glance': { input: hostId, output: z.object({ glance: hostGlanceSchema.nullable() }) },
   /** What dialogs offer instead of asking for it. */

@@ -11,6 +11,7 @@ import { matches } from '../../store/useClusterVms.ts';
 import { ClusterActions } from '../deploy/ClusterActions.tsx';
 import { AddHostDialog } from '../host-connection/AddHostDialog.tsx';
 import { ClusterHealth } from '../problems/ClusterHealth.tsx';
+import { UpdateLink } from '../updates/UpdateLink.tsx';
 import { ProtectButton } from '../vmware/failover/ProtectDialog.tsx';
 import { LogInDialog } from '../vmware/hosts/LogInDialog.tsx';
 import { WorkstationLogInDialog } from '../vmware/hosts/WorkstationLogInDialog.tsx';
@@ -44,6 +45,7 @@ export function ClusterHostsScreen({ cluster }: { cluster: Cluster }) {
       actions={
         <>
           {cluster.viewFrom.embedded ? null : <ActionMenu text={words.add} items={kinds} />}
+          <UpdateLink cluster={cluster} />
           <ExportCsv
             name={words.file(cluster.name)}
             lines={() => hostLines(rows, store.getState().sections)}

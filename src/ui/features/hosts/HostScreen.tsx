@@ -13,7 +13,6 @@ import { HostQuorumDisks } from './panels/HostQuorumDisks.tsx';
 import { HostVmsPanel } from './panels/HostVmsPanel.tsx';
 import { SelfTestPanel } from './panels/SelfTestPanel.tsx';
 import { SystemPanel } from './panels/SystemPanel.tsx';
-import { UpdatesPanel } from './panels/UpdatesPanel.tsx';
 
 export function HostScreen({ hostId }: { hostId: string }) {
   return (
@@ -54,7 +53,6 @@ function HostState({ host, cluster, row }: HostWithCluster) {
             </>
           )}
           <SystemPanel host={host} />
-          <UpdatesPanel key={host.id} host={host} cluster={cluster} />
         </div>
       </div>
     </>

@@ -33,7 +33,7 @@ export function RestrainUpdaters({ cluster }: { cluster: Cluster }) {
               <div key={id}>
                 <p>{effect}</p>
                 <p className="mm-dim">{words.file(path, names.join(', '))}</p>
-                <pre className="mm-pre" tabIndex={0} aria-label={path}>
+                <pre className="mm-pre mm-update-file" tabIndex={0} aria-label={path}>
                   {content}
                 </pre>
               </div>

@@ -4,6 +4,7 @@ import type { Problem } from '../../../health/problems/problems.ts';
 import type { Cluster } from '../../../health/site/clusters.ts';
 import { type Route, routeHref } from '../../routes/routes.ts';
 import { texts as pauseTexts } from '../pause/texts.ts';
+import { texts as updateTexts } from '../updates/texts.ts';
 import { texts } from './texts.ts';
 
 const words = texts.actions;
@@ -93,6 +94,12 @@ export function actionsOf(
   if (id === 'watchdog-not-tested' || id === 'watchdog-test-failed')
     actions.push({ kind: 'test-watchdog', host: name });
   if (id === 'unattended-upgrades') actions.push({ kind: 'restrain-updaters' });
+  if (isOfFamily(id, 'update'))
+    actions.push({
+      kind: 'open',
+      text: updateTexts.show,
+      href: routeHref({ screen: 'update', key: cluster.key }),
+    });
   if (id === 'change-unfinished') actions.push({ kind: 'finishChange' });
   if (id === 'watchdog-awaits-third') actions.push({ kind: 'addWitness' }, { kind: 'addHost' });
   if (id === 'witness-lost' && !cluster.viewFrom.embedded) actions.push({ kind: 'changeWitness' });

@@ -1,5 +1,6 @@
 import { matchSorter, rankings } from 'match-sorter';
 import type { HostPowerAction } from '../../../contract/console-api/calls/clusterCalls.ts';
+import { siteAbilities } from '../../../health/site/abilities.ts';
 import { type Cluster, selectClusters } from '../../../health/site/clusters.ts';
 import { type HostIdentity, selectHosts } from '../../../health/site/hosts.ts';
 import { memoize } from '../../../health/site/memoize.ts';
@@ -8,6 +9,7 @@ import type { Route } from '../../routes/routes.ts';
 import { tabsOf } from '../../routes/site.ts';
 import { texts as routeTexts } from '../../routes/texts.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
+import { texts as updateTexts } from '../updates/texts.ts';
 import { selectInventory, vmRoute } from '../vms/rows/inventory.ts';
 import { type ShownVm } from '../vms/rows/shownVm.ts';
 import { texts } from './texts.ts';
@@ -55,6 +57,7 @@ export const selectFindable = memoize(
     ...Object.values(hosts).flatMap(toolsOf),
     ...clusters.flatMap(virtualIpsOf),
     ...clusters.flatMap((cluster) => actionsOf(cluster, policies[cluster.key])),
+    ...clusters.flatMap(updateOf),
     ...clusters.flatMap((cluster) => screensOf(cluster, vmware[cluster.key])),
     ...screens.map(([name, route]) => entry('screens', name, '', { kind: 'go', route })),
   ],
@@ -132,6 +135,16 @@ function actionsOf(cluster: Cluster, policy: PolicyInForce | undefined): Findabl
     }),
   ].filter(({ choice }) => cluster.hosts.length > 1 || choice.kind === 'power');
 }
+
+const updateOf = (cluster: Cluster): Findable[] =>
+  cluster.id === null
+    ? []
+    : [
+        entry('actions', updateTexts.title[siteAbilities(cluster).noun], cluster.name, {
+          kind: 'go',
+          route: { screen: 'update', key: cluster.key },
+        }),
+      ];
 
 const screensOf = (cluster: Cluster, vmware: ClusterVmware | undefined): Findable[] =>
   tabsOf(cluster, (vmware?.hosts.length ?? 0) > 0).map((tab) =>

@@ -7,12 +7,14 @@ import { memoize } from '../../../health/site/memoize.ts';
 import type { HostSections } from '../../../health/site/state.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import type { Route } from '../../routes/routes.ts';
+import { type ReportedRun, selectUpdateRuns } from '../../store/selectors/updateRuns.ts';
 import type { ConsoleState } from '../../store/state.ts';
 import { taskTitle, taskWords } from '../backups/backupWords.ts';
 import { countsText, statusOf, titleOf } from '../history/failoverWords.ts';
 import { movesSummary, movesTitle } from '../hosts/moveWords.ts';
 import { isEnded, isPlanning, operationTone, overallProgress } from '../operations/progress.ts';
 import { texts as operationTexts } from '../operations/texts.ts';
+import { finishedHosts, runStatus } from '../updates/runWords.ts';
 import { texts } from './texts.ts';
 
 /** Something that is in progress or has just finished, wherever it runs and whoever requested it. */
@@ -37,14 +39,16 @@ export const selectTasks = memoize(
     selectClusters,
     selectFailovers,
     selectBackups,
+    selectUpdateRuns,
   ] as const,
-  (operations, sections, clusters, failovers, backups): Task[] =>
+  (operations, sections, clusters, failovers, backups, updates): Task[] =>
     [
       ...operations.map(operationTask),
       ...clusters.flatMap((cluster) => [
         ...(failovers[cluster.key] ?? []).flatMap((one) => failoverTask(cluster, one)),
         ...moveTasks(cluster, sections, operations),
         ...backupTasks(cluster, backups[cluster.key]),
+        ...updateTask(cluster, updates[cluster.key]),
       ]),
     ].sort(
       (a, b) =>
@@ -141,6 +145,23 @@ function backupTasks({ key }: Cluster, backups: ClusterBackups | undefined): Tas
       route: { screen: 'cluster', key, tab: 'backups' },
     }),
   );
+}
+
+function updateTask({ key, name }: Cluster, reported: ReportedRun | undefined): Task[] {
+  if (reported === undefined) return [];
+  const { run, from } = reported;
+  const isRunning = run.state === 'running';
+  return [
+    asKnown(from, {
+      id: run.id,
+      title: texts.update(name),
+      ...runStatus(run),
+      percent: isRunning ? share(finishedHosts(run), run.hosts.length) : null,
+      startedAt: run.startedAt,
+      endedAt: isRunning ? null : (run.endedAt ?? run.startedAt),
+      route: { screen: 'update', key },
+    }),
+  ];
 }
 
 /** While its host does not answer, it is not known whether a task continues. */

@@ -7,5 +7,6 @@ export const texts = {
   noneLately: 'Nothing in the last hour',
   progress: (task: string) => `Progress of ${task}`,
   moves: (host: string, moves: string) => `${host}: ${moves}`,
+  update: (site: string) => `Update of ${site}`,
   backup: (kind: string, vm: string) => `${kind} of ${vm}`,
 };

@@ -87,6 +87,7 @@ const tabOfScreen: Partial<Record<Route['screen'], ClusterTab>> = {
   'host-log': 'hosts',
   'host-terminal': 'hosts',
   'vmware-host': 'hosts',
+  update: 'hosts',
   vm: 'vms',
   'vm-view': 'vms',
   'restore-points': 'backups',

@@ -17,6 +17,7 @@ import { facts, sharedFolders } from '../fixtures/facts.ts';
 import { records, runningRecord } from '../fixtures/failoverRecords.ts';
 import { fileHandlers } from '../fixtures/pointFiles.ts';
 import { policySection } from '../fixtures/policy.ts';
+import { updateHandlers } from '../fixtures/updates.ts';
 import type { Handlers, ScriptedBridge } from '../scriptedBridge.ts';
 import { backupHandlers } from './backupHandlers.ts';
 import { moveToNow } from './moveToNow.ts';
@@ -36,18 +37,13 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
       bridge.emit('settings.changed', settings);
       return settings;
     },
+    ...updateHandlers(snapshot, fail),
     'hosts.places': () => ({
       folders: (['disks', 'mount'] as const).map((kind) => ({ path: '/srv/vms', kind, free: 3e12 })),
       networks: [],
       vmBytes: 1.4e12,
     }),
     'embedded.act': () => ({}),
-    'hosts.updates': () => ({
-      updates: {
-        ...{ packages: 34, security: 5, listedAt: Date.now() - 9 * 3_600_000, needsReboot: true },
-        command: 'apt-get update && apt-get dist-upgrade',
-      },
-    }),
     'hosts.loadHistory': ({ vm }) => ({
       samples: Array.from({ length: 1200 }, (_, index) => ({
         at: Date.now() - (1200 - index) * 3000,

@@ -18,6 +18,7 @@ import { editedElsewhere, policySection } from '../fixtures/policy.ts';
 import { deadDisk } from '../fixtures/replicas.ts';
 import * as scenarios from '../fixtures/scenarios.ts';
 import { selfTested } from '../fixtures/selfTests.ts';
+import * as updates from '../fixtures/updates.ts';
 import * as vmware from '../fixtures/vmware.ts';
 import { ScriptedBridge } from '../scriptedBridge.ts';
 import { scriptedHandlers } from './handlers.ts';
@@ -35,6 +36,11 @@ const known: Record<string, () => Snapshot> = {
   resumeRefused: power.resumeRefused,
   siteStopping: power.siteStopping,
   lastOfThree: () => power.lastOfThree(),
+  updating: updates.updating,
+  updated: updates.updated,
+  updateStopped: updates.updateStopped,
+  withWitness: updates.withWitness,
+  withUnattendedUpgrades: updates.withUnattendedUpgrades,
   restarted,
   outdatedCopies,
   deadDisk,

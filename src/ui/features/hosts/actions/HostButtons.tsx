@@ -6,6 +6,7 @@ import type { HostIdentity } from '../../../../health/site/hosts.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../../components/useAction.ts';
 import { useCall } from '../../../store/ConsoleContext.tsx';
+import { UpdateLink } from '../../updates/UpdateLink.tsx';
 import { EnterMaintenanceDialog } from '../EnterMaintenanceDialog.tsx';
 import { texts } from '../texts/index.ts';
 import { useMaintenance } from '../useMaintenance.ts';
@@ -20,6 +21,9 @@ export function HostButtons({ host, cluster }: { host: HostIdentity; cluster: Cl
       {canConnect(host) ? <ConnectButton hostId={host.id} /> : null}
       {typeof cluster?.id === 'string' && siteAbilities(cluster).hostActions.includes('maintenance') && (
         <MaintenanceButton host={host} clusterKey={cluster.key} clusterId={cluster.id} />
+      )}
+      {cluster !== null && siteAbilities(cluster).hostActions.includes('update') && (
+        <UpdateLink cluster={cluster} />
       )}
       <HostMenu host={host} cluster={cluster} onPage />
     </>

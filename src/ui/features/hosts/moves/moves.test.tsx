@@ -19,7 +19,6 @@ const open = async (hostId: string, snapshot: Snapshot, handlers: Handlers = {})
   await act(async () =>
     renderConsole(<HostScreen hostId={hostId} />, snapshot, {
       'hosts.loadHistory': () => ({ samples: [] }),
-      'hosts.updates': () => ({ updates: null }),
       ...handlers,
     }),
   );

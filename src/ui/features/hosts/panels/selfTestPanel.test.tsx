@@ -9,7 +9,6 @@ afterEach(cleanup);
 
 const handlers = {
   'hosts.selfTest': () => ({}),
-  'hosts.updates': () => ({ updates: null }),
   'hosts.loadHistory': () => ({ samples: [] }),
 };
 const open = (hostId: string) =>

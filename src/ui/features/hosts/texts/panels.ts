@@ -42,21 +42,6 @@ export const system = {
   machineId: 'Machine ID',
 };
 
-/** Updates of the host's own packages. */
-export const updates = {
-  title: 'Updates',
-  packages: (packages: number, security: number) =>
-    packages === 0
-      ? 'No updates'
-      : `${count(packages, 'package')} to update${security === 0 ? '' : `, ${security} for security`}`,
-  listed: 'Package lists fetched',
-  install: 'To install them, run in its terminal:',
-  installInCluster: (host: string) =>
-    `Update one host at a time. Enter maintenance, so that no VM runs on ${host}, then run in its terminal:`,
-  needsReboot: 'Needs a reboot to use what was updated',
-  reboot: 'Reboot…',
-};
-
 export const links = {
   title: 'Heartbeat links',
   none: 'Corosync reports no links.',
