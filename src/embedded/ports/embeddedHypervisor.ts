@@ -6,7 +6,6 @@ import type {
   DiskLayer,
   Hypervisor,
   HypervisorEvent,
-  HypervisorFacts,
   MigrationOptions,
   PullOptions,
   VmContent,
@@ -14,6 +13,7 @@ import type {
   VmTrials,
   VmUsage,
 } from '../../host/ports/hypervisor.ts';
+import type { HypervisorFacts } from '../../host/ports/hypervisorFacts.ts';
 import type { Watch } from '../../host/ports/watch.ts';
 import type { WorldClock } from '../time/worldClock.ts';
 import type { Timing } from '../timing.ts';

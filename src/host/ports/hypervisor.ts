@@ -3,6 +3,7 @@ import type { PassedDevice } from '../../contract/vm/passedDevice.ts';
 import type { Trial } from '../../contract/vm/trial.ts';
 import type { Pause, VmState } from '../../contract/vm/vm.ts';
 import type { SnapshotChange, VmSnapshot } from '../../contract/vm/vmSnapshot.ts';
+import type { HypervisorFacts } from './hypervisorFacts.ts';
 import type { Watch } from './watch.ts';
 
 /**
@@ -268,16 +269,6 @@ export interface VmUsage {
   uuid: string;
   cpuTimeNs: number;
   memoryUsed: number;
-}
-
-/** What this host offers to the VMs of other hosts. */
-export interface HypervisorFacts {
-  arch: string;
-  cpuModel?: string;
-  acceleration: boolean;
-  machines: string[];
-  /** Active virtual networks. */
-  networks: string[];
 }
 
 /**

@@ -9,6 +9,7 @@ import { judgedOrders } from './judgedOrders.ts';
 import { kvmFailover } from './kvmFailover.ts';
 import { locks } from './locks.ts';
 import { onlyJudged } from './onlyJudged.ts';
+import { placement } from './placement.ts';
 import { pointDeletions } from './pointDeletions.ts';
 import { protection } from './protection.ts';
 import { recordOfCopies } from './recordOfCopies.ts';
@@ -35,6 +36,7 @@ const changes: Mutation[] = [
   ...esxiFailover,
   ...starts,
   ...commands,
+  ...placement,
   ...pointDeletions,
   ...vaultData,
   ...vmDeletions,

@@ -1,5 +1,7 @@
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { judgePortability, type PortabilityView } from '../../protection/portability/findings.ts';
+import type { PeerFacts } from '../../protection/portability/peerFacts.ts';
+import { cpuShortfall } from '../../protection/portability/processors.ts';
 import { sharing } from '../../util/sharedPaths.ts';
 
 export interface LiveFitness {
@@ -15,7 +17,7 @@ export function liveFitness(vm: VmRecord, view: PortabilityView): LiveFitness {
   const excluded = [...view.peers].flatMap(([host, facts]) => {
     // Each host is checked as if it were the only other one, to find out what that host lacks.
     const lacks = errorsWith(vm, view, new Map([[host, facts]]))?.replace(/No other host has/g, 'It lacks');
-    const reason = lacks ?? cpuReason(vm, view, facts.cpuModel);
+    const reason = lacks ?? cpuReason(vm, view, facts);
     return reason === undefined ? [] : [{ host, reason }];
   });
   return { excluded };
@@ -63,14 +65,11 @@ function errorsWith(
  * A guest that uses the host's own CPU model would suddenly run on a different CPU. libvirt itself only
  * checks named models and `host-model`, which becomes a named model when the VM starts.
  */
-function cpuReason(
-  { spec }: VmRecord,
-  { own }: PortabilityView,
-  model: string | undefined,
-): string | undefined {
+function cpuReason({ spec }: VmRecord, { own }: PortabilityView, other: PeerFacts): string | undefined {
   const bare = spec.cpu.mode === 'host-passthrough' || spec.cpu.mode === 'maximum';
-  if (!spec.accelerated || !bare || own === undefined || own.cpuModel === model) return undefined;
-  return `Its CPU (${model ?? 'unknown'}) is not the one that the VM was given (${own.cpuModel ?? 'unknown'})`;
+  if (!spec.accelerated || !bare || own === undefined) return undefined;
+  const shortfall = cpuShortfall(own, other);
+  return shortfall && `The VM has the CPU of its host (${spec.cpu.mode}), and the CPU there ${shortfall}`;
 }
 
 /** True if every disk that the VM may write to is known to be on storage that all hosts share. */

@@ -13,6 +13,7 @@ import {
   sharing,
 } from '../../util/sharedPaths.ts';
 import type { PeerFacts } from './peerFacts.ts';
+import { cpuShortfall } from './processors.ts';
 import { type Requirement, requirementsOf } from './requirements.ts';
 
 export interface PortabilityView extends StorageView {
@@ -306,14 +307,17 @@ function judgePeers(peers: ReadonlyMap<string, PeerFacts>, { id, what, isOn }: R
 function judgeCpu({ spec }: Vm, { peers, own }: PortabilityView): Draft[] {
   if (spec.cpu.mode !== 'host-passthrough' && spec.cpu.mode !== 'host-model') return [];
   if (own === undefined) return [];
-  const different = [...peers].filter(([, facts]) => facts.cpuModel !== own.cpuModel).map(([name]) => name);
+  const different = [...peers].flatMap(([name, facts]) => {
+    const shortfall = cpuShortfall(own, facts);
+    return shortfall === undefined ? [] : [`The CPU of ${name} ${shortfall}.`];
+  });
   if (different.length === 0) return [];
   return [
     {
       id: 'vm-cpu-differs',
       severity: 'warning',
       title: `The VM sees the host's own CPU (${spec.cpu.mode}), and it is not the same everywhere.`,
-      cause: `Another model than ${own.cpuModel ?? 'the one here'}: ${different.join(', ')}.`,
+      cause: different.join(' '),
       remedy: 'Choose a named CPU model that all hosts have, if the guest minds a different CPU.',
     },
   ];

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { HypervisorFacts } from '../../ports/hypervisor.ts';
+import type { HypervisorFacts } from '../../ports/hypervisorFacts.ts';
 import { validJson } from '../../util/validJson.ts';
 
 /**
@@ -10,6 +10,15 @@ export const peerFactsSchema = z.object({
   format: z.literal(1),
   arch: z.string(),
   cpuModel: z.string().optional(),
+  /** Absent up to 0.4.1. */
+  processor: z
+    .object({
+      signature: z.string().max(100),
+      flags: z.array(z.string().max(100)).max(1000),
+      byLibvirt: z.string(),
+    })
+    .optional()
+    .catch(undefined),
   acceleration: z.boolean(),
   machines: z.array(z.string()),
   networks: z.array(z.string()),
@@ -37,6 +46,7 @@ export function composeFacts(
     cards: [...network.cards].sort(),
     folders,
     cpuModel: hypervisor.cpuModel,
+    processor: hypervisor.processor,
   };
 }
 

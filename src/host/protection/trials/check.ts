@@ -1,7 +1,8 @@
 import { toErrorInfo } from '../../../contract/errors.ts';
 import type { HostCallResult } from '../../../contract/host-api/hostProtocol.ts';
 import type { Host } from '../../host.ts';
-import type { HypervisorFacts, TrialResult } from '../../ports/hypervisor.ts';
+import type { TrialResult } from '../../ports/hypervisor.ts';
+import type { HypervisorFacts } from '../../ports/hypervisorFacts.ts';
 import { unlessUrgent, vmWork } from './urgentWork.ts';
 
 /** Spells "minime" and "check" in ASCII. */

@@ -1,12 +1,19 @@
+import { createHash } from 'node:crypto';
 import { attribute, child, children, parseXml, text } from '../../../../util/xml.ts';
-import type { HypervisorFacts } from '../../../ports/hypervisor.ts';
+import type { HypervisorFacts } from '../../../ports/hypervisorFacts.ts';
+import { parseCpuinfo } from './processor.ts';
 
-/** What `virsh capabilities` reports about this host's own architecture. */
-export function parseCapabilities(xml: string): Omit<HypervisorFacts, 'networks'> {
+/** What `virsh capabilities` and /proc/cpuinfo report about this host's own architecture. */
+export function parseCapabilities(xml: string, cpuinfo = ''): Omit<HypervisorFacts, 'networks'> {
   const capabilities = parseXml(xml, 'capabilities');
   const cpu = child(child(capabilities, 'host'), 'cpu');
   const arch = text(child(cpu, 'arch'));
   const cpuModel = text(child(cpu, 'model'));
+  const features = children(cpu, 'feature').map((feature) => attribute(feature, 'name'));
+  const byLibvirt = createHash('sha256')
+    .update([cpuModel, ...features.sort()].join(' '))
+    .digest('hex');
+  const processor = parseCpuinfo(cpuinfo);
   const guests = children(capabilities, 'guest')
     .map((guest) => child(guest, 'arch'))
     .filter((guest) => attribute(guest, 'name') === arch);
@@ -17,6 +24,7 @@ export function parseCapabilities(xml: string): Omit<HypervisorFacts, 'networks'
   return {
     arch,
     ...(cpuModel === '' ? {} : { cpuModel }),
+    processor: processor && { ...processor, byLibvirt: byLibvirt.slice(0, 16) },
     acceleration: guests.some((guest) =>
       children(guest, 'domain').some((domain) => attribute(domain, 'type') === 'kvm'),
     ),

@@ -6,7 +6,6 @@ import type {
   DiskLayer,
   Hypervisor,
   HypervisorEvent,
-  HypervisorFacts,
   ListedVm,
   MigrationOptions,
   PullOptions,
@@ -14,6 +13,7 @@ import type {
   VmRecord,
   VmUsage,
 } from '../../../ports/hypervisor.ts';
+import type { HypervisorFacts } from '../../../ports/hypervisorFacts.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import type { Watch } from '../../../ports/watch.ts';
 import { CachedValue } from '../../../util/cachedValue.ts';
@@ -36,6 +36,7 @@ import { libvirtPaths } from './paths.ts';
 import { destroyVm, linuxKernel } from './processes/destroy.ts';
 import { namesInMemory, qemuProcesses } from './processes/processes.ts';
 import { UsageReader } from './processes/usage.ts';
+import { readCpuinfo } from './processor.ts';
 import { pullDisks } from './pull.ts';
 import { rebootVm } from './reboot.ts';
 import { layersAbove } from './snapshots/layersAbove.ts';
@@ -182,7 +183,7 @@ export class LibvirtHypervisor implements Hypervisor {
     const asked = ['net-list --name', 'capabilities'];
     const [networks = '', capabilities = ''] = await this.#virsh.runTogether(asked, 30_000);
     return {
-      ...parseCapabilities(capabilities),
+      ...parseCapabilities(capabilities, readCpuinfo()),
       networks: networks.split('\n').filter((name) => name !== ''),
     };
   }
