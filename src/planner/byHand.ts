@@ -1,4 +1,4 @@
-import type { Policy } from '../contract/cluster/policy.ts';
+import { mostOvercommitPercent, type Policy } from '../contract/cluster/policy.ts';
 
 /** The policy for VMs that an admin starts. What their rules say about restarts after a failure does not apply. */
 export function startedByHand(policy: Policy, uuids: readonly string[]): Policy {
@@ -18,6 +18,11 @@ export function startedByHand(policy: Policy, uuids: readonly string[]): Policy 
  */
 export const placedByHand = (policy: Policy, uuids: readonly string[], host: string): Policy => ({
   ...policy,
-  thresholds: { cluster: { minFreeMemory: 0, maxCpuPercent: 100 }, hosts: {}, overCpu: 'start' },
+  thresholds: {
+    cluster: { minFreeMemory: 0, maxCpuPercent: 100 },
+    hosts: {},
+    overCpu: 'start',
+    overcommitPercent: mostOvercommitPercent,
+  },
   rules: { vms: Object.fromEntries(uuids.map((uuid) => [uuid, { allowedHosts: [host] }])), groups: [] },
 });

@@ -35,3 +35,12 @@ export function thresholdsOf(policy: Policy, host: string): Thresholds {
     maxCpuPercent: own?.maxCpuPercent ?? cluster.maxCpuPercent,
   };
 }
+
+/** Returns the bytes of a host's free memory that stay reserved for its running guests. */
+export function reservedMemory(
+  { thresholds }: Policy,
+  { memoryTotal, memoryUntouched = 0 }: PlanHost,
+): number {
+  const mayBeGivenTwice = Math.floor((memoryTotal * (thresholds.overcommitPercent ?? 0)) / 100);
+  return Math.max(0, memoryUntouched - mayBeGivenTwice);
+}

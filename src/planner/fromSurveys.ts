@@ -74,15 +74,7 @@ export function fromSurveys(
   }
   return {
     hosts: [
-      ...surveys.map(({ host, memoryTotal, memoryFree, cores, cpuPercent, unavailable, trials = [] }) => ({
-        name: host,
-        memoryTotal,
-        memoryFree,
-        cores,
-        cpuPercent,
-        ...(unavailable === undefined ? {} : { unavailable }),
-        ...withDevices(trials.flatMap(({ devices = [] }) => devices)),
-      })),
+      ...surveys.map(planHostOf),
       // A silent host takes no VMs, whatever its figures are. These count as no load when balancing.
       ...silent.map(({ host, unavailable }) => ({
         name: host,
@@ -95,6 +87,27 @@ export function fromSurveys(
     ],
     vms: [...vms.values()],
   };
+}
+
+function planHostOf(survey: SurveyedHost): PlanHost {
+  const { host, memoryTotal, memoryFree, cores, cpuPercent, unavailable, trials = [] } = survey;
+  const memoryUntouched = survey.memoryUntouched ?? leastUntouched(survey);
+  return {
+    name: host,
+    memoryTotal,
+    memoryFree,
+    ...(memoryUntouched === 0 ? {} : { memoryUntouched }),
+    cores,
+    cpuPercent,
+    ...(unavailable === undefined ? {} : { unavailable }),
+    ...withDevices(trials.flatMap(({ devices = [] }) => devices)),
+  };
+}
+
+/** For a host that has not measured its guests: they cannot have touched more memory than it has in use. */
+function leastUntouched({ memoryTotal, memoryFree, running }: SurveyedHost): number {
+  const given = running.reduce((sum, { memory, starting }) => sum + (starting ? 0 : memory), 0);
+  return Math.max(0, given - (memoryTotal - memoryFree));
 }
 
 const withDevices = (devices: readonly TrialDevice[]): Pick<PlanHost, 'devices'> =>

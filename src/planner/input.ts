@@ -7,6 +7,8 @@ export interface PlanHost {
   memoryTotal: number;
   /** Bytes that a new VM could get without swapping. */
   memoryFree: number;
+  /** Bytes that its running guests may still take, apart from those that are starting. Absent if none. */
+  memoryUntouched?: number;
   cores: number;
   /** Use of all cores together, 0 to 100. */
   cpuPercent: number;

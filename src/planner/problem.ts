@@ -1,7 +1,7 @@
 import type { Thresholds } from '../contract/cluster/policy.ts';
 import type { Candidate } from './candidates.ts';
 import type { Cluster } from './cluster.ts';
-import { cpuNeed, cpuUnits, thresholdsOf } from './figures.ts';
+import { cpuNeed, cpuUnits, reservedMemory, thresholdsOf } from './figures.ts';
 import type { PlanHost } from './input.ts';
 import { standingReasons } from './rules/hostRules.ts';
 
@@ -13,7 +13,7 @@ export interface Problem {
   thresholds: readonly Thresholds[];
   /**
    * By host, before anything is placed: memory in use (bytes) and CPU in use (units), including VMs that are
-   * just starting.
+   * just starting, and the memory that is reserved for running guests.
    */
   usedMemory: Float64Array;
   usedCpu: Float64Array;
@@ -53,7 +53,10 @@ export function readProblem(
 ): Problem {
   const hosts = cluster.hosts.filter((host) => !failed.has(host.name));
   const thresholds = hosts.map((host) => thresholdsOf(cluster.policy, host.name));
-  const usedMemory = Float64Array.from(hosts, (host) => host.memoryTotal - host.memoryFree);
+  const usedMemory = Float64Array.from(
+    hosts,
+    (host) => host.memoryTotal - host.memoryFree + reservedMemory(cluster.policy, host),
+  );
   const usedCpu = Float64Array.from(hosts, (host) => Math.ceil(cpuUnits(host, host.cpuPercent)));
   const indexOf = new Map(hosts.map((host, index) => [host.name, index]));
   for (const { vm } of cluster.vms) {

@@ -1,7 +1,7 @@
 import type { Refusal, RefusalReason } from '../contract/cluster/plan.ts';
 import type { GroupRule, Policy } from '../contract/cluster/policy.ts';
 import { lackText } from '../contract/vm/trial.ts';
-import { cpuPercent } from './figures.ts';
+import { cpuPercent, reservedMemory } from './figures.ts';
 import type { Problem } from './problem.ts';
 import { standingReasons } from './rules/hostRules.ts';
 import type { Placement } from './search/solve.ts';
@@ -78,7 +78,10 @@ export class Scene {
     reasons.push(...this.#tieReasons(vm, host), ...this.#deviceReasons(vm, host));
     if (candidate.memory > (this.#roomMemory[host] ?? 0)) {
       const freeAfter = this.memoryFree(host) - candidate.memory;
-      reasons.push({ kind: 'memory', freeAfter, threshold: thresholds.minFreeMemory });
+      const threshold = thresholds.minFreeMemory;
+      const reserved = reservedMemory(this.#policy, planHost);
+      const isDecisive = freeAfter + reserved >= threshold;
+      reasons.push({ kind: 'memory', freeAfter, threshold, ...(isDecisive && { reserved }) });
     }
     if (candidate.cpu > (this.#roomCpu[host] ?? 0)) {
       const percentAfter = cpuPercent(planHost, this.cpuUsed(host) + candidate.cpu);

@@ -28,7 +28,8 @@ function sameHost(a: PlanHost, b: PlanHost | undefined): boolean {
     a.cores === b.cores &&
     a.memoryTotal === b.memoryTotal &&
     Math.abs(a.cpuPercent - b.cpuPercent) <= CPU_OF_HOST_PERCENT &&
-    Math.abs(a.memoryFree - b.memoryFree) <= MEMORY_SHARE * a.memoryTotal
+    Math.abs(a.memoryFree - b.memoryFree) <= MEMORY_SHARE * a.memoryTotal &&
+    Math.abs((a.memoryUntouched ?? 0) - (b.memoryUntouched ?? 0)) <= MEMORY_SHARE * a.memoryTotal
   );
 }
 

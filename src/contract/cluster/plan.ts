@@ -29,8 +29,11 @@ export const refusalReasonSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('not-allowed') }),
   /** This VM cannot run on the host: its start failed there, a bridge is missing … */
   z.object({ kind: z.literal('excluded'), detail: z.string() }),
-  /** `freeAfter` is negative if even the memory of the VM itself is not available. */
-  z.object({ kind: z.literal('memory'), freeAfter: bytes, threshold: bytes }),
+  /**
+   * `freeAfter` is negative if even the memory of the VM itself is not available. `reserved`: what running
+   * guests may still take, if the VM would fit without that.
+   */
+  z.object({ kind: z.literal('memory'), freeAfter: bytes, threshold: bytes, reserved: bytes.optional() }),
   z.object({ kind: z.literal('cpu'), percentAfter: percent, threshold: percent }),
   /** Keep-apart: `vm` is on this host. Keep-together: `vm` is on the host `on`. */
   keepApartReason,

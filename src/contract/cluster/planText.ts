@@ -47,6 +47,12 @@ function memoryText(freeAfter: number, threshold: number): string {
   return `${missing} too little memory (${least} must stay free)`;
 }
 
+/** The host's page shows more free memory than the plan, which would look like a mistake. */
+const reservedText = (reserved: number | undefined): string =>
+  reserved === undefined
+    ? ''
+    : `, since its running VMs may still take ${sizeText(reserved, Math.ceil)} more than overcommitment allows`;
+
 /** Rounds up to a tenth. */
 const percentText = (percent: number): string => `${Math.ceil(percent * 10 - 1e-6) / 10} %`;
 
@@ -74,7 +80,7 @@ function reasonText(reason: RefusalReason): string {
     case 'not-allowed':
       return 'it is not one of the allowed hosts';
     case 'memory':
-      return memoryText(reason.freeAfter, reason.threshold);
+      return memoryText(reason.freeAfter, reason.threshold) + reservedText(reason.reserved);
     case 'cpu':
       return `CPU use would be ${cpuOverText(reason.percentAfter, reason.threshold)}`;
     case 'keep-apart':

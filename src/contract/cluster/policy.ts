@@ -46,6 +46,8 @@ export const thresholdsSchema = z.object({
  */
 const overCpuSchema = z.enum(['start', 'leave-down']).default('start');
 
+export const mostOvercommitPercent = 400;
+
 export const vmRuleSchema = z.object({
   /** `leave-down`: a failover does not start this VM. */
   restart: z.enum(['restart', 'leave-down']).optional(),
@@ -111,6 +113,11 @@ export const policySchema = z.object({
     /** Thresholds of single hosts, by host name. */
     hosts: z.record(hostName, thresholdsSchema.partial()),
     overCpu: overCpuSchema,
+    /**
+     * How much of the memory that running guests have not touched yet may be given to other VMs, in percent
+     * of a KVM host's memory. Absent means 0: every guest can still get all of its memory.
+     */
+    overcommitPercent: z.number().min(0).max(mostOvercommitPercent).optional(),
   }),
   /** Where VMs may start. */
   rules: z.object({

@@ -83,7 +83,7 @@ export const loadSectionSchema = z.object({
   cpuPercent: percent,
   /** All memory of the host. */
   memoryTotal: bytes,
-  /** Memory that a new VM could get without swapping (MemAvailable). */
+  /** Memory that a new VM could get without swapping: MemAvailable, and the cache that ZFS can free. */
   memoryFree: bytes,
   /** By VM UUID. `cpuPercent` is relative to one core, so a VM with 4 vCPUs can reach 400. */
   vms: z.record(

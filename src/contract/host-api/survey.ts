@@ -46,6 +46,8 @@ export const hostSurveySchema = z.object({
   bootId: z.string().optional(),
   memoryTotal: bytes,
   memoryFree: bytes,
+  /** See `untouchedMemory`. Absent if a VM has not been measured, and up to 0.4.1. */
+  memoryUntouched: bytes.optional(),
   cores: z.number().int().positive(),
   /** Use of all cores together, 0 to 100. */
   cpuPercent: z.number().nonnegative(),
@@ -189,3 +191,21 @@ export type HostSurvey = z.infer<typeof hostSurveySchema>;
  */
 export const memoryNeeded = (memory: number, resident: number | undefined): number =>
   Math.max(memory, resident ?? 0);
+
+/**
+ * Returns the bytes that running guests were given and have not used yet. The kernel counts them as free. Leaves
+ * out VMs that are starting, which plans count as a whole. Undefined if the use of a VM is not known.
+ */
+export function untouchedMemory(
+  running: readonly Pick<SurveyedVm, 'uuid' | 'memory' | 'starting'>[],
+  residentOf: (uuid: string) => number | undefined,
+): number | undefined {
+  let sum = 0;
+  for (const { uuid, memory, starting } of running) {
+    if (starting) continue;
+    const resident = residentOf(uuid);
+    if (resident === undefined) return undefined;
+    sum += Math.max(0, memory - resident);
+  }
+  return sum;
+}

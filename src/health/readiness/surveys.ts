@@ -1,7 +1,7 @@
 import type { Finding } from '../../contract/finding.ts';
 import type { LoadSection, StoredDefinition, Vm } from '../../contract/host-api/hostState.ts';
 import { isTied } from '../../contract/host-api/protection.ts';
-import { memoryNeeded } from '../../contract/host-api/survey.ts';
+import { memoryNeeded, untouchedMemory } from '../../contract/host-api/survey.ts';
 import { isOutdated } from '../../contract/vm/copies.ts';
 import { surveyedTrials } from '../../contract/vm/trial.ts';
 import { isActive } from '../../contract/vm/vm.ts';
@@ -39,19 +39,21 @@ export function surveysOf(state: StateToPlan, failed: readonly string[] = []): S
     }
     const counts = host.member !== false || failed.includes(host.name);
     const { memoryTotal, memoryFree, cores, cpuPercent } = load;
+    const running = (counts ? runningVms(view) : [])
+      // If a host is offline, a VM of it that an online host reports as running has moved there.
+      .filter((vm) => host.online || !runsOnline.has(vm.uuid))
+      .map((vm) => surveyedVm(vm, load.vms[vm.uuid], obstacles(host.name, vm.uuid)));
     result.surveys.push({
       host: host.name,
       memoryTotal,
       memoryFree,
+      memoryUntouched: untouchedMemory(running, (uuid) => load.vms[uuid]?.memoryUsed),
       cores,
       cpuPercent,
       unavailable,
       ...(view.sections.trials === undefined ? {} : { trials: surveyedTrials(view.sections.trials.trials) }),
       replicas: view.sections.replicas?.held,
-      running: (counts ? runningVms(view) : [])
-        // If a host is offline, a VM of it that an online host reports as running has moved there.
-        .filter((vm) => host.online || !runsOnline.has(vm.uuid))
-        .map((vm) => surveyedVm(vm, load.vms[vm.uuid], obstacles(host.name, vm.uuid))),
+      running,
     });
   }
   return result;

@@ -24,6 +24,26 @@ describe('/proc', () => {
     expect(memory.free % 1024).toBe(0);
   });
 
+  it.each([
+    ['its clean data', 40, 2, 8 + 33],
+    ['no more than is above its minimum', 40, 30, 8 + 10],
+    ['nothing below its minimum', 40, 48, 8],
+  ])('counts as free of the cache of ZFS %s', (_case, size, least, free) => {
+    const sizes = {
+      c_min: least,
+      hdr_size: 1,
+      size,
+      mru_evictable_data: 20,
+      mru_evictable_metadata: 1,
+      mru_ghost_evictable_data: 50,
+      mfu_evictable_data: 10,
+      mfu_evictable_metadata: 2,
+    };
+    const lines = Object.entries(sizes).map(([name, gib]) => `${name.padEnd(32)}4    ${gib * 2 ** 30}\n`);
+    const meminfo = `MemTotal: ${64 * 2 ** 20} kB\nMemAvailable: ${8 * 2 ** 20} kB\n`;
+    expect(parseMeminfo(meminfo, lines.join('')).free).toBe(free * 2 ** 30);
+  });
+
   it('returns the CPU usage between two readings, even if a counter went backwards', () => {
     expect(cpuPercent({ busy: 0, total: 0 }, { busy: 50, total: 200 })).toBe(25);
     expect(cpuPercent({ busy: 60, total: 100 }, { busy: 50, total: 200 })).toBe(0);

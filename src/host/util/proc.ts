@@ -23,11 +23,23 @@ export function cpuPercent(before: CpuTicks, now: CpuTicks): number {
 /** One decimal place: smaller differences are noise, and would send an update for nothing. */
 export const round = (value: number): number => Math.round(value * 10) / 10;
 
-/** Parses /proc/meminfo. Bytes. */
-export function parseMeminfo(text: string): { total: number; free: number } {
+/** Parses /proc/meminfo, and the statistics of ZFS, whose cache the kernel does not count as available. Bytes. */
+export function parseMeminfo(text: string, arcstats = ''): { total: number; free: number } {
   const of = (key: string): number =>
     Number(new RegExp(`^${key}:\\s+(\\d+) kB`, 'm').exec(text)?.[1] ?? 0) * 1024;
-  return { total: of('MemTotal'), free: of('MemAvailable') };
+  const total = of('MemTotal');
+  return { total, free: Math.min(total, of('MemAvailable') + freeableArc(arcstats)) };
+}
+
+/** ZFS gives up only clean data, and never goes below its minimum. Source: arc_evictable_memory in OpenZFS. */
+function freeableArc(arcstats: string): number {
+  const of = (key: string): number =>
+    Number(new RegExp(`^${key} +\\d +(\\d+)$`, 'm').exec(arcstats)?.[1] ?? 0);
+  const clean = ['mru', 'mfu'].reduce(
+    (sum, list) => sum + of(`${list}_evictable_data`) + of(`${list}_evictable_metadata`),
+    0,
+  );
+  return Math.max(0, Math.min(clean, of('size') - of('c_min')));
 }
 
 /**

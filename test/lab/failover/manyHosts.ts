@@ -17,7 +17,7 @@ export function manyHostTests(site: () => Site): void {
       const needed = await neededOn(site(), 'n1');
       const forTwo = needed('db') + needed('web') + needed('mail') / 2;
       const undo = [
-        await claimFreeMemory(site(), 'n3', 64 * mebibyte + forTwo),
+        await claimFreeMemory(site(), 'n3', 64 * mebibyte + forTwo + (await untouchedOn(site(), 'n3'))),
         await stopHypervisor(site(), 'n2'),
       ];
       const freeSpace = await fillQuorumDisk(site(), 'n1');
@@ -118,6 +118,15 @@ async function neededOn(site: Site, host: string): Promise<(vm: VmName) => numbe
     if (found === undefined) throw new Error(`${vm} is on ${host}`);
     return memoryNeeded(found.memory, sections.load?.vms[found.uuid]?.memoryUsed);
   };
+}
+
+/** Bytes that a host keeps for its running guests. */
+async function untouchedOn(site: Site, host: string): Promise<number> {
+  const { vms, load } = (await site.console.view(host)).sections;
+  return (vms?.vms ?? []).reduce(
+    (sum, { uuid, memory }) => sum + Math.max(0, memory - (load?.vms[uuid]?.memoryUsed ?? memory)),
+    0,
+  );
 }
 
 /** Resolves with a function that frees the space again, on the host that has the disk by then. */

@@ -10,7 +10,10 @@ export const placement: Mutation[] = [
     file: 'src/host/protection/portability/processors.ts',
     from: 'lacking.length > 0',
     to: 'false',
-    caughtBy: { file: fitness, name: 'is not migrated between new and old microcode' },
+    caughtBy: {
+      file: fitness,
+      name: 'a VM with the CPU of its host > is not migrated between new and old microcode',
+    },
   },
   {
     name: 'cpu-model-ignored',
@@ -18,6 +21,31 @@ export const placement: Mutation[] = [
     file: 'src/host/protection/portability/processors.ts',
     from: 'here.byLibvirt === there.byLibvirt',
     to: 'true',
-    caughtBy: { file: fitness, name: 'is not migrated between models that differ in a flag' },
+    caughtBy: {
+      file: fitness,
+      name: 'a VM with the CPU of its host > is not migrated between models that differ in an unlisted flag',
+    },
+  },
+  {
+    name: 'untouched-memory-free',
+    promise: 'Memory that running guests have not touched yet is not given to other VMs.',
+    file: 'src/planner/problem.ts',
+    from: '+ reservedMemory(cluster.policy, host)',
+    to: '',
+    caughtBy: {
+      file: 'src/planner/untouchedMemory.test.ts',
+      name: 'reserves the memory that running guests have not touched yet',
+    },
+  },
+  {
+    name: 'untouched-memory-unreported',
+    promise: 'A host reports the memory that its guests have not touched yet.',
+    file: 'src/host/cluster/survey/ownSurvey.ts',
+    from: 'untouchedMemory(running, (uuid) => measured?.vms[uuid]?.memoryUsed)',
+    to: '0',
+    caughtBy: {
+      file: 'src/embedded/scriptCommands.test.ts',
+      name: 'migrates no VM into memory that a guest has not touched yet, until the policy allows that',
+    },
   },
 ];

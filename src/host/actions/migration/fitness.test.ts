@@ -66,7 +66,7 @@ describe('a VM with the CPU of its host', () => {
     ],
     ['new and old microcode', gold6130, oldMicrocode, 'lacks md_clear, ssbd'],
     [
-      'models that differ in a flag which the kernel does not list',
+      'models that differ in an unlisted flag',
       intel('Icelake-Server-v2 amx-fp16', 173),
       intel('Icelake-Server-v2', 143),
       'is another model (GenuineIntel 6/143 instead of GenuineIntel 6/173)',

@@ -1,6 +1,6 @@
 import { disksFromPoints } from '../../../contract/backups/pointPlace.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import type { HostSurvey, SurveyedVm } from '../../../contract/host-api/survey.ts';
+import { type HostSurvey, type SurveyedVm, untouchedMemory } from '../../../contract/host-api/survey.ts';
 import { type SurveyedTrial, surveyedTrials } from '../../../contract/vm/trial.ts';
 import type { DeadUplink } from '../../../contract/vm/uplinks.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
@@ -69,6 +69,7 @@ export async function surveyHost(host: Host): Promise<HostSurvey> {
     bootId,
     memoryTotal: memory.total,
     memoryFree: memory.free,
+    memoryUntouched: untouchedMemory(running, (uuid) => measured?.vms[uuid]?.memoryUsed),
     cores: cpu.cores,
     // Prefer the recent average to the current value. If neither is known, use the average since boot rather
     // than 0.

@@ -351,6 +351,18 @@ describe('thresholds and settings', () => {
     expect(screen.queryByText(/not applied/)).toBeNull();
   });
 
+  it('allow memory to be overcommitted', async () => {
+    await open(prioritized());
+    await act(async () => fireEvent.click(screen.getByRole('tab', { name: 'Thresholds' })));
+    const field = screen.getByRole('spinbutton', { name: /^Overcommitment of memory/ });
+    await act(async () => {
+      fireEvent.change(field, { target: { value: '25' } });
+      fireEvent.blur(field);
+    });
+    await click('Review and apply');
+    expect(screen.getByText(/^Overcommitment of memory: 0.% → 25.%$/)).toBeTruthy();
+  });
+
   it('decide what happens to a VM if no host has CPU to spare', async () => {
     await open(prioritized());
     await act(async () => fireEvent.click(screen.getByRole('tab', { name: 'Thresholds' })));

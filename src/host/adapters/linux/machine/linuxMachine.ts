@@ -109,7 +109,8 @@ export class LinuxMachine implements Machine {
   }
 
   async memory(): Promise<{ total: number; free: number }> {
-    return parseMeminfo(readProc('meminfo'));
+    const ofZfs = 'spl/kstat/zfs/arcstats';
+    return parseMeminfo(readProc('meminfo'), existsSync(`/proc/${ofZfs}`) ? readProc(ofZfs) : '');
   }
 
   async mounts(): Promise<Mount[]> {

@@ -28,6 +28,13 @@ export function applyChange(policy: Policy, change: Change): Applied {
       return setThreshold(policy, change.host, change.part, change.value);
     case 'set-over-cpu':
       return { policy: { ...policy, thresholds: { ...policy.thresholds, overCpu: change.overCpu } } };
+    case 'set-overcommit':
+      return {
+        policy: {
+          ...policy,
+          thresholds: withPart(policy.thresholds, 'overcommitPercent', change.percent || null),
+        },
+      };
     case 'set-restart':
       return setRule(policy, change.vms, (rule) =>
         withPart(rule, 'restart', change.restart === 'restart' ? null : change.restart),

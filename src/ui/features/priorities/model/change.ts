@@ -34,6 +34,7 @@ export type Change =
   /** `host` is null for the cluster's default. `value` is null to remove the host's own value. */
   | { kind: 'set-threshold'; host: string | null; part: keyof Thresholds; value: number | null }
   | { kind: 'set-over-cpu'; overCpu: OverCpu }
+  | { kind: 'set-overcommit'; percent: number }
   | { kind: 'set-restart'; vms: string[]; restart: NonNullable<VmRule['restart']> }
   | { kind: 'set-when-hung'; vms: string[]; restarts: boolean }
   /** `hosts` is null if any host is allowed. */
@@ -53,6 +54,8 @@ export function continuationOf(change: Change): string | null {
   switch (change.kind) {
     case 'set-threshold':
       return change.value === null ? null : `${change.kind}/${change.host ?? ''}/${change.part}`;
+    case 'set-overcommit':
+      return change.kind;
     case 'set-failover':
       return `${change.kind}/${Object.keys(change.settings).join()}`;
     case 'set-readiness':

@@ -25,6 +25,8 @@ export function changeText(change: Change, nameOf: (uuid: string) => string): st
       return change.host === null ? words.threshold : words.thresholdOf(change.host);
     case 'set-over-cpu':
       return words.overCpu;
+    case 'set-overcommit':
+      return words.overcommit;
     case 'set-restart':
     case 'set-when-hung':
     case 'set-allowed':

@@ -78,6 +78,7 @@ const changes: fc.Arbitrary<Change> = fc.oneof(
     kind: fc.constant('set-over-cpu' as const),
     overCpu: fc.constantFrom('start' as const, 'leave-down' as const),
   }),
+  fc.record({ kind: fc.constant('set-overcommit' as const), percent: fc.constantFrom(0, 50) }),
   fc.record({
     kind: fc.constant('set-restart' as const),
     vms,

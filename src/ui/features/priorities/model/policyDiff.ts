@@ -112,7 +112,13 @@ function thresholdLines(before: Policy, after: Policy): DiffLine[] {
       ...hosts.flatMap((host) => line(host, value(before, host, part), value(after, host, part))),
     ];
   });
-  return [...lines, ...overCpu];
+  const from = formatPercent(was.overcommitPercent ?? 0);
+  const to = formatPercent(is.overcommitPercent ?? 0);
+  const overcommit: DiffLine[] =
+    from === to
+      ? []
+      : [{ part: 'thresholds', about: 'threshold/overcommit', text: words.overcommit(from, to) }];
+  return [...lines, ...overCpu, ...overcommit];
 }
 
 const settingWords: { [K in keyof FailoverSettings]: (settings: FailoverSettings) => string } = {

@@ -1,5 +1,10 @@
-import { Button, Form, Slider } from '@patternfly/react-core';
-import type { OverCpu, Policy, Thresholds } from '../../../../contract/cluster/policy.ts';
+import { Button, Form, FormGroup, Slider } from '@patternfly/react-core';
+import {
+  mostOvercommitPercent,
+  type OverCpu,
+  type Policy,
+  type Thresholds,
+} from '../../../../contract/cluster/policy.ts';
 import { thresholdsOf } from '../../../../planner/figures.ts';
 import { GiB } from '../../../../util/units.ts';
 import { formatBytes } from '../../../../util/words.ts';
@@ -66,6 +71,20 @@ export function ThresholdsTab({ policy, hosts, readOnly, change }: ThresholdsTab
         ))}
       </div>
       <OverCpuChoice value={policy.thresholds.overCpu} readOnly={readOnly} change={change} />
+      <Form className="mm-form mm-prio-overcommit" onSubmit={(event) => event.preventDefault()}>
+        <FormGroup label={words.overcommit} role="group" fieldId="overcommit">
+          <p className="mm-dim">{words.overcommitMeaning}</p>
+          <ThresholdSlider
+            label={words.overcommitInPercent}
+            value={policy.thresholds.overcommitPercent ?? 0}
+            max={mostOvercommitPercent}
+            step={5}
+            unit="%"
+            isDisabled={readOnly}
+            onChange={(percent) => change({ kind: 'set-overcommit', percent })}
+          />
+        </FormGroup>
+      </Form>
     </div>
   );
 }

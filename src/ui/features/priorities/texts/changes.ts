@@ -23,6 +23,7 @@ const changes = {
   threshold: 'change the threshold',
   thresholdOf: (host: string) => `change the threshold of ${host}`,
   overCpu: 'change what happens if no host is below its CPU threshold',
+  overcommit: 'change the overcommitment of memory',
   rulesOf: (vms: string) => `change the rules of ${vms}`,
   addGroup: (rule: string) => `add rule ${rule}`,
   setGroup: (rule: string) => `change rule ${rule}`,
@@ -69,6 +70,7 @@ const thresholds = {
     `Threshold ${thresholdNames[part]}: ${from} → ${to}`,
   ofHost: (part: keyof Thresholds, host: string, from: string, to: string) =>
     `Threshold ${thresholdNames[part]} of ${host}: ${from} → ${to}`,
+  overcommit: (from: string, to: string) => `Overcommitment of memory: ${from} → ${to}`,
   asCluster: 'same as the cluster',
   overCpu: (from: string, to: string) =>
     `VMs that would push every host over its CPU threshold: ${from} → ${to}`,

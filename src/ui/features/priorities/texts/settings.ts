@@ -37,6 +37,10 @@ const thresholds = {
   asAllOf: (what: string) => `Use the common value: ${what}`,
   overCpu: 'If a VM would push every host over its CPU threshold',
   overCpuOptions,
+  overcommit: 'Overcommitment of memory',
+  overcommitInPercent: 'Overcommitment of memory, in percent of a host’s memory',
+  overcommitMeaning:
+    'Memory that running guests have not used yet stays reserved for them. A KVM host may give this share of its memory to other VMs as well. If the guests then use it, the host swaps or kills a VM.',
 };
 
 const shutdownOptions: Record<FailoverSettings['hostShutdown'], { label: string; description: string }> = {
