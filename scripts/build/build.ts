@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { type BuildOptions, build as esbuild } from 'esbuild';
 import type { Plugin } from 'vite';
 import { localFiles } from '../../src/files/localFiles.ts';
-import { buildHostProgram, inlineZstd } from './hostProgram.ts';
+import { buildHostProgram, bundledBuilds, inlineZstd } from './hostProgram.ts';
 import { licensesOf } from './licenses.ts';
 import { withBuildLock } from './lock.ts';
 import { slashPaths } from './slashPaths.ts';
@@ -103,6 +103,7 @@ async function bundle(
     outfile,
     bundle: true,
     external: ['@napi-rs/keyring', '*.node', ...optionalAddons],
+    alias: bundledBuilds,
     platform: 'node',
     format,
     plugins,

@@ -15,13 +15,14 @@ import { answerCommand } from '../../consoles/answerCommand.ts';
 import { loginHere } from '../../logChange.ts';
 import { adminHere } from '../admin.ts';
 import { answer, type HostContext, type JsonFlag, jsonOption } from '../backup/context.ts';
-import { readInput, readTypedJson } from '../typedJson.ts';
 import { hostNames } from './askHost.ts';
 import { readVms, theVm } from './findVms.ts';
 import { type Ending, type Outcome, withOutcome } from './outcome.ts';
 import { hostCalled } from './typedNames.ts';
 
 const remedy = 'Edit the output of "vmcl policy show".';
+/** Loaded on demand, since the agent and all other commands do without its parser. */
+const typedJson = () => import('../typedJson.ts');
 const editSchema = policySchema.partial();
 
 export function addPolicyCommands(program: Command, context: HostContext): void {
@@ -47,6 +48,7 @@ export function addPolicyCommands(program: Command, context: HostContext): void 
     .option(...jsonOption)
     .action((file: string | undefined, flags: JsonFlag) =>
       withOutcome(context, flags, async (outcome) => {
+        const { readTypedJson } = await typedJson();
         const read = readTypedJson(await bytesOf(file, terminal.input), editSchema);
         if ('problem' in read) throw noPolicy(read.problem);
         const parts = Object.entries(read.value).filter(([, part]) => part !== undefined);
@@ -56,6 +58,7 @@ export function addPolicyCommands(program: Command, context: HostContext): void 
 }
 
 async function bytesOf(file: string | undefined, input: NodeJS.ReadableStream): Promise<Buffer> {
+  const { readInput } = await typedJson();
   const stream = file === undefined || file === '-' ? input : createReadStream(file);
   try {
     return await readInput(stream, limits.policyInput, remedy);
