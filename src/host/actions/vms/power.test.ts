@@ -78,7 +78,7 @@ it('skips VMs that are already in that state, so that a request may arrive twice
   await act('force-off', web);
   let destroyed = 0;
   fake.onDestroy = async () => void destroyed++;
-  expect(await act('force-off', web)).toEqual([{ uuid: web }]);
+  expect(await act('force-off', web)).toEqual([{ uuid: web, wasDone: true }]);
   expect(destroyed).toBe(0);
 });
 
