@@ -35,7 +35,9 @@ async function throughRelay(
     join(folder, 'agent.sock'),
   );
   const child = spawn('perl', [join(folder, 'relay'), 'serve'], { env: { PATH: process.env.PATH, ...env } });
-  return JSON.parse(await text(child.stdout).finally(() => door.close()));
+  const greeting = await text(child.stdout);
+  await door.close();
+  return JSON.parse(greeting);
 }
 
 const none = '4294967295';

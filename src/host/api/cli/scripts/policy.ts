@@ -1,4 +1,3 @@
-import { createReadStream } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { Command } from 'commander';
 import { refusedInPause } from '../../../../contract/cluster/pause.ts';
@@ -21,8 +20,6 @@ import { type Ending, type Outcome, withOutcome } from './outcome.ts';
 import { hostCalled } from './typedNames.ts';
 
 const remedy = 'Edit the output of "vmcl policy show".';
-/** Loaded on demand, since the agent and all other commands do without its parser. */
-const typedJson = () => import('../typedJson.ts');
 const editSchema = policySchema.partial();
 
 export function addPolicyCommands(program: Command, context: HostContext): void {
@@ -41,30 +38,21 @@ export function addPolicyCommands(program: Command, context: HostContext): void 
       answer(context, flags, shown, JSON.stringify(shown, null, 2).split('\n'));
     });
   policy
-    .command('set [file]')
+    .command('set')
     .description(
-      'replace the parts of the policy that this file, or standard input, has; VMs may be given by name',
+      'replace the parts of the policy that the JSON on standard input has; VMs may be given by name',
     )
     .option(...jsonOption)
-    .action((file: string | undefined, flags: JsonFlag) =>
+    .action((flags: JsonFlag) =>
       withOutcome(context, flags, async (outcome) => {
-        const { readTypedJson } = await typedJson();
-        const read = readTypedJson(await bytesOf(file, terminal.input), editSchema);
+        // It is loaded on demand, since the agent and the other commands do without its parser.
+        const { readInput, readTypedJson } = await import('../typedJson.ts');
+        const read = readTypedJson(await readInput(terminal.input, limits.policyInput, remedy), editSchema);
         if ('problem' in read) throw noPolicy(read.problem);
         const parts = Object.entries(read.value).filter(([, part]) => part !== undefined);
         return await apply(host, Object.fromEntries(parts), outcome);
       }),
     );
-}
-
-async function bytesOf(file: string | undefined, input: NodeJS.ReadableStream): Promise<Buffer> {
-  const { readInput } = await typedJson();
-  const stream = file === undefined || file === '-' ? input : createReadStream(file);
-  try {
-    return await readInput(stream, limits.policyInput, remedy);
-  } catch (error) {
-    throw error instanceof MinimeError ? error : noPolicy(`${(error as Error).message}.`);
-  }
 }
 
 async function apply(host: Host, edit: Partial<Policy>, outcome: Outcome): Promise<Ending> {
