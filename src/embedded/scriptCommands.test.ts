@@ -1,25 +1,9 @@
-import { PassThrough, Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { exitCodes } from '../host/api/cli/exitCodes.ts';
-import { runVmcl } from '../host/api/cli/run.ts';
 import { readJournal } from '../host/cluster/history/journal.ts';
 import { uuidOf } from './description.ts';
-import { EmbeddedHypervisor } from './ports/embeddedHypervisor.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
-
-/** Runs `vmcl … --json` as anna. Returns the exit code beside the fields of the output. */
-async function vmcl(site: ThreeHosts, on: string, words: string, input: unknown = ''): Promise<object> {
-  const output = new PassThrough();
-  const terminal = { input: Readable.from([JSON.stringify(input)]), output, error: new PassThrough() };
-  const changeLog = { login: async () => ({ account: 'anna' }), write: async () => undefined };
-  const argv = [...words.split(' '), '--json'];
-  let code = -1;
-  const run = runVmcl({ ...site.host(on), changeLog }, argv, terminal, (exit) => void (code = exit));
-  await site.outcome(run, 600_000);
-  output.end();
-  return { code, ...JSON.parse(await text(output)) };
-}
+import { vmcl } from './testing/vmclAsJson.ts';
 
 const changed = { code: exitCodes.done, changed: true };
 const unchanged = { code: exitCodes.done, changed: false };
@@ -114,17 +98,4 @@ it('sets the policy by names, and fails a maintenance that leaves a VM on the ho
   });
   expect(await vmcl(site, 'n2', 'maintenance enter n1')).toMatchObject({ ...failed('partly'), vms: [stays] });
   expect(await eventsOf(site, 'maintenance-begun')).toHaveLength(1);
-});
-
-it('migrates no VM into memory that a guest has not touched yet, until the policy allows that', async () => {
-  const site = await ThreeHosts.start();
-  const usage = vi.spyOn(EmbeddedHypervisor.prototype, 'usage');
-  onTestFinished(() => usage.mockRestore());
-  usage.mockResolvedValue([{ uuid: uuidOf('mail'), cpuTimeNs: 0, memoryUsed: 1 }]);
-  const { free } = await site.host('n2').machine.memory();
-  const cluster = { minFreeMemory: free - 2 * 1024 ** 3, maxCpuPercent: 100 };
-  await vmcl(site, 'n1', 'policy set', { thresholds: { cluster, hosts: {} } });
-  expect(await vmcl(site, 'n1', 'vm migrate web --to n2')).toMatchObject(failed('refused'));
-  await vmcl(site, 'n1', 'policy set', { thresholds: { cluster, hosts: {}, overcommitPercent: 50 } });
-  expect(await vmcl(site, 'n1', 'vm migrate web --to n2')).toMatchObject(changed);
 });

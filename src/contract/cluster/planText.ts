@@ -101,6 +101,15 @@ export function refusalText({ host, reasons }: Refusal): string {
   return `${host}: ${reasons.map(reasonText).join('; ')}`;
 }
 
+/** A sentence for a remedy if a host lacks nothing for one of these VMs but reserved memory. Otherwise empty. */
+export function overcommitAdvice(vms: readonly Pick<PlannedStaysDown, 'refused'>[]): string {
+  const isForReserved = ({ reasons }: Refusal): boolean =>
+    reasons.every((reason) => reason.kind === 'memory' && reason.reserved !== undefined);
+  return vms.some(({ refused }) => refused.some(isForReserved))
+    ? ' Memory is free, but reserved for running guests: to use it, raise “Overcommitment of memory” under Priorities, Thresholds.'
+    : '';
+}
+
 /** Reports that a VM starts on a host beyond its CPU threshold. Null if the host stays within it. */
 export function overCpuText({ host, overCpu }: Pick<PlannedStart, 'host' | 'overCpu'>): string | null {
   if (overCpu === undefined) return null;

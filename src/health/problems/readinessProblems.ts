@@ -1,4 +1,5 @@
 import type { Plan } from '../../contract/cluster/plan.ts';
+import { overcommitAdvice } from '../../contract/cluster/planText.ts';
 import type { ClusterReadiness } from '../../contract/console-api/consoleApi.ts';
 import type { Finding } from '../../contract/finding.ts';
 import { listed } from '../../contract/listed.ts';
@@ -28,14 +29,14 @@ function outOfRoom({ hosts, toKvm = [] }: ClusterReadiness): Finding[] {
   if (short.length === 0) return [];
   const names = [...new Set(short.flatMap(({ down }) => down))];
   const hostNames = short.map(({ host }) => host).sort();
+  const advice = overcommitAdvice(hosts.flatMap(({ plan }) => plan.vms.filter(isLost)));
   return [
     {
       id: 'readiness-no-room',
       severity: 'warning',
       title: `Not every VM could be restarted if ${orOf(hostNames)} failed now`,
       cause: `No other host could take ${firstOf(names, NAMED)}.`,
-      remedy:
-        'See “If a host failed now” for the reasons. If room is lacking, free memory or CPU, end a maintenance, or change a threshold or rule.',
+      remedy: `See “If a host failed now” for the reasons. If room is lacking, free memory or CPU, end a maintenance, or change a threshold or rule.${advice}`,
     },
   ];
 }

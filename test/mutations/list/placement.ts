@@ -44,8 +44,19 @@ export const placement: Mutation[] = [
     from: 'untouchedMemory(running, (uuid) => measured?.vms[uuid]?.memoryUsed)',
     to: '0',
     caughtBy: {
-      file: 'src/embedded/scriptCommands.test.ts',
+      file: 'src/embedded/overcommitted.test.ts',
       name: 'migrates no VM into memory that a guest has not touched yet, until the policy allows that',
+    },
+  },
+  {
+    name: 'overcommitted-home-refuses',
+    promise: 'A host gets its own VMs back, even if it was overcommitted with them.',
+    file: 'src/host/actions/migration/decide.ts',
+    from: "urgency === 'can-wait' && { overcommitPercent",
+    to: 'false && { overcommitPercent',
+    caughtBy: {
+      file: 'src/embedded/overcommitted.test.ts',
+      name: 'brings a VM back to a home that is overcommitted with it',
     },
   },
 ];

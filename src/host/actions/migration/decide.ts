@@ -1,6 +1,6 @@
 import type { Plan } from '../../../contract/cluster/plan.ts';
 import { refusalText } from '../../../contract/cluster/planText.ts';
-import type { Policy } from '../../../contract/cluster/policy.ts';
+import { mostOvercommitPercent, type Policy } from '../../../contract/cluster/policy.ts';
 import type { HostSurvey } from '../../../contract/host-api/survey.ts';
 import { fromSurveys } from '../../../planner/fromSurveys.ts';
 import type { PlanVm } from '../../../planner/input.ts';
@@ -149,7 +149,12 @@ function policyForMoving({ policy, candidates, surveys }: MovesView, urgency: Ur
   } as const;
   return {
     ...policy,
-    thresholds: { ...policy.thresholds, overCpu: overCpu[urgency] },
+    thresholds: {
+      ...policy.thresholds,
+      overCpu: overCpu[urgency],
+      // Only its home asks for a VM, and has run it before, however overcommitted it was then.
+      ...(urgency === 'can-wait' && { overcommitPercent: mostOvercommitPercent }),
+    },
     rules: { ...policy.rules, vms: rules },
   };
 }

@@ -2,6 +2,7 @@ import type { Why } from '../../../../contract/cluster/failover.ts';
 import type { Plan, PlannedStaysDown } from '../../../../contract/cluster/plan.ts';
 import {
   overCpuText,
+  overcommitAdvice,
   refusalText,
   staysDownText,
   yieldedTexts,
@@ -145,7 +146,8 @@ function placedOf(vm: Plan['vms'][number]): Placed {
     const final = vm.cause === 'rule' || vm.cause === 'unprotected';
     const reasons = [staysDownText(vm), ...refusals];
     const cause = [staysDownText(vm), ...refusals.map((text) => `${text.replace(/\.$/, '')}.`)].join(' ');
-    return { uuid: vm.uuid, outcome: 'down', reasons, why: { cause, remedy: remedies[vm.cause] }, final };
+    const remedy = remedies[vm.cause] + overcommitAdvice([vm]);
+    return { uuid: vm.uuid, outcome: 'down', reasons, why: { cause, remedy }, final };
   }
   const overCpu = overCpuText(vm);
   const cpuWarnings = overCpu === null ? [] : [`It starts ${overCpu}.`];
