@@ -50,7 +50,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/adapters/vmware/workstation/vms.ts': [1, 'foreign'],
     'src/host/adapters/vmware/workstation/workstationHost.ts': [1, 'foreign'],
     'src/host/actions/shutdown/orderThroughEngine.ts': [1, 'siteStopOrder'],
-    'src/host/actions/update/memory.ts': [1, 'temporary'],
+    'src/host/cluster/policy/updateTurn.ts': [1, 'temporary'],
     'src/host/actions/update/record.ts': [1, 'update'],
     'src/host/agent/backupGaps.ts': [1, 'reportedGap'],
     'src/host/agent/routineReports.ts': [1, 'sentSummary'],

@@ -38,16 +38,19 @@ export async function currentRun(host: Host): Promise<UpdateRun | null> {
   });
 }
 
-function mustBeOver(run: UpdateRun | null, members: readonly string[]): void {
-  if (run === null) return;
-  if (isOpenRun(run))
+export function mustNotBeOpen(run: UpdateRun | null): void {
+  if (run !== null && isOpenRun(run))
     throw new MinimeError({
       kind: 'conflict',
       message: `Another update of all hosts ${run.state === 'running' ? 'is running' : 'has stopped, and is still open'}.`,
       cause: `${run.by ?? 'An admin'} has begun it, and it is at ${turnOf(run)?.host}.`,
       remedy: run.state === 'running' ? 'Follow that one.' : 'Continue or close that one first.',
     });
-  const turn = turnOf(run);
+}
+
+function mustBeOver(run: UpdateRun | null, members: readonly string[]): void {
+  mustNotBeOpen(run);
+  const turn = run === null ? undefined : turnOf(run);
   // The record is all that tells this host which VMs it must start again.
   if (turn?.isOut === true && isUntouched(turn) && members.includes(turn.host))
     throw new MinimeError({

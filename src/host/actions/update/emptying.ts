@@ -1,3 +1,4 @@
+import type { BackupTask } from '../../../contract/backups/backupStatus.ts';
 import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { restartOrder } from '../../../planner/restartOrder.ts';
@@ -5,6 +6,7 @@ import { hourMs, minuteMs } from '../../../util/units.ts';
 import { firstOf } from '../../../util/words.ts';
 import { readMaintenance } from '../../cluster/policy/notes.ts';
 import { policyOf, readPolicy } from '../../cluster/policy/policy.ts';
+import { holdOff, remember } from '../../cluster/policy/updateTurn.ts';
 import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { readRequests } from '../../cluster/run-files/moveRequests.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
@@ -14,9 +16,9 @@ import type { VmRecord } from '../../ports/hypervisor.ts';
 import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
 import { beginMaintenance } from '../migration/calls.ts';
 import { powerVms } from '../vms/power.ts';
-import { remember } from './memory.ts';
 import { clusterObstacle, inMaintenance } from './obstacles.ts';
 import { activeVms, packagesOf, previewHost, unagreedStop } from './preview.ts';
+import { untilBack } from './rejoining.ts';
 import type { Turn } from './turn.ts';
 
 /* These are the steps before the installation. If one fails, the host returns to service. */
@@ -29,20 +31,24 @@ export const settleMs = 5 * minuteMs;
 const guestMs = 15 * minuteMs;
 
 /** The installation restarts libvirt, and a reboot would cut a backup or a restore off. */
-export async function backupUnderWay({ host, self }: Turn): Promise<ErrorInfo | undefined> {
-  const task = (await readBackupStatus(host))?.tasks.find(({ state }) => state === 'running');
+export const backupUnderWay = async ({ host, self }: Turn): Promise<ErrorInfo | undefined> =>
+  runningTask((await readBackupStatus(host))?.tasks ?? [], self);
+
+export function runningTask(tasks: readonly BackupTask[], on: string): ErrorInfo | undefined {
+  const task = tasks.find(({ state }) => state === 'running');
   return (
     task && {
       kind: 'busy',
-      message: `A ${task.kind === 'restore' ? 'restore' : 'backup task'} of ${task.vm.name} is under way on ${self}.`,
+      message: `A ${task.kind === 'restore' ? 'restore' : 'backup task'} of ${task.vm.name} is under way on ${on}.`,
       cause: 'The update would cut it off.',
-      remedy: `Let it end, or cancel it: "vmcl backup cancel ${task.id}" on ${self}.`,
+      remedy: `Let it end, or cancel it: "vmcl backup cancel ${task.id}" on ${on}.`,
     }
   );
 }
 
 export async function check(turn: Turn): Promise<void> {
   const { host, self, run } = turn;
+  await untilBack(turn);
   const packages = await packagesOf(host);
   // What the mirror cannot deliver must show before any VM has moved.
   await turn.until(settleMs, () => packages.refresh({ download: true }).then(() => undefined), 10_000);
@@ -71,6 +77,7 @@ export async function check(turn: Turn): Promise<void> {
 
 export async function empty(turn: Turn): Promise<void> {
   const { host, self, run } = turn;
+  await untilBack(turn);
   if (!isAlone(await host.config())) {
     await beginMaintenance(host, run.by);
     await turn.until(movesMs, async () => {
@@ -105,6 +112,7 @@ async function shutDown(turn: Turn, vms: readonly VmRecord[]): Promise<void> {
   await turn.note({
     stoppedVms: [...new Set([...(turn.entry.stoppedVms ?? []), ...vms.map(({ name }) => name)])],
   });
+  await holdOff(host, (before) => [...before, ...uuids]);
   const results = await powerVms(host, { uuids, action: 'shut-down', by: run.by }, signal);
   if (results.every(({ problem }) => problem === undefined)) return;
   await turn.until(guestMs, async () => {

@@ -3,15 +3,22 @@ import { isActive } from '../../../contract/vm/vm.ts';
 import { firstOf } from '../../../util/words.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
 import { readMaintenance } from '../../cluster/policy/notes.ts';
+import { holdOff } from '../../cluster/policy/updateTurn.ts';
+import { hasFlag } from '../../cluster/run-files/flags.ts';
 import { survey } from '../../cluster/survey/survey.ts';
+import { isOutdatedOnKvm } from '../../store/register/entry.ts';
+import { knownCopies } from '../../store/register/entryFiles.ts';
 import { bringVmsHome, endMaintenance } from '../migration/calls.ts';
 import { powerVms } from '../vms/power.ts';
-import { inTiers, movesMs } from './emptying.ts';
+import { inTiers, movesMs, runningTask } from './emptying.ts';
+import { activeVms } from './preview.ts';
+import { untilBack } from './rejoining.ts';
 import type { Turn } from './turn.ts';
 
 /** A host that has just booted and tested itself may be above its CPU threshold for some minutes. */
 const askAgainMs = 30_000;
 const mostAsks = 20;
+const lateShutdownMs = 90_000;
 
 interface Away {
   uuid: string;
@@ -20,6 +27,7 @@ interface Away {
 }
 
 export async function fill(turn: Turn): Promise<void> {
+  await untilBack(turn);
   const problem = await returnToService(turn);
   await turn.note({});
   if (problem !== undefined) throw new MinimeError(problem);
@@ -30,6 +38,9 @@ export async function fill(turn: Turn): Promise<void> {
 /** Takes back what a host has done that has installed nothing. It does not wait for the VMs that migrate back. */
 export async function undo(turn: Turn): Promise<void> {
   const { host, self } = turn;
+  // The next look of the agent tries again.
+  if (!(await hasFlag(host, 'rejoined'))) return;
+  await untilShutDown(turn);
   const problem = await returnToService(turn);
   if (problem !== undefined) {
     const title = `${firstOf(turn.entry.stoppedVms ?? [], 5)}: not started again after the update of ${self} was given up.`;
@@ -38,14 +49,26 @@ export async function undo(turn: Turn): Promise<void> {
   await ask(turn, (await locate(turn)).away);
 }
 
+/** A guest that an earlier agent has asked to shut down may still be doing so, and would then stay off. */
+async function untilShutDown({ host, entry, signal }: Turn): Promise<void> {
+  const isLeft = async (): Promise<boolean> =>
+    (await activeVms(host)).some(({ name }) => entry.stoppedVms?.includes(name));
+  const end = host.clock.elapsed() + lateShutdownMs;
+  while (host.clock.elapsed() < end && (await isLeft())) await host.clock.sleep(2000, signal);
+}
+
 /** Ends the maintenance, and starts what was shut down. Resolves with the reason if a VM stays off. */
 async function returnToService(turn: Turn): Promise<ErrorInfo | undefined> {
   const { host, self, run, signal, entry } = turn;
   if (entry.isOut === true && (await readMaintenance(host))[self] !== undefined)
     await endMaintenance(host, { bringHome: false, by: run.by });
+  const copies = await knownCopies(host);
+  // An admin may have restored a VM on another host meanwhile.
   const off = (await host.hypervisor.vms()).filter(
-    ({ name, state }) => entry.stoppedVms?.includes(name) === true && !isActive(state),
+    (vm) =>
+      entry.stoppedVms?.includes(vm.name) === true && !isActive(vm.state) && !isOutdatedOnKvm(copies, vm),
   );
+  await holdOff(host, () => []);
   const failed: { name: string; problem: ErrorInfo }[] = [];
   for (const tier of await inTiers(host, off)) {
     const uuids = tier.map(({ uuid }) => uuid);
@@ -79,23 +102,26 @@ async function ask({ host }: Turn, vms: readonly Away[]): Promise<string | undef
   );
 }
 
-/** `isMoving`: one of their hosts has not ended its moves. */
+/** `isMoving`: one of their hosts has not ended its moves. `task`: a migration would cut a backup off. */
 async function movesOf(
   { host }: Turn,
   away: readonly Away[],
-): Promise<{ isMoving: boolean; reasons: string[] }> {
+): Promise<{ isMoving: boolean; reasons: string[]; task: ErrorInfo | undefined }> {
   const answers = [...new Set(away.map(({ on }) => on))].map(async (on) => {
     const { sections } = await host.peers.call(
       on,
       'host.status',
-      { sections: ['failover'] },
+      { sections: ['failover', 'backups'] },
       { timeoutMs: 30_000 },
     );
-    return sections.failover?.moves ?? [];
+    const tasks = sections.backups?.tasks.filter(({ vm }) => away.some(({ uuid }) => uuid === vm.uuid));
+    return { moves: sections.failover?.moves ?? [], task: runningTask(tasks ?? [], on) };
   });
-  const all = (await Promise.all(answers)).flat();
+  const found = await Promise.all(answers);
+  const all = found.flatMap(({ moves }) => moves);
   const mine = all.flatMap(({ vms }) => vms).filter(({ uuid }) => away.some((vm) => vm.uuid === uuid));
   return {
+    task: found.find(({ task }) => task !== undefined)?.task,
     isMoving: all.some(({ endedAt }) => endedAt === undefined),
     reasons: mine.flatMap(({ name, reason }) => (reason === undefined ? [] : `${name}: ${reason}`)),
   };
@@ -108,7 +134,8 @@ async function bringBack(turn: Turn): Promise<void> {
   await turn.until(movesMs, async () => {
     const { away, silent } = await locate(turn);
     if (away.length === 0 && silent.length === 0) return undefined;
-    const { isMoving, reasons } = await movesOf(turn, away);
+    const { isMoving, reasons, task } = await movesOf(turn, away);
+    if (task !== undefined) return task;
     if (!isMoving && host.clock.elapsed() - askedAt >= askAgainMs) {
       if (asks++ === mostAsks) {
         const names = away.map(({ name }) => name);

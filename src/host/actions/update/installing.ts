@@ -1,17 +1,16 @@
 import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
 import { hourMs, minuteMs } from '../../../util/units.ts';
 import { count, firstOf } from '../../../util/words.ts';
-import { hasFlag } from '../../cluster/run-files/flags.ts';
 import type { Installation, Packages } from '../../ports/packages.ts';
 import { backupUnderWay, settleMs } from './emptying.ts';
 import { clusterObstacle, isInCluster } from './obstacles.ts';
 import { packagesOf } from './preview.ts';
-import type { Turn } from './turn.ts';
+import { untilBack } from './rejoining.ts';
+import { type Turn, TurnOver } from './turn.ts';
 
 const installMs = 2 * hourMs;
 /** A shutdown ends the agent within seconds. */
 const rebootMs = 5 * minuteMs;
-const rejoinMs = 15 * minuteMs;
 
 /** The installation has failed before it changed anything, so the host can return to service. */
 export class NothingInstalled extends MinimeError {}
@@ -65,8 +64,10 @@ export async function install(turn: Turn): Promise<void> {
         await turn.note({ bootId, detail: undefined });
         await packages.install(id);
       } catch (error) {
-        const isFirst = error instanceof MinimeError && turn.entry.isRepeated !== true;
-        throw isFirst ? new NothingInstalled(error.info) : error;
+        if (turn.entry.isRepeated === true) throw error;
+        // Another host has stopped the run, perhaps for a failover that needs this one. The next look undoes the turn.
+        if (error instanceof TurnOver) await turn.write({ step: 'emptying', bootId: undefined });
+        throw error instanceof MinimeError ? new NothingInstalled(error.info) : error;
       }
       outcome = await untilEnded(turn, packages, id);
     }
@@ -149,23 +150,4 @@ export async function reboot(turn: Turn): Promise<void> {
   }
   await untilBack(turn);
   await turn.advance('proving', { hasRebooted: true });
-}
-
-async function untilBack(turn: Turn): Promise<void> {
-  const { host, self } = turn;
-  await turn.until(rejoinMs, async () => {
-    if (!isInCluster(await host.engine.state({ fresh: true }), self))
-      return {
-        kind: 'timeout',
-        message: `${self} has not joined the cluster again.`,
-        remedy: `See "journalctl -u corosync -u pacemaker -u sbd" on ${self}.`,
-      };
-    const hasDisk = (await host.quorumDisks.mounted()).some(({ home }) => home === self);
-    if (hasDisk && (await hasFlag(host, 'rejoined'))) return undefined;
-    return {
-      kind: 'timeout',
-      message: `${self} does not have its quorum disk back.`,
-      remedy: `See "vmcl status" on ${self}, and check its storage.`,
-    };
-  });
 }

@@ -2,6 +2,7 @@ import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/erro
 import { stepTitle, verdictOf } from '../../../contract/host-api/selfTest.ts';
 import type { TrialObstacle } from '../../../contract/vm/trial.ts';
 import { minuteMs } from '../../../util/units.ts';
+import { recall } from '../../cluster/policy/updateTurn.ts';
 import { verifyDefinition } from '../../cluster/quorum-disk/verifyDefinition.ts';
 import { readProgress, readResult } from '../../cluster/run-files/selfTest.ts';
 import { keepTrial } from '../../cluster/run-files/trials.ts';
@@ -11,7 +12,6 @@ import type { TrialCandidate } from '../../protection/trials/due.ts';
 import { hostFingerprintOf } from '../../protection/trials/hostFingerprint.ts';
 import { tryVm } from '../../protection/trials/tryVm.ts';
 import { vmWork } from '../../protection/trials/urgentWork.ts';
-import { recall } from './memory.ts';
 import type { Turn } from './turn.ts';
 
 /** Tests give way to backups and migrations, on this host and on the one that receives the test VM. */
@@ -86,6 +86,8 @@ async function selfTest({ host, self, entry }: Turn, tests: SelfTests): Promise<
       cause: failed.cause,
       remedy: [failed.remedy, mend(self)].filter(Boolean).join(' '),
     });
+  // The VM of the self-test runs only on x86-64. On other processors, the trial starts are the whole proof.
+  if (process.arch !== 'x64' && result.report.steps[0]?.outcome === 'skipped') return undefined;
   const open = result.report.steps.find(({ outcome }) => outcome !== 'passed');
   return (
     open && busy(self, `its self-test has skipped “${stepTitle(open.step)}”. ${open.cause ?? ''}`.trim())

@@ -25,7 +25,9 @@ export const stopped = (run: UpdateRun, failure: ErrorInfo, now: number): Update
 export function noted(run: UpdateRun, { id, attempt, entry, failure }: Note, now: number): UpdateRun {
   const turn = turnOf(run);
   if (id !== run.id || attempt !== run.attempt || turn?.host !== entry.host) return run;
-  if (run.state !== 'running') return entry.step === turn.step ? withEntry(run, entry) : run;
+  const hasInstalledNothing = turn.step === 'installing' && entry.step === 'emptying';
+  if (run.state !== 'running')
+    return entry.step === turn.step || hasInstalledNothing ? withEntry(run, entry) : run;
   const next = withEntry(run, entry);
   if (failure !== undefined) return stopped(next, failure, now);
   const following = turnOf(next);

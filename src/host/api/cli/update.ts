@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import {
   type HostUpdatePreview,
-  isOpenRun,
   leftText,
   obstaclesOf,
   type UpdatePreview,
@@ -12,7 +11,7 @@ import {
 import { MinimeError } from '../../../contract/errors.ts';
 import { printable } from '../../../contract/printable.ts';
 import { count, firstOf } from '../../../util/words.ts';
-import { beginUpdate, cancelUpdate, continueUpdate } from '../../actions/update/calls.ts';
+import { beginUpdate, cancelUpdate, continueUpdate, mustNotBeOpen } from '../../actions/update/calls.ts';
 import { previewUpdate } from '../../actions/update/preview.ts';
 import { fetchRun } from '../../actions/update/turn.ts';
 import { allTold } from '../../cluster/history/note.ts';
@@ -92,10 +91,12 @@ export function addUpdateCommands(program: Command, { host, terminal, finish }: 
         });
       const last = await lastRun(host);
       if (last?.state === 'running') return await report(last, flags, exitCodes.done);
+      mustNotBeOpen(last);
       const preview = await previewUpdate(host, { alwaysReboot });
-      const isNeedless =
-        obstaclesOf(preview).length === 0 && preview.hosts.every(({ isSkipped }) => isSkipped);
-      if (isNeedless && (last === null || !isOpenRun(last))) {
+      // Only this preview has fetched the lists, so the order would not see a mirror that fails.
+      const [obstacle] = obstaclesOf(preview);
+      if (obstacle !== undefined) throw new MinimeError({ ...obstacle, kind: 'conflict' });
+      if (preview.hosts.every(({ isSkipped }) => isSkipped)) {
         if (flags.json === true) printJson(null);
         else print(['No host needs an update or a reboot.']);
         return finish(exitCodes.done);
@@ -135,10 +136,7 @@ function agreedStops(preview: UpdatePreview, named: readonly string[]): string[]
   const isNamed = ({ uuid, name }: { uuid: string; name: string }): boolean =>
     named.includes(uuid) || named.includes(name);
   const unnamed = vmsToStop(preview).filter((vm) => !isNamed(vm));
-  if (unnamed.length === 0 || obstaclesOf(preview).length > 0)
-    return vmsToStop(preview)
-      .filter(isNamed)
-      .map(({ uuid }) => uuid);
+  if (unnamed.length === 0) return vmsToStop(preview).map(({ uuid }) => uuid);
   const names = unnamed.map(({ name }) => name);
   throw new MinimeError({
     kind: 'conflict',

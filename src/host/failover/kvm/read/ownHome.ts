@@ -1,4 +1,5 @@
 import type { Finding } from '../../../../contract/finding.ts';
+import { recall } from '../../../cluster/policy/updateTurn.ts';
 import { encodeDefinition } from '../../../cluster/quorum-disk/format.ts';
 import { goodDefinition } from '../../../cluster/quorum-disk/goodDefinition.ts';
 import type { GoodDefinition, HomeDisk } from '../../../cluster/quorum-disk/homeDisk.ts';
@@ -96,8 +97,9 @@ async function selectVmsAfterBoot(
     new Set(uuids.filter((uuid) => !elsewhere.has(uuid)));
   const missedStarts = notElsewhere(missed);
   try {
-    const autostart = await rememberedAutostart(host);
-    return { alsoWanted: notElsewhere([...autostart.keys(), ...missed]), missedStarts };
+    const { heldOff = [] } = (await recall(host).catch(() => undefined)) ?? {};
+    const autostart = [...(await rememberedAutostart(host)).keys()].filter((uuid) => !heldOff.includes(uuid));
+    return { alsoWanted: notElsewhere([...autostart, ...missed]), missedStarts };
   } catch (error) {
     // The VMs that ran before the boot must start even if the autostart settings cannot be read.
     host.log.error({ error }, 'cannot read which VMs start with this host');

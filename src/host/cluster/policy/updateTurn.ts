@@ -5,11 +5,13 @@ import { writeAtomically } from '../../util/atomicFile.ts';
 import { mkdir, rm } from '../../util/files.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 
-/** A host has this file during its turn. It then asks the others for the run while its own engine is down. */
+/** A host has this file during its turn in an update of all hosts. It then asks the others for the run while its own engine is down. */
 const memorySchema = z.object({
   run: z.string(),
   /** The fingerprints of the definitions that passed their trial here before the installation. */
   passed: z.array(z.string()),
+  /** The UUIDs of the VMs that it has shut down. Their autostart must wait until the update has proved itself. */
+  heldOff: z.array(z.string()).optional(),
 });
 type Memory = z.infer<typeof memorySchema>;
 
@@ -21,6 +23,11 @@ export const recall = (host: Host): Promise<Memory | undefined> =>
 export async function remember(host: Host, memory: Memory): Promise<void> {
   await mkdir(host.paths.state, { recursive: true, mode: 0o755 });
   await writeAtomically(pathOf(host), JSON.stringify(memory));
+}
+
+export async function holdOff(host: Host, change: (uuids: string[]) => string[]): Promise<void> {
+  const memory = await recall(host);
+  if (memory !== undefined) await remember(host, { ...memory, heldOff: change(memory.heldOff ?? []) });
 }
 
 export const forget = (host: Host): Promise<void> => rm(pathOf(host), { force: true });
