@@ -2,7 +2,12 @@ import { rename } from 'node:fs/promises';
 import type { BackupRequest } from '../../../../src/contract/backups/backupRequest.ts';
 import { initialPolicy } from '../../../../src/contract/cluster/policy.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
-import { setDiskFault, setStartFault } from '../../../../src/embedded/breakage.ts';
+import {
+  offerUpdates,
+  setDiskFault,
+  setPackageFault,
+  setStartFault,
+} from '../../../../src/embedded/breakage.ts';
 import { uuidOf } from '../../../../src/embedded/description.ts';
 import { repository, type VmwareSite, vmFolder } from '../../../../src/embedded/testing/vmwareSite.ts';
 import { jobFor } from '../../../../src/host/api/monitoring/testing/statuses.ts';
@@ -31,6 +36,7 @@ export const stories = [
   pausedSurvivor,
   siteStop,
   lostWitness,
+  stoppedUpdate,
   lostPoint,
 ];
 
@@ -131,6 +137,17 @@ function siteStop(recorder: SiteRecorder): Promise<void> {
     await site.wait(60);
     for (const name of site.members) site.cluster.powerOn(name);
     await site.wait(60);
+  });
+}
+
+function stoppedUpdate(recorder: SiteRecorder): Promise<void> {
+  return recorder.play('an update of all hosts', { hosts: [], linux: { vms: [localWeb] } }, async (site) => {
+    offerUpdates(site.cluster, 'with-kernel');
+    setPackageFault(site.cluster, 'n3', 'question', true);
+    await recorder.output(site, 'n1', 'update-preview', 'update preview');
+    await site.order('n1', 'update.begin', { mayStop: [uuid], by });
+    await site.wait(240);
+    await recorder.output(site, 'n1', 'update-status', 'update status');
   });
 }
 
