@@ -170,6 +170,13 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     guards: ['src/host/actions/pause', 'src/host/actions/shutdown'],
   },
   {
+    name: 'patch-day',
+    needs: ['lab'],
+    runs: [lab('packageUpdates')],
+    minutes: 18,
+    guards: ['src/host/actions/update', 'src/provision/packages', 'src/host/api/cli/update.ts'],
+  },
+  {
     name: 'bulk-traffic',
     needs: ['lab'],
     runs: [lab('bulkTraffic')],

@@ -27,7 +27,7 @@ const kinds: readonly Kind[] = [
     remedy: (host, byHand) => `It has a question that only an admin can answer. Run "${byHand}" on ${host}.`,
   },
   {
-    line: /^E: (Failed to fetch|The repository|Release file)|Failed to download|Error downloading|Curl error|^Repository '.*' is invalid|Failed to (provide|retrieve)|not found on medium/,
+    line: /^E: (Failed to fetch|The repository|Release file)|Failed to download|Error downloading|Curl error|^Repository '.*' is invalid|Failed to (provide|retrieve)|^Problem retrieving files|not found on medium|from local repository .* has incorrect checksum/,
     kind: 'tool-failed',
     remedy: (host) => `Check that ${host} reaches its mirrors, or remove the source that is gone.`,
   },

@@ -75,6 +75,8 @@ export function linuxPackages(manager: Manager, { runner, machine, files, folder
       const script = [
         `exec </dev/null >'${fileOf(id, 'log')}' 2>&1`,
         'export LC_ALL=C.UTF-8 LANGUAGE=C HOME=/root',
+        // A boot empties the folder, but a host may run for years.
+        `find '${folder}' -type f -mtime +30 -delete`,
         `(\n${manager.install}\n)`,
         `echo $? >'${fileOf(id, 'exit')}'`,
       ];

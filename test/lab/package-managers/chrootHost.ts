@@ -9,9 +9,9 @@ import { noteProgress } from '../../support/progress.ts';
 import { must } from '../command.ts';
 
 const cache = '/var/cache/minime-test/package-managers';
-const recipe = ['--variant=essential', '--include=dnf,zypper,rpm,createrepo-c,systemd', 'trixie'];
+const recipe = ['--variant=essential', '--include=apt,dnf,zypper,rpm,createrepo-c,systemd', 'trixie'];
 
-/** A Debian with dnf, zypper and the repositories of `repositories.sh`. Built on first use. */
+/** A Debian with apt, dnf, zypper and the repositories of `repositories.sh`. Built on first use. */
 export async function ensureRoot(): Promise<string> {
   const script = await readFile(join(import.meta.dirname, 'repositories.sh'), 'utf8');
   const root = join(
@@ -46,9 +46,11 @@ export async function ensureRoot(): Promise<string> {
 /** Runs each command for real, in a chroot without a network. */
 export class ChrootHost extends ScriptedHost {
   readonly node = { name: 'n1', hostId: 'n1', remote: this };
+  readonly root: string;
 
   constructor(root: string) {
     super('n1');
+    this.root = root;
     const env = { PATH: '/usr/sbin:/usr/bin', LC_ALL: 'C.UTF-8', HOME: '/root', SYSTEMD_OFFLINE: '1' };
     const enter = ['--net', '--pid', '--fork', '--mount-proc', `--root=${root}`];
     this.answer = (argv, { stdin }) =>
