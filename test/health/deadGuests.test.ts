@@ -260,3 +260,12 @@ it('reports a guest on ESXi whose Tools have lost their heartbeat for two minute
     expect(site.mails).toContainEqual(expect.stringContaining('The guest of erp hangs'));
     expect(await hungAfter(false, 20)).toBe(false);
   }));
+
+it('reports the second hang of a guest as soon as the first', () =>
+  onKvm(['db'], async (site) => {
+    for (const why of ['hung', undefined, 'hung'] as const) {
+      silenceGuest(site.cluster, 'db', why);
+      await site.wait(170);
+      expect(await errors(site)).toEqual(why === undefined ? [] : ['guest-hung db']);
+    }
+  }));

@@ -78,6 +78,16 @@ test('a VM can leave a host whose uplink has no carrier, and cannot return', asy
   await shell('n1', 'ip link set dev port up');
 });
 
+test('the watch is suspended while libvirt has a backup job', async () => {
+  const untilState = (state: string) =>
+    site.console_.until(`db is ${state}`, async () => (await vmOn('n2', 'db'))?.guest?.state === state);
+  const job = `<domainbackup mode='pull'><server transport='unix' socket='/var/lib/libvirt/qemu/db.nbd'/></domainbackup>`;
+  await shell('n2', `echo "${job}" >/run/job.xml; virsh backup-begin db /run/job.xml`);
+  await untilState('backed-up');
+  await shell('n2', 'virsh domjobabort db');
+  await untilState('watched');
+});
+
 test('a panic of a real kernel is reported, and its rule restarts the VM', () =>
   panicAndRestart(site.console_, 'db', (_, work) => work()));
 

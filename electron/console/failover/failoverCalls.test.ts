@@ -106,7 +106,9 @@ describe('policy.set', () => {
       n2: { sections: { cluster: lost }, answers: set },
     });
     expect(await calls['policy.set']({ clusterId: CLUSTER, policy: initialPolicy })).toEqual({ revision: 4 });
-    expect(asked).toEqual([['n2', 'policy.set', { policy: initialPolicy, editedBy: 'ann@desk' }]]);
+    expect(asked).toEqual([
+      ['n2', 'policy.set', { policy: initialPolicy, knowsHungRules: true, editedBy: 'ann@desk' }],
+    ]);
   });
 
   test('passes the error on if another edit came first', async () => {

@@ -17,7 +17,7 @@ export function embeddedGuests(cluster: ClusterParts, boot: Boot): GuestProbes {
   };
   const signsOf = (vm: Instance): GuestSigns => ({
     uuid: vm.uuid,
-    run: `${vm.uuid} ${vm.guest.runs.length}`,
+    run: `since ${vm.run?.from}`,
     hasArrived: vm.run?.arrived === true,
     agent: vm.guest.agentAfterMs === null ? 'none' : 'connected',
     activity: activityOf(vm),

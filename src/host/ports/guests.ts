@@ -5,7 +5,7 @@ export interface GuestSigns {
   uuid: string;
   /** Changes with each start of the VM, and with its arrival from another host. */
   run: string;
-  /** True if it came by live migration, and has not been paused since. */
+  /** True if it may have come by live migration. After a pause, the hypervisor no longer tells. */
   hasArrived: boolean;
   /** `none`: the VM has no channel for a guest agent. `connected`: a program in the guest has opened it. */
   agent: 'none' | 'connected' | 'disconnected';

@@ -67,7 +67,10 @@ export function afterSigns(before: Watched, signs: GuestSigns, now: number): Wat
   if (before.dead === 'panic') return alive(guest, now);
   if (signs.activity === 'paused' || signs.activity === 'moving') return excused(guest, now);
   // Until its agent has answered, `quietSince` only spaces the questions.
-  return guest.hasAnswered && signs.sent !== before.signs.sent ? alive(guest, now) : guest;
+  if (!guest.hasAnswered || signs.sent === before.signs.sent) return guest;
+  const living = alive(guest, now);
+  // One that has come back is asked although it sends: only an answer gives it the short patience again.
+  return living.isSleepy ? { ...living, quietSince: guest.quietSince } : living;
 }
 
 /** `isEarly`: others are asked now, and questions that come together share one connection to the hypervisor. */

@@ -47,7 +47,7 @@ export async function tryVm(
     at: host.clock.now(),
     hostFingerprint,
     definition: fingerprint(definition),
-    networks: networksOf(parseDomain(definition.content.xml).nics),
+    networks: networksIn(definition.content.xml),
     ...(replicated && { replicated }),
     ...result,
   };
@@ -67,4 +67,13 @@ export async function trialJudge(
     const hasLostName = obstacles.length === 0 && (uuids.get(name) ?? uuid) !== uuid;
     return replicated === uuid in wishes && !hasLostName;
   };
+}
+
+function networksIn(xml: string): string[] {
+  try {
+    return networksOf(parseDomain(xml).nics);
+  } catch {
+    // The trial itself reports a definition that cannot be read.
+    return [];
+  }
 }

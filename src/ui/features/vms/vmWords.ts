@@ -44,8 +44,14 @@ const pauseTone: Record<Pause['reason'], Tone> = {
   unknown: 'warning',
 };
 
-export function vmStatus({ state, pause, copy }: Pick<Vm, 'state' | 'pause' | 'copy'>): VmStatus {
+export function vmStatus({
+  state,
+  pause,
+  copy,
+  guest,
+}: Pick<Vm, 'state' | 'pause' | 'copy' | 'guest'>): VmStatus {
   if (copy !== undefined) return copyStatus(copy, isActive(state));
+  if (state === 'running' && guest?.dead !== undefined) return { tone: 'error', word: texts.hung };
   const word = texts.states[state];
   if (state !== 'paused' || pause === undefined) return { tone: vmStateTone[state], word };
   const tone = pauseTone[pause.reason];

@@ -37,7 +37,7 @@ export function GuestWatch({ cluster, row }: { cluster: Cluster; row: VmRow }) {
           </p>
         )}
         {last === undefined || cluster.id === null ? null : (
-          <figure className="mm-guest-screen">
+          <figure className="mm-last-screen">
             <figcaption className="mm-dim">
               <Age at={last.at} prefix={last.hasPicture ? texts.pictured : texts.notPictured} />
             </figcaption>

@@ -1,6 +1,6 @@
 import type { GuestDeath, GuestWatch } from '../../../../contract/vm/guestWatch.ts';
 
-const [watched, notWatched] = ['Watched', 'Not watched'];
+const [watched, notWatched] = ['Watched.', 'Not watched.'];
 
 const states: Record<GuestWatch['state'] | 'off', string> = {
   watched: 'If it hangs, Minime reports that. A rule under Priorities can also restart it.',
@@ -23,7 +23,7 @@ export const texts = {
   notWatched,
   states,
   restarts: 'If it hangs, Minime reports that and restarts it.',
-  dead: { hung: 'Hangs', panic: 'Has reported a panic' } satisfies Record<GuestDeath['why'], string>,
+  dead: { hung: 'It hangs.', panic: 'It has reported a panic.' } satisfies Record<GuestDeath['why'], string>,
   remedy: 'Force it off and start it, or give it a rule under Priorities.',
   notRestarted: (why: string) => `Minime does not restart it, despite its rule. ${why}`,
   pictured: 'Its screen when it was found dead,',
@@ -35,7 +35,7 @@ export const texts = {
       word: watched,
       meaning: 'Minime reports it if the heartbeat of its VMware Tools stops, but does not restart it.',
     },
-    lost: { tone: 'warning', word: 'No heartbeat', meaning: 'After two minutes, it counts as hung.' },
+    lost: { tone: 'warning', word: 'No heartbeat.', meaning: 'After two minutes, it counts as hung.' },
     none: { tone: 'off', word: notWatched, meaning: 'Its host reports no heartbeat of VMware Tools.' },
   } as const,
 };

@@ -56,6 +56,7 @@ export const texts = {
   definitionMeanings,
   trials,
   doing,
+  hung: 'hung',
   runningOnHosts: (hosts: number) => `running on ${hosts} hosts`,
   was: (state: VmState) => `was ${states[state]}`,
   startingOn: (host: string) => `starting on ${host}`,

@@ -23,7 +23,8 @@ export function parseStatus(text: string): GuestStatus | undefined {
   return {
     uuid,
     run: `${pid} ${start[1]}`,
-    hasArrived: state === 'running' && reason === 'migrated',
+    // A VM that moves to its replica arrives paused.
+    hasArrived: state === 'running' && (reason === 'migrated' || reason === 'unpaused'),
     agent: channel === undefined ? 'none' : isConnected ? 'connected' : 'disconnected',
     activity: activityOf(state, own),
     taps: [...devices.matchAll(/<interface type=.*?<\/interface>/gs)].flatMap(([card]) => {
