@@ -46,8 +46,8 @@ const command = new Command('demo')
   .addArgument(
     new Argument(
       '[kind]',
-      'with simulated ESXi hosts, of a total loss, of an intrusion, without shared storage, or with a UPS',
-    ).choices(['vmware', 'recovery', 'vault', 'replica', 'power']),
+      'with simulated ESXi hosts, of a total loss, of an intrusion, without shared storage, with a UPS, or of a patch day',
+    ).choices(['vmware', 'recovery', 'vault', 'replica', 'power', 'update']),
   )
   .addOption(new Option('--like <distribution>', 'with the differences of this distribution').choices(likes))
   .parse();

@@ -172,7 +172,7 @@ export const failoverSuites = (seed: number): LongSuite[] => [
   {
     name: 'patch-day',
     needs: ['lab'],
-    runs: [lab('packageUpdates')],
+    runs: [lab('packageUpdates'), { argv: ['npm', 'run', 'demo:update'] }],
     minutes: 18,
     guards: ['src/host/actions/update', 'src/provision/packages', 'src/host/api/cli/update.ts'],
   },

@@ -83,9 +83,17 @@ export class GuestDatabase {
     if (found !== digest) throw this.#wrong(`has lost or changed some of the rows 1 to ${last}.`);
   }
 
-  async #query(sql: string): Promise<string> {
-    const arg = ['-cmd', '.timeout 60000', file, sql];
-    const started = await this.#ask('guest-exec', { path: '/usr/bin/sqlite3', arg, 'capture-output': true });
+  /** Changes with each boot of the guest. */
+  async bootId(): Promise<string> {
+    return await this.#run('/bin/cat', ['/proc/sys/kernel/random/boot_id']);
+  }
+
+  #query(sql: string): Promise<string> {
+    return this.#run('/usr/bin/sqlite3', ['-cmd', '.timeout 60000', file, sql]);
+  }
+
+  async #run(path: string, arg: readonly string[]): Promise<string> {
+    const started = await this.#ask('guest-exec', { path, arg, 'capture-output': true });
     const { pid } = startedSchema.parse(started).return;
     for (const end = Date.now() + queryMs; Date.now() < end; await sleep(300)) {
       const status = statusSchema.parse(await this.#ask('guest-exec-status', { pid })).return;

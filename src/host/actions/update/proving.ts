@@ -25,9 +25,20 @@ const mend = (self: string): string =>
 /** Only tests that have run since the installation count. */
 export async function prove(turn: Turn): Promise<void> {
   const { host, self, signal } = turn;
-  await turn.until(5 * minuteMs, () => host.hypervisor.version().then(() => undefined));
+  // With a QEMU that crashes, libvirt already fails to say what it can run.
+  const explain = (error: unknown): never => {
+    const { kind, message } = toErrorInfo(error);
+    if (kind !== 'tool-failed') throw error;
+    throw new MinimeError({
+      kind,
+      message: `${self} cannot start VMs after its update.`,
+      cause: `${message.replace(/\.$/, '')}.`,
+      remedy: mend(self),
+    });
+  };
+  await turn.until(5 * minuteMs, () => host.hypervisor.version().then(() => undefined, explain));
   await turn.until(patienceMs, async () => {
-    const { obstacles, postponed } = await checkTrial(host, signal);
+    const { obstacles, postponed } = await checkTrial(host, signal).catch(explain);
     mustHaveStarted(self, 'A plain VM', obstacles);
     return postponed === undefined ? undefined : busy(self, postponed);
   });
