@@ -16,9 +16,11 @@ export type Operation = Snapshot['operations'][number];
 interface SiteOptions {
   /** True if the hosts have no high availability yet, so a cluster can be deployed. */
   bare: boolean;
+  /** There are three by default. */
+  hosts?: number;
 }
 
-/** A console with three running embedded hosts. */
+/** A console with running embedded hosts. */
 export class StartedSite {
   core: TestCore;
   /** Empty while there is no cluster. */
@@ -37,16 +39,16 @@ export class StartedSite {
     this.core = await startCore(this.#dataFolder);
   }
 
-  static async open({ bare }: SiteOptions = { bare: false }): Promise<StartedSite> {
+  static async open({ bare, hosts: size = 3 }: SiteOptions = { bare: false }): Promise<StartedSite> {
     const dataFolder = await mkdtemp(join(tmpdir(), 'minime-embedded-'));
     const core = await startCore(dataFolder);
-    await core.call('embedded.start', { hosts: 3, speed, bare, esxi: false });
+    await core.call('embedded.start', { hosts: size, speed, bare, esxi: false });
     const up = await untilSnapshot(
       core,
       'everything to be up',
       ({ embedded, hosts }) =>
         embedded?.state === 'running' &&
-        hosts.length === 3 &&
+        hosts.length === size &&
         hosts.every(({ connection, sections }) =>
           bare
             ? connection.state === 'bare'

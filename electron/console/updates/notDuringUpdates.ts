@@ -29,7 +29,7 @@ export const notDuringUpdates = (operations: Operations, views: () => readonly H
       kind: 'busy',
       message: `"${request.title}" cannot begin while the hosts are being updated.`,
       cause: `${turnOf(run)?.host} has the turn, and may leave the cluster at any moment.`,
-      remedy: 'Wait until the update has ended, or cancel it on the page Hosts.',
+      remedy: 'Wait until the update has ended, or end it early on the page Hosts.',
     });
   },
 });

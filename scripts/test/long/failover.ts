@@ -177,6 +177,13 @@ export const failoverSuites = (seed: number): LongSuite[] => [
     guards: ['src/host/actions/update', 'src/provision/packages', 'src/host/api/cli/update.ts'],
   },
   {
+    name: 'witness-update',
+    needs: ['lab'],
+    runs: [lab('witnessUpdate')],
+    minutes: 8,
+    guards: ['electron/console/updates', 'src/provision/packages'],
+  },
+  {
     name: 'bulk-traffic',
     needs: ['lab'],
     runs: [lab('bulkTraffic')],

@@ -25,6 +25,7 @@ import { vaultLogins } from './vaultLogins.ts';
 import { verification } from './verification.ts';
 import { vmCleanUps } from './vmCleanUps.ts';
 import { vmDeletions } from './vmDeletions.ts';
+import { witnessUpdate } from './witnessUpdate.ts';
 
 const changes: Mutation[] = [
   ...recordOfCopies,
@@ -48,6 +49,7 @@ const changes: Mutation[] = [
   ...locks,
   ...storeHabits,
   ...vaultLogins,
+  ...witnessUpdate,
   ...allIsWell,
   ...routine,
 ];

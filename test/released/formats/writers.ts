@@ -40,6 +40,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'electron/console/ssh/hostConnection.ts': [2, 'indirect'],
     'electron/console/ssh/knownHosts/files.ts': [2, 'foreign'],
     'electron/console/ssh/remoteHost.ts': [1, 'indirect'],
+    'electron/console/updates/witnessMachine.ts': [1, 'temporary'],
     'electron/shell/window.ts': [1, 'windowState'],
     'electron/web/addressFile.ts': [1, 'temporary'],
     'electron/web/browser.ts': [3, 'temporary'],

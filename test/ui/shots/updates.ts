@@ -12,7 +12,7 @@ export const updatesShots: readonly Shot[] = [
   },
   { name: 'patch-blocked', scenario: 'atWork', hash, fail: 'update' },
   { name: 'patch-running', scenario: 'updating', hash },
-  { name: 'patch-cancel', scenario: 'updating', hash, act: (page) => press(page, 'Cancel the update…') },
+  { name: 'patch-cancel', scenario: 'updating', hash, act: (page) => press(page, 'End the update early…') },
   {
     name: 'patch-stopped',
     scenario: 'updateStopped',
@@ -22,6 +22,9 @@ export const updatesShots: readonly Shot[] = [
   },
   { name: 'patch-close', scenario: 'updateStopped', hash, act: (page) => press(page, 'Close the update…') },
   { name: 'patch-done', scenario: 'updated', hash },
+  { name: 'patch-single', scenario: 'singleHost', hash },
+  { name: 'patch-single-host', scenario: 'singleHost', hash: '#/hosts/kvm1' },
+  { name: 'patch-hosts', scenario: 'updateStopped', hash: `#/clusters/${CLUSTER}/hosts` },
   { name: 'patch-witness', scenario: 'withWitness', hash },
   { name: 'patch-embedded', scenario: 'embedded', hash },
   {

@@ -35,7 +35,7 @@ const preview = {
       'The host is updated and tested. Only then do its VMs start again. You can close Minime meanwhile.',
   },
   consent: (vms: number, names: string) =>
-    `Shut down ${names} while ${vms === 1 ? 'its host is' : 'their hosts are'} updated, and start ${vms === 1 ? 'it' : 'them'} again afterwards`,
+    `Shut down ${names} while ${vms === 1 ? 'its' : 'their'} host is updated, and start ${vms === 1 ? 'it' : 'them'} again afterwards`,
   begin: (hosts: number) => `Update ${count(hosts, 'host')}`,
   oldProgram:
     'A host runs another version of the host program. If the update is refused, update that program first.',
@@ -45,7 +45,7 @@ const preview = {
 const run = {
   title: { open: 'This update', ended: 'Last update' },
   states: { running: 'Updating', stopped: 'Stopped', done: 'Done', closed: 'Ended early' },
-  cancelling: 'Cancelling',
+  cancelling: 'Ending early',
   progress: (done: number, all: number) => `${done} of ${count(all, 'host')} finished`,
   begun: 'Begun',
   by: (by: string) => ` by ${by}`,
@@ -66,8 +66,8 @@ const run = {
     `${count(packages, 'package')}${hasRebooted ? ', rebooted' : ''}`,
   continue: 'Continue',
   cancel: {
-    open: 'Cancel the update…',
-    title: 'Cancel the update?',
+    open: 'End the update early…',
+    title: 'End the update early?',
     action: 'Update no further host',
     body: 'A host that has begun to install finishes its turn first. Any other returns to service. Updates that are installed stay.',
   },

@@ -3,7 +3,10 @@ import { act, cleanup, fireEvent, screen, within } from '@testing-library/react'
 import { afterEach, expect, it, vi } from 'vitest';
 import type { UpdatePreview, UpdateRun } from '../../../contract/cluster/update.ts';
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
+import { MinimeError } from '../../../contract/errors.ts';
+import { embedded } from '../../testing/fixtures/embedded.ts';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
+import { singleHost, updateHandlers, updating, withWitness } from '../../testing/fixtures/updates.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
 import type { Handlers } from '../../testing/scriptedBridge.ts';
 import { RestrainUpdaters } from '../problems/RestrainUpdaters.tsx';
@@ -98,4 +101,68 @@ it('shows the files against unattended upgrades, and writes them on the hosts th
     { hostId: 'kvm2', updaters: ['needrestart'] },
     expect.anything(),
   );
+});
+
+it('cancels a run only after a confirmation, and offers no second update meanwhile', async () => {
+  const cancel = vi.fn(() => ({}));
+  await open(updating(), { 'update.cancel': cancel });
+  expect(screen.getByRole('row', { name: /^kvm2/ }).textContent).toMatch(
+    /Step 5 of 6.*Shut down for now: dc02/,
+  );
+  expect(screen.queryByRole('region', { name: 'Preview' })).toBeNull();
+  await click(button('End the update early…'));
+  expect(cancel).not.toHaveBeenCalled();
+  await click(button('Update no further host'));
+  expect(cancel).toHaveBeenCalledOnce();
+});
+
+it('names the VMs of a single host together, and needs the consent to stop them', async () => {
+  const snapshot = singleHost();
+  await open(snapshot, updateHandlers(snapshot));
+  expect(screen.getByRole('heading', { name: 'Update this host' })).toBeTruthy();
+  expect(screen.getAllByText('There is no other host.')).toHaveLength(1);
+  expect(button('Update 1 host').disabled).toBe(true);
+});
+
+it('points to the Overview if the host program is too old for an update', async () => {
+  const snapshot = structuredClone(healthy());
+  for (const { connection } of snapshot.hosts) connection.program = 'different';
+  const message = 'The host program on kvm1 is too old for this.';
+  await open(snapshot, {
+    'update.preview': () => Promise.reject(new MinimeError({ kind: 'unsupported', message })),
+  });
+  expect(screen.getByText(message)).toBeTruthy();
+  expect(screen.getByRole('link', { name: 'Open the Overview' })).toBeTruthy();
+});
+
+it('offers to update the witness, but not while its vote is needed', async () => {
+  const snapshot = withWitness();
+  const witness = { ...preview().hosts[0], host: '10.0.0.9', vms: [] };
+  const answers = [
+    { ...witness, obstacles: [{ kind: 'conflict', message: 'prod needs its vote.' }] },
+    witness,
+  ];
+  const update = vi.fn(() => ({ operationId: 'o1' }));
+  await open(snapshot, {
+    ...updateHandlers(snapshot),
+    'update.previewWitness': () => answers.shift(),
+    'update.witness': update,
+  });
+  expect(screen.getByText('prod needs its vote.')).toBeTruthy();
+  expect(screen.queryByRole('button', { name: 'Update the witness' })).toBeNull();
+  await click(button('Check the witness again'));
+  await click(button('Update the witness'));
+  expect(update).toHaveBeenCalledOnce();
+});
+
+it('publishes a broken QEMU for embedded hosts, and previews again', async () => {
+  const [previewed, publish] = [vi.fn(() => preview()), vi.fn(() => ({}))];
+  await open(embedded(), { 'update.preview': previewed, 'embedded.act': publish });
+  await click(button('Publish a broken QEMU'));
+  expect(publish.mock.calls[0][0].action).toEqual({
+    kind: 'offer-updates',
+    host: 'embedded-1',
+    offer: 'broken-qemu',
+  });
+  expect(previewed).toHaveBeenCalledTimes(2);
 });

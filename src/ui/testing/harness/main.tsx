@@ -39,6 +39,7 @@ const known: Record<string, () => Snapshot> = {
   updating: updates.updating,
   updated: updates.updated,
   updateStopped: updates.updateStopped,
+  singleHost: updates.singleHost,
   withWitness: updates.withWitness,
   withUnattendedUpgrades: updates.withUnattendedUpgrades,
   restarted,
