@@ -3,6 +3,7 @@ import { byHandTests } from './failover/byHand.ts';
 import { oneHostTests } from './failover/oneHost.ts';
 import { plannedWorkTests } from './failover/plannedWork.ts';
 import { returningTests } from './failover/returning.ts';
+import { scriptTests } from './failover/scripts.ts';
 import { siteOfSuite } from './failover/siteOfSuite.ts';
 import { stoppedEngineTests } from './failover/stoppedEngine.ts';
 import { vmActionTests } from './failover/vmActions.ts';
@@ -12,6 +13,7 @@ describe.sequential('failover', () => {
   const site = siteOfSuite('failover');
 
   vmActionTests(site);
+  scriptTests(site);
   oneHostTests(site);
   returningTests(site);
   byHandTests(site);

@@ -117,6 +117,7 @@ export const failoverSuites = (seed: number): LongSuite[] => [
       ...failingOver,
       'src/host/actions/migration',
       'src/host/actions/vms',
+      'src/host/api/cli/scripts',
       'src/host/api/copy-actions',
       'src/host/cluster/notify',
       'src/host/cluster/virtual-ips',
