@@ -65,7 +65,7 @@ async function hostWith(manager: Manager, family: Family, ...names: string[]) {
   };
   const must: Runner['must'] = async (argv) => {
     const { code, stdout, stderr } = await run(argv);
-    expect(code, stderr).toBe(0);
+    if (code !== 0) throw new Error(stderr);
     return stdout;
   };
   const boot: { free?: number } = {};

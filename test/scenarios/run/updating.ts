@@ -1,6 +1,6 @@
+import assert from 'node:assert/strict';
 import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { expect } from 'vitest';
 import {
   obstaclesOf,
   turnOf,
@@ -17,6 +17,8 @@ import { runVmcl } from '../../../src/host/api/cli/run.ts';
 
 export const web = { name: 'web', host: 'n1' };
 export const db = { name: 'db', host: 'n2' };
+export const local = { name: 'files', host: 'n1', local: true, autostart: true };
+export const installs = /begins to install/;
 
 /** An admin who updates a site of embedded hosts. */
 export class Updating {
@@ -29,7 +31,7 @@ export class Updating {
 
   async begin(on = 'n1'): Promise<UpdateRun> {
     const preview = await this.site.order(on, 'update.preview', {});
-    expect(obstaclesOf(preview)).toEqual([]);
+    assert.deepEqual(obstaclesOf(preview), []);
     this.#from = this.site.events.length;
     const mayStop = vmsToStop(preview).map(({ uuid }) => uuid);
     return (await this.site.order(on, 'update.begin', { mayStop })).run;
@@ -63,12 +65,12 @@ export class Updating {
 
   async untilEvent(pattern: RegExp): Promise<void> {
     await this.site.wait(1800, () => this.events(pattern).length > 0);
-    expect(this.events(pattern)).not.toEqual([]);
+    assert.ok(this.events(pattern).length > 0, `Nothing like ${pattern} has happened.`);
   }
 
   async mustEnd(state: UpdateRun['state'] = 'done'): Promise<UpdateRun> {
     const run = await this.until((each) => each.state !== 'running');
-    expect(run.state, JSON.stringify(run.failure)).toBe(state);
+    assert.equal(run.state, state, `The update is ${run.state}. ${JSON.stringify(run.failure)}`);
     return run;
   }
 
@@ -76,22 +78,22 @@ export class Updating {
   async mustStop(steps: string, told: RegExp, remedy: RegExp): Promise<UpdateRun> {
     const run = await this.mustEnd('stopped');
     await this.site.wait(20);
-    expect(run.hosts.map(({ step }) => step).join(' ')).toBe(steps);
+    assert.equal(run.hosts.map(({ step }) => step).join(' '), steps);
     const problem = (await this.site.problems()).find(({ id }) => id === 'update-stopped');
-    expect(problem).toMatchObject({
-      cause: expect.stringMatching(told),
-      remedy: expect.stringMatching(remedy),
-    });
-    expect(this.site.mails).toContainEqual(expect.stringContaining('update of all hosts has stopped'));
+    assert.match(problem?.cause ?? '', told);
+    assert.match(problem?.remedy ?? '', remedy);
+    assert.match(this.site.mails.join('\n'), /update of all hosts has stopped/);
     return run;
   }
 
   async mustFinish({ id }: UpdateRun, on = 'n3'): Promise<void> {
     await this.site.order(on, 'update.continue', { id });
     await this.mustEnd();
-    expect(
-      (await this.site.order(on, 'update.preview', {})).hosts.filter(({ isSkipped }) => !isSkipped),
-    ).toEqual([]);
+    const { hosts } = await this.site.order(on, 'update.preview', {});
+    assert.ok(
+      hosts.every(({ isSkipped }) => isSkipped),
+      'A host still has updates.',
+    );
   }
 
   places(...vms: string[]): string {
@@ -100,8 +102,8 @@ export class Updating {
 
   /** No guest has stopped or started since the update began. */
   mustHaveRunOn(): void {
-    expect(this.events(/ (web|db) (is off|runs)$/)).toEqual([]);
-    expect(this.places('web', 'db')).not.toContain('off');
+    assert.deepEqual(this.events(/ (web|db) (is off|runs)$/), []);
+    assert.doesNotMatch(this.places('web', 'db'), /off/);
   }
 
   bootOf(host: string): Boot {
