@@ -20,6 +20,7 @@ import { routine } from './routine.ts';
 import { starts } from './starts.ts';
 import { storeHabits } from './storeHabits.ts';
 import { stores } from './stores.ts';
+import { updates } from './updates.ts';
 import { vaultData } from './vaultData.ts';
 import { vaultLogins } from './vaultLogins.ts';
 import { verification } from './verification.ts';
@@ -52,6 +53,7 @@ const changes: Mutation[] = [
   ...witnessUpdate,
   ...allIsWell,
   ...routine,
+  ...updates,
 ];
 
 export const mutations: Mutation[] = [...changes, ...onlyJudged, ...judgedOrders, ...judgedToo(changes)];

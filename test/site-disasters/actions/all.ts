@@ -9,6 +9,7 @@ import { faults } from './faults.ts';
 import { hostOrders } from './hostOrders.ts';
 import { replicaOrders } from './replicaOrders.ts';
 import { routineOrders } from './routineOrders.ts';
+import { duringUpdate, updateOrders } from './updateOrders.ts';
 import { vmOrders } from './vmOrders.ts';
 import { vmwareOrders } from './vmwareOrders.ts';
 
@@ -22,6 +23,7 @@ export const actions: Actions = {
   ...copyOrders,
   ...replicaOrders,
   ...routineOrders,
+  ...updateOrders,
 };
 
 /** Where the steps of a case come from. What a step does is chosen after its wait, among what is possible then. */
@@ -51,7 +53,7 @@ export function drawScript(dice: Dice): Script {
         liked,
         ({ weight, liking }) => liking * (typeof weight === 'number' ? weight : weight(judge)),
       );
-      const possible = choices(judge);
+      const possible = judge.update.isOpen && !duringUpdate.includes(name) ? [] : choices(judge);
       if (possible.length > 0)
         return { action: name, given: dice.pick(possible, ([first = '']) => (near.has(first) ? 4 : 1)) };
     }

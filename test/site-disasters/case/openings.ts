@@ -75,6 +75,9 @@ const routines: Record<string, string> = {
   'all hosts power off together': 'db tiers; 1s shut-down-all 40s; 100s power-returns',
   'all hosts power off in turn': 'plain; 1s shut-down-host n3; 3s shut-down-host n2; 20s shut-down-host n1',
   'the second host takes the quorum with it': 'db; 1s shut-down-host n2; 70s shut-down-host n3',
+  'all hosts are updated': 'db; 70s update n2 with-kernel n1',
+  'an update brings a broken QEMU': 'db; 70s update n3 broken-qemu n1',
+  'an update meets a question': 'plain; 70s update n1 question n3',
   'the last of three goes on': `db; ${lastOfThree}`,
 };
 

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { BackupTask } from '../../../src/contract/backups/backupStatus.ts';
+import type { UpdateRun } from '../../../src/contract/cluster/update.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { type Finding, inSentences } from '../../../src/contract/finding.ts';
 import { isOfFamily } from '../../../src/contract/findingIds.ts';
@@ -9,6 +10,7 @@ import type {
   HostCallResult,
 } from '../../../src/contract/host-api/hostProtocol.ts';
 import type { KvmMove } from '../../../src/contract/host-api/kvmMove.ts';
+import { currentRun } from '../../../src/host/actions/update/calls.ts';
 import { type SectionReaders, sectionReaders } from '../../../src/host/api/sectionReaders.ts';
 import { isEsxi, type Scene } from './scene.ts';
 
@@ -82,6 +84,12 @@ export class Admin {
   /** Undefined while the host does not answer. */
   async tasksOn(host: string): Promise<BackupTask[] | undefined> {
     return (await this.#read(host, (readers) => readers.backups()))?.tasks;
+  }
+
+  /** The last update of all hosts. Undefined if there was none, or while the host does not answer. */
+  async updateOn(host: string | undefined): Promise<UpdateRun | undefined> {
+    if (host === undefined) return undefined;
+    return (await this.#read(host, () => currentRun(this.#scene.site.host(host)))) ?? undefined;
   }
 
   /** Resolves when the admin has next looked at the console. */

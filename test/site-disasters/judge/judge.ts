@@ -4,6 +4,7 @@ import { Routine } from './routine.ts';
 import { isEsxi, type Scene } from './scene.ts';
 import { StopWatch } from './stopWatch.ts';
 import { hasStartedByItself } from './strays.ts';
+import { UpdateWatch } from './updateWatch.ts';
 import { type Excuse, type Failure, type Reason, Verdict } from './verdict.ts';
 import { VmWatch } from './vmWatch.ts';
 import { Votes } from './votes.ts';
@@ -35,6 +36,7 @@ export class Judge {
   readonly admin: Admin;
   readonly routine: Routine;
   readonly stop: StopWatch;
+  readonly update: UpdateWatch;
   readonly votes: Votes;
   readonly vms: readonly VmWatch[];
   /** Those that have not ended. */
@@ -55,6 +57,7 @@ export class Judge {
     this.votes = new Votes(scene);
     this.routine = new Routine(scene, this.verdict);
     this.stop = new StopWatch(scene, this.verdict, this.routine);
+    this.update = new UpdateWatch(scene, this.verdict);
     this.vms = ['web', 'db', 'app']
       .map((name) => new VmWatch(name, scene, this.verdict))
       .filter(({ copies }) => copies.length > 0);
@@ -70,7 +73,7 @@ export class Judge {
   /** Must be called with each event of the world. */
   notice(host: string, text: string): void {
     const { scene, routine } = this;
-    for (const watch of [routine, this.stop]) watch.notice(host, text);
+    for (const watch of [routine, this.stop, this.update]) watch.notice(host, text);
     this.votes.notice(text);
     const vm = this.vms.find(({ name }) => text === `start ${name}`);
     if (vm !== undefined && !hasStartedByItself(scene, vm.name, host))
@@ -110,6 +113,12 @@ export class Judge {
 
   get awaitsSafeOrder(): boolean {
     return [...this.orders].some(({ isSafe }) => isSafe) || this.#awaited?.hasWorked?.() === false;
+  }
+
+  /** Before the repairs, an update must end or stop. Afterwards it must end. */
+  awaitsUpdate(isRepaired: boolean): boolean {
+    const { isOpen, shown } = this.update;
+    return isOpen && (isRepaired || (shown?.state === 'running' && this.admin.keeper !== undefined));
   }
 
   /** A host is being reset or switched off by the cluster. */
@@ -216,6 +225,8 @@ export class Judge {
       const text = `The admin never learns what came of "${order.action}".`;
       return { rule: order.isSafe ? 'safe-order-refused' : 'never-ends', how: `${order.action} waits`, text };
     }
+    if (this.awaitsUpdate(isRepaired))
+      return { rule: 'never-ends', how: 'update', text: 'The update does not come to its end.' };
     // A repair may undo the effect, as the end of a maintenance does.
     if (this.#awaited?.hasWorked?.() === true) this.#awaited = undefined;
     if (this.#awaited !== undefined) {
@@ -309,6 +320,7 @@ export class Judge {
   /** The admin's own doing comes before the reasons that follow from it. */
   #whyDown(vm: VmWatch): Reason | undefined {
     const { scene, routine, stop } = this;
+    if (this.update.keptOff.has(vm.name) && scene.outForUpdate !== undefined) return 'stopped-for-update';
     const reason = whyDown(scene, vm);
     if (reason === 'unprotected') return reason;
     if (scene.has('pause') && scene.online.some((host) => routine.mayBePaused.has(host))) return 'paused';

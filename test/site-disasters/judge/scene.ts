@@ -38,6 +38,8 @@ export class Scene {
   isHalfDeployed = false;
   /** The hosts that went on without quorum, on an admin's word, until they have met all others. */
   wentOnAlone: readonly string[] = [];
+  /** The host that an update of all hosts keeps out of service. */
+  outForUpdate: string | undefined;
   readonly #disturbedAt = new Map<string, number>();
   readonly #harmedAt = new Map<string, number>();
   readonly #switchedOnAt = new Map<string, number>();
@@ -277,16 +279,20 @@ export class Scene {
   }
 
   powerOn(host: string): void {
+    this.disturb(host);
+    this.noticeBoot(host);
+    if (isEsxi(host)) this.site.esxi.powerOn(host, 30_000);
+    else this.site.cluster.powerOn(host);
+  }
+
+  noticeBoot(host: string): void {
     // ESXi, and libvirt on a single host, try their autostart only once, and that fails without the storage.
     const isAloneWithoutDisk = this.members.length === 1 && this.lacksDataDisk(host);
     if (!this.has(`lose-storage ${host}`) && !isAloneWithoutDisk) this.#switchedOnAt.set(host, this.now);
-    this.disturb(host);
     this.declaredOff.delete(host);
     this.leftNoWord.delete(host);
     this.missedShutdownOf.delete(host);
     this.stoppedWithSiteAt.delete(host);
-    if (isEsxi(host)) this.site.esxi.powerOn(host, 30_000);
-    else this.site.cluster.powerOn(host);
   }
 
   disturb(host: string): void {

@@ -15,6 +15,7 @@ export type Rule =
   | 'written-below-mount-point'
   | 'needless-fencing'
   | 'bad-stop'
+  | 'bad-update'
   | 'never-ends'
   | 'safe-order-refused'
   | 'done-without-effect'
@@ -35,6 +36,8 @@ const reasons = {
   'site-is-off': 0.07,
   /** A stop of the site has missed a Linux host, which took the ESXi VM for shut down. Those that know better are off. */
   'stopped-without-the-keeper': 0.007,
+  /** An update has shut it down, as its preview had said, and has stopped before its host was back in service. */
+  'stopped-for-update': 0.02,
   /** No Linux host can mount the quorum disk that the keeper of the ESXi hosts needs. */
   'no-keeper': 0.003,
   /** A change of the cluster was cut off, and waits for the admin to repeat it. */

@@ -46,6 +46,7 @@ const canStartVms = (scene: Scene, host: string): boolean =>
   scene.online.includes(host) &&
   scene.hasQuorum(host) &&
   !scene.isStoppingEngine(host) &&
+  scene.outForUpdate !== host &&
   !scene.has(`libvirt-dies ${host}`, `maintenance ${host}`);
 
 const lacksQuorumDisk = (scene: Scene, home: string): boolean =>

@@ -10,6 +10,7 @@ import { describeSite } from '../case/traits.ts';
 import { Judge } from '../judge/judge.ts';
 import { isEsxi, Scene } from '../judge/scene.ts';
 import { awaitedS } from '../judge/stopWatch.ts';
+import { updatePatienceS } from '../judge/updateWatch.ts';
 import type { Excuse, Failure } from '../judge/verdict.ts';
 import { beginCase } from './repeatable.ts';
 
@@ -52,8 +53,9 @@ export async function play(traits: readonly string[], script: Script, isVerbose 
         note(host, text);
         game?.judge.notice(host, text);
         // A host may hear of a stop of the site long after the order.
-        if (game !== undefined && text === 'begins to shut down' && !isEsxi(host))
+        if (game !== undefined && /^begins to (shut down|reboot)$/.test(text) && !isEsxi(host))
           noticeShutdown(game.judge, host);
+        if (text === 'is down for its reboot') queueMicrotask(() => game?.judge.scene.noticeBoot(host));
       },
       onLog: ({ host, level, fields, message }) => {
         const { error, ...rest } = fields as { error?: unknown };
@@ -225,7 +227,7 @@ class Game {
     const { judge } = this;
     const { scene, admin, verdict } = judge;
     const leastS = scene.traits.has('watched') ? 420 : isRepaired && scene.traits.has('esxi') ? 90 : 45;
-    for (let waitedS = 0; !this.#isOver; ) {
+    for (let [waitedS, updatedS] = [0, 0]; !this.#isOver; ) {
       if (isRepaired) this.#lookAfterSite();
       const seconds = waitedS < 180 ? 45 : 120;
       await this.#pass(seconds, seconds / 3);
@@ -234,6 +236,10 @@ class Game {
       // The judge of the stop sees to it that this ends.
       if (judge.stop.isUnderWay) {
         waitedS = 0;
+        continue;
+      }
+      if (judge.awaitsUpdate(isRepaired) && updatedS < updatePatienceS) {
+        [waitedS, updatedS] = [0, updatedS + seconds];
         continue;
       }
       const patienceS = patienceOf(judge);
