@@ -250,7 +250,7 @@ describe('dispatch', () => {
     const asking = peers();
     await asking.call('n1', 'survey', {}, patient);
     await asking.call('n1', 'vm.moveTo', { uuid, to: 'n9' }, patient).catch(() => undefined);
-    expect(noted).toEqual([{ peer: 'n9', call: 'vm.moveTo', uuid }]);
+    expect(noted).toEqual([{ peer: 'n9', call: 'vm.moveTo', params: { uuid, to: 'n9' } }]);
   });
 
   it('logs no warning about a host that chose another address before its first request', async () => {
