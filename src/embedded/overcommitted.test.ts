@@ -1,5 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { initialPolicy } from '../contract/cluster/policy.ts';
 import { exitCodes } from '../host/api/cli/exitCodes.ts';
+import { answerCommand } from '../host/api/consoles/answerCommand.ts';
 import { EmbeddedHypervisor } from './ports/embeddedHypervisor.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
 import { vmcl } from './testing/vmclAsJson.ts';
@@ -62,4 +64,14 @@ it('warns before a host fails that its VMs would stay down, and names the settin
   expect(await warning()).toMatchObject({ remedy: expect.stringContaining('Overcommitment of memory') });
   await leaveRoom('n2', 4, { overcommitPercent: 50 });
   expect(await warning()).toBeUndefined();
+});
+
+it('keeps the setting through an edit by an older console, which does not know it', async () => {
+  await leaveRoom('n2', 2, { overcommitPercent: 50 });
+  const edit = { policy: { ...initialPolicy, revision: 1 }, editedBy: 'ben@desk' };
+  await site.outcome(answerCommand(site.host('n1'), { account: 'ben' }, 'policy.set', edit));
+  const shown = async () => ((await vmcl(site, 'n1', 'policy show')) as { thresholds: object }).thresholds;
+  expect(await shown()).toEqual({ ...initialPolicy.thresholds, overcommitPercent: 50 });
+  await leaveRoom('n2', 2);
+  expect(await shown()).not.toHaveProperty('overcommitPercent');
 });

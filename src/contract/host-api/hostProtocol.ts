@@ -164,7 +164,7 @@ export const hostCalls = {
       editedBy: z.string().max(200),
       /** The differences, one line each, for the history. */
       changes: z.array(z.string()).max(50).optional(),
-      /** Without it, the rules `whenHung` that `policy` lacks are kept: an older console has not seen them. */
+      /** Without it, each `whenHung` and `overcommitPercent` is kept: an older console has not seen them. */
       knowsHungRules: z.literal(true).optional(),
     }),
     result: z.object({ revision: z.number().int() }),

@@ -272,7 +272,7 @@ export const quorumDisksSectionSchema = z.object({
 
 /** The policy of the cluster as this host reads it. */
 export const policySectionSchema = z.object({
-  /** Set if this host can store the rule `whenHung`. Hosts up to 0.4.1 drop it from an edit. */
+  /** Set if this host can store `whenHung` and `overcommitPercent`. Hosts up to 0.4.1 drop them from an edit. */
   knowsHungRules: z.literal(true).optional(),
   /**
    * Null if this host belongs to no cluster, or if no one has edited the policy yet and the initial one

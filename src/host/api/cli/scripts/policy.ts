@@ -86,6 +86,7 @@ async function apply(host: Host, edit: Partial<Policy>, outcome: Outcome): Promi
   await answerCommand(host, await loginHere(host), 'policy.set', {
     policy: wanted,
     editedBy: await adminHere(host),
+    knowsHungRules: true,
   });
   outcome.changed = true;
   outcome.revision = newest + 1;
