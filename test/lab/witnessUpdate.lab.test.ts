@@ -6,7 +6,7 @@ import { addReplicated, bootIds, running } from './routine/routineSite.ts';
 let site;
 
 beforeAll(async () => {
-  await buildProduct();
+  buildProduct();
   site = await ReplicaSite.open('patches', 'witness');
   await addReplicated(site, 'n1', 'web', 'n2');
 });

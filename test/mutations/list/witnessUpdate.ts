@@ -10,7 +10,10 @@ export const witnessUpdate: Mutation[] = [
     file: 'electron/console/updates/witnessGuard.ts',
     from: 'clients.find(({ seesAll }) => !seesAll)',
     to: 'clients.find(() => false)',
-    caughtBy: { file, name: 'refuses while a host of any cluster is without its partner' },
+    caughtBy: {
+      file,
+      name: 'what the witness knows > refuses while a host of any cluster is without its partner',
+    },
   },
   {
     name: 'witness-asked-before-reboot',
@@ -18,7 +21,10 @@ export const witnessUpdate: Mutation[] = [
     file: 'electron/console/updates/witnessUpdate.ts',
     from: 'const before = await witness.bootId();\n    await mustBeSafe();',
     to: 'const before = await witness.bootId();',
-    caughtBy: { file, name: 'does not reboot if a host has failed during the installation' },
+    caughtBy: {
+      file,
+      name: 'the update of a witness > does not reboot if a host has failed during the installation',
+    },
   },
   {
     name: 'witness-other-work',
@@ -26,7 +32,10 @@ export const witnessUpdate: Mutation[] = [
     file: 'electron/console/updates/witnessGuard.ts',
     from: 'if (work === undefined) return undefined;',
     to: 'return undefined;',
-    caughtBy: { file, name: 'refuses a machine that also runs VMs or serves storage' },
+    caughtBy: {
+      file,
+      name: 'what the witness knows > refuses a machine that also runs VMs or serves storage',
+    },
   },
   {
     name: 'no-reboot-during-update',

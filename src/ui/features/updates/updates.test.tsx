@@ -35,7 +35,7 @@ const preview = (obstacles: UpdatePreview['obstacles'] = []): UpdatePreview => (
 });
 
 it('begins only with the consent to stop the VM that cannot move, and asks again after a new preview', async () => {
-  const begin = vi.fn(() => ({}));
+  const begin = vi.fn<(input: object) => object>(() => ({}));
   await open(healthy(), { 'update.preview': () => preview(), 'update.begin': begin });
   expect(screen.getByRole('row', { name: /^kvm1/ }).textContent).toMatch(
     /1 package, 1 for security.*Expected.*render must be shut down.*To kvm2: web/,
@@ -71,7 +71,10 @@ it('shows a stopped run although its host still reports an older state, and cont
   const snapshot = structuredClone(healthy());
   for (const [index, { sections }] of snapshot.hosts.entries())
     if (sections.policy) sections.policy = { ...sections.policy, update: index === 0 ? running : stopped };
-  const [again, cancel] = [vi.fn(() => ({})), vi.fn(() => ({}))];
+  const [again, cancel] = [
+    vi.fn<(input: object) => object>(() => ({})),
+    vi.fn<(input: object) => object>(() => ({})),
+  ];
   await open(snapshot, { 'update.continue': again, 'update.cancel': cancel });
   expect(screen.getByText('kvm1 has not returned.')).toBeTruthy();
   expect(screen.getByRole('row', { name: /^kvm1/ }).textContent).toContain('is out of service');
@@ -88,7 +91,7 @@ it('shows the files against unattended upgrades, and writes them on the hosts th
   const [, second] = snapshot.hosts;
   if (second?.sections.system)
     second.sections.system.updaters = ['needrestart', 'cron-apt', 'of-a-newer-release'];
-  const restrain = vi.fn(() => ({}));
+  const restrain = vi.fn<(input: object) => object>(() => ({}));
   await act(async () => {
     await renderConsole((cluster) => <RestrainUpdaters cluster={cluster} />, snapshot, {
       'hosts.restrainUpdaters': restrain,
@@ -104,7 +107,7 @@ it('shows the files against unattended upgrades, and writes them on the hosts th
 });
 
 it('cancels a run only after a confirmation, and offers no second update meanwhile', async () => {
-  const cancel = vi.fn(() => ({}));
+  const cancel = vi.fn<(input: object) => object>(() => ({}));
   await open(updating(), { 'update.cancel': cancel });
   expect(screen.getByRole('row', { name: /^kvm2/ }).textContent).toMatch(
     /Step 5 of 6.*Shut down for now: dc02/,
@@ -142,7 +145,7 @@ it('offers to update the witness, but not while its vote is needed', async () =>
     { ...witness, obstacles: [{ kind: 'conflict', message: 'prod needs its vote.' }] },
     witness,
   ];
-  const update = vi.fn(() => ({ operationId: 'o1' }));
+  const update = vi.fn<(input: object) => object>(() => ({ operationId: 'o1' }));
   await open(snapshot, {
     ...updateHandlers(snapshot),
     'update.previewWitness': () => answers.shift(),
@@ -156,10 +159,13 @@ it('offers to update the witness, but not while its vote is needed', async () =>
 });
 
 it('publishes a broken QEMU for embedded hosts, and previews again', async () => {
-  const [previewed, publish] = [vi.fn(() => preview()), vi.fn(() => ({}))];
+  const [previewed, publish] = [
+    vi.fn<(input: object) => object>(() => preview()),
+    vi.fn<(input: object) => object>(() => ({})),
+  ];
   await open(embedded(), { 'update.preview': previewed, 'embedded.act': publish });
   await click(button('Publish a broken QEMU'));
-  expect(publish.mock.calls[0][0].action).toEqual({
+  expect(publish.mock.calls[0][0]).toHaveProperty('action', {
     kind: 'offer-updates',
     host: 'embedded-1',
     offer: 'broken-qemu',
