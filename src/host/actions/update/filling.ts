@@ -63,11 +63,10 @@ async function returnToService(turn: Turn): Promise<ErrorInfo | undefined> {
   if (entry.isOut === true && (await readMaintenance(host))[self] !== undefined)
     await endMaintenance(host, { bringHome: false, by: run.by });
   const copies = await knownCopies(host);
-  // An admin may have restored a VM on another host meanwhile.
-  const off = (await host.hypervisor.vms()).filter(
-    (vm) =>
-      entry.stoppedVms?.includes(vm.name) === true && !isActive(vm.state) && !isOutdatedOnKvm(copies, vm),
-  );
+  const stopped = (await host.hypervisor.vms()).filter(({ name }) => entry.stoppedVms?.includes(name));
+  // An admin may have restored a VM on another host meanwhile. It then neither starts here, nor comes back.
+  const replaced = stopped.filter((vm) => isOutdatedOnKvm(copies, vm)).map(({ uuid }) => uuid);
+  const off = stopped.filter(({ uuid, state }) => !isActive(state) && !replaced.includes(uuid));
   await holdOff(host, () => []);
   const failed: { name: string; problem: ErrorInfo }[] = [];
   for (const tier of await inTiers(host, off)) {
@@ -78,6 +77,7 @@ async function returnToService(turn: Turn): Promise<ErrorInfo | undefined> {
   }
   await turn.write({
     isOut: undefined,
+    ranHere: entry.ranHere?.filter((uuid) => !replaced.includes(uuid)),
     stoppedVms: failed.length === 0 ? undefined : failed.map(({ name }) => name),
   });
   return failed[0]?.problem;
