@@ -1,6 +1,7 @@
 import type { Mutation } from '../mutation.ts';
 import { allIsWell } from './allIsWell.ts';
 import { commands } from './commands.ts';
+import { deadGuests } from './deadGuests.ts';
 import { esxiFailover } from './esxiFailover.ts';
 import { formatting } from './formatting.ts';
 import { homeState } from './homeState.ts';
@@ -52,6 +53,7 @@ const changes: Mutation[] = [
   ...vaultLogins,
   ...witnessUpdate,
   ...allIsWell,
+  ...deadGuests,
   ...routine,
   ...updates,
 ];

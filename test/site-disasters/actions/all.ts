@@ -6,6 +6,7 @@ import { backupOrders } from './backupOrders.ts';
 import { copyOrders } from './copyOrders.ts';
 import { dataDiskFaults } from './dataDiskFaults.ts';
 import { faults } from './faults.ts';
+import { guestFaults } from './guestFaults.ts';
 import { hostOrders } from './hostOrders.ts';
 import { replicaOrders } from './replicaOrders.ts';
 import { routineOrders } from './routineOrders.ts';
@@ -16,6 +17,7 @@ import { vmwareOrders } from './vmwareOrders.ts';
 export const actions: Actions = {
   ...faults,
   ...dataDiskFaults,
+  ...guestFaults,
   ...vmOrders,
   ...backupOrders,
   ...vmwareOrders,

@@ -23,6 +23,8 @@ const openingsByKind: Record<string, Record<string, string>> = {
     'a host in maintenance starts no VM':
       'local; 1s kill n3; 30s restore web n1 shared when-complete newest; 3s maintenance n1',
     'VMs come home after a maintenance': 'plain; 1s maintenance n3; 70s end-maintenance n3',
+    'a guest hangs': 'agents; 1s guest-hangs web n3',
+    'a guest has hung for long': 'agents restart-hung; 1s guest-hangs web n3; 110s sync n1',
   },
   replica: {
     'a replica beyond its limit does not start':
@@ -37,6 +39,7 @@ const openingsByKind: Record<string, Record<string, string>> = {
     'a living host hands a VM over': 'witness; 1s dead-data-disk n3; 70s start-replica web n1',
     'an admin starts old disks':
       'witness; 1s disk-full n3; 0s kill n3; 30s boot n3; 70s kill n1; 1s mend disk-full n3; 70s start-old-disks web n3',
+    'a guest with a replica has hung for long': 'agents restart-hung; 1s guest-hangs web n3; 110s sync n1',
     'old disks do not start': 'plain; 1s kill n3; 30s boot n3; 7s start web n3',
     'an admin is wrong about a silent host': `shares-nothing careless; ${fencedButAlive}; 70s confirm-off n3`,
   },

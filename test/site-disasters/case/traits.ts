@@ -22,6 +22,10 @@ const ofAnySite: Record<string, number> = {
   watched: 0.05,
   /** The admin takes a silent host for dead without a look at it, and switches on hosts that should stay off. */
   careless: 0.15,
+  /** The guests on KVM have agents, so they are watched, and may hang. */
+  agents: 0.2,
+  /** Each VM has the rule that restarts a guest that hangs. */
+  'restart-hung': 0.6,
 };
 
 /** These hosts have too little memory for web, if that begins on n3. */
@@ -89,6 +93,7 @@ export function describeSite(traits: readonly string[]): Parameters<typeof Vmwar
   const has = (trait: string): boolean => traits.includes(trait);
   const [single, witness] = [has('single'), has('witness')];
   const web = { name: 'web', autostart: has('autostart') };
+  const agent = has('agents') ? 5 : null;
   const linux = {
     single,
     sharesNothing: has('shares-nothing'),
@@ -102,12 +107,13 @@ export function describeSite(traits: readonly string[]): Parameters<typeof Vmwar
         : [
             {
               ...web,
+              agent,
               memory: smallHosts(traits).length > 0 ? 6 : 1,
               host: single ? 'n1' : 'n3',
               local: has('local'),
             },
           ]),
-      ...(has('db') ? [{ name: 'db', host: 'n1', local: has('shares-nothing') }] : []),
+      ...(has('db') ? [{ name: 'db', host: 'n1', agent, local: has('shares-nothing') }] : []),
     ],
   };
   const timing = { diskCopyMs: 20_000 };

@@ -1,5 +1,6 @@
 import { toErrorInfo } from '../../../src/contract/errors.ts';
 import { Admin } from './admin.ts';
+import { Hangs } from './hangs.ts';
 import { Routine } from './routine.ts';
 import { isEsxi, type Scene } from './scene.ts';
 import { StopWatch } from './stopWatch.ts';
@@ -38,6 +39,7 @@ export class Judge {
   readonly stop: StopWatch;
   readonly update: UpdateWatch;
   readonly votes: Votes;
+  readonly hangs: Hangs;
   readonly vms: readonly VmWatch[];
   /** Those that have not ended. */
   readonly orders = new Set<Order>();
@@ -58,6 +60,7 @@ export class Judge {
     this.routine = new Routine(scene, this.verdict);
     this.stop = new StopWatch(scene, this.verdict, this.routine);
     this.update = new UpdateWatch(scene, this.verdict);
+    this.hangs = new Hangs(scene, this.verdict, this.routine);
     this.vms = ['web', 'db', 'app']
       .map((name) => new VmWatch(name, scene, this.verdict))
       .filter(({ copies }) => copies.length > 0);
@@ -82,6 +85,12 @@ export class Judge {
     const started = isEsxi(host) ? this.vms.find(({ name }) => text === `${name} runs`) : undefined;
     if (started !== undefined && !hasStartedByItself(scene, started.name, host))
       routine.noticeStart(started.name, started.last.host, host);
+    const killed = this.vms.find(({ name }) => text === `kills the process of ${name}`);
+    if (killed !== undefined) {
+      this.hangs.noticeKill(killed, host);
+      killed.history.crashes();
+      scene.disturb(`a guest of ${host}`);
+    }
     if (text === 'shuts down') scene.disturbCleanly(host);
     const isFenced = isEsxi(host)
       ? text === 'loses its power' && !this.stop.offWithSite.has(host)
@@ -101,6 +110,7 @@ export class Judge {
   /** An excuse about a host ends once the cluster has reached that host again. */
   endExcuses(): void {
     this.scene.noticeWhoIsInSight();
+    this.hangs.noticeEnds();
     for (const { announced } of this.vms.map((vm) => vm.strays))
       for (const host of announced) if (this.scene.wasReachedAgain(host)) announced.delete(host);
   }
@@ -257,6 +267,8 @@ export class Judge {
         };
     const falseAlarm = this.admin.falseDiskAlarm();
     if (falseAlarm !== undefined) return { rule: 'false-alarm', how: 'data disk', text: falseAlarm };
+    const hang = this.hangs.objection(this.vms, this.orders.size === 0);
+    if (hang !== undefined) return hang;
     const needed: Excuse[] = [];
     const objection = this.vms
       .map((vm) => this.#objectionToStray(vm, isRepaired) ?? this.#objectionAbout(vm, isRepaired, needed))

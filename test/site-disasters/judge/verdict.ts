@@ -14,6 +14,8 @@ export type Rule =
   | 'no-replica'
   | 'written-below-mount-point'
   | 'needless-fencing'
+  | 'needless-kill'
+  | 'left-hanging'
   | 'bad-stop'
   | 'bad-update'
   | 'never-ends'

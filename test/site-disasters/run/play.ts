@@ -128,14 +128,7 @@ class Game {
     if (traits.has('no-locks')) site.cluster.guests.locks.behaviour = 'none';
     await this.#wait('0s');
     const target = members[1] ?? 'n1';
-    if (traits.has('tiers')) {
-      const tiers = [[uuidOf('db')], []].map((vms, index) => ({
-        name: `Tier ${index}`,
-        vms,
-        readiness: { kind: 'started' as const },
-      }));
-      await site.order('n1', 'policy.set', { policy: { ...initialPolicy, tiers }, editedBy: 'admin' });
-    }
+    await this.#setPolicy();
     if (traits.has('protected')) this.#do('protect');
     for (const { name } of vms.filter(({ replica }) => replica !== undefined)) {
       await this.#wait(traits.has('esxi') ? '10s' : '0s');
@@ -160,7 +153,23 @@ class Game {
     if (traits.has('job')) this.#do('add-job');
     const isDegraded = traits.has('degraded') && members.length > 1;
     if (isDegraded) this.#do('shut-down-host', traits.has('esxi') ? 'n3' : 'n2');
-    await this.#wait(isDegraded ? '70s' : '15s');
+    await this.#wait(isDegraded ? '70s' : traits.has('agents') ? '45s' : '15s');
+  }
+
+  async #setPolicy(): Promise<void> {
+    const { scene, vms } = this.judge;
+    const { site, traits } = scene;
+    const restartsHung = traits.has('agents') && traits.has('restart-hung');
+    if (!traits.has('tiers') && !restartsHung) return;
+    const policy = structuredClone(initialPolicy);
+    if (traits.has('tiers'))
+      policy.tiers = [[uuidOf('db')], []].map((vms, index) => ({
+        name: `Tier ${index}`,
+        vms,
+        readiness: { kind: 'started' },
+      }));
+    if (restartsHung) for (const { uuid } of vms) policy.rules.vms[uuid] = { whenHung: 'restart' };
+    await site.order('n1', 'policy.set', { policy, editedBy: 'admin' });
   }
 
   #do(name: string, ...given: string[]): void {

@@ -1,0 +1,155 @@
+import type { Mutation } from '../mutation.ts';
+
+/** These changes overlook a dead guest or uplink, or take a living guest for dead. */
+export const deadGuests: Mutation[] = [
+  {
+    name: 'hung-unanswered',
+    promise: 'Only a guest whose agent has answered counts as hung.',
+    file: 'src/host/agent/guests/judgeGuest.ts',
+    from: 'if (!before.hasAnswered) return excused(before, now);',
+    to: '',
+    caughtBy: {
+      file: 'src/host/agent/guests/judgeGuest.test.ts',
+      name: 'does not watch a guest whose agent has never answered',
+    },
+  },
+  {
+    name: 'hung-but-writes',
+    promise: 'A guest that uses its disks is alive.',
+    file: 'src/host/agent/guests/judgeGuest.ts',
+    from: 'disks.requests !== requests',
+    to: 'false',
+    caughtBy: { file: 'test/health/deadGuests.test.ts', name: 'raises no alarm for an update of Windows' },
+  },
+  {
+    name: 'hung-by-storage',
+    promise: 'A guest that waits for its storage does not count as hung.',
+    file: 'src/host/agent/guests/judgeGuest.ts',
+    from: "if (storage === 'stalls') return excused(guest, now);",
+    to: '',
+    caughtBy: {
+      file: 'src/host/agent/guests/judgeGuest.test.ts',
+      name: 'does not take a guest for dead that waits for its storage',
+    },
+  },
+  {
+    name: 'hung-in-backup',
+    promise: 'No guest is found dead during its backup.',
+    file: 'src/host/agent/guests/judgeGuest.ts',
+    from: " && guest.signs.activity === 'runs';",
+    to: ';',
+    caughtBy: { file: 'test/health/deadGuests.test.ts', name: 'raises no alarm for a backup' },
+  },
+  {
+    name: 'hung-after-pause',
+    promise: 'The time of a pause does not count against a guest.',
+    file: 'src/host/agent/guests/judgeGuest.ts',
+    from: "if (signs.activity === 'paused' || signs.activity === 'moving') return excused(guest, now);",
+    to: '',
+    caughtBy: {
+      file: 'src/host/agent/guests/judgeGuest.test.ts',
+      name: 'gives a guest its full time after a pause or a stall, and a quarter of an hour while it reboots',
+    },
+  },
+  {
+    name: 'hung-and-migrated',
+    promise: 'A migration does not hide that a guest hangs.',
+    file: 'src/host/agent/guests/judgeGuest.ts',
+    from: 'signs.hasArrived &&',
+    to: 'false &&',
+    caughtBy: {
+      file: 'test/health/deadGuests.test.ts',
+      name: 'reports a hung guest again on the host to which it was migrated',
+    },
+  },
+  {
+    name: 'hung-without-rule',
+    promise: 'Only a rule has a hung guest killed.',
+    file: 'src/host/agent/guests/guestWatch.ts',
+    from: "policy.rules.vms[vm.uuid]?.whenHung !== 'restart'",
+    to: 'false',
+    caughtBy: { sequence: 'agents; 1s guest-hangs web n3', rule: 'needless-kill' },
+  },
+  {
+    name: 'hung-not-restarted',
+    promise: 'A hung guest is restarted by its rule.',
+    file: 'src/host/agent/guests/guestWatch.ts',
+    from: 'toRestart.push(vm);',
+    to: 'void vm;',
+    caughtBy: { sequence: 'agents restart-hung; 1s guest-hangs web n3', rule: 'left-hanging' },
+  },
+  {
+    name: 'hung-left-down',
+    promise: 'A guest is not killed if a rule would then leave it down.',
+    file: 'src/host/agent/guests/restartObstacle.ts',
+    from: "restart === 'leave-down'",
+    to: 'restart === undefined && false',
+    caughtBy: {
+      file: 'test/health/deadGuests.test.ts',
+      name: 'restarts a hung guest by its rule, until the limit for crashes is reached',
+    },
+  },
+  {
+    name: 'hung-in-pause',
+    promise: 'A guest is not killed while high availability is paused.',
+    file: 'src/host/agent/guests/restartObstacle.ts',
+    from: 'await isPaused(host)',
+    to: 'false',
+    caughtBy: {
+      file: 'test/health/deadGuests.test.ts',
+      name: 'leaves a hung guest alone while high availability is paused, and restarts it afterwards',
+    },
+  },
+  {
+    name: 'hung-all-is-well',
+    promise: 'There is no ping while a guest hangs.',
+    file: 'src/health/problems/vmProblems.ts',
+    from: '...deadGuests(rows),',
+    to: '',
+    caughtBy: { file: 'test/health/deadGuests.test.ts', name: 'withholds the ping while a guest hangs' },
+  },
+  {
+    name: 'hung-on-esxi',
+    promise: 'A lost heartbeat of VMware Tools is reported.',
+    file: 'src/host/vmware/silentGuests.ts',
+    from: 'isHung || isDue',
+    to: 'isHung',
+    caughtBy: {
+      file: 'test/health/deadGuests.test.ts',
+      name: 'reports a guest on ESXi whose Tools have lost their heartbeat for two minutes',
+    },
+  },
+  {
+    name: 'uplink-all-is-well',
+    promise: 'There is no ping while the uplink of a VM has no carrier.',
+    file: 'src/host/api/sections/failover.ts',
+    from: '...(await readUplinks(host)).problems,',
+    to: '',
+    caughtBy: {
+      file: 'test/health/deadGuests.test.ts',
+      name: 'withholds the ping while an uplink has no carrier',
+    },
+  },
+  {
+    name: 'uplink-in-failover',
+    promise: 'A failover avoids a host on which the VM would have no network.',
+    file: 'src/host/cluster/survey/ownSurvey.ts',
+    from: 'withDeadUplinks(await readTrials(host), dead)',
+    to: 'await readTrials(host)',
+    caughtBy: {
+      file: 'test/health/deadGuests.test.ts',
+      name: 'reports an uplink without a carrier but no flap, and sends no VM to that host',
+    },
+  },
+  {
+    name: 'uplink-in-migration',
+    promise: 'No VM migrates to a host on which it would have no network.',
+    file: 'src/host/actions/migration/surroundings.ts',
+    from: '...fitness.excluded, ...cutOff',
+    to: '...fitness.excluded',
+    caughtBy: {
+      file: 'test/health/deadGuests.test.ts',
+      name: 'reports an uplink without a carrier but no flap, and sends no VM to that host',
+    },
+  },
+];
