@@ -17,6 +17,8 @@ export class Hangs {
   readonly #routine: Routine;
   /** When each VM's guest last began to hang. */
   readonly #since = new Map<VmWatch, number>();
+  /** Minime was removed or installed during their hang, so it may never have heard their guest agents. */
+  readonly #unheard = new Set<VmWatch>();
 
   constructor(scene: Scene, verdict: Verdict, routine: Routine) {
     this.#scene = scene;
@@ -38,15 +40,19 @@ export class Hangs {
     const { now, troubles } = this.#scene;
     Object.assign(this.#instanceOn(host, vm) ?? {}, { silent: { why: 'hung', since: now } });
     this.#since.set(vm, now);
+    this.#unheard.delete(vm);
     const end = (): void => void Object.assign(this.#hung(vm) ?? {}, { silent: undefined });
     troubles.set(`guest-hangs ${vm.name}`, { since: now, end });
   }
 
   /** Must be called whenever time has passed. */
   noticeEnds(): void {
-    for (const vm of this.#since.keys())
-      if (this.#scene.has(`guest-hangs ${vm.name}`) && this.#hung(vm) === undefined)
-        this.#scene.mend(`guest-hangs ${vm.name}`);
+    const scene = this.#scene;
+    for (const vm of this.#since.keys()) {
+      const host = this.#hung(vm)?.boot.host;
+      if (host !== undefined && (!scene.belongs(host) || scene.isHalfDeployed)) this.#unheard.add(vm);
+      if (host === undefined && scene.has(`guest-hangs ${vm.name}`)) scene.mend(`guest-hangs ${vm.name}`);
+    }
   }
 
   /** Minime is about to end the process of this VM. */
@@ -67,7 +73,8 @@ export class Hangs {
       if (since === undefined && mails.length > 0)
         return { rule: 'false-alarm', how: 'a living guest', text: mails[0]?.subject ?? '' };
       const host = this.#hung(vm)?.boot.host;
-      if (since === undefined || host === undefined || !this.#isWatching(host)) continue;
+      if (since === undefined || host === undefined || !this.#isWatching(host) || this.#unheard.has(vm))
+        continue;
       const text = `The guest of ${vm.name} hangs on ${host}.`;
       const canReport = !scene.has(`split ${host}`) && !scene.lacksDataDisk(host);
       if (canReport && !mails.some(({ at }) => at >= since))
