@@ -3,6 +3,7 @@ import { minuteMs } from '../../src/util/units.ts';
 import { panicAndRestart } from '../demo/panic.ts';
 import { type OpenLab, openDeployedLab } from '../support/openLab.ts';
 import { noteProgress } from '../support/progress.ts';
+import { guestXml } from './guestXml.ts';
 
 let site: OpenLab;
 const shell = (host: string, script: string) => site.lab.exec(host, ['sh', '-ec', script]);
@@ -15,14 +16,6 @@ beforeAll(async () => {
   const { lab } = site;
   await lab.addVm('n1', { name: 'db', real: true, bridge: 'vmbr0' }, noteProgress);
   await lab.startVm('n1', 'db');
-  await lab.addVm('n2', { name: 'toy' });
-  const devices = "<watchdog model='ib700' action='reset'/><panic model='isa'/>";
-  await shell(
-    'n2',
-    `virsh dumpxml toy | sed "s|</devices>|${devices}&|; s|<on_crash>destroy|<on_crash>preserve|" >/run/toy.xml
-virsh define /run/toy.xml`,
-  );
-  await lab.startVm('n2', 'toy');
   // The lab's bridge has no uplink. The other end of this one stands for the port of a switch.
   await shell(
     'n1',
@@ -39,6 +32,16 @@ const writePort = (port: string, value: number) =>
   shell('n2', `virsh qemu-monitor-command --hmp toy 'o /b ${port} ${value}'`);
 
 test('a reset by the watchdog is in the history, and a reported panic is an error', async () => {
+  await site.lab.addVm('n2', { name: 'toy' });
+  // This watchdog needs only one write, but an older machine type.
+  const xml = guestXml({ name: 'toy' })
+    .replace('"q35"', '"pc"')
+    .replace('<on_crash>destroy', '<on_crash>preserve')
+    .replace('</devices>', '<watchdog model="ib700" action="reset"/><panic model="isa"/>$&');
+  await shell(
+    'n2',
+    `virsh undefine toy; echo '${xml}' >/run/toy.xml; virsh define /run/toy.xml; virsh start toy`,
+  );
   // The value 15 gives the watchdog no time at all.
   await writePort('0x443', 15);
   await site.console_.until('the history has the reset', async () =>
