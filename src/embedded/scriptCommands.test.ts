@@ -99,3 +99,12 @@ it('sets the policy by names, and fails a maintenance that leaves a VM on the ho
   expect(await vmcl(site, 'n2', 'maintenance enter n1')).toMatchObject({ ...failed('partly'), vms: [stays] });
   expect(await eventsOf(site, 'maintenance-begun')).toHaveLength(1);
 });
+
+it('sets the rule for a guest that hangs, and removes it again', async () => {
+  const site = await ThreeHosts.start();
+  for (const vms of [{ [uuidOf('web')]: { whenHung: 'restart' } }, {}]) {
+    const rules = { vms, groups: [] };
+    expect(await vmcl(site, 'n1', 'policy set', { rules })).toMatchObject(changed);
+    expect(await vmcl(site, 'n1', 'policy set', { rules })).toMatchObject(unchanged);
+  }
+});
