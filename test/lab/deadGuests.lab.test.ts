@@ -89,10 +89,13 @@ test('the watch is suspended while libvirt has a backup job', async () => {
   await untilState('backed-up');
   await shell('n2', 'virsh domjobabort db');
   await untilState('watched');
+  expect((await vmOn('n2', 'db'))?.guest).toEqual({ state: 'watched' });
 });
 
-test('a panic of a real kernel is reported, and its rule restarts the VM', () =>
-  panicAndRestart(site.console_, 'db', (_, work) => work()));
+test('a panic of a real kernel is reported, and its rule restarts the VM', async () => {
+  await panicAndRestart(site.console_, 'db', (_, work) => work());
+  expect((await vmOn('n2', 'db'))?.guest?.last).toMatchObject({ why: 'hung', hasPicture: true });
+});
 
 test('the host takes VMs again once its uplink has a carrier', async () => {
   expect(JSON.parse(await shell('n1', 'cat /run/minime/uplinks.json'))).toEqual({ dead: [], problems: [] });

@@ -1,5 +1,4 @@
 import { mayGoOnAlone } from '../../../src/contract/cluster/lastVote.ts';
-import type { Policy } from '../../../src/contract/cluster/policy.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { requireConsistent } from '../../../src/planner/rules/policyProblems.ts';
 import {
