@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { initialPolicy } from '../contract/cluster/policy.ts';
 import { exitCodes } from '../host/api/cli/exitCodes.ts';
 import { answerCommand } from '../host/api/consoles/answerCommand.ts';
+import { uuidOf } from './description.ts';
 import { EmbeddedHypervisor } from './ports/embeddedHypervisor.ts';
 import { ThreeHosts } from './testing/threeHosts.ts';
 import { vmcl } from './testing/vmclAsJson.ts';
@@ -11,12 +12,8 @@ let site: ThreeHosts;
 
 beforeEach(async () => {
   site = await ThreeHosts.start();
-  const { usage } = EmbeddedHypervisor.prototype;
-  vi.spyOn(EmbeddedHypervisor.prototype, 'usage').mockImplementation(async function (
-    this: EmbeddedHypervisor,
-  ) {
-    return (await usage.call(this)).map((vm) => ({ ...vm, memoryUsed: 1 }));
-  });
+  const untouched = ['web', 'db', 'mail'].map((vm) => ({ uuid: uuidOf(vm), cpuTimeNs: 0, memoryUsed: 1 }));
+  vi.spyOn(EmbeddedHypervisor.prototype, 'usage').mockResolvedValue(untouched);
 });
 afterEach(() => vi.restoreAllMocks());
 
