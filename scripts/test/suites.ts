@@ -16,8 +16,7 @@ export type Need =
 
 /** A command counts as one test. A run of vitest counts its tests. */
 export type Run =
-  | { argv: readonly string[] }
-  | { project: string; files?: readonly string[]; env?: Record<string, string> };
+  { argv: readonly string[] } | { project: string; files?: readonly string[]; env?: Record<string, string> };
 
 export interface Suite {
   name: string;

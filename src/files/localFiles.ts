@@ -14,7 +14,7 @@ export function retrying<Call extends (...args: never[]) => Promise<unknown>>(
   wait: (ms: number) => Promise<unknown> = delay,
 ): Call {
   return (async (...args) => {
-    for (let waited = 0; ; ) {
+    for (let waited = 0; ;) {
       try {
         return await call(...args);
       } catch (error) {

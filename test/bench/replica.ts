@@ -178,7 +178,7 @@ async function failoverS(
   ready: (host: string) => Promise<unknown>,
 ): Promise<number> {
   const times: number[] = [];
-  for (let host = first; times.length < rounds; ) {
+  for (let host = first; times.length < rounds;) {
     await site.untilHealthy();
     await ready(host);
     const since = Date.now();

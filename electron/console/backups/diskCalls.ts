@@ -41,7 +41,7 @@ export function createDiskCalls({ sessions, editor }: { sessions: Sessions; edit
       await ask(session, 'backupDisk.remove', { name, by: editor }, { timeoutMs: removalMs });
       // Hosts report changes with a delay.
       const isShown = (): boolean => heldDisks(sessions, cluster).some((disk) => disk.name === name);
-      for (const end = performance.now() + reportMs; isShown() && performance.now() < end; )
+      for (const end = performance.now() + reportMs; isShown() && performance.now() < end;)
         await sleep(lookAgainMs);
       return {};
     },

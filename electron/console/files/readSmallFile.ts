@@ -13,7 +13,7 @@ export async function readSmallFile(path: string, limit: Limit): Promise<Buffer>
     if ((await file.stat()).isFIFO()) throw new Error('It is a pipe, not a file.');
     // Not by its size: a device has none, and a file may grow.
     const chunks: Buffer[] = [];
-    for (let size = 0; size <= limit.value; ) {
+    for (let size = 0; size <= limit.value;) {
       const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(2 ** 16));
       if (bytesRead === 0) return Buffer.concat(chunks);
       chunks.push(buffer.subarray(0, bytesRead));

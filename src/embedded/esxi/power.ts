@@ -99,7 +99,7 @@ async function waitForLocks(esxi: Esxi, run: Run): Promise<void> {
   const { clock, timing } = esxi;
   const { vm } = run;
   const { host, name } = vm;
-  for (let waitMs = timing.powerOnMs; waitMs > 0; ) {
+  for (let waitMs = timing.powerOnMs; waitMs > 0;) {
     await sleepOn(clock, Number.isFinite(waitMs) ? waitMs : timing.liveLockMs);
     if (run.phase === 'over') throw refusal(host, 'tool-failed', `The start of ${name} was interrupted.`);
     if (!Number.isFinite(waitMs)) throw refusal(host, 'busy', `Another host has locked ${name}.`);

@@ -160,7 +160,7 @@ export class Rig {
   /** Only the first time: starts the VMs as their owner would, and sets the policy of the cluster. */
   async #begin(boot: Boot): Promise<void> {
     const { clock, log, onChange } = this.#options;
-    for (let done = false; !done && !boot.life.over; ) {
+    for (let done = false; !done && !boot.life.over;) {
       const { host, life } = this.cluster.program(boot);
       try {
         await this.#setUpHost(host, boot);

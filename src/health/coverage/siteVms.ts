@@ -29,13 +29,7 @@ import { selectVmRows, type VmRow, vmRowsOf } from '../site/vms.ts';
  * | `unknown` | its host does not report, which is a problem itself |
  */
 export type Coverage =
-  | 'backed-up'
-  | 'failing'
-  | 'waiting'
-  | 'passed-over'
-  | 'no-job'
-  | 'excluded'
-  | 'unknown';
+  'backed-up' | 'failing' | 'waiting' | 'passed-over' | 'no-job' | 'excluded' | 'unknown';
 
 /** What monitoring reports of a VM, and whether backups cover it. */
 export interface SiteVm extends Pick<InventoryVm, 'uuid' | 'name' | 'reporter' | 'isRunning' | 'isWanted'> {

@@ -57,8 +57,7 @@ export interface VmHostDevice {
  * starts on another host. `unknown`: nothing proves that another host has it.
  */
 export type HostThing =
-  | { is: 'checked'; what: string; path: string }
-  | { is: 'adapted' | 'unknown'; what: string };
+  { is: 'checked'; what: string; path: string } | { is: 'adapted' | 'unknown'; what: string };
 
 /** What a VM requires of its host. Sizes in bytes. */
 export interface VmSpec {
@@ -276,9 +275,7 @@ export interface VmUsage {
  * answers. `found`: it answers again.
  */
 export type HypervisorEvent =
-  | { kind: 'changed'; uuid?: string; guest?: GuestEvent }
-  | { kind: 'lost' }
-  | { kind: 'found' };
+  { kind: 'changed'; uuid?: string; guest?: GuestEvent } | { kind: 'lost' } | { kind: 'found' };
 
 /** What a guest or its watchdog has reported. `crash-dump`: it handles its panic itself. */
 export interface GuestEvent {

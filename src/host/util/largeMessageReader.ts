@@ -42,7 +42,7 @@ export class LargeMessageReader extends AbstractMessageReader {
   }
 
   #take(chunk: Buffer, onMessage: DataCallback): void {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const body = this.#body;
       if (body === undefined) {
         this.#addToHeader(String.fromCharCode(chunk[at++] ?? 0));

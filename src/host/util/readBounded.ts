@@ -55,7 +55,7 @@ export async function readBoundedFrom(
 export async function readMeasured(file: OpenFile, size: number): Promise<Buffer> {
   if (file.read === undefined) return await file.readFile();
   const bytes = Buffer.allocUnsafeSlow(size);
-  for (let done = 0; done < size; ) {
+  for (let done = 0; done < size;) {
     const { bytesRead } = await file.read(bytes, done, size - done, done);
     if (bytesRead === 0) return bytes.subarray(0, done);
     done += bytesRead;

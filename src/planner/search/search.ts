@@ -5,9 +5,7 @@ import { StateHash } from './stateHash.ts';
 import type { Steps } from './steps.ts';
 
 export type SearchAnswer =
-  | { kind: 'found'; hostOf: Int32Array }
-  | { kind: 'impossible' }
-  | { kind: 'unknown' };
+  { kind: 'found'; hostOf: Int32Array } | { kind: 'impossible' } | { kind: 'unknown' };
 
 /**
  * Tries every way to place the items until one works or all are ruled out. Items with the fewest allowed

@@ -13,8 +13,7 @@ export interface PendingUpdates {
 
 /** `none`: it has not begun in this boot. `lost`: it has ended without a result, because it was killed. */
 export type Installation =
-  | { state: 'none' | 'running' | 'done' | 'lost' }
-  | { state: 'failed'; error: ErrorInfo };
+  { state: 'none' | 'running' | 'done' | 'lost' } | { state: 'failed'; error: ErrorInfo };
 
 /** The package manager of the host. Each error has a cause and a remedy. */
 export interface Packages {

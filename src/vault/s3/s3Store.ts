@@ -116,7 +116,7 @@ export class S3Store implements ObjectStore {
     const progress = new ListingProgress(this.#bucket.address);
     let previous: Listed | undefined;
     let comparisons = 0;
-    for (let next: Page['next'] = {}; next !== undefined; ) {
+    for (let next: Page['next'] = {}; next !== undefined;) {
       const began = this.#clock.now();
       const page: Page = await this.#page({ ...query, ...next });
       const objects = page.objects.filter(({ key }) => key.startsWith(whole));

@@ -42,7 +42,7 @@ export async function shrink(
     if (await fails(smaller)) best = smaller;
     return best === smaller;
   };
-  for (let before: Sequence | undefined; before?.steps.length !== best.steps.length; ) {
+  for (let before: Sequence | undefined; before?.steps.length !== best.steps.length;) {
     before = best;
     for (let index = best.steps.length - 1; index >= 0; index--) {
       const steps = without(best.steps, index);

@@ -215,7 +215,7 @@ class Game {
       judge.noticeStarts();
       return this.#isOver || isEnough();
     };
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       await scene.site.wait(Math.min(everyS, Math.round(end - scene.now) / 1000), stop);
       isLast = stop() || scene.now >= end - 1;
       if (isLast || orders.size > 0 || admin.awaitsLook) {
@@ -236,7 +236,7 @@ class Game {
     const { judge } = this;
     const { scene, admin, verdict } = judge;
     const leastS = scene.traits.has('watched') ? 420 : isRepaired && scene.traits.has('esxi') ? 90 : 45;
-    for (let [waitedS, updatedS] = [0, 0]; !this.#isOver; ) {
+    for (let [waitedS, updatedS] = [0, 0]; !this.#isOver;) {
       if (isRepaired) this.#lookAfterSite();
       const seconds = waitedS < 180 ? 45 : 120;
       await this.#pass(seconds, seconds / 3);

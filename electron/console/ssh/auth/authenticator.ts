@@ -250,7 +250,7 @@ export class Authenticator {
   ): Promise<ssh2.ParsedKey | null> {
     const name = secretName.passphrase(path);
     let problem: string | undefined;
-    for (let asks = 0; ; ) {
+    for (let asks = 0; ;) {
       let passphrase = await this.#secrets.known(name);
       if (passphrase === null) {
         if (asks === MAX_ASKS) return null;

@@ -45,7 +45,7 @@ export const networkTools: Record<string, Tool> = {
 function heard(run: ToolRun, args: readonly string[]): string {
   const own = new Map<string, string>();
   const lines: string[] = [];
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     if (args[at] === 'bind') {
       const [address = '', , link = ''] = args.slice(at + 1);
       own.set(link, address);
@@ -62,7 +62,7 @@ function heard(run: ToolRun, args: readonly string[]): string {
 /** Arguments: `bind ADDRESS` and `peer NUMBER LINK ADDRESS SOURCE`. */
 function reached(run: ToolRun, args: readonly string[]): string {
   const lines: string[] = [];
-  for (let at = 0; at < args.length; ) {
+  for (let at = 0; at < args.length;) {
     if (args[at] === 'bind') {
       at += 2;
     } else {

@@ -35,7 +35,7 @@ export async function untilWritten(
   sectors: number,
 ): Promise<void> {
   const virsh = new Virsh(runner);
-  for (const end = host.clock.elapsed() + guestS * 1000; host.clock.elapsed() < end; ) {
+  for (const end = host.clock.elapsed() + guestS * 1000; host.clock.elapsed() < end;) {
     const figures = await virsh.run(['domblkstat', vm.uuid, 'vda']);
     if (Number(/wr_bytes (\d+)/.exec(figures)?.[1]) >= sectors * sectorBytes) return;
     await host.clock.sleep(500, signal);

@@ -53,7 +53,7 @@ export async function wantedBlocks(
   length: number,
 ): Promise<Range[]> {
   const found: Range[] = [];
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     for (const extent of await disk.extents(offset + at, length - at)) {
       if (extent.length === 0) throw new Error('an extent of a disk has no length');
       const range = {

@@ -32,7 +32,7 @@ interface Extended {
 /** Reads the records `LENGTH KEY=VALUE` by their lengths, because a name may contain line breaks. */
 function recordsIn(archive: string, content: Buffer): Map<string, string> {
   const records = new Map<string, string>();
-  for (let at = 0; at < content.length && content[at] !== 0; ) {
+  for (let at = 0; at < content.length && content[at] !== 0;) {
     const end = at + Number(/^\d+/.exec(textAt(content, at, 20))?.[0] ?? 0);
     const [, key, value = ''] = /^\d+ ([^=]+)=(.*)\n$/s.exec(content.toString('utf8', at, end)) ?? [];
     if (key === undefined || end > content.length)

@@ -22,7 +22,7 @@ export function mappedDisk(file: SourceFile, { size, blockBytes, readBlock }: Bl
   const overlay: SourceDisk['overlay'] = async (into, offset) => {
     const end = Math.min(size, offset + into.length);
     let hasData = false;
-    for (let at = offset; at < end; ) {
+    for (let at = offset; at < end;) {
       const index = Math.floor(at / blockBytes);
       const next = Math.min((index + 1) * blockBytes, end);
       hasData =

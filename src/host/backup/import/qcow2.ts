@@ -98,7 +98,7 @@ export async function openQcow2(file: SourceFile): Promise<SourceDisk> {
   const overlay: SourceDisk['overlay'] = async (into, offset) => {
     const end = Math.min(size, offset + into.length);
     let hasData = false;
-    for (let first = Math.floor(offset / clusterBytes); Math.max(first * clusterBytes, offset) < end; ) {
+    for (let first = Math.floor(offset / clusterBytes); Math.max(first * clusterBytes, offset) < end;) {
       const count = Math.min(perTable - (first % perTable), Math.ceil(end / clusterBytes) - first);
       const table = await tableAt(Math.floor(first / perTable));
       const entries =

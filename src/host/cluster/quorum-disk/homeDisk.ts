@@ -23,8 +23,7 @@ export interface GoodDefinition {
 }
 
 export type HomeDefinition =
-  | GoodDefinition
-  | { state: 'tampered' | 'unreadable'; uuid: string; cause: string };
+  GoodDefinition | { state: 'tampered' | 'unreadable'; uuid: string; cause: string };
 
 export type NewLine = Pick<JournalLine, 'id' | 'at' | 'event'>;
 

@@ -13,8 +13,7 @@ import { type Heard, placeText } from '../../../contract/cluster/heartbeats.ts';
  * | `none` | it has never had a heartbeat on the storage, or nobody listens |
  */
 export type HeartbeatVerdict =
-  | { kind: 'runs-vms' | 'runs-none' | 'unarmed' | 'stopped' | 'unreadable'; by: Heard }
-  | { kind: 'none' };
+  { kind: 'runs-vms' | 'runs-none' | 'unarmed' | 'stopped' | 'unreadable'; by: Heard } | { kind: 'none' };
 
 /**
  * Judges what any number of listeners have heard of one host. A silent cable proves nothing, because its

@@ -25,7 +25,7 @@ async function runWithCrashes(rig: FailoverRig, crashes: readonly Crash[]): Prom
     hosts.flatMap((home) => (isUp(rig.cluster, home) ? [] : (rig.mountedOn(home) ?? [])));
   const happened = new Set<Crash>();
   let lines = 0;
-  for (let before = -1; before < happened.size; ) {
+  for (let before = -1; before < happened.size;) {
     before = happened.size;
     await rig.until(() => hosts.every((home) => rig.mountedOn(home) !== undefined));
     for (const owner of new Set(ownersNow())) {

@@ -130,7 +130,7 @@ async function bringDown(reached: Reached, vm: VmwareVm, { host, move, signal, s
   signal.throwIfAborted();
   let isAsked = await askToShutDown(reached, vm);
   const waitUntilOff = async (ms: number): Promise<boolean> => {
-    for (const end = host.clock.elapsed() + ms; host.clock.elapsed() < end; ) {
+    for (const end = host.clock.elapsed() + ms; host.clock.elapsed() < end;) {
       show(isAsked ? 'Shutting it down' : 'Waiting until you shut it down from within');
       if (await becomesOff(reached, vm, 10_000, signal)) return true;
       // The Tools of a guest that has just booted come later.

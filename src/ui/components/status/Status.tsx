@@ -15,15 +15,7 @@ import type { ReactNode } from 'react';
  * What a status means to the admin. Each tone has an icon of its own shape, so colour is never the only sign.
  */
 export type Tone =
-  | 'ok'
-  | 'info'
-  | 'warning'
-  | 'error'
-  | 'unknown'
-  | 'off'
-  | 'working'
-  | 'waiting'
-  | 'refused';
+  'ok' | 'info' | 'warning' | 'error' | 'unknown' | 'off' | 'working' | 'waiting' | 'refused';
 
 interface Glyph {
   width: number;

@@ -5,8 +5,7 @@ import { titleOf } from './failoverWords.ts';
 import type { HistoryView } from './texts.ts';
 
 export type HistoryRow =
-  | { kind: 'failover'; at: number; failover: Failover }
-  | { kind: 'event'; at: number; event: ClusterEvent };
+  { kind: 'failover'; at: number; failover: Failover } | { kind: 'event'; at: number; event: ClusterEvent };
 
 /** Failovers in progress first, then everything else, newest first. */
 export function historyRows(failovers: readonly Failover[], events: readonly ClusterEvent[]): HistoryRow[] {

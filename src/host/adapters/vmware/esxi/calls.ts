@@ -20,7 +20,4 @@ export type ToHosts = Request | { cancel: number };
 
 /** A `state` that is the one of the last answer has no value. */
 export type FromHosts =
-  | { id: number; value: unknown }
-  | { id: number; error: ErrorInfo }
-  | { id: number; share: number }
-  | 'alive';
+  { id: number; value: unknown } | { id: number; error: ErrorInfo } | { id: number; share: number } | 'alive';

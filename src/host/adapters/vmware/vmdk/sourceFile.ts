@@ -41,7 +41,7 @@ export class SourceFile {
   /** Rejects if the file ends before. Zeros in place of what is missing would give a disk that only seems whole. */
   async readInto(into: Buffer, offset: number): Promise<Buffer> {
     this.mustHave(offset, into.length);
-    for (let done = 0; done < into.length; ) {
+    for (let done = 0; done < into.length;) {
       const { bytesRead } = await this.#file.read(
         into,
         done,

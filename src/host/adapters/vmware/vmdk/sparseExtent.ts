@@ -66,7 +66,7 @@ export async function sparseExtent(file: SourceFile, size: number): Promise<Runs
       if (follows && !layout.isCompressed) last.end += grainBytes;
       else runs.push({ start, end: start + grainBytes, place });
     };
-    for (let grain = Math.floor(from / grainBytes); grain * grainBytes < to; ) {
+    for (let grain = Math.floor(from / grainBytes); grain * grainBytes < to;) {
       const first = grain % grainsPerTable;
       const count = Math.min(grainsPerTable - first, Math.ceil(to / grainBytes) - grain);
       const table = await tableAt(Math.floor(grain / grainsPerTable));

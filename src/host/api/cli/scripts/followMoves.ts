@@ -40,7 +40,7 @@ export async function untilMoved(
 ): Promise<Sighting> {
   const { clock } = host;
   const earlier = before.moves?.endedAt === undefined ? undefined : before.moves.startedAt;
-  for (let activeAt = clock.elapsed(); ; ) {
+  for (let activeAt = clock.elapsed(); ;) {
     await clock.sleep(lookEveryMs);
     const isQuiet = clock.elapsed() - activeAt > graceMs;
     try {

@@ -23,7 +23,7 @@ function carryOut(request: ThreadRequest): Answer {
   if ('known' in request) return { scanned: scan(request.data, request.known, request.kind) };
   for (const { at, length, position } of request.spans) {
     // On a disk that becomes full, a write stores only a part, and is no error.
-    for (let done = 0; done < length; )
+    for (let done = 0; done < length;)
       done += writeSync(request.fd, request.data, at + done, length - done, position + done);
   }
   return {};

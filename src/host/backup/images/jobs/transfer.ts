@@ -92,7 +92,7 @@ export async function transfer(
   };
   const fail = (error: unknown): void => void errors.push(error);
   const work = async (): Promise<void> => {
-    for (let next = await prepare(); next !== undefined; ) next = await carryOut(next);
+    for (let next = await prepare(); next !== undefined;) next = await carryOut(next);
   };
   const { lanes } = to.copiesJobs === true ? usualPace : (from.pace ?? usualPace);
   await Promise.all(Array.from({ length: lanes }, () => work().catch(fail)));

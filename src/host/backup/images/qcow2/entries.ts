@@ -68,7 +68,7 @@ export function subclustersOf(pieces: number): number {
 /** Calls `each` with the bytes of a block that each run of subclusters in the mask covers. */
 export function eachRun(mask: number, each: (start: number, end: number) => void): void {
   if (mask === allSubclusters) return each(0, clusterBytes);
-  for (let left = mask; left !== 0; ) {
+  for (let left = mask; left !== 0;) {
     const start = 31 - Math.clz32(left & -left);
     let end = start + 1;
     while (end < 32 && ((left >> end) & 1) === 1) end++;

@@ -30,7 +30,7 @@ interface Part extends Pick<Entry, 'place' | 'frameBytes' | 'data'> {
 /** For each of these blocks, where its data is. The rest of it is zeros. `layers`: the topmost first. */
 async function partsOf(layers: readonly Layer[], first: number, count: number): Promise<Part[][]> {
   const found: Part[][] = [];
-  for (let block = first; block < first + count; ) {
+  for (let block = first; block < first + count;) {
     const number = Math.floor(block / entriesInPage);
     const pages = await allSucceed(layers.map(({ tables }) => tables?.page(number)));
     for (const end = Math.min(first + count, (number + 1) * entriesInPage); block < end; block++)
@@ -112,7 +112,7 @@ export async function allocationOf(
     if (last?.wanted === wanted) last.length += blocks * blockBytes;
     else extents.push({ length: blocks * blockBytes, wanted });
   };
-  for (let block = first; block < first + count; ) {
+  for (let block = first; block < first + count;) {
     const number = Math.floor(block / entriesInPage);
     const blocks = Math.min(first + count, (number + 1) * entriesInPage) - block;
     if (layers.every(({ tables }) => tables !== undefined && tables.page(number) === undefined))

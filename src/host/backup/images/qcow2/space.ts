@@ -96,7 +96,7 @@ export class Space {
   }
 
   #add(place: number, length: number, sign: 1 | -1): boolean {
-    for (let at = place; at < place + length; ) {
+    for (let at = place; at < place + length;) {
       const cluster = Math.floor(at / clusterBytes);
       const end = Math.min(place + length, (cluster + 1) * clusterBytes);
       const cell = this.#cell(cluster) + sign * cellOf((end - at) / sectorBytes);

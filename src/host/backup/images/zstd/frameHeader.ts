@@ -23,7 +23,7 @@ export const statedSize = (frame: Buffer): number | undefined => headerOf(frame)
 export function firstFrame(bytes: Buffer): Buffer | undefined {
   const header = headerOf(bytes);
   if (header === undefined) return undefined;
-  for (let at = header.end; at + blockHeaderBytes <= bytes.length; ) {
+  for (let at = header.end; at + blockHeaderBytes <= bytes.length;) {
     const block = bytes.readUIntLE(at, blockHeaderBytes);
     at += blockHeaderBytes + (((block >> 1) & 3) === repeatedByte ? 1 : block >> 3);
     if ((block & 1) === 0) continue;

@@ -102,7 +102,7 @@ async function answer(handlers: Handlers, line: string): Promise<object> {
 
 async function nextPiece(download: AsyncIterator<Buffer> | undefined): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for (let size = 0; size < pieceBytes; ) {
+  for (let size = 0; size < pieceBytes;) {
     const next = await download?.next();
     if (next === undefined || next.done === true) break;
     chunks.push(next.value);

@@ -33,7 +33,7 @@ function fieldOf(header: Buffer, start: number, length: number): string {
 /** The records `LENGTH KEY=VALUE` of an extended header that say where a member is and ends. */
 function recordsIn(content: Buffer): Map<string, string> {
   const records = new Map<string, string>();
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     const [start, length, key = ''] = /^(\d+) ([^=]*)/.exec(content.toString('latin1', at, at + 40)) ?? [];
     if (start === undefined || Number(length) <= start.length) throw broken();
     if (['path', 'linkpath', 'size'].includes(key))
@@ -53,7 +53,7 @@ class Pieces {
   }
 
   async *pass(bytes: number): AsyncGenerator<Buffer> {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       if (this.#rest.length === 0) {
         const next = await this.#chunks.next();
         if (next.done === true) throw broken();

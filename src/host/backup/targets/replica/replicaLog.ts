@@ -86,7 +86,7 @@ export class ReplicaLog {
    * the jobs is neither read nor checked.
    */
   async *read(what: 'heads' | 'all'): AsyncGenerator<LoggedJob, void> {
-    for (let at = 0; at < this.bytes; ) {
+    for (let at = 0; at < this.bytes;) {
       // The length of the head is not known yet, so this reads as much as the longest head would need.
       const start = await readAll(this.#file, at, Buffer.alloc(prefixBytes + mostHeadBytes));
       const head = start.subarray(prefixBytes, prefixBytes + start.readUInt32BE(offsets.headLength));

@@ -92,7 +92,7 @@ export class BackupProbe {
           throw wrong('The host has left out blocks that have changed.');
       });
     };
-    for (const end = host.clock.elapsed() + bootMs; host.clock.elapsed() <= end; ) {
+    for (const end = host.clock.elapsed() + bootMs; host.clock.elapsed() <= end;) {
       await host.clock.sleep(1000, signal);
       if ((await this.#readSnapshot(compare)) === undefined || this.#hasWritten) return;
     }

@@ -45,13 +45,7 @@ export interface DeployDraft {
 }
 
 export type DraftPart =
-  | 'hosts'
-  | 'clusterName'
-  | 'nodeNames'
-  | 'links'
-  | 'quorumDisks'
-  | 'sharedFolders'
-  | 'fencing';
+  'hosts' | 'clusterName' | 'nodeNames' | 'links' | 'quorumDisks' | 'sharedFolders' | 'fencing';
 
 export function emptyDraft(): DeployDraft {
   return {

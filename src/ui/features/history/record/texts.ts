@@ -2,15 +2,7 @@ import type { FailoverVm, StartAttempt } from '../../../../contract/cluster/fail
 import { lossInWords } from '../../../../contract/vm/replicas.ts';
 
 export type StepId =
-  | 'seen'
-  | 'detected'
-  | 'fenced'
-  | 'mounted'
-  | 'begun'
-  | 'planned'
-  | 'first'
-  | 'last'
-  | 'ended';
+  'seen' | 'detected' | 'fenced' | 'mounted' | 'begun' | 'planned' | 'first' | 'last' | 'ended';
 
 const outcomes: Record<FailoverVm['outcome'], string> = {
   pending: 'waiting',

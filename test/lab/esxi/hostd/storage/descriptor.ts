@@ -90,7 +90,7 @@ export function writeDescriptor(link: Descriptor): void {
 /** The link and its parents, the base last. */
 export function readChain(path: string): [Descriptor, ...Descriptor[]] {
   const chain: [Descriptor, ...Descriptor[]] = [readDescriptor(path)];
-  for (let child = chain[0]; child.parent !== undefined; ) {
+  for (let child = chain[0]; child.parent !== undefined;) {
     const parent = readDescriptor(child.parent);
     if (parent.cid !== child.parentCid || chain.length > 255) {
       throw fileFault(path, 'The parent virtual disk has been modified since the child was created');

@@ -108,7 +108,7 @@ export class Delta implements Extent {
 
   /** Visits runs of sectors that lie in a row in this file, or, with place 0, are not in it. */
   #runs(offset: number, length: number, visit: (place: number, from: number, length: number) => void): void {
-    for (let from = 0; from < length; ) {
+    for (let from = 0; from < length;) {
       const first = (offset + from) / sector;
       const table = this.#table(Math.floor(first / perTable));
       const entry = first % perTable;

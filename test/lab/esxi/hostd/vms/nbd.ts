@@ -18,7 +18,7 @@ async function converse(socket: Socket, disk: Served): Promise<void> {
   let rest: Buffer = Buffer.alloc(0);
   const take = async (length: number): Promise<Buffer> => {
     const parts = [rest];
-    for (let have = rest.length; have < length; ) {
+    for (let have = rest.length; have < length;) {
       const { value } = await chunks.next();
       if (value === undefined) throw new Error('QEMU has ended.');
       parts.push(value);
@@ -30,7 +30,7 @@ async function converse(socket: Socket, disk: Served): Promise<void> {
   };
   socket.write(Buffer.concat([Buffer.from('NBDMAGICIHAVEOPT'), hex('0003')]));
   await take(4);
-  for (let option = 0; option !== optionGo; ) {
+  for (let option = 0; option !== optionGo;) {
     const head = await take(16);
     option = head.readUInt32BE(8);
     await take(head.readUInt32BE(12));

@@ -77,7 +77,7 @@ export async function removeSnapshots(vm: Vm, gone: readonly Snapshot[]): Promis
   for (const { uid } of gone) rmSync(at(stateFile(vm.path, uid)), { force: true });
   changed();
   // In steps, so that a test can end a long one by the switch.
-  for (const began = Date.now(); Date.now() - began < switches.consolidationMs; ) await sleep(20);
+  for (const began = Date.now(); Date.now() - began < switches.consolidationMs;) await sleep(20);
   await until(() => vm.isReachable);
   if (!switches.consolidationFails) vm.stun(() => consolidate(vm));
 }

@@ -23,7 +23,7 @@ function migrate({ memory, hot, writes }: Guest) {
     hours: seconds / 3600,
     passes: convergence.passes,
   });
-  for (let size = memory; size > (gigabit * (convergence.pauseMs ?? 300)) / 1000; ) {
+  for (let size = memory; size > (gigabit * (convergence.pauseMs ?? 300)) / 1000;) {
     for (let remaining = size; remaining > 0; seconds++) {
       // No look falls exactly on the beginning of a pass.
       const lag = Math.min(remaining, gigabit) * 0.9;

@@ -70,7 +70,7 @@ async function newerFiles(runner: Pick<Runner, 'run'>, disk: string): Promise<Ma
 
 /** The first bytes of each file, by path. */
 function* headersIn(output: string): Generator<[string, Buffer]> {
-  for (let at = 0; at >= 0; ) {
+  for (let at = 0; at >= 0;) {
     title.lastIndex = at;
     const name = title.exec(output)?.[1];
     if (name === undefined) {

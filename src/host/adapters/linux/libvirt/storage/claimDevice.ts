@@ -36,7 +36,7 @@ export async function claimDevice(runner: Runner, path: string): Promise<Claimed
 function opened(runner: Runner, file: FileHandle, path: string, size: number): ClaimedDevice {
   let unflushed = 0;
   const whole = async (length: number, step: (done: number) => Promise<number>): Promise<void> => {
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const bytes = await step(done).catch(failed(path));
       if (bytes === 0) failed(path)(new Error('It has become smaller.'));
       done += bytes;

@@ -25,7 +25,7 @@ export async function changedAreas(
     );
   const areas: Area[] = [];
   let count = 0;
-  for (let offset = 0; offset < disk.size; ) {
+  for (let offset = 0; offset < disk.size;) {
     const answer = await session
       .call(
         'QueryChangedDiskAreas',

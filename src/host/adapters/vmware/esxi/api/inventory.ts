@@ -154,7 +154,7 @@ export class Inventory {
     const options = field('options', [field('maxWaitSeconds', 0), field('maxObjectUpdates', objectsAtOnce)]);
     const collector = managerOf(session, 'propertyCollector');
     let count = 0;
-    for (let isTruncated = true; isTruncated; ) {
+    for (let isTruncated = true; isTruncated;) {
       const set = await session.call('WaitForUpdatesEx', collector, field('version', this.#version), options);
       if (set === undefined) break;
       const updates = children(set, 'filterSet').flatMap((filter) => children(filter, 'objectSet'));

@@ -108,7 +108,7 @@ export class Sftp {
         throw this.#refusal(`${use} ${path}`, answer, 'storage');
     };
     const readPart = async (part: Buffer, offset: number): Promise<void> => {
-      for (let done = 0; done < part.length; ) {
+      for (let done = 0; done < part.length;) {
         const rest = part.subarray(done);
         const answer = await this.#ask(
           types.read,

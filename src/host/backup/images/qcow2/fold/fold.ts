@@ -48,7 +48,7 @@ export async function fold(upper: EditedImage, lower: LowerImage, options: FoldO
   for (let table = tables - 1; table >= 0; table--) {
     if (!upper.hasTable(table)) continue;
     const left = await blocksOf(table, upper);
-    for (round.tables++; left.length > 0; ) {
+    for (round.tables++; left.length > 0;) {
       signal.throwIfAborted();
       const count = Math.min(jobBlocks, Math.ceil(round.most / blockBytes));
       const changes = await changesOf(table, left.splice(-count), upper);

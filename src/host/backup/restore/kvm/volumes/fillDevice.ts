@@ -58,7 +58,7 @@ export class DeviceFiller implements JobTarget {
     const { size } = this.#device;
     const total = blockCount(size);
     const buffer = Buffer.allocUnsafe(scrubBlocks * blockBytes);
-    for (let block = 1; block < total && !this.#isPunched; ) {
+    for (let block = 1; block < total && !this.#isPunched;) {
       this.#signal.throwIfAborted();
       let count = 0;
       while (count < scrubBlocks && block + count < total && !this.#has(block + count)) count++;

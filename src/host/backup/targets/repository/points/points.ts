@@ -144,7 +144,7 @@ export async function pointsOf(
   uuid: string,
   keys: SigningKeys | undefined,
 ): Promise<Points> {
-  for (let names = await repository.pointNames(uuid); ; ) {
+  for (let names = await repository.pointNames(uuid); ;) {
     const points = await readAll(repository, { uuid, names }, keys);
     if (points.bad.length === 0) return points;
     // One that was merged meanwhile seems damaged, and so would the next, if that was read before.
@@ -230,7 +230,7 @@ export function pointsBelow(
   const found = new Set<string>();
   for (const { target, image } of point.manifest.disks) {
     const seen = new Set<string>();
-    for (let name = image.parent; name !== null && !seen.has(name); ) {
+    for (let name = image.parent; name !== null && !seen.has(name);) {
       seen.add(name);
       found.add(name);
       name = byName.get(name)?.disks.find((disk) => disk.target === target)?.image.parent ?? null;

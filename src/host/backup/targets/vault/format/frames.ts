@@ -69,7 +69,7 @@ export function forEachRecord(
   each: (start: number, length: number, at: number | undefined) => void,
   storedFor: (length: number) => number = (length) => length,
 ): void {
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     if (at + headBytes > records.length) throw damage('a record is cut');
     const [start, length] = [longAt(records, at), records.readUInt32BE(at + 8)];
     const data = records.readUInt32BE(at + 12) === 0 ? at + headBytes : undefined;

@@ -74,7 +74,7 @@ export function samplesOf(prints: Buffer, unit: number): { samples: number[]; pl
   const samples: number[] = [];
   let passed = 0;
   for (const record of records) {
-    for (; (wanted[samples.length] ?? pieces) < passed + piecesIn(record); ) {
+    for (; (wanted[samples.length] ?? pieces) < passed + piecesIn(record);) {
       const offset = record.start + ((wanted[samples.length] ?? 0) - passed) * unit;
       samples.push((offset / unit) * printValues + printAt(prints, record, offset, unit));
     }
