@@ -2,8 +2,8 @@ import { resolve } from 'node:path';
 import react from '@vitejs/plugin-react';
 import { defineConfig } from 'electron-vite';
 
-/** Electron's own Node is newer, but the same core runs in the web shell on the oldest Node that is supported. */
-const target = 'node20.19';
+/** Electron brings this Node, and the web shell requires it. */
+const target = 'node26';
 
 /**
  * While any rule has `> * + *`, Chromium styles a whole table again for each row that is inserted. PatternFly has such rules.

@@ -50,7 +50,7 @@ export default defineConfig({
           name: 'unit',
           execArgv: engineFlags,
           // Later runs find the transformed files in node_modules, by a hash of their content.
-          experimental: { fsModuleCache: true },
+          fsModuleCache: true,
           include: part === 'lengthy' ? [...lengthyTests] : unitTests,
           exclude: [
             '**/*.{sshd,system,slow}.test.ts',

@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 45
     # The tests install Debian's packages, and make hosts of namespaces and loop devices as root.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --volume /dev:/dev
     steps:
       - uses: actions/checkout@v4
@@ -36,19 +36,6 @@ jobs:
           path: test-results
           if-no-files-found: ignore
 
-  newest-node:
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@v4
-        with:
-          node-version: lts/*
-      - run: npm ci
-      - run: npm test
-
   without-root:
     strategy:
       fail-fast: false
@@ -62,7 +49,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm run build

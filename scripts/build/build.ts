@@ -108,7 +108,7 @@ async function bundle(
     format,
     plugins,
     banner: { js: format === 'esm' ? commonJsNames : '' },
-    target: 'node20.19',
+    target: 'node26',
     sourcemap: true,
     legalComments: 'none',
     metafile: true,

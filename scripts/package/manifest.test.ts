@@ -27,14 +27,14 @@ test('the keyring is the only dependency, since scripts/prepare.mjs and the Debi
 test.each([
   ['8.17.0', false],
   ['18.20.4', false],
-  ['20.9.0', false],
-  ['20.19.0', true],
-  ['22.1.0', true],
+  ['24.19.0', false],
+  ['26.0.0', true],
+  ['100.1.0', true],
 ])('the command accepts Node %s: %s', (version, accepted) => {
   const script = `Object.defineProperty(process.versions, 'node', { value: '${version}' }); require('./bin/requireNode.cjs');`;
   const { status, stderr } = spawnSync(process.execPath, ['-e', script], { cwd: root, encoding: 'utf8' });
   expect(status).toBe(accepted ? 0 : 1);
   expect(stderr).toMatch(
-    accepted ? /^$/ : `Minime needs Node 20.19 or newer, but ${process.execPath} is Node ${version}.`,
+    accepted ? /^$/ : `Minime needs Node 26 or newer, but ${process.execPath} is Node ${version}.`,
   );
 });

@@ -6,7 +6,7 @@ import type { LongSuite } from './suites.ts';
  */
 export const turns = 31;
 
-/** The minutes that CI has for long suites, of 60 in all, after `npm ci`, `test:all` and the step `lts`. */
+/** The minutes that CI has for long suites, of 60 in all, after `npm ci` and `test:all`. */
 export const minutesForTurn = 23;
 
 export const minutesOf = (suites: readonly LongSuite[]): number =>

@@ -28,7 +28,6 @@ const findMissing: Record<Need, () => Promise<string[]>> = {
   packagers: () => notInstalled(['squashfs-tools', 'desktop-file-utils', 'p7zip-full']),
   // The test fetches that Node itself. These give it a user, a terminal and a checkout.
   lts: () => notInstalled(['passwd', 'bsdutils', 'git', 'ca-certificates']),
-  'lts-node': async () => [],
   s3: () => notInstalled([...cephPackages, 'python3-boto3']),
   pyvmomi: () => notInstalled(['python3-pyvmomi']),
   machines: () => notInstalled(machinePackages),
@@ -44,7 +43,6 @@ async function lackOf(need: Need): Promise<string | undefined> {
     const isThere = existsSync(chromiumPath) && existsSync(headlessPath);
     return mayInstall || isThere ? undefined : 'Chromium (install it, and set MINIME_CHROMIUM to its path)';
   }
-  if (need === 'lts-node') return lackOfLts();
   if (!mayInstall) return 'root on Debian (run the same command there; it installs what it needs)';
   if (need === 'windows') return lackOfWindows();
   if (need === 'packagers') return undefined;
@@ -54,7 +52,7 @@ async function lackOf(need: Need): Promise<string | undefined> {
 }
 
 /** Whether even root on Debian may be unable to meet it. */
-export const isBeyondDebian = (need: Need): boolean => ['lts', 'lts-node', 'windows'].includes(need);
+export const isBeyondDebian = (need: Need): boolean => ['lts', 'windows'].includes(need);
 
 /** What this machine lacks for these needs, in words that follow "needs". Undefined if nothing. */
 export async function lacking(needs: readonly Need[]): Promise<string | undefined> {

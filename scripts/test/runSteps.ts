@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { provide } from './needs.ts';
 import { runSuite } from './runSuite.ts';
-import { busySteps, groups, labImage, lts, quickSteps, stepsNamedBy, timedSteps } from './steps.ts';
+import { busySteps, groups, labImage, quickSteps, stepsNamedBy, timedSteps } from './steps.ts';
 import { build } from './suites.ts';
 import { afterOption, type Earlier, finish, named, whatCanRun } from './summary.ts';
 import type { Counts } from './vitestReport.ts';
@@ -11,7 +11,7 @@ import type { Counts } from './vitestReport.ts';
  * real time begins.
  */
 
-const steps = [...quickSteps, lts, ...busySteps, ...timedSteps];
+const steps = [...quickSteps, ...busySteps, ...timedSteps];
 const command = new Command('npm test --')
   .argument('[steps...]', `only these: ${[...steps.map(({ name }) => name), ...groups.keys()].join(', ')}`)
   .option('--only <steps...>', 'the same')

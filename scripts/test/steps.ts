@@ -16,7 +16,16 @@ export const quickSteps: readonly Suite[] = [
 
 /** The further steps of `npm run test:all` that keep the processor busy. */
 export const busySteps: readonly Suite[] = [
-  { name: 'lint', needs: [], runs: [npx('oxlint', '--type-aware', '--deny-warnings'), npx('knip'), build] },
+  {
+    name: 'lint',
+    needs: [],
+    runs: [
+      npx('tsc', '-p', 'tsconfig.host.json'),
+      npx('oxlint', '--type-aware', '--deny-warnings'),
+      npx('knip'),
+      build,
+    ],
+  },
   {
     name: 'lengthy',
     needs: [],
@@ -43,9 +52,6 @@ export const timedSteps: readonly Suite[] = [
   { name: 'hosts', needs: ['lab'], runs: [lab('journey')] },
 ];
 
-/** This step repeats `npm test` on the Node that a newcomer installs. It runs only if it is named, as in CI. */
-export const lts: Suite = { name: 'lts', needs: ['lts-node'], runs: [npx('tsx', 'scripts/test/onLts.ts')] };
-
 /** The image is built while the busy steps run. */
 export const labImage: Run = npx('tsx', 'test/lab/cli.ts', 'image');
 
@@ -62,6 +68,7 @@ export const groups = new Map(
     sshd: ['system'],
     e2e: ['browser'],
     lab: ['hosts'],
+    lts: namesOf(quickSteps),
   }),
 );
 

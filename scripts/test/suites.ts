@@ -8,7 +8,6 @@ export type Need =
   | 'machines'
   | 'packagers'
   | 'lts'
-  | 'lts-node'
   | 'pyvmomi'
   | 's3'
   | 'vcsim'

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { brokenRules, placementOf, survivors, vmsToStart } from '../../test/bench/planner/bruteForce.ts';
 import { largerCluster } from '../../test/bench/planner/largerClusters.ts';
@@ -8,8 +8,8 @@ import { plan } from './plan.ts';
 /** Clusters with barely enough room are hard to plan, so they often reach a limit this low. */
 const lowBound = 300;
 
-describe('the search limit', { timeout: 60_000 }, () => {
-  const inputs = fc.sample(largerCluster, { numRuns: 60, seed: 5 });
+describe('the search limit', { timeout: 60_000 }, async () => {
+  const inputs = await fc.sample(largerCluster, { numRuns: 60, seed: 5 });
   const plans = inputs.map((input) => ({ input, result: plan({ ...input, searchLimit: lowBound }) }));
 
   it('is respected and reported', () => {

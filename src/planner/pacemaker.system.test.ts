@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareWithPacemaker } from '../../test/bench/planner/compareWithPacemaker.ts';
 import { crmSimulate } from '../../test/bench/planner/crmSimulate.ts';
@@ -16,7 +16,7 @@ describe('compared with crm_simulate', { timeout: 60_000 }, () => {
   });
 
   it('is never worse by priority on 100 random larger clusters', async () => {
-    const inputs = fc.sample(largerCluster, { numRuns: 100, seed: 20_262 });
+    const inputs = await fc.sample(largerCluster, { numRuns: 100, seed: 20_262 });
     const cases = inputs.map((input, index) => ({
       input,
       strategy: index % 2 === 0 ? ('balanced' as const) : ('utilization' as const),

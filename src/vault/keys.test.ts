@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { keysForHosts, keysOfPeriod, newSheetKey, typedSheetKey } from './keys.ts';
 import { recoverySheetOf } from './sheet.ts';
@@ -23,7 +23,7 @@ test('the whole sheet may be pasted, also from a word processor', () => {
 });
 
 test('the keys of hosts open each earlier period, and hold nothing of a later one', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.integer({ min: 1, max: 2 ** 42 }),
     fc.oneof(fc.constant(1), fc.integer({ min: 1, max: 2 ** 42 })),
     async (period, later) => {

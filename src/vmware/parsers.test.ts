@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { MinimeError } from '../contract/errors.ts';
 import { parseXml } from '../util/xml.ts';
@@ -109,7 +109,7 @@ it.each([
   ['descriptor', descriptor, parseDescriptor],
   ['manifest', manifest, parseManifest],
   ['.vmsd', snapshotList, parseSnapshotList],
-])('gives a result or a clear error for any damaged %s', (_name, text, parse) => {
+])('gives a result or a clear error for any damaged %s', async (_name, text, parse) => {
   const words = text.split(/\b/);
   const edits = fc
     .array(fc.tuple(fc.nat(words.length - 1), noise), { maxLength: 4 })
@@ -122,7 +122,7 @@ it.each([
       return error instanceof MinimeError ? error.message : `crash: ${String(error)}`;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(edits, (changed) => {
       expect(outcomeOf(changed)).toMatch(/^read$|^The .* cannot be read\.$/);
     }),

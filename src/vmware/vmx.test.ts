@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { biosUuid, guestUuid } from './uuid.ts';
 import { editVmx, parseVmx } from './vmx.ts';
@@ -33,8 +33,8 @@ it('changes only the lines that it must, in the encoding of the file', () => {
   expect(() => editVmx(latin(before), { 'a\nb': '' })).toThrow('not a key');
 });
 
-it('keeps any value as text', () => {
-  fc.assert(
+it('keeps any value as text', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...Array.from('"|#=\n\r\0 22$(ü😀\\')) }), (value) => {
       const vmx = parseVmx(editVmx(latin('a = "1"'), { b: value }));
       expect([vmx.keys, vmx.get('b')]).toEqual([['a', 'b'], value]);

@@ -103,7 +103,7 @@ describe('the Debian package', () => {
   });
 
   test('depends on a Node that can run it', async () => {
-    expect(await run(folder, 'dpkg-deb', '--field', deb, 'Depends')).toContain('nodejs (>= 20.19)');
+    expect(await run(folder, 'dpkg-deb', '--field', deb, 'Depends')).toContain('nodejs (>= 26)');
   });
 
   test('belongs to root, and everyone can read it', async () => {

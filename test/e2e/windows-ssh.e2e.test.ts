@@ -21,6 +21,7 @@ import { openBrowser, openPage } from '../support/browser.ts';
 import { addressOf } from './console/webConsole.ts';
 import { headlessPath } from './prerequisites.ts';
 import { windowsWithMinime } from './windows/windowsConsole.ts';
+import { consoleProgram } from './windows/windowsNode.ts';
 import type { Wine } from './windows/wine.ts';
 
 /** The SSH habits of Windows, with the packed console and a real sshd. Each test has its own host name and key. */
@@ -104,7 +105,7 @@ beforeAll(async () => {
     mkdirSync(onC(folder), { recursive: true });
   symlinkSync(onC('My Keys'), onC('../dosdevices/unc/files/it$'));
   copyFileSync(join(import.meta.dirname, 'windows/pipes.cjs'), onC('pipes.cjs'));
-  const child = wine.node(['package\\bin\\minime.cjs', '--no-open', '--url-file', 'C:\\url'], onC('log'), {
+  const child = wine.node([consoleProgram, '--no-open', '--url-file', 'C:\\url'], onC('log'), {
     NODE_OPTIONS: '--require C:/strict.cjs --require C:/pipes.cjs',
     SSH_AUTH_SOCK: String.raw`"\\.\pipe\from-variable"`,
   });

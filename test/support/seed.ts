@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /**
  * Property tests try the same cases in every run, so a change that passed once does not fail later by chance.

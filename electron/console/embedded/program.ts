@@ -36,7 +36,7 @@ export function launchWorker(path: string): EmbeddedProgram {
     if (!ended) listener(reason);
     ended = true;
   };
-  worker.on('error', (error) => over(error.stack ?? error.message));
+  worker.on('error', (error: Error) => over(error.stack ?? error.message));
   worker.on('exit', (code) => over(`It ended with exit code ${code}.`));
   return {
     connection: createMessageConnection(new PortMessageReader(worker), new PortMessageWriter(worker)),

@@ -38,7 +38,6 @@ export class EmbeddedSshFiles {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     }
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });
-    // Not ed25519: ssh2 cannot read one in 200 of the ed25519 keys it creates (mscdex/ssh2#1513).
     const made = ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256, comment: 'minime-embedded' });
     await writePrivateFile(file, made.private);
     await writePrivateFile(`${file}.pub`, `${made.public}\n`);

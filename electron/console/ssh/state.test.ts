@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { backoff, isTransient } from './state.ts';
 
-it('waits longer each time, up to 15 s, with a random part', () => {
+it('waits longer each time, up to 15 s, with a random part', async () => {
   expect([1, 2, 3, 4, 5, 6, 100].map((attempt) => backoff(attempt, () => 1))).toEqual([
     1000, 2000, 4000, 8000, 15000, 15000, 15000,
   ]);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 2000 }),
       fc.double({ min: 0, max: 1, noNaN: true }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { folderSchema } from '../../../src/contract/folder.ts';
 import { parentFolders } from './workstation.ts';
@@ -12,7 +12,7 @@ test('both lists give the parents of the folders of their VMs', () => {
   expect(parentFolders(lines)).toEqual(['/srv/my vms', '/mnt/"nas" ä']);
 });
 
-test('whatever a machine lists, each result is a folder that fits on one line', () => {
+test('whatever a machine lists, each result is a folder that fits on one line', async () => {
   const piece = fc.oneof(
     fc.constantFrom('/', '/a', '..', '|0A', '|FF', '|', '\r', '\0', ' ', 'ä'),
     fc.string(),
@@ -23,7 +23,7 @@ test('whatever a machine lists, each result is a folder that fits on one line', 
     path.map((vmx) => `vmlist1.config = "${vmx}"`),
     fc.string(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), (lines) => {
       for (const folder of parentFolders(lines)) {
         expect(folderSchema.safeParse(folder).success).toBe(true);

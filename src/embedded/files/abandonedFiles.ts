@@ -1,6 +1,6 @@
 /**
  * The code of a killed host never continues, so it never closes its files. The garbage collector does, as a kernel would.
- * Node 20 then warns; Node 26 throws this error, outside of any call.
+ * Node then throws this error, outside of any call.
  */
 export const isAboutAbandonedFile = (error: { message?: unknown } | undefined): boolean =>
   String(error?.message).startsWith('A FileHandle object was closed during garbage collection');

@@ -12,7 +12,7 @@ export const directFiles: Files = {
     openFile(fs.openSync(path, flags, mode), path),
   ),
   readFile: forThisSystem(async (path: string, encoding?: 'utf8') =>
-    fs.readFileSync(path, encoding),
+    fs.readFileSync(path, { encoding }),
   ) as Files['readFile'],
   readdir: forThisSystem<Files['readdir']>(async (path) => fs.readdirSync(path)),
   stat: forThisSystem<Files['stat']>(async (path) => fs.statSync(path)),
@@ -31,7 +31,7 @@ function openFile(descriptor: number, path: string): OpenFile {
   };
   return {
     stat: async () => fs.fstatSync(fd()),
-    readFile: (async (encoding?: 'utf8') => fs.readFileSync(fd(), encoding)) as OpenFile['readFile'],
+    readFile: (async (encoding?: 'utf8') => fs.readFileSync(fd(), { encoding })) as OpenFile['readFile'],
     writeFile: async (data) => fs.writeFileSync(fd(), data),
     appendFile: async (data) => fs.appendFileSync(fd(), data),
     write: async (bytes, offset, length, position) => fs.writeSync(fd(), bytes, offset, length, position),

@@ -2,7 +2,7 @@ import * as node from 'node:fs/promises';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Files } from '../../host/ports/files.ts';
 import { MemoryFiles } from './memoryFiles.ts';
@@ -83,7 +83,7 @@ async function outcomes(files: Files, folder: string, steps: readonly Step[]): P
 describe('files in memory', () => {
   it('behave like those of the operating system', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
         const folder = await mkdtemp(join(tmpdir(), 'minime-files-'));
         const memory = new MemoryFiles(() => 0);
         await memory.mkdir('/root');

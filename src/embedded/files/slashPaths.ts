@@ -5,7 +5,7 @@ import path from 'node:path';
 type Joining = (...parts: string[]) => string;
 
 /** `path.posix` would take `C:/` for a relative path, and make `//server/share` a folder. */
-export function withSlashes(system: path.PlatformPath): Record<'join' | 'resolve' | 'relative', Joining> {
+export function withSlashes(system: typeof path.posix): Record<'join' | 'resolve' | 'relative', Joining> {
   if (system.sep === '/') return system;
   const slashed = (text: string): string => text.replaceAll('\\', '/');
   /** A path of a host must not get the current drive. */

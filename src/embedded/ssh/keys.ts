@@ -18,7 +18,6 @@ export async function hostKeyOf(folder: string, host: string): Promise<{ private
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
   }
-  // ssh2 cannot read one in 200 of the ed25519 keys that it creates itself (mscdex/ssh2#1513).
   const made = ssh2.utils.generateKeyPairSync('ecdsa', { bits: 256, comment: host });
   await writeAtomically(`${file}.pub`, `${made.public}\n`);
   // Written last: if it is missing, the pair is created again.

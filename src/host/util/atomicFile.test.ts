@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { AtomicSteps } from '../../files/replaceFile.ts';
 import { removeUnfinished, writeAtomically, writeUntilReboot } from './atomicFile.ts';
@@ -64,7 +64,7 @@ const newBytes = Buffer.from('the new definition, somewhat longer');
 describe('writeAtomically', () => {
   it('leaves either the old or the new bytes complete, whenever the power fails', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(3), fc.nat(newBytes.length), fc.boolean(), async (steps, kept, renames) => {
+      fc.property(fc.nat(3), fc.nat(newBytes.length), fc.boolean(), async (steps, kept, renames) => {
         const disk = new FakeDisk(steps, kept, renames);
         disk.files.set('/d/a', oldBytes);
         const finished = await writeAtomically('/d/a', newBytes, { temporary: '/t/a', steps: disk }).then(

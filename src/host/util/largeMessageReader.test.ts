@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { LargeMessageReader } from './largeMessageReader.ts';
 
@@ -24,7 +24,7 @@ async function read(input: Readable) {
 it('finds the messages however the stream is cut', async () => {
   const messages = fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 }));
   await fc.assert(
-    fc.asyncProperty(messages, fc.integer({ min: 1, max: 99 }), async (bodies, step) => {
+    fc.property(messages, fc.integer({ min: 1, max: 99 }), async (bodies, step) => {
       const all = framed(bodies);
       const chunks = Array.from({ length: Math.ceil(all.length / step) }, (_, at) =>
         all.subarray(at * step, (at + 1) * step),

@@ -79,7 +79,7 @@ const runFile = /^\/run\/minime\/(starting\/)?[^/]+$/;
 function readAtOnce(path: string, flag: number, encoding: 'utf8' | undefined): Buffer | string {
   const file = openSync(path, flag);
   try {
-    return readFileSync(file, encoding);
+    return readFileSync(file, { encoding });
   } finally {
     closeSync(file);
   }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bestMerit, compareMerit, meritOf, vmsToStart } from '../../../test/bench/planner/bruteForce.ts';
 import { readCandidates } from '../candidates.ts';
@@ -56,8 +56,8 @@ const similarHosts = fc.record({
 });
 
 describe('balanceSearch', { timeout: 60_000 }, () => {
-  it('finds the most even placement, wherever it starts', () => {
-    fc.assert(
+  it('finds the most even placement, wherever it starts', async () => {
+    await fc.assert(
       fc.property(similarHosts, ({ large, sizes, apart }) => {
         const hosts = large.map((is, index) =>
           host(`n${index + 2}`, 14, { memoryTotal: (is ? 32 : 16) * GB, cpuPercent: 0 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Arrangement } from './arrangement.ts';
 import { provablyTooMuch } from './bounds.ts';
@@ -28,7 +28,7 @@ const shape = fc.record({
   free: fc.array(fc.constantFrom(0, 1, 1, 2, Number.POSITIVE_INFINITY), { minLength: 4, maxLength: 4 }),
 });
 
-const samples = fc.sample(shape, { numRuns: 600, seed: 3 });
+const samples = await fc.sample(shape, { numRuns: 600, seed: 3 });
 const questions: Items[] = samples.map(({ rooms, items, apart, needed, free }) => ({
   count: items.length,
   hostCount: rooms.length,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { plan } from '../../../src/planner/plan.ts';
 import { eachReadiness } from '../../../src/planner/readiness.ts';
@@ -59,7 +59,7 @@ async function compareAllWithPacemaker(seed: number) {
       remedy: 'sudo apt-get install pacemaker-cli-utils',
     });
   }
-  const inputs = fc.sample(largerCluster, { numRuns: PACEMAKER_CASES, seed });
+  const inputs = await fc.sample(largerCluster, { numRuns: PACEMAKER_CASES, seed });
   const cases = inputs.map(
     (input, index): CrmCase => ({ input, strategy: index % 2 === 0 ? 'balanced' : 'utilization' }),
   );
@@ -78,9 +78,9 @@ async function compareAllWithPacemaker(seed: number) {
   return total;
 }
 
-function compareAllWithBruteForce(seed: number): number {
+async function compareAllWithBruteForce(seed: number): Promise<number> {
   let mismatches = 0;
-  for (const input of fc.sample(smallCluster, { numRuns: BRUTE_FORCE_CASES, seed })) {
+  for (const input of await fc.sample(smallCluster, { numRuns: BRUTE_FORCE_CASES, seed })) {
     const wrong = compareWithBruteForce(input);
     if (wrong.length === 0) continue;
     mismatches += 1;
@@ -100,6 +100,6 @@ export async function runPlannerBench(): Promise<object> {
     better_than_crm_simulate: pacemaker.better,
     inexact: pacemaker.inexact,
     brute_force_cases: BRUTE_FORCE_CASES,
-    brute_force_mismatches: compareAllWithBruteForce(1),
+    brute_force_mismatches: await compareAllWithBruteForce(1),
   };
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { GroupRule, Policy, VmRule } from '../../../src/contract/cluster/policy.ts';
 import { initialPolicy } from '../../../src/contract/cluster/policy.ts';
 import type { PlanHost, PlanInput, PlanVm } from '../../../src/planner/input.ts';

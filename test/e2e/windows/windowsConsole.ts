@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import manifest from '../../../package.json' with { type: 'json' };
 import { root } from '../../../scripts/build/targets.ts';
 import { addressOf, type WebConsole } from '../console/webConsole.ts';
+import { consoleProgram } from './windowsNode.ts';
 import { Wine } from './wine.ts';
 
 /** A new Windows with what `npm pack` makes. */
@@ -20,7 +21,7 @@ export async function startWindowsConsole(wine = windowsWithMinime()): Promise<W
   const urlFile = join(wine.folder, randomUUID());
   const dataFolder = join(wine.folder, 'data');
   const child = wine.node(
-    ['package\\bin\\minime.cjs', '--no-open', '--url-file', wine.pathOf(urlFile)],
+    [consoleProgram, '--no-open', '--url-file', wine.pathOf(urlFile)],
     `${urlFile}.log`,
     {
       MINIME_DATA: wine.pathOf(dataFolder),

@@ -7,6 +7,9 @@ const fetched = join(homedir(), '.cache/minime/windows-node');
 const given = process.env.MINIME_WINDOWS_NODE;
 const path = given ?? join(fetched, 'node.exe');
 
+/** The command would refuse the Node that is fetched here, so tests start the program behind it. */
+export const consoleProgram = 'package\\out\\cli\\minime.js';
+
 /** What is missing to run a Windows Node, in words that follow "needs". */
 export function lackOfWindows(): string | undefined {
   if (process.arch !== 'x64') return 'an x86-64 machine';

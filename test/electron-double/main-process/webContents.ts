@@ -36,7 +36,7 @@ let lastId = 0;
 class WebContentsDouble extends EventEmitter {
   readonly id = ++lastId;
   readonly session = defaultSession;
-  private targetId = '';
+  #targetId = '';
   private url = '';
   private destroyed = false;
   private openHandler: OpenHandler = () => ({ action: 'allow' });
@@ -58,7 +58,7 @@ class WebContentsDouble extends EventEmitter {
       events,
     });
     this.page.then(
-      ({ targetId }) => (this.targetId = targetId),
+      ({ targetId }) => (this.#targetId = targetId),
       (error: unknown) => this.emit('error', error),
     );
     nativeTheme.on('updated', this.followTheme);
@@ -66,7 +66,7 @@ class WebContentsDouble extends EventEmitter {
   }
 
   static fromDevToolsTargetId = (targetId: string) =>
-    [...all].find((contents) => contents.targetId === targetId);
+    [...all].find((contents) => contents.#targetId === targetId);
 
   get mainFrame(): Frame {
     return { url: this.url, parent: null };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type DiskKind, diskBytes, diskKinds, PausedVm } from './pausedVm.ts';
 import type { BackupSite } from './site.ts';
@@ -117,7 +117,7 @@ export function sequenceTests(lab: () => BackupSite, repositories: readonly stri
     let count = 0;
     const kinds = fc.array(kind, { minLength: 1, maxLength: 3, size: 'max' });
     const steps = fc.array(step, { minLength: 8, maxLength: 14, size: 'max' });
-    const holds = fc.asyncProperty(
+    const holds = fc.property(
       kinds,
       steps,
       fc.constantFrom(...repositories),

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Disaster, disasters, survive } from './random.ts';
 
@@ -37,18 +37,28 @@ function keep({ cluster, commands }: Disaster, name: string): void {
 /** One disaster in four gets its whole time, to see that a cluster that is well stays well. */
 const isWatched = ({ cluster }: Disaster): boolean => (cluster as { seed: number }).seed % 4 === 0;
 
-const property = fc.asyncProperty(disasters, async (disaster) => {
+const property = fc.property(disasters, async (disaster) => {
   const { wrong } = await survive(disaster, { untilWell: !isWatched(disaster) });
   if (wrong.length > 0) throw new Error(wrong.join('\n'));
 });
 
+/** Resolves with the details of the run, also if it has failed. */
+async function check(given: fc.Parameters<[Disaster]>): Promise<fc.RunDetails<[Disaster]>> {
+  const { promise, resolve } = Promise.withResolvers<fc.RunDetails<[Disaster]>>();
+  const plugins = [...(given.plugins ?? []), () => ({ onAllRunsComplete: resolve })];
+  await fc.assert(property, { ...given, seed, plugins, noDefaultPlugins: true });
+  return await promise;
+}
+
 /** Describes the first of these disasters that breaks a rule, and keeps it. Undefined if none does. */
 async function firstFailure(from: number, to: number): Promise<string | undefined> {
-  const found = await fc.check(property, { seed, path: `${from}`, numRuns: to - from, endOnFailure: true });
-  if (!found.failed) return undefined;
+  const found = await check({ path: `${from}`, numRuns: to - from, endOnFailure: true });
+  if (!found.failed)
+    return found.numRuns === to - from ? undefined : `${found.numRuns} disasters were tried.`;
   const { counterexample, counterexamplePath: path } = found;
-  if (counterexample === null || path === null) return fc.defaultReportMessage(found);
-  const shrunk = await fc.check(property, { seed, path, numRuns: 1, interruptAfterTimeLimit: shrinkMs });
+  if (counterexample === null || path === null)
+    return `No disaster could be drawn: ${String(found.errorInstance)}`;
+  const shrunk = await check({ path, numRuns: 1, plugins: [fc.interruptAfterTimeLimit(shrinkMs)] });
   const [smallest] = shrunk.counterexample ?? counterexample;
   keep(smallest, `${seed}-${path}.json`);
   return [

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Script } from './commands.ts';
 import { parseCommands } from './commands.ts';
 import { fault } from './faults.ts';

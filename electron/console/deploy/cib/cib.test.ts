@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { documentIdPrefix } from '../../../../src/contract/cluster/documents.ts';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
@@ -99,8 +99,8 @@ describe('the CIB', () => {
     }
   });
 
-  it('preserves any parameter value in XML', () => {
-    fc.assert(
+  it('preserves any parameter value in XML', async () => {
+    await fc.assert(
       fc.property(
         fc.string().filter((value) => /^[\x20-\uD7FF]*$/.test(value)),
         (value) => {

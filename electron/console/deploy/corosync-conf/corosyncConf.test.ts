@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DeploymentSpec } from '../../../../src/contract/deployment/deployment.ts';
 import { MinimeError } from '../../../../src/contract/errors.ts';
@@ -42,8 +42,8 @@ describe('corosync.conf', () => {
     }
   });
 
-  it('reads back as it was written', () => {
-    fc.assert(
+  it('reads back as it was written', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 32 }), fc.integer({ min: 1, max: 8 }), (hosts, links) => {
         const spec = specOf(hosts);
         spec.hosts.forEach((host, number) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { StartFilter } from './startFilter.ts';
 
@@ -15,9 +15,9 @@ function through(filter: StartFilter, bytes: Buffer, cuts: number[]): string {
     .join('');
 }
 
-it('drops exactly the noise, however it is split', () => {
+it('drops exactly the noise, however it is split', async () => {
   const noise = fc.stringMatching(/^[ab\n-]*$/).filter((text) => !`\n${text}`.includes(`\n${marker}`));
-  fc.assert(
+  await fc.assert(
     fc.property(noise, fc.string(), fc.array(fc.nat(), { maxLength: 6 }), (before, after, cuts) => {
       const filter = new StartFilter(marker, { tail: PID });
       const output = Buffer.from(after).toString('latin1');
@@ -44,9 +44,9 @@ it('is not fooled by a line that only begins like the marker', () => {
   expect(other.push(Buffer.from('\nserve-12\nserve-1x\n'))).toBeNull();
 });
 
-it('keeps only the output of sudo once the login shell has finished', () => {
+it('keeps only the output of sudo once the login shell has finished', async () => {
   const refusal = 'We trust you …\nsudo: no';
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(), { maxLength: 6 }), (cuts) => {
       const filter = new StartFilter(marker, { sudoMarker: 'bbbb-aaaa' });
       through(filter, Buffer.from(`password has expired\n\nbbbb-aaaa\n${refusal}`), cuts);

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commandLine } from '../command/commandLine.ts';
 
 // biome-ignore format: a table
@@ -15,13 +15,13 @@ const text = fc
   .filter((value) => !value.includes('\0') && !/\p{Surrogate}/u.test(value));
 
 /**
- * Returns true if all arguments arrive unchanged, otherwise throws with those that do not. `login` parses the
+ * Resolves with true if all arguments arrive unchanged, otherwise rejects with those that do not. `login` parses the
  * command line like a login shell. `inner` replaces /bin/sh.
  */
-export function argumentsArrive(login: string[], inner = '/bin/sh'): boolean {
+export async function argumentsArrive(login: string[], inner = '/bin/sh'): Promise<boolean> {
   const arrive = (argv: string[]) => isDeepStrictEqual(argumentsThrough(login, inner, argv), argv);
   if (!arrive(NASTY)) throw new Error(`arrived as ${JSON.stringify(argumentsThrough(login, inner, NASTY))}`);
-  fc.assert(fc.property(fc.array(text, { maxLength: 8 }), arrive), { numRuns: 40 });
+  await fc.assert(fc.property(fc.array(text, { maxLength: 8 }), arrive), { numRuns: 40 });
   return true;
 }
 

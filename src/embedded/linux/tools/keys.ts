@@ -19,20 +19,9 @@ export const keyScript: { says: string; run: Tool } = {
   run: ({ args, system }) => {
     const [path = '', comment = ''] = operands(args);
     if (!system.treeOf(path).hasFolderOf(path)) return fails(`Saving key "${path}" failed.`);
-    const pair = readableKeyPair(comment);
+    const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment });
     system.treeOf(path).put(`${path}.pub`, { mode: 0o600, bytes: Buffer.from(`${pair.public}\n`) });
     system.treeOf(path).put(path, { mode: 0o600, bytes: Buffer.from(pair.private) });
     return succeeds;
   },
 };
-
-/**
- * ssh2 cannot read about one in several hundred of the ed25519 keys that it creates itself
- * (mscdex/ssh2#1513).
- */
-function readableKeyPair(comment: string): { private: string; public: string } {
-  for (;;) {
-    const pair = ssh2.utils.generateKeyPairSync('ed25519', { comment });
-    if (!(ssh2.utils.parseKey(pair.private) instanceof Error)) return pair;
-  }
-}

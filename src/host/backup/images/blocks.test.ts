@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { blockBytes, differentBytes, hashesOf, pieceBytes } from './blocks.ts';
 
@@ -14,8 +14,8 @@ describe('blocks', () => {
     expect(hashes.subarray(64).equals(Buffer.alloc(32))).toBe(true);
   });
 
-  it('are compared in pieces of 4 KiB; copying those that differ makes them equal', () => {
-    fc.assert(
+  it('are compared in pieces of 4 KiB; copying those that differ makes them equal', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(blockBytes + 99), { maxLength: 8 }), (changes) => {
         const before = randomBytes(blockBytes + 100);
         const now = Buffer.from(before);

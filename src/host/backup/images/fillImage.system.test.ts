@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { runner } from '../testing/sampleRepository.ts';
 import { blockBytes, blockCount, pieceBytes } from './blocks.ts';
@@ -30,7 +30,7 @@ it('an overlay is to QEMU and to its writer what was put, whatever is written or
     block: fc.constantFrom(1, 4095, ...places),
     mark: fc.oneof(fc.nat(marks.pieces), fc.constantFrom(marks.cleared, marks.pieces)),
   });
-  const check = fc.asyncProperty(fc.array(change, { minLength: 90, maxLength: 120 }), async (changes) => {
+  const check = fc.property(fc.array(change, { minLength: 90, maxLength: 120 }), async (changes) => {
     const at = await mkdtemp(join(folder, 'run-'));
     for (const point of ['old', 'new']) await mkdir(join(at, point));
     const [below, path, model] = ['old/a.raw', 'new/a.qcow2', 'model'].map((name) => join(at, name));

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
 import { memoryIn, type VmImport } from '../../../contract/vmware/vmImport.ts';
@@ -129,7 +129,7 @@ it.each([
   const file = fs.openSync(join(from, name), 'r+');
   const edit = fc.tuple(fc.constantFrom(...places), fc.nat(200), fc.nat(255));
   await fc.assert(
-    fc.asyncProperty(fc.array(edit, { minLength: 1, maxLength: 8 }), async (edits) => {
+    fc.property(fc.array(edit, { minLength: 1, maxLength: 8 }), async (edits) => {
       for (const [place, at, byte] of edits) fs.writeSync(file, Buffer.of(byte), 0, 1, place + at);
       await withSource(from, signal, async ({ disks }) =>
         disks[0]?.content?.overlay(Buffer.alloc(mib), 0),

@@ -4,7 +4,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { MinimeError } from '../../../contract/errors.ts';
 import type { VmImport } from '../../../contract/vmware/vmImport.ts';
@@ -80,20 +80,17 @@ async function fuzz(name: string, within: number): Promise<void> {
   const whole = get(name);
   const place = fc.oneof(fc.nat(160), fc.nat(within));
   await fc.assert(
-    fc.asyncProperty(
-      fc.array(fc.tuple(place, fc.nat(255)), { minLength: 1, maxLength: 5 }),
-      async (edits) => {
-        const damaged = Buffer.from(whole);
-        for (const [at, byte] of edits) damaged[at] = byte;
-        put(name, damaged);
-        const reading = withSource(from, signal, async ({ disks }) =>
-          disks[0]?.content?.overlay(Buffer.alloc(mib), 0),
-        );
-        await reading.catch((error: unknown) =>
-          error instanceof MinimeError ? undefined : Promise.reject(error),
-        );
-      },
-    ),
+    fc.property(fc.array(fc.tuple(place, fc.nat(255)), { minLength: 1, maxLength: 5 }), async (edits) => {
+      const damaged = Buffer.from(whole);
+      for (const [at, byte] of edits) damaged[at] = byte;
+      put(name, damaged);
+      const reading = withSource(from, signal, async ({ disks }) =>
+        disks[0]?.content?.overlay(Buffer.alloc(mib), 0),
+      );
+      await reading.catch((error: unknown) =>
+        error instanceof MinimeError ? undefined : Promise.reject(error),
+      );
+    }),
   );
 }
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as turn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { blockBytes, blockCount, hashesOf, isZero } from '../images/blocks.ts';
 import { plainTarget, writeZeros } from '../images/writers/imageWriter.ts';
@@ -55,7 +55,7 @@ it('a limit gets every byte, in steps of its choice, and progress never goes bac
 
 it('every block that an extent touches is read once; the others stay, or become zeros', async () => {
   const extent = fc.record({ length: fc.integer({ min: 1, max: 5 * blockBytes }), wanted: fc.boolean() });
-  const check = fc.asyncProperty(
+  const check = fc.property(
     fc.array(extent, { minLength: 1 }),
     fc.constantFrom('all', 'changes'),
     async (extents, what) => {
@@ -116,7 +116,7 @@ it.each([
 
 it('changed holes become zeros, wherever they lie among changed and unchanged data', async () => {
   const blocks = fc.array(fc.record({ changed: fc.boolean(), allocated: fc.boolean() }), { minLength: 20 });
-  const check = fc.asyncProperty(blocks, async (all) => {
+  const check = fc.property(blocks, async (all) => {
     expect(await copyChanges(all)).toBeLessThanOrEqual(all.filter(({ changed }) => changed).length);
   });
   await fc.assert(check, { numRuns: 30 });

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonical, type Definition, decodeDefinition, encodeDefinition } from './format.ts';
 
@@ -67,8 +67,8 @@ describe('a definition', () => {
     }
   });
 
-  it('never accepts changed bytes as another definition, and never throws', () => {
-    fc.assert(
+  it('never accepts changed bytes as another definition, and never throws', async () => {
+    await fc.assert(
       fc.property(fc.nat(encoded.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const changed = Buffer.from(encoded);
         changed[at] = (changed[at] ?? 0) ^ flip;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isUp } from '../../../embedded/testing/consoleCall.ts';
 import { FailoverRig } from '../../../embedded/testing/failoverRig.ts';
@@ -137,7 +137,7 @@ describe('a failover whose owner dies', { timeout: 120_000 }, () => {
     });
     expect.hasAssertions();
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(crash, { maxLength: 4 }),
         fc.array(fc.constantFrom('n1', 'n2', 'n4', 'n7'), { minLength: 1, maxLength: 8 }),
         fc.integer({ min: 100, max: 5000 }),

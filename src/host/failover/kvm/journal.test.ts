@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { JournalEvent, JournalLine } from '../../cluster/quorum-disk/journalEvents.ts';
 import { journalLineText, parseJournal } from '../../cluster/quorum-disk/journalText.ts';
@@ -55,9 +55,9 @@ describe('the text of a journal', () => {
     expect(parseJournal(text, disk)).toEqual({ lines, rejected: [] });
   });
 
-  it('never yields a line that was not written, whichever byte is changed', () => {
+  it('never yields a line that was not written, whichever byte is changed', async () => {
     const text = textOf(lines);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(text.length - 1), fc.integer({ min: 32, max: 126 }), (at, code) => {
         const changed = `${text.slice(0, at)}${String.fromCharCode(code)}${text.slice(at + 1)}`;
         for (const line of parseJournal(changed, disk).lines) expect(lines).toContainEqual(line);
@@ -124,7 +124,7 @@ describe('a replay', () => {
    * A VM counts as possibly running from the moment its start is journaled, which happens before the host is
    * asked, until it is confirmed that it does not run.
    */
-  it('of any prefix never reports a VM as free that an owner may have started', () => {
+  it('of any prefix never reports a VM as free that an owner may have started', async () => {
     const event = fc.oneof(
       fc.constantFrom('n2', 'n3', 'n4').map(starting),
       fc.constantFrom<JournalEvent>(
@@ -143,7 +143,7 @@ describe('a replay', () => {
         { what: 'lost', uuid: 'a', host: 'n2', reason: '' },
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 12 }), fc.nat(12), (events, length) => {
         const prefix = [begun, ...events].slice(0, length + 1);
         const mayRun = prefix.reduce((may, one) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decideSync, massRemovalAfterMs, type SyncView } from './decide.ts';
 
@@ -96,9 +96,9 @@ describe('decideSync', () => {
     expect(decision).toMatchObject({ write: [], remove: [], keepMany: [] });
   });
 
-  it('never removes a present or hidden VM, and makes one decision for each', () => {
+  it('never removes a present or hidden VM, and makes one decision for each', async () => {
     const name = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f');
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.uniqueArray(name),
         fc.uniqueArray(name),

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Runner, RunResult } from '../../../ports/runner.ts';
 import { hasDefinitionFile } from './definitions/definitions.ts';
@@ -93,7 +93,7 @@ describe('the list of VMs', () => {
       .tuple(hex(8), hex(4), hex(4), hex(4), hex(12))
       .map((parts) => parts.map((part) => part.join('')).join('-'));
     await fc.assert(
-      fc.asyncProperty(uuids, async (uuid) => {
+      fc.property(uuids, async (uuid) => {
         const [vm] = await vmsOf({ [uuid]: { name: 'vm', xml: domain(uuid, 'vm'), stats: running } });
         expect(vm).toMatchObject({ uuid, state: 'running' });
         expect(vm?.unreadable).toBeUndefined();

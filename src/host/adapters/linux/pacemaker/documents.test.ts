@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseConfiguration } from './configuration.ts';
 import { documentPath, documentsPath, documentXml, encode } from './documents.ts';
@@ -7,8 +7,8 @@ const documentsIn = (...sets: string[]): ReadonlyMap<string, string> =>
   parseConfiguration(`<configuration><crm_config>${sets.join('')}</crm_config></configuration>`).documents;
 
 describe('documents in the CIB', () => {
-  it('survive any content', () => {
-    fc.assert(
+  it('survive any content', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         expect(encode(text)).toMatch(/^[ -~]*$/);
         expect(documentsIn(documentXml('policy-1', text)).get('policy-1')).toBe(text);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
 import { packed } from './archive.ts';
 import { bytesOf, textOf } from './byteNames.ts';
@@ -43,7 +43,7 @@ it('packs exactly the chosen names, whatever they are, also in several passes', 
   const letter = fc.constantFrom(...Array.from('ab. *?[]\\!\näö'), '\udcfc');
   const name = fc.string({ unit: letter, minLength: 1, maxLength: 3 }).filter((one) => !/^\.\.?$/.test(one));
   await fc.assert(
-    fc.asyncProperty(fc.uniqueArray(name, { minLength: 4, maxLength: 40 }), async (all) => {
+    fc.property(fc.uniqueArray(name, { minLength: 4, maxLength: 40 }), async (all) => {
       const from = fs.mkdtempSync(join(folder, 'from-'));
       for (const one of all) fs.mkdirSync(bytesOf(`${from}/${one}/${all[3]}`), { recursive: true });
       const wanted = all.slice(0, 3);

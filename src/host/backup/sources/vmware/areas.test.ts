@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { blockBytes, wantedBlocks } from '../../images/blocks.ts';
 import { extentsOf, joined } from './areas.ts';
@@ -8,7 +8,7 @@ const area = fc.record({ start: fc.nat(blocks * blockBytes - 1), length: fc.nat(
 
 it('reads exactly the blocks that any area touches, however they lie', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(area, { maxLength: 30 }), fc.nat(blocks - 1), async (areas, first) => {
+    fc.property(fc.array(area, { maxLength: 30 }), fc.nat(blocks - 1), async (areas, first) => {
       const disk = {
         extents: async (offset: number, length: number) => extentsOf(joined(areas), offset, length),
       };

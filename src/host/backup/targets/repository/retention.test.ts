@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { nameAt } from './folder/folderDraft.ts';
@@ -54,9 +54,9 @@ describe('retention', () => {
     expect(staying(all, { last: 2 })).toEqual([1, 2, 3, 4].map((day) => nameAt(day * 24 * hour)));
   });
 
-  it('keeps the latest point, those an admin keeps, and all that these build on; deletes the latest first', () => {
+  it('keeps the latest point, those an admin keeps, and all that these build on; deletes the latest first', async () => {
     const times = fc.uniqueArray(fc.nat(400 * 24), { minLength: 1, maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(times, fc.boolean(), fc.array(fc.nat(39)), fc.nat(5), (hours, parent, kept, last) => {
         const made = points(
           hours.map((at) => at * hour),

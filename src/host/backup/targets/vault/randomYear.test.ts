@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MinimeError } from '../../../../contract/errors.ts';
 import { dayMs } from '../../../../util/units.ts';
@@ -58,8 +58,8 @@ async function expectKept(site, name: string, until: number) {
 test.each([true, false])(
   'through a year of changes and power cuts, each point stays until its date (locks: %s)',
   async (hasLocks) => {
-    const year = fc.asyncProperty(
-      fc.infiniteStream(fc.noBias(night)),
+    const year = fc.property(
+      fc.iterator(fc.noBias(night), { minLength: Number.POSITIVE_INFINITY }),
       fc.integer({ min: 1, max: 30 }),
       fc.nat(3),
       async (nights, days, months) => {

@@ -1,5 +1,4 @@
 import type { Connection } from '../../../../contract/console-api/inventory.ts';
-import { count } from '../../../../util/words.ts';
 
 export const problems = { title: 'What is wrong right now' };
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { initialPolicy, type Policy, policySchema } from '../../../../contract/cluster/policy.ts';
 import { applyChange } from './applyChange.ts';
@@ -29,7 +29,7 @@ const policies: fc.Arbitrary<Policy> = fc
   .tuple(
     fc.uniqueArray(tierName, { minLength: 1, maxLength: 4 }),
     fc.shuffledSubarray(Array.from({ length: 12 }, (_, index) => `vm${index}`)),
-    fc.infiniteStream(fc.nat(3)),
+    fc.iterator(fc.nat(3), { minLength: Number.POSITIVE_INFINITY }),
   )
   .map(([names, listed, cuts]) => {
     const tiers = names.map((name) => ({
@@ -118,8 +118,8 @@ function draftOf(base: Policy, list: readonly Change[]): Draft {
 }
 
 describe('changes to a policy', () => {
-  it('neither lose nor duplicate a VM, and always result in a valid policy', () => {
-    fc.assert(
+  it('neither lose nor duplicate a VM, and always result in a valid policy', async () => {
+    await fc.assert(
       fc.property(policies, changes, (policy, change) => {
         const before = structuredClone(policy);
         const applied = applyChange(policy, change);
@@ -134,8 +134,8 @@ describe('changes to a policy', () => {
     );
   });
 
-  it('keep the order of all VMs that do not move', () => {
-    fc.assert(
+  it('keep the order of all VMs that do not move', async () => {
+    await fc.assert(
       fc.property(policies, vms, tierName, maybe(vm), (policy, moved, tier, before) => {
         const applied = applyChange(policy, {
           kind: 'move',
@@ -152,8 +152,8 @@ describe('changes to a policy', () => {
     );
   });
 
-  it('keep the order of all VMs when a tier is removed', () => {
-    fc.assert(
+  it('keep the order of all VMs when a tier is removed', async () => {
+    await fc.assert(
       fc.property(policies, tierName, (policy, tier) => {
         const applied = applyChange(policy, { kind: 'remove-tier', tier });
         const after = 'policy' in applied ? applied.policy : policy;
@@ -162,8 +162,8 @@ describe('changes to a policy', () => {
     );
   });
 
-  it('can all be undone and redone', () => {
-    fc.assert(
+  it('can all be undone and redone', async () => {
+    await fc.assert(
       fc.property(policies, fc.array(changes, { maxLength: 12 }), (base, list) => {
         const draft = draftOf(base, list);
         const back = draft.steps.reduce(undo, draft);
@@ -175,8 +175,8 @@ describe('changes to a policy', () => {
     );
   });
 
-  it('can be reapplied to another policy without losing a VM', () => {
-    fc.assert(
+  it('can be reapplied to another policy without losing a VM', async () => {
+    await fc.assert(
       fc.property(
         policies,
         fc.array(changes, { maxLength: 8 }),
@@ -212,8 +212,8 @@ describe('changes to a policy', () => {
 describe('the list', () => {
   const names = Array.from({ length: 15 }, (_, index) => ({ uuid: `vm${index}`, name: `name ${index}` }));
 
-  it('shows every VM once, in restart order', () => {
-    fc.assert(
+  it('shows every VM once, in restart order', async () => {
+    await fc.assert(
       fc.property(policies, (policy) => {
         const uuids = listRows(policy, names).flatMap((row) => (row.kind === 'vm' ? [row.uuid] : []));
         expect(sorted(uuids)).toEqual(sorted(names.map(({ uuid }) => uuid)));
@@ -222,8 +222,8 @@ describe('the list', () => {
     );
   });
 
-  it('puts dropped VMs exactly into the gap, even while filtered', () => {
-    fc.assert(
+  it('puts dropped VMs exactly into the gap, even while filtered', async () => {
+    await fc.assert(
       fc.property(policies, fc.uniqueArray(vm), vms, fc.nat(), (policy, hidden, chosen, at) => {
         const rows = listRows(policy, names, (uuid) => !hidden.includes(uuid));
         const moved = inOrder(rows, new Set(chosen));
@@ -244,8 +244,8 @@ describe('the list', () => {
     );
   });
 
-  it('returns a VM to its place after one step down and one step up', () => {
-    fc.assert(
+  it('returns a VM to its place after one step down and one step up', async () => {
+    await fc.assert(
       fc.property(policies, vm, (policy, uuid) => {
         const rows = listRows(policy, names);
         const down = stepChange(policy, rows, new Set([uuid]), 1);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { initialPolicy, type Policy } from '../../../../contract/cluster/policy.ts';
 import { GiB } from '../../../testing/fixtures/hosts.ts';
@@ -116,8 +116,8 @@ describe('the difference of two policies in words', () => {
     expect(policyDiff(initialPolicy, { ...initialPolicy, revision: 9 }, nameOf)).toEqual([]);
   });
 
-  it('finds a longest increasing subsequence', () => {
-    fc.assert(
+  it('finds a longest increasing subsequence', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.nat(50), { maxLength: 9 }), (values) => {
         const chosen = [...longestIncreasing(values)]
           .sort((a, b) => a - b)

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { assignSlots } from './rowSlots.ts';
 
@@ -18,9 +18,9 @@ it('does not touch rows that stay in view', () => {
   ]);
 });
 
-it('never assigns two VMs to one row', () => {
+it('never assigns two VMs to one row', async () => {
   const pages = fc.array(fc.uniqueArray(fc.nat(20).map(String), { maxLength: 10 }), { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(pages, (sights) => {
       let slots: ReadonlyMap<string, number> = new Map();
       for (const keys of sights) {

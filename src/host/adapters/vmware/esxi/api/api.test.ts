@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { vmwareStateSchema } from '../../../../../contract/vmware/vmwareState.ts';
@@ -257,7 +257,7 @@ test('any changed areas give ascending areas on the disk, or a clear error', asy
     fc.tuple(fc.constantFrom(0, 50), number, fc.array(fc.tuple(number, number), { maxLength: 4 })),
   );
   await fc.assert(
-    fc.asyncProperty(pages, async (all) => {
+    fc.property(pages, async (all) => {
       await areasFrom(all.map(([start, length, areas]) => page(start, length, ...areas))).then((areas) => {
         const edges = [-1, ...areas.flatMap(({ start, length }) => [start, start + length]), 101];
         expect(edges).toEqual([...new Set(edges)].sort((a, b) => a - b));
@@ -266,7 +266,7 @@ test('any changed areas give ascending areas on the disk, or a clear error', asy
   );
 });
 
-test('any damaged answer gives a state, or a clear error', () => {
+test('any damaged answer gives a state, or a clear error', async () => {
   const tokens = soap(`<MResponse><returnval>${everything}</returnval></MResponse>`).split(/(<[^>]*>)/);
   const junk = fc.oneof(
     fc.string(),
@@ -274,7 +274,7 @@ test('any damaged answer gives a state, or a clear error', () => {
   );
   // Even places are texts, odd ones tags.
   const place = fc.nat(tokens.length - 1).chain((at) => fc.constantFrom(at - (at % 2), at - (at % 2), at));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(place, junk), { maxLength: 6 }), (changes) => {
       const changed = new Map(changes);
       const body = tokens.map((token, at) => changed.get(at) ?? token).join('');

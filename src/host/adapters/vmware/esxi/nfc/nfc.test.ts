@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { MinimeError } from '../../../../../contract/errors.ts';
 import { unreachable } from '../../wire/failures.ts';
@@ -149,7 +149,7 @@ test.each([
 test('any damaged message gives the right bytes, or a clear error', async () => {
   const damage = fc.record({ id: fc.nat(5), at: fc.nat(59), bits: fc.integer({ min: 1, max: 255 }) });
   await fc.assert(
-    fc.asyncProperty(damage, async ({ id, at, bits }) => {
+    fc.property(damage, async ({ id, at, bits }) => {
       // Without a checksum of its own, the protocol cannot tell damaged data. So the damage is in the first 60 bytes.
       const change: Change = (honest, request) => {
         if (request.id === id && at < honest.length) honest.writeUInt8(honest.readUInt8(at) ^ bits, at);

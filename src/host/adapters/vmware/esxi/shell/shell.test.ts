@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { vmwareCase } from '../../../../../../test/support/vmwareCase.ts';
 import { MinimeError } from '../../../../../contract/errors.ts';
@@ -10,9 +10,9 @@ import { commandOf } from '../../ssh/shell.ts';
 import { cannot, clonedShare, faultIn, hasFailed, registeredId, troubleIn, worldsOf } from './output.ts';
 import { Sftp } from './sftp.ts';
 
-test('any text stays one word of a command', () => {
+test('any text stays one word of a command', async () => {
   const part = fc.constantFrom("'", '"', '\\', '\n', ' ', '$(id)', '`id`', '*', ';', '-n', 'ü', '%s');
-  const words = fc.sample(fc.string({ unit: part }), 200);
+  const words = await fc.sample(fc.string({ unit: part }), 200);
   const output = execFileSync('sh', ['-c', commandOf('printf', '%s\\0', ...words)]).toString();
   expect(output.split('\0').slice(0, -1)).toEqual(words);
   expect(() => commandOf('a\0b')).toThrow('zero byte');
@@ -69,7 +69,7 @@ test('reads the progress of a clone, and the processes of one VM', () => {
   expect(worldsOf([block(1, '/v/a.vmx.vmx'), block(2, '/v/a.vmx')].join('\n\n'), '/v/a.vmx')).toEqual(['2']);
 });
 
-test('any output gives a result within its bounds', () => {
+test('any output gives a result within its bounds', async () => {
   const part = fc.oneof(
     fc.string(),
     fc.constantFrom(
@@ -85,7 +85,7 @@ test('any output gives a result within its bounds', () => {
       '\n   Config File: x\n',
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 30 }), (parts) => {
       const said = parts.join('');
       expect(clonedShare(said)).toBeLessThanOrEqual(1);
@@ -111,7 +111,7 @@ test('any answers of SFTP fill a read, or give a clear error', async () => {
       .map((fields) => packet(...fields)),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(answer, { maxLength: 3 }), async (answers) => {
+    fc.property(fc.array(answer, { maxLength: 3 }), async (answers) => {
       const input = new PassThrough();
       const output = new PassThrough();
       const all = [Buffer.of(0, 0, 0, 5, 2, 0, 0, 0, 3), packet(102, 0, 1, Buffer.of(7)), ...answers];

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, it } from 'vitest';
 import { makeUefiDisk, readUefiFile } from '../../../testing/uefiDisk.ts';
 import { fallbackLoader } from './fallbackLoader.ts';
@@ -60,7 +60,7 @@ it('ends for any damaged disk, and writes only into its partition', async () => 
   );
   const place = fc.oneof(fc.constantFrom(...used), fc.integer({ min: 2 ** 20 + 11, max: 2 ** 20 + 50 }));
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(place, fc.nat(255)), { maxLength: 6 }), async (edits) => {
+    fc.property(fc.array(fc.tuple(place, fc.nat(255)), { maxLength: 6 }), async (edits) => {
       const damaged = Buffer.from(disk);
       for (const [at, byte] of edits) damaged[at] = byte;
       for (const at of (await loaderOf(damaged))?.patches?.keys() ?? []) expect(at >>> 20).toBe(1);

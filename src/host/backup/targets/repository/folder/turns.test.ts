@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, readdir, rm, symlink, utimes } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { Files, OpenFile } from '../../../../ports/files.ts';
 import { routeFiles, watchFolder } from '../../../../util/files.ts';
@@ -47,7 +47,7 @@ describe('places in the queue of a repository', () => {
     let admitted = 0;
     const mortal = fc.oneof(fc.constant(Number.POSITIVE_INFINITY), fc.nat(20));
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.scheduler(),
         fc.array(mortal, { minLength: 4, maxLength: 4 }),
         async (scheduler, lives) => {

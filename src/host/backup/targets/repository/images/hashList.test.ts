@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { blockBytes, hashBytes } from '../../../images/blocks.ts';
 import { sha256 } from '../points/manifest.ts';
@@ -21,7 +21,7 @@ it('a list of hashes holds what was written last, however the calls overlap and 
   });
   try {
     await fc.assert(
-      fc.asyncProperty(fc.array(call, { maxLength: 40, size: 'max' }), async (calls) => {
+      fc.property(fc.array(call, { maxLength: 40, size: 'max' }), async (calls) => {
         await rm(path, { force: true });
         const expected = Buffer.alloc(blocks * hashBytes);
         const isRight: boolean[] = [];

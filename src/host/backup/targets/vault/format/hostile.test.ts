@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { limits } from '../../../../../contract/limits.ts';
 import { keysForHosts, keysOfPeriod, newSheetKey, recipientOf } from '../../../../../vault/keys.ts';
@@ -32,7 +32,7 @@ const outcome = (work: () => unknown) =>
     );
 
 test('no changed file of age is accepted', async () => {
-  const property = fc.asyncProperty(spoiled(await encrypted(text)), async (bytes) => {
+  const property = fc.property(spoiled(await encrypted(text)), async (bytes) => {
     expect(await outcome(() => decrypt(bytes, key))).toBe('storage');
   });
   await fc.assert(property, { numRuns: 300 });
@@ -72,7 +72,7 @@ test.each([
       ),
   ],
 ])('%s with damage gives no other error than that', async (_what, good, parse) => {
-  const property = fc.asyncProperty(spoiled(await good()), async (bytes) => {
+  const property = fc.property(spoiled(await good()), async (bytes) => {
     expect(['read', 'storage']).toContain(await outcome(() => parse(bytes)));
   });
   await fc.assert(property, { numRuns: 200 });
