@@ -7,14 +7,6 @@ import { watchdogTestSchema } from '../cluster/clusterState.ts';
 import { clusterEventSchema, maxEvents } from '../cluster/events.ts';
 import { failoverRecordSchema } from '../cluster/failover.ts';
 import { beatSchema } from '../cluster/heartbeats.ts';
-import { pauseReportSchema, pauseSteps, pauseWishSchema, siteStopRequestSchema } from '../cluster/pause.ts';
-import { stopTimesSchema } from '../cluster/stopTimes.ts';
-import {
-  hostUpdatePreviewSchema,
-  updatedHostSchema,
-  updateRunSchema,
-  updateWishSchema,
-} from '../cluster/update.ts';
 import { nodeNameSchema } from '../deployment/deployment.ts';
 import { errorInfoSchema } from '../errors.ts';
 import { findingSchema } from '../finding.ts';
@@ -27,6 +19,7 @@ import { vmUuidSchema } from '../vm/vm.ts';
 import { adminCallSchema } from './adminCall.ts';
 import { hostDisksSchema } from './blockDevice.ts';
 import { hostStatusSchema } from './hostState.ts';
+import { routineDispatchCalls } from './routineDispatchCalls.ts';
 import { vmAbilitiesSchema } from './selfTest.ts';
 import { hostFateSchema, hostSurveySchema, wantedVmSchema } from './survey.ts';
 import { vmListSchema } from './vmList.ts';
@@ -354,32 +347,7 @@ export const dispatchCalls = {
   },
   /** Whether the calling host would reset itself without quorum. `at`: of the pledge that this host has now. */
   'host.pledge': { params: beatSchema.omit({ marks: true }), result: z.object({ at: z.number() }) },
-  'pause.report': { params: nothing, result: pauseReportSchema },
-  /** From now on this host begins no failover. Can be repeated, and then renews the wish. */
-  'pause.begin': { params: pauseWishSchema, result: nothing },
-  /** Rejects with `conflict` if the pause here is in a phase in which that step is not safe. */
-  'pause.step': { params: z.object({ step: z.enum(pauseSteps) }), result: nothing },
-  /** Has this host stop with the whole site. Returns at once. The earliest of several deadlines counts. */
-  'site.stop': { params: siteStopRequestSchema, result: nothing },
-  /** How long VMs took to shut down on the calling host. The newest time of each VM counts. */
-  'stopTimes.note': { params: stopTimesSchema.pick({ vms: true }), result: nothing },
-  /** What an update of all hosts would do to this one. `refresh`: it first fetches its package lists. */
-  'update.preview': {
-    params: updateWishSchema.extend({ refresh: z.boolean() }),
-    result: hostUpdatePreviewSchema,
-  },
-  /** The last update, for a host whose engine is down. Rejects unless this host is a member with quorum. */
-  'update.run': { params: nothing, result: z.object({ run: updateRunSchema.nullable() }) },
-  /** Writes the entry of the calling host into that run, if it has the turn. A `failure` stops the run. */
-  'update.note': {
-    params: z.object({
-      id: z.uuid(),
-      attempt: z.number().int(),
-      entry: updatedHostSchema,
-      failure: errorInfoSchema.optional(),
-    }),
-    result: z.object({ run: updateRunSchema.nullable() }),
-  },
+  ...routineDispatchCalls,
   'replica.list': { params: nothing, result: replicasSectionSchema },
   /** Prepares the replica of this `pass` for a live migration from the calling host. Returns when the VM runs here, or rejects. */
   'replica.receive': { params: uuid.extend({ pass: z.uuid(), resumes: z.boolean() }), result: nothing },

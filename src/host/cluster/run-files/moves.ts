@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { type FailoverSection, failoverSectionSchema } from '../../../contract/host-api/hostState.ts';
+import { failoverSectionSchema } from '../../../contract/host-api/clusterSections.ts';
+import type { FailoverSection } from '../../../contract/host-api/hostState.ts';
 import type { Host } from '../../host.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
 import { StatusFile } from './statusFile.ts';
