@@ -13,7 +13,8 @@ export async function readHistorySection(host: Host): Promise<HistorySection> {
   // marks before and after the records, so a failover that has just begun or ended never looks interrupted.
   const before = await failoversInProgress(host);
   const [records, { events }] = await Promise.all([listRecords(host.paths), readJournal(host)]);
-  const after = await failoversInProgress(host);
+  const mayHaveBegun = records.some(({ id, times }) => times.ended === undefined && !before.includes(id));
+  const after = mayHaveBegun ? await failoversInProgress(host) : [];
   const detailed = new Set(records.filter(({ kind }) => kind === 'failover').slice(0, mostDetailed));
   return {
     failovers: records.map((record) => ({
