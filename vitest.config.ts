@@ -74,7 +74,7 @@ export default defineConfig({
         test: {
           name: 'system',
           include: ['{src,electron,scripts,test}/**/*.system.test.ts'],
-          setupFiles: ['test/support/seed.ts', 'test/support/patience.ts'],
+          setupFiles: ['test/support/seed.ts', 'test/support/patience.ts', 'test/support/openFiles.ts'],
           env: { TMPDIR: folderForTests() },
           expect,
           testTimeout: 60_000,

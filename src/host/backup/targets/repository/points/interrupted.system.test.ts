@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import type { Files, OpenFile } from '../../../../ports/files.ts';
 import { routeFiles, watchFolder } from '../../../../util/files.ts';
 import { nofollowFiles } from '../../../../util/unfollowing.ts';
@@ -72,6 +72,12 @@ describe('a repository whose program is killed', () => {
     return () => rm(folder, { recursive: true });
   });
 
+  /** The kernel would close the files of a program that is killed. */
+  const begin = async (): Promise<PointWriter> => {
+    const writer = await PointWriter.begin(site.place, { full: false, signal });
+    onTestFinished(() => writer.abandon());
+    return writer;
+  };
   /** Resolves with true if `work` had ended before. */
   const killedAfter = async (steps: number, work: () => Promise<unknown>): Promise<boolean> => {
     const files = mortalFiles(steps);
@@ -105,7 +111,7 @@ describe('a repository whose program is killed', () => {
     site.disk.write(0, randomBytes(2 ** 20));
     for (let [steps, isDone] = [0, false]; !isDone; steps++) {
       site.disk.write(steps * 8192, randomBytes(4096));
-      const writer = await PointWriter.begin(site.place, { full: false, signal });
+      const writer = await begin();
       const disk = await site.fill(writer, 'all');
       isDone = await killedAfter(steps, () => site.publish(writer, disk));
       await mustBeWhole();
@@ -131,7 +137,7 @@ describe('a repository whose program is killed', () => {
 
   it('has no partly removed point if the connection to the host breaks during its publication', async () => {
     await site.backUp();
-    const writer = await PointWriter.begin(site.place, { full: false, signal });
+    const writer = await begin();
     const disk = await site.fill(writer, 'all');
     let publishing: Promise<unknown> = Promise.resolve();
     const removeSlowly: Files['rm'] = async (path, options) => {
@@ -149,7 +155,7 @@ describe('a repository whose program is killed', () => {
 
   it('continues at once while the killed program still clears up, or has files open on NFS', async () => {
     await site.backUp();
-    await PointWriter.begin(site.place, { full: false, signal });
+    await begin();
     const readdirLate: Files['readdir'] = async (path) => {
       const names = await nofollowFiles.readdir(path);
       for (const name of names) if (name.startsWith('.new-')) await rm(join(path, name), { recursive: true });
@@ -159,7 +165,7 @@ describe('a repository whose program is killed', () => {
     await site.backUp();
     clearing.stop();
 
-    await PointWriter.begin(site.place, { full: false, signal });
+    await begin();
     const busy = Object.assign(new Error('EBUSY: resource busy or locked, unlink'), { code: 'EBUSY' });
     const rmOpen: Files['rm'] = (path, options) =>
       options?.recursive === true ? Promise.reject(busy) : nofollowFiles.rm(path, options);
