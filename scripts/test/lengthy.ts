@@ -46,6 +46,7 @@ export const lengthyTests: readonly string[] = [
   'test/scenarios/startStates.test.ts',
   'test/scenarios/unsavedOrders.test.ts',
   'test/scenarios/update.test.ts',
+  'test/scenarios/updateAgain.test.ts',
   'test/scenarios/updateFaults.test.ts',
   'test/scenarios/vault.test.ts',
   'test/scenarios/vmwareBackups.test.ts',

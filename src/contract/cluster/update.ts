@@ -44,6 +44,8 @@ export const hostUpdatePreviewSchema = z.object({
   reboot: z.enum(['no', 'expected', 'pending']),
   /** True if the host has nothing to install and needs no reboot, so that it is left alone. */
   isSkipped: z.boolean(),
+  /** Set if an earlier run has ended before this host had proved its updates. It then has a turn, even without new ones. */
+  isUnproved: z.literal(true).optional(),
   /** The VMs that run there. Empty if the host is skipped. */
   vms: z.array(previewedVmSchema),
   /** What keeps this host from being updated. */
@@ -105,6 +107,8 @@ export const updatedHostSchema = z.object({
   isOut: z.literal(true).optional(),
   /** Set if an earlier attempt may have installed something. */
   isRepeated: z.literal(true).optional(),
+  /** Set until it has proved the updates that an earlier run has installed. */
+  isUnproved: z.literal(true).optional(),
   /** The boot in which it has begun to install, or which its reboot must end. */
   bootId: z.string().max(200).optional(),
 });
@@ -143,6 +147,10 @@ export const isOpenRun = ({ state }: UpdateRun): boolean => state === 'running' 
 /** The first host that has not finished. */
 export const turnOf = ({ hosts }: UpdateRun): UpdatedHost | undefined =>
   hosts.find(({ step }) => step !== 'done' && step !== 'skipped');
+
+/** True from the beginning of a host's installation until that has proved itself. */
+export const owesProof = ({ step, isUnproved }: UpdatedHost): boolean =>
+  isUnproved === true || step === 'installing' || step === 'rebooting' || step === 'proving';
 
 /** The VMs that a run would shut down. An admin who agrees passes their UUIDs as `mayStop`. */
 export const vmsToStop = ({ hosts }: UpdatePreview): HostUpdatePreview['vms'] =>

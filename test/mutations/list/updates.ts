@@ -17,6 +17,17 @@ export const updates: Mutation[] = [
     caughtBy: { sequence: 'plain; 70s update n1 broken-qemu n1', rule: 'bad-update' },
   },
   {
+    name: 'update-closed-unproved',
+    promise: 'A host that a closed update has left unproved is not skipped by the next one.',
+    file: `${folder}/preview.ts`,
+    from: 'entry.host === self && owesProof(entry)',
+    to: 'false',
+    caughtBy: {
+      file: 'test/scenarios/updateAgain.test.ts',
+      name: 'a run that was closed > leaves no host unproved for the next one',
+    },
+  },
+  {
     name: 'update-trial',
     promise: 'No VM returns to an updated host on which its trial start fails.',
     file: `${folder}/proving.ts`,

@@ -72,7 +72,7 @@ export async function beginUpdate(host: Host, order: UpdateOrder): Promise<Updat
     state: 'running',
     attempt: 1,
     startedAt: Math.floor(host.clock.now()),
-    hosts: preview.hosts.map(({ host: name }) => ({ host: name, step: 'waiting' })),
+    hosts: preview.hosts.map(({ host: name, isUnproved }) => ({ host: name, step: 'waiting', isUnproved })),
   };
   const begin = (before: UpdateRun | null): UpdateRun => {
     // The host that has the first turn may have answered before this host has seen its own write.

@@ -1,6 +1,7 @@
 import {
   type HostUpdatePreview,
   mostPackagesListed,
+  owesProof,
   type UpdatePreview,
   type UpdateWish,
 } from '../../../contract/cluster/update.ts';
@@ -18,6 +19,7 @@ import { bringsKernel, type Packages } from '../../ports/packages.ts';
 import { decideMoves } from '../migration/decide.ts';
 import { moveContextOf } from '../migration/surroundings.ts';
 import { clusterObstacle, inMaintenance } from './obstacles.ts';
+import { updateRecord } from './record.ts';
 
 const answerMs = 10 * minuteMs;
 /** The preview of another admin holds the lock of the package lists for some seconds. */
@@ -81,7 +83,10 @@ export async function previewHost(
     const packages = await packagesOf(host);
     if (refresh) await refreshLists(host, packages);
     const { updates, needsReboot, isUnfinished, obstacles } = await packages.pending();
-    const isSkipped = updates.length === 0 && !needsReboot && !isUnfinished && alwaysReboot !== true;
+    const { hosts = [] } = (await updateRecord.read(host.engine)) ?? {};
+    const isUnproved = hosts.some((entry) => entry.host === self && owesProof(entry));
+    const isSkipped =
+      updates.length === 0 && !needsReboot && !isUnfinished && !isUnproved && alwaysReboot !== true;
     const plan = isSkipped ? { vms: [], obstacles: [] } : await planVms(host, self);
     return {
       host: self,
@@ -89,6 +94,7 @@ export async function previewHost(
       packages: updates.slice(0, mostPackagesListed),
       reboot: needsReboot ? 'pending' : bringsKernel(updates) || alwaysReboot === true ? 'expected' : 'no',
       isSkipped,
+      ...(isUnproved && { isUnproved }),
       vms: plan.vms,
       obstacles: [...obstacles, ...plan.obstacles].map((obstacle) => ({ ...obstacle, host: self })),
     };

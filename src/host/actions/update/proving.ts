@@ -51,7 +51,7 @@ export async function prove(turn: Turn): Promise<void> {
   let vms: TrialCandidate[] = [];
   await turn.until(patienceMs, async () => void (vms = await vmsToProve(turn)), retryMs);
   for (const vm of vms) await turn.until(patienceMs, () => trial(turn, vm), retryMs);
-  await turn.advance('filling');
+  await turn.advance('filling', { isUnproved: undefined });
 }
 
 const busy = (self: string, why: string): ErrorInfo => ({

@@ -219,6 +219,7 @@ function previewLines(preview: UpdatePreview): string[] {
     packages,
     reboot,
     isSkipped,
+    isUnproved,
     vms,
     obstacles,
   }: HostUpdatePreview): string[] => {
@@ -226,6 +227,9 @@ function previewLines(preview: UpdatePreview): string[] {
     if (updates === 0 && reboot === 'no' && obstacles.length > 0) return [`${host}: see below.`];
     return [
       `${host}: ${count(updates, 'update')}, ${rebootTexts[reboot]}.`,
+      ...(isUnproved === true
+        ? ['  Its last updates have not proved themselves, so it is tested again.']
+        : []),
       ...packages.map(
         ({ name, from, to, security }) =>
           `  ${name} ${from === undefined ? '' : `${from} -> `}${to}${security === true ? ' (security)' : ''}`,

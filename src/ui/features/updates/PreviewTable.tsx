@@ -37,7 +37,10 @@ export function PreviewTable({ hosts, alwaysReboot = false }: PreviewTableProps)
               <Td dataLabel={hostColumn}>
                 {host.obstacles.length === 0 ? host.host : <Status tone="error">{host.host}</Status>}
               </Td>
-              <Td dataLabel={updatesColumn}>{isUnknown ? words.unknown : <Packages host={host} />}</Td>
+              <Td dataLabel={updatesColumn}>
+                {isUnknown ? words.unknown : <Packages host={host} />}
+                {host.isUnproved ? <div className="mm-because">{words.unproved}</div> : null}
+              </Td>
               <Td dataLabel={rebootColumn}>{isUnknown ? words.unknown : reboot}</Td>
               <Td dataLabel={vmsColumn}>{isUnknown ? words.unknown : <Vms host={host} />}</Td>
             </Tr>
