@@ -25,3 +25,41 @@ describe('a run that was closed', () => {
     }),
   );
 });
+
+describe('a run that has stopped', () => {
+  it.each([
+    ['that has the turn', 'n1'],
+    ['that waits', 'n3'],
+  ])('continues without a host %s, once that is removed', (_, gone) =>
+    updating(
+      'with-kernel',
+      async (admin, site) => {
+        await admin.begin();
+        await admin.untilStep('n1', 'proving');
+        site.cluster.kill(gone);
+        const run = await admin.mustEnd('stopped');
+        await site.wait(120);
+        await site.outcome(site.membership.remove(gone));
+        await admin.mustFinish(run, 'n2');
+        expect(admin.places('web', 'db')).not.toMatch(/off/);
+      },
+      { hosts: ['n1', 'n2', 'n3', 'n4'] },
+    )(),
+  );
+
+  it(
+    'also updates a host that was added meanwhile',
+    updating(
+      'without-kernel',
+      async (admin, site) => {
+        await admin.begin();
+        admin.fault('n2', 'mirror-fails');
+        const run = await admin.mustEnd('stopped');
+        admin.fault('n2', 'mirror-fails', false);
+        await site.outcome(site.membership.add('n4'));
+        await admin.mustFinish(run);
+      },
+      { spare: ['n4'] },
+    ),
+  );
+});

@@ -93,13 +93,12 @@ export async function continueUpdate(host: Host, about: AboutRun): Promise<Updat
     });
   if (run.state !== 'stopped') return run;
   const turn = turnOf(run);
+  const state = await host.engine.state();
   // An installation that has failed may have left the engine of its host stopped, until the next one mends that.
-  const obstacle = clusterObstacle(
-    await host.engine.state(),
-    turn?.step === 'installing' ? turn.host : undefined,
-  );
+  const obstacle = clusterObstacle(state, turn?.step === 'installing' ? turn.host : undefined);
   if (obstacle !== undefined) throw new MinimeError(obstacle);
-  return await changeSameRun(host, about, continued);
+  const members = state.members.map(({ name }) => name);
+  return await changeSameRun(host, about, (last, now) => continued(last, members, now));
 }
 
 export async function cancelUpdate(host: Host, about: AboutRun): Promise<UpdateRun> {

@@ -41,10 +41,21 @@ export function noted(run: UpdateRun, { id, attempt, entry, failure }: Note, now
  * | `checking`, `emptying` | `checking` | VMs and free memory have changed since |
  * | `installing`, `proving` | `installing` | a mended package may be on offer, and the next host would get what is |
  * | any other step | that step | |
+ *
+ * `members` are the hosts that the cluster has now: an admin may have removed or added some since the run stopped.
  */
-export function continued(run: UpdateRun, now: number): UpdateRun {
+export function continued(before: UpdateRun, members: readonly string[], now: number): UpdateRun {
+  if (before.state !== 'stopped') return before;
+  const kept = before.hosts.filter(({ host }) => members.includes(host));
+  const added = members.filter((name) => kept.every(({ host }) => host !== name));
+  const run: UpdateRun = {
+    ...before,
+    hosts: [...kept, ...added.map((host) => ({ host, step: 'waiting' as const }))],
+    failure: undefined,
+    isCancelled: undefined,
+  };
   const turn = turnOf(run);
-  if (run.state !== 'stopped' || turn === undefined) return run;
+  if (turn === undefined) return { ...run, state: 'done', endedAt: now };
   const installsAgain = turn.step === 'installing' || turn.step === 'proving';
   const entry: UpdatedHost = {
     ...turn,
@@ -53,8 +64,7 @@ export function continued(run: UpdateRun, now: number): UpdateRun {
     since: now,
     detail: undefined,
   };
-  const cleared = { failure: undefined, endedAt: undefined, isCancelled: undefined };
-  return { ...withEntry(run, entry), ...cleared, state: 'running', attempt: run.attempt + 1 };
+  return { ...withEntry(run, entry), endedAt: undefined, state: 'running', attempt: run.attempt + 1 };
 }
 
 const closed = (run: UpdateRun, now: number): UpdateRun => ({
