@@ -7,6 +7,7 @@ import { endStall, stallDisk } from '../../src/embedded/testing/breakage.ts';
 import { repository } from '../../src/embedded/testing/vmwareSite.ts';
 import { db, installs, local, updating, web } from './run/updating.ts';
 
+const alone = { hosts: ['n1'], single: true, vms: [web, local] };
 describe('a run that was closed', () => {
   it(
     'leaves no host unproved for the next one',
@@ -60,6 +61,24 @@ describe('a run that has stopped', () => {
         await admin.mustFinish(run);
       },
       { spare: ['n4'] },
+    ),
+  );
+
+  it(
+    'shuts down again what libvirt has started on a single host',
+    updating(
+      'with-kernel',
+      async (admin, site) => {
+        await admin.begin();
+        await admin.untilEvent(installs);
+        site.cluster.reset('n1');
+        const run = await admin.mustEnd('stopped');
+        await site.wait(60);
+        expect(admin.places('web', 'files')).toBe('off n1');
+        await admin.mustFinish(run, 'n1');
+        expect(admin.places('web', 'files')).toBe('n1 n1');
+      },
+      alone,
     ),
   );
 });

@@ -93,8 +93,12 @@ export async function empty(turn: Turn): Promise<void> {
   const refusal = unagreedStop(stays, run.mayStop);
   if (refusal !== undefined) throw new MinimeError(refusal);
   if (left.length > 0) await turn.until(hourMs, () => backupUnderWay(turn));
-  for (const tier of (await inTiers(host, left)).reverse()) await shutDown(turn, tier);
+  await shutDownInTiers(turn, left);
   await turn.advance('installing');
+}
+
+export async function shutDownInTiers(turn: Turn, vms: readonly VmRecord[]): Promise<void> {
+  for (const tier of (await inTiers(turn.host, vms)).reverse()) await shutDown(turn, tier);
 }
 
 /** The tier that starts first comes first. */

@@ -1,10 +1,11 @@
 import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
+import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { hourMs, minuteMs } from '../../../util/units.ts';
 import { count, firstOf } from '../../../util/words.ts';
 import type { Installation, Packages } from '../../ports/packages.ts';
-import { backupUnderWay, settleMs } from './emptying.ts';
+import { backupUnderWay, settleMs, shutDownInTiers } from './emptying.ts';
 import { clusterObstacle, isInCluster } from './obstacles.ts';
-import { packagesOf } from './preview.ts';
+import { activeVms, packagesOf } from './preview.ts';
 import { untilBack } from './rejoining.ts';
 import { type Turn, TurnOver } from './turn.ts';
 
@@ -26,6 +27,14 @@ async function untilSafeToLeave(turn: Turn): Promise<void> {
     if (state.engine !== 'running' || state.quorate) return undefined;
     return clusterObstacle(state);
   });
+  if (turn.entry.isRepeated === true) {
+    // While the run was stopped, an admin or libvirt's autostart may have started them. A broken libvirt lists none.
+    const active = await activeVms(host).catch(() => []);
+    await shutDownInTiers(
+      turn,
+      active.filter(({ uuid }) => turn.run.mayStop.includes(uuid)),
+    );
+  }
   const running = await host.hypervisor.processes();
   if (running.length === 0) return;
   const names = (await host.hypervisor.vms().catch(() => [])).filter(({ uuid }) => running.includes(uuid));
@@ -35,7 +44,9 @@ async function untilSafeToLeave(turn: Turn): Promise<void> {
     kind: 'conflict',
     message: `${self} runs ${firstOf(names.length > 0 ? names.map(({ name }) => name) : running, 5)} again.`,
     cause: 'A host installs and reboots only while no VM runs there.',
-    remedy: `Migrate these VMs or shut them down, and keep ${self} in maintenance.`,
+    remedy: isAlone(await host.config())
+      ? 'Shut these VMs down.'
+      : `Migrate these VMs or shut them down, and keep ${self} in maintenance.`,
   });
 }
 

@@ -60,7 +60,8 @@ export function continued(before: UpdateRun, members: readonly string[], now: nu
   const entry: UpdatedHost = {
     ...turn,
     ...(isUntouched(turn) && { step: 'checking' }),
-    ...(installsAgain && { step: 'installing', bootId: undefined, isRepeated: true }),
+    ...(installsAgain && { step: 'installing', bootId: undefined }),
+    ...((installsAgain || turn.step === 'rebooting') && { isRepeated: true }),
     since: now,
     detail: undefined,
   };
