@@ -81,4 +81,22 @@ describe('a run that has stopped', () => {
       alone,
     ),
   );
+
+  it(
+    'returns a host to service that had proved itself',
+    updating(
+      'with-kernel',
+      async (admin, site) => {
+        await admin.begin();
+        await admin.until((run) => turnOf(run)?.step === 'filling', 0.01);
+        site.cluster.reset('n1');
+        const [entry] = (await admin.mustEnd('stopped')).hosts;
+        assert.ok(entry?.isOut);
+        expect(leftText(entry)).toMatch(/returns to service by itself/);
+        await site.wait(240);
+        expect(admin.places('web', 'files')).toBe('n1 n1');
+      },
+      { vms: [web, db, { ...local, autostart: false }] },
+    ),
+  );
 });

@@ -152,6 +152,10 @@ export const turnOf = ({ hosts }: UpdateRun): UpdatedHost | undefined =>
 export const owesProof = ({ step, isUnproved }: UpdatedHost): boolean =>
   isUnproved === true || step === 'installing' || step === 'rebooting' || step === 'proving';
 
+/** True if a host that is still out of service may come back although its run has stopped or ended. */
+export const returnsByItself = ({ step, isOut }: UpdatedHost): boolean =>
+  isOut === true && (step === 'checking' || step === 'emptying' || step === 'filling');
+
 /** The VMs that a run would shut down. An admin who agrees passes their UUIDs as `mayStop`. */
 export const vmsToStop = ({ hosts }: UpdatePreview): HostUpdatePreview['vms'] =>
   hosts.flatMap(({ vms }) => vms.filter(({ to }) => to === undefined));
@@ -174,5 +178,10 @@ const leftAt: Record<UpdateStep, string> = {
 };
 
 /** The state in which a run that has stopped or ended leaves a host, in whole sentences. */
-export const leftText = ({ host, step, stoppedVms = [] }: UpdatedHost): string =>
-  `${host} ${leftAt[step]}.${stoppedVms.length === 0 ? '' : ` Still shut down: ${stoppedVms.join(', ')}.`}`;
+export function leftText(entry: UpdatedHost): string {
+  const { host, step, stoppedVms = [] } = entry;
+  const state = returnsByItself(entry)
+    ? `${step === 'filling' ? 'is updated and proved' : 'has installed nothing'}, and returns to service by itself`
+    : leftAt[step];
+  return `${host} ${state}.${stoppedVms.length === 0 ? '' : ` Still shut down: ${stoppedVms.join(', ')}.`}`;
+}

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import {
   isOpenRun,
   obstaclesOf,
+  returnsByItself,
   turnOf,
   type UpdateOrder,
   type UpdateRun,
@@ -12,7 +13,7 @@ import { type Host, nodeNameOf } from '../../host.ts';
 import { clusterObstacle, isInCluster } from './obstacles.ts';
 import { previewUpdate, unagreedStop } from './preview.ts';
 import { changeRun, updateRecord } from './record.ts';
-import { cancelled, continued, isUntouched, type Note, noted } from './transitions.ts';
+import { cancelled, continued, type Note, noted } from './transitions.ts';
 
 /* These are the orders of admins, and the calls of a host that has the turn. */
 
@@ -52,7 +53,7 @@ function mustBeOver(run: UpdateRun | null, members: readonly string[]): void {
   mustNotBeOpen(run);
   const turn = run === null ? undefined : turnOf(run);
   // The record is all that tells this host which VMs it must start again.
-  if (turn?.isOut === true && isUntouched(turn) && members.includes(turn.host))
+  if (turn !== undefined && returnsByItself(turn) && members.includes(turn.host))
     throw new MinimeError({
       kind: 'busy',
       message: `${turn.host} is still returning to service after the last update.`,

@@ -35,7 +35,7 @@ export async function fill(turn: Turn): Promise<void> {
   await turn.advance('done', { ranHere: undefined, bootId: undefined, isRepeated: undefined });
 }
 
-/** Takes back what a host has done that has installed nothing. It does not wait for the VMs that migrate back. */
+/** Returns a host to service that has installed nothing, or has proved itself. It does not wait for the VMs that migrate back. */
 export async function undo(turn: Turn): Promise<void> {
   const { host, self } = turn;
   // The next look of the agent tries again.

@@ -1,5 +1,6 @@
 import {
   isOpenRun,
+  returnsByItself,
   turnOf,
   type UpdateRun,
   type UpdateStep,
@@ -15,7 +16,7 @@ import { install, NothingInstalled, reboot } from './installing.ts';
 import { failureSeen, isInCluster } from './obstacles.ts';
 import { prove } from './proving.ts';
 import { changeRun, updateRecord } from './record.ts';
-import { isUntouched, stopped } from './transitions.ts';
+import { stopped } from './transitions.ts';
 import { fetchRun, Turn, TurnOver } from './turn.ts';
 
 /** Each step ends by noting the next one, and can be repeated from any point. */
@@ -65,7 +66,7 @@ export class UpdateWatch {
     const run = isMember ? await updateRecord.read(this.#cachedHost.engine) : await fetchRun(host, self);
     if (run === undefined) return;
     const entry = run === null ? undefined : turnOf(run);
-    const mustUndo = entry?.isOut === true && isUntouched(entry);
+    const mustUndo = entry !== undefined && returnsByItself(entry);
     if (run !== null && entry?.host === self && (isOpenRun(run) || mustUndo)) {
       this.#mayHaveTurn = true;
       if (run.state === 'running' || mustUndo) this.#begin(new Turn(host, run, entry, this.#end.signal));
@@ -115,7 +116,7 @@ async function takeTurn(turn: Turn): Promise<void> {
     if (error instanceof TurnOver || turn.signal.aborted) return;
     const failure = explained(toErrorInfo(error, { host: turn.self }), turn);
     if (error instanceof NothingInstalled) await turn.write({ step: 'emptying', bootId: undefined });
-    if (turn.entry.isOut === true && isUntouched(turn.entry))
+    if (returnsByItself(turn.entry))
       await undo(turn).catch((thrown: unknown) =>
         turn.host.log.warn({ error: thrown }, 'cannot return to service; retrying'),
       );
