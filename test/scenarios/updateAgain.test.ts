@@ -100,3 +100,26 @@ describe('a run that has stopped', () => {
     ),
   );
 });
+
+describe('storage that stalls', () => {
+  it.each([
+    ['checking', / is off$|begins to (install|reboot)/],
+    ['installing', /begins to reboot/],
+  ] as const)('at the step %s takes the host no further', (step, harm) =>
+    updating(
+      'with-kernel',
+      async (admin, site) => {
+        await admin.begin();
+        await admin.untilStep('n1', step);
+        stallDisk(site.cluster, 'n1');
+        const run = await admin.mustEnd('stopped');
+        expect(run.failure?.message).toBe('n1 cannot write to its quorum disk.');
+        expect(admin.events(harm)).toEqual([]);
+        endStall(site.cluster, 'n1');
+        await site.wait(60);
+        await admin.mustFinish(run);
+      },
+      { vms: [web, db, local] },
+    )(),
+  );
+});

@@ -19,6 +19,7 @@ import { powerVms } from '../vms/power.ts';
 import { clusterObstacle, inMaintenance } from './obstacles.ts';
 import { activeVms, packagesOf, previewHost, unagreedStop } from './preview.ts';
 import { untilBack } from './rejoining.ts';
+import { storageObstacle } from './storage.ts';
 import type { Turn } from './turn.ts';
 
 /* These are the steps before the installation. If one fails, the host returns to service. */
@@ -61,7 +62,8 @@ export async function check(turn: Turn): Promise<void> {
       .filter((name) => run.hosts.some((each) => each.host === name))
       .find((name) => name !== self || turn.entry.isOut !== true);
     if (other !== undefined) return inMaintenance(other);
-    const ofCluster = clusterObstacle(await host.engine.state({ fresh: true }));
+    const ofCluster =
+      clusterObstacle(await host.engine.state({ fresh: true })) ?? (await storageObstacle(turn));
     if (ofCluster !== undefined) return ofCluster;
     found = await preview();
     return found.obstacles[0] ?? unagreedStop(found.vms, run.mayStop);

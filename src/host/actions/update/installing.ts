@@ -7,6 +7,7 @@ import { backupUnderWay, settleMs, shutDownInTiers } from './emptying.ts';
 import { clusterObstacle, isInCluster } from './obstacles.ts';
 import { activeVms, packagesOf } from './preview.ts';
 import { untilBack } from './rejoining.ts';
+import { storageObstacle } from './storage.ts';
 import { type Turn, TurnOver } from './turn.ts';
 
 const installMs = 2 * hourMs;
@@ -20,6 +21,7 @@ export class NothingInstalled extends MinimeError {}
 async function untilSafeToLeave(turn: Turn): Promise<void> {
   const { host, self } = turn;
   await turn.until(hourMs, () => backupUnderWay(turn));
+  await turn.until(settleMs, () => storageObstacle(turn), 10_000);
   await turn.until(settleMs, async () => {
     const state = await host.engine.state({ fresh: true });
     if (isInCluster(state, self) || state.isHeld === true) return clusterObstacle(state);
