@@ -8,6 +8,17 @@ import { repository } from '../../src/embedded/testing/vmwareSite.ts';
 import { db, installs, local, updating, web } from './run/updating.ts';
 
 const alone = { hosts: ['n1'], single: true, vms: [web, local] };
+/** A VM without a restore point is due at once. */
+const nightly: BackupJob = {
+  name: 'Nightly',
+  repository: 'Main',
+  vms: { kind: 'all', except: [] },
+  schedule: { days: [1, 2, 3, 4, 5, 6, 7], times: ['02:00'] },
+  retention: { last: 3, days: 0, weeks: 0, months: 0, years: 0 },
+  limit: 0,
+  verify: 'no',
+};
+
 describe('a run that was closed', () => {
   it(
     'leaves no host unproved for the next one',
@@ -123,3 +134,25 @@ describe('storage that stalls', () => {
     )(),
   );
 });
+
+it(
+  'a nightly backup waits until the host is back in service',
+  updating(
+    'with-kernel',
+    async (admin, site) => {
+      site.cluster.options.timing.diskCopyMs = 2_400_000;
+      site.cluster.options.timing.guestShutdownMs = 90_000;
+      await admin.begin();
+      await admin.until((run) => turnOf(run)?.stoppedVms !== undefined, 1);
+      const settings = { repositories: [{ name: 'Main', folder: repository }], jobs: [nightly] };
+      await site.order('n1', 'backup.set', { settings, revision: 1, editedBy: 'admin' });
+      await site.wait(600);
+      expect(admin.places('web', 'files')).toBe('n1 n1');
+      await admin.mustEnd();
+      const { tasks = [], vms = [] } = (await site.order('n1', 'status', {})).sections.backups ?? {};
+      expect(vms.map(({ error }) => error?.message)).toEqual([undefined, undefined]);
+      expect(tasks.map(({ state }) => state)).toContain('running');
+    },
+    alone,
+  ),
+);

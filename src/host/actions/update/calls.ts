@@ -9,10 +9,11 @@ import {
   vmsToStop,
 } from '../../../contract/cluster/update.ts';
 import { MinimeError } from '../../../contract/errors.ts';
+import { updateRecord } from '../../cluster/policy/updateTurn.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { clusterObstacle, isInCluster } from './obstacles.ts';
 import { previewUpdate, unagreedStop } from './preview.ts';
-import { changeRun, updateRecord } from './record.ts';
+import { changeRun } from './record.ts';
 import { cancelled, continued, type Note, noted } from './transitions.ts';
 
 /* These are the orders of admins, and the calls of a host that has the turn. */

@@ -13,13 +13,13 @@ import { actionsFor } from '../../../contract/vm/vmPower.ts';
 import { compareText } from '../../../planner/restartOrder.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { readMaintenance } from '../../cluster/policy/notes.ts';
+import { updateRecord } from '../../cluster/policy/updateTurn.ts';
 import { configOf, type Host, nodeNameOf } from '../../host.ts';
 import type { VmRecord } from '../../ports/hypervisor.ts';
 import { bringsKernel, type Packages } from '../../ports/packages.ts';
 import { decideMoves } from '../migration/decide.ts';
 import { moveContextOf } from '../migration/surroundings.ts';
 import { clusterObstacle, inMaintenance } from './obstacles.ts';
-import { updateRecord } from './record.ts';
 
 const answerMs = 10 * minuteMs;
 /** The preview of another admin holds the lock of the package lists for some seconds. */

@@ -1,20 +1,12 @@
-import { leftText, turnOf, type UpdateRun, updateRunSchema } from '../../../contract/cluster/update.ts';
+import { leftText, turnOf, type UpdateRun } from '../../../contract/cluster/update.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
 import { type Finding, inSentences } from '../../../contract/finding.ts';
 import { count } from '../../../util/words.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
+import { updateRecord } from '../../cluster/policy/updateTurn.ts';
 import type { Host } from '../../host.ts';
 import { findingOf } from '../../util/findingOf.ts';
-import { SharedDocument } from '../../util/sharedDocument.ts';
-
-/** The last run. It is null if there was none. */
-export const updateRecord = new SharedDocument<UpdateRun | null>(
-  'update',
-  updateRunSchema,
-  null,
-  'The record of the update of all hosts',
-);
 
 /** Changes the run by compare-and-swap. Only the host whose change has counted tells the admins of it. */
 export async function changeRun(

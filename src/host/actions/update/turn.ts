@@ -6,10 +6,10 @@ import {
 } from '../../../contract/cluster/update.ts';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../../contract/errors.ts';
 import { minuteMs } from '../../../util/units.ts';
+import { updateRecord } from '../../cluster/policy/updateTurn.ts';
 import { clusterHosts, type Host } from '../../host.ts';
 import { currentRun, takeNote } from './calls.ts';
 import { isInCluster } from './obstacles.ts';
-import { updateRecord } from './record.ts';
 import type { Note } from './transitions.ts';
 
 const lookMs = 2000;

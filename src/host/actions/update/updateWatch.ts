@@ -7,7 +7,7 @@ import {
   updateSteps,
 } from '../../../contract/cluster/update.ts';
 import { type ErrorInfo, toErrorInfo } from '../../../contract/errors.ts';
-import { forget, recall } from '../../cluster/policy/updateTurn.ts';
+import { forget, recall, updateRecord } from '../../cluster/policy/updateTurn.ts';
 import type { Host } from '../../host.ts';
 import type { EngineState } from '../../ports/clusterEngine.ts';
 import { check, empty } from './emptying.ts';
@@ -15,7 +15,7 @@ import { fill, undo } from './filling.ts';
 import { install, NothingInstalled, reboot } from './installing.ts';
 import { failureSeen, isInCluster } from './obstacles.ts';
 import { prove } from './proving.ts';
-import { changeRun, updateRecord } from './record.ts';
+import { changeRun } from './record.ts';
 import { stopped } from './transitions.ts';
 import { fetchRun, Turn, TurnOver } from './turn.ts';
 

@@ -158,3 +158,16 @@ export function dueNow(situation: Situation): Due[] {
       return isOpen ? [{ job, vm: { uuid, name } }] : [];
     });
 }
+
+export const taskOf = ({
+  job,
+  vm,
+}: Due): { kind: 'back-up' | 'copy'; vm: BackedUpVm; repository: string } => ({
+  kind: job.from === undefined ? 'back-up' : 'copy',
+  vm,
+  repository: job.repository,
+});
+
+type TaskOfVm = ReturnType<typeof taskOf>;
+export const isSameTask = (one: TaskOfVm, other: TaskOfVm): boolean =>
+  one.kind === other.kind && one.vm.uuid === other.vm.uuid && one.repository === other.repository;

@@ -4,6 +4,7 @@ import { isVaultJob } from '../../../contract/backups/backup.ts';
 import { folderOfPlace } from '../../../contract/backups/backupDisk.ts';
 import { toErrorInfo } from '../../../contract/errors.ts';
 import { coalesce } from '../../../util/queue.ts';
+import { isOutForUpdate } from '../../cluster/policy/updateTurn.ts';
 import {
   type BackupStatus,
   backupStatusFile,
@@ -16,7 +17,7 @@ import { type HookedJob, jobOfTask } from '../hooks/variables.ts';
 import { admission, type Capacity } from './admission.ts';
 import { readCapacity } from './capacity.ts';
 import { DeletedVms } from './deletedVms.ts';
-import { type BackedUpVm, backupStatuses, type Due, dueNow } from './due.ts';
+import { backupStatuses, dueNow, isSameTask, taskOf } from './due.ts';
 import { LostPoints } from './lostPoints.ts';
 import { BackupMemory } from './memory.ts';
 import { BackupAlerts, type DamagedVm } from './news.ts';
@@ -121,13 +122,15 @@ export class BackupScheduler {
     );
     // Another host may have made the backup meanwhile, above all if the VM has just come from there.
     await this.#survey(doubtful, this.#vmsAt);
+    // An update would cut these tasks off, or wait for them while its VMs are shut down. They are caught up afterwards.
+    const mayBegin = !(await isOutForUpdate(this.#host, this.#self));
     if (this.#stopped) return;
-    for (const due of this.#due()) {
+    for (const due of mayBegin ? this.#due() : []) {
       const task = taskOf(due);
       const isDue = (): boolean => dueNow(this.#situation()).some((each) => isSameTask(taskOf(each), task));
       void this.#begin(task, (hooks) => this.#works.of(task, isDue, hooks));
     }
-    if (this.#tasks.isCalm) void this.#verifyOne();
+    if (mayBegin && this.#tasks.isCalm) void this.#verifyOne();
     this.#vaults.advance(
       (name) => this.#copiedTo(name),
       async () => (this.#stopped ? undefined : await this.#show()),
@@ -386,13 +389,3 @@ export class BackupScheduler {
     );
   }
 }
-
-const taskOf = ({ job, vm }: Due): { kind: 'back-up' | 'copy'; vm: BackedUpVm; repository: string } => ({
-  kind: job.from === undefined ? 'back-up' : 'copy',
-  vm,
-  repository: job.repository,
-});
-
-type TaskOfVm = ReturnType<typeof taskOf>;
-const isSameTask = (one: TaskOfVm, other: TaskOfVm): boolean =>
-  one.kind === other.kind && one.vm.uuid === other.vm.uuid && one.repository === other.repository;

@@ -1,9 +1,19 @@
 import { join } from 'node:path';
 import { z } from 'zod';
+import { turnOf, type UpdateRun, updateRunSchema } from '../../../contract/cluster/update.ts';
 import type { Host } from '../../host.ts';
 import { writeAtomically } from '../../util/atomicFile.ts';
 import { mkdir, rm } from '../../util/files.ts';
 import { readJsonIfExists } from '../../util/filesIfThere.ts';
+import { SharedDocument } from '../../util/sharedDocument.ts';
+
+/** The last run. It is null if there was none. */
+export const updateRecord = new SharedDocument<UpdateRun | null>(
+  'update',
+  updateRunSchema,
+  null,
+  'The record of the update of all hosts',
+);
 
 /** A host has this file during its turn in an update of all hosts. It then asks the others for the run while its own engine is down. */
 const memorySchema = z.object({
@@ -31,3 +41,15 @@ export async function holdOff(host: Host, change: (uuids: string[]) => string[])
 }
 
 export const forget = (host: Host): Promise<void> => rm(pathOf(host), { force: true });
+
+/** True while an update that is running keeps this host out of service. False if that cannot be told. */
+export async function isOutForUpdate(host: Host, self: string): Promise<boolean> {
+  try {
+    // Only a host that has the turn needs to ask the engine.
+    const run = (await recall(host)) === undefined ? null : await updateRecord.read(host.engine);
+    const turn = run?.state === 'running' ? turnOf(run) : undefined;
+    return turn?.host === self && turn.isOut === true;
+  } catch {
+    return false;
+  }
+}

@@ -1,6 +1,5 @@
 import { hostSurveySchema } from '../../../../src/contract/host-api/survey.ts';
 import { orderSchema } from '../../../../src/host/actions/shutdown/orderThroughEngine.ts';
-import { updateRecord } from '../../../../src/host/actions/update/record.ts';
 import { readBackupSettings } from '../../../../src/host/backup/schedule/settings.ts';
 import { readVaultSettings } from '../../../../src/host/backup/targets/vault/settings.ts';
 import { drillOf } from '../../../../src/host/cluster/history/drillMark.ts';
@@ -9,6 +8,7 @@ import { readChannels } from '../../../../src/host/cluster/notify/settings.ts';
 import { readAcknowledged } from '../../../../src/host/cluster/policy/acknowledged.ts';
 import { readFenceTested, readMaintenance } from '../../../../src/host/cluster/policy/notes.ts';
 import { readPolicy } from '../../../../src/host/cluster/policy/policy.ts';
+import { updateRecord } from '../../../../src/host/cluster/policy/updateTurn.ts';
 import { upsSetting } from '../../../../src/host/cluster/policy/ups.ts';
 import { readDiskNote } from '../../../../src/host/cluster/quorum-disk/diskNote.ts';
 import { questionSchema } from '../../../../src/host/cluster/survey/throughEngine.ts';
