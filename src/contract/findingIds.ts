@@ -123,7 +123,7 @@ export type FindingId =
   | 'vmware-no-room' | 'vmware-rule-outdated' | 'vmware-vm-outside' | 'vmware-vm-unsupported' | 'vmware-vm-untracked'
   | 'watchdog-missing' | 'watchdog-needs-three' | 'watchdog-taken' | 'watchdog-timeout-too-long'
   | 'watchdog-timeout-too-short' | 'watchdog-not-tested' | 'watchdog-test-failed' | 'watchdog-tested'
-  | 'update-stopped' | 'update-unreadable'
+  | 'update-paused' | 'update-stopped' | 'update-unreadable'
   | 'wrong-cluster';
 
 /** The first words of an ID, or all of them. */

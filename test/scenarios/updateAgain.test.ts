@@ -156,3 +156,22 @@ it(
     alone,
   ),
 );
+
+it(
+  'a pause says that the update waits, and names the VMs that stay off',
+  updating(
+    'with-kernel',
+    async (admin, site) => {
+      await admin.begin();
+      await admin.untilEvent(installs);
+      await site.order('n3', 'ha.pause', { minutes: 60 });
+      await site.wait(120);
+      const waits = async () => (await site.health('n3')).problems.filter(({ id }) => id === 'update-paused');
+      expect(await waits()).toMatchObject([{ cause: expect.stringContaining('Still shut down: files') }]);
+      await site.order('n3', 'ha.resume', {});
+      await admin.mustEnd();
+      expect([await waits(), admin.places('files')]).toEqual([[], 'n1']);
+    },
+    { vms: [web, db, local] },
+  ),
+);

@@ -5,6 +5,7 @@ import { count } from '../../../util/words.ts';
 import { noteEvent } from '../../cluster/history/note.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
 import { updateRecord } from '../../cluster/policy/updateTurn.ts';
+import { isPaused } from '../../cluster/run-files/pause.ts';
 import type { Host } from '../../host.ts';
 import { findingOf } from '../../util/findingOf.ts';
 
@@ -58,11 +59,25 @@ const stopFinding = (run: UpdateRun): Finding => ({
     `${run.failure?.remedy ?? ''} Then continue the update, or close it: "vmcl update continue" or "vmcl update cancel".`.trim(),
 });
 
+function pauseFinding(run: UpdateRun): Finding {
+  const { host, stoppedVms = [] } = turnOf(run) ?? {};
+  const off = stoppedVms.length === 0 ? '' : ` Still shut down: ${stoppedVms.join(', ')}.`;
+  return {
+    id: 'update-paused',
+    severity: 'warning',
+    title: `The update of all hosts waits at ${host}.`,
+    cause: `It takes no further step while high availability is paused.${off}`,
+    remedy: 'Resume high availability on the Overview, or with "vmcl ha resume".',
+  };
+}
+
 /** The part of the section `policy`. It never rejects, since the policy must still be shown. */
 export async function readUpdate(host: Host): Promise<{ update?: UpdateRun; problems: Finding[] }> {
   try {
     const update = await updateRecord.read(host.engine);
     if (update === null) return { problems: [] };
+    if (update.state === 'running' && (await isPaused(host)))
+      return { update, problems: [pauseFinding(update)] };
     return { update, problems: update.state === 'stopped' ? [stopFinding(update)] : [] };
   } catch (error) {
     if (toErrorInfo(error).kind !== 'unsupported') return { problems: [] };

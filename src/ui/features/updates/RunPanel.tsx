@@ -10,7 +10,7 @@ import {
   updateSteps,
 } from '../../../contract/cluster/update.ts';
 import { siteAbilities } from '../../../health/site/abilities.ts';
-import type { Cluster } from '../../../health/site/clusters.ts';
+import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { ActionDialog } from '../../components/dialogs/ActionDialog.tsx';
 import { DialogButton } from '../../components/dialogs/DialogButton.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
@@ -120,6 +120,7 @@ export function RunPanel({
       }
     >
       <div className="mm-stack mm-update-table">
+        {isOpenRun(run) && isPaused(cluster) ? <Status tone="warning">{words.paused}</Status> : null}
         <ErrorNotice error={isStopped ? again.error : null} />
         <ErrorNotice error={run.state === 'running' ? null : run.failure} />
         <DataTable

@@ -46,6 +46,7 @@ const preview = {
 const run = {
   title: { open: 'This update', ended: 'Last update' },
   states: { running: 'Updating', stopped: 'Stopped', done: 'Done', closed: 'Ended early' },
+  paused: 'The update waits until you resume high availability. This is its state from before the pause.',
   cancelling: 'Ending early',
   progress: (done: number, all: number) => `${done} of ${count(all, 'host')} finished`,
   begun: 'Begun',

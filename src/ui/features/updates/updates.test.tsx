@@ -5,6 +5,7 @@ import type { UpdatePreview, UpdateRun } from '../../../contract/cluster/update.
 import type { Snapshot } from '../../../contract/console-api/consoleApi.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { embedded } from '../../testing/fixtures/embedded.ts';
+import { paused } from '../../testing/fixtures/power.ts';
 import { healthy } from '../../testing/fixtures/scenarios.ts';
 import { singleHost, updateHandlers, updating, withWitness } from '../../testing/fixtures/updates.ts';
 import { renderConsole } from '../../testing/renderConsole.tsx';
@@ -84,6 +85,13 @@ it('shows a stopped run although its host still reports an older state, and cont
   expect(within(screen.getByRole('dialog')).getByText('kvm2 is untouched.')).toBeTruthy();
   await click(button('Close the update'));
   expect(cancel).toHaveBeenCalledOnce();
+});
+
+it('says that an update waits for the end of a pause', async () => {
+  const snapshot = structuredClone(paused());
+  for (const { sections } of snapshot.hosts) sections.policy = updating().hosts[0]?.sections.policy;
+  await open(snapshot, {});
+  expect(screen.getByText(/waits until you resume high availability/)).toBeTruthy();
 });
 
 it('shows the files against unattended upgrades, and writes them on the hosts that need them', async () => {
