@@ -5,6 +5,7 @@ import { leftText, turnOf } from '../../src/contract/cluster/update.ts';
 import { offerUpdates } from '../../src/embedded/breakage.ts';
 import { endStall, stallDisk } from '../../src/embedded/testing/breakage.ts';
 import { repository } from '../../src/embedded/testing/vmwareSite.ts';
+import { exitCodes } from '../../src/host/api/cli/exitCodes.ts';
 import { db, installs, local, updating, web } from './run/updating.ts';
 
 const alone = { hosts: ['n1'], single: true, vms: [web, local] };
@@ -109,6 +110,35 @@ describe('a run that has stopped', () => {
       },
       { vms: [web, db, { ...local, autostart: false }] },
     ),
+  );
+});
+
+describe('an admin who ends the maintenance of the host that has the turn', () => {
+  it(
+    'is refused while the update runs',
+    updating('without-kernel', async (admin) => {
+      await admin.begin();
+      await admin.untilEvent(installs);
+      expect(await admin.vmcl('n3', 'maintenance leave n1')).toMatchObject({
+        code: exitCodes.refused,
+        output: expect.stringContaining('n1 is being updated'),
+      });
+      await admin.mustEnd();
+    }),
+  );
+
+  it(
+    'has it emptied again when the update continues',
+    updating('without-kernel', async (admin) => {
+      await admin.begin();
+      admin.fault('n1', 'question');
+      const run = await admin.mustEnd('stopped');
+      await admin.vmcl('n3', 'maintenance leave n1');
+      expect(admin.places('web')).toBe('n1');
+      admin.fault('n1', 'question', false);
+      await admin.mustFinish(run);
+      admin.mustHaveRunOn();
+    }),
   );
 });
 

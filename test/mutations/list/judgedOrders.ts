@@ -86,7 +86,7 @@ export const judgedOrders: Mutation[] = [
   order(
     'maintenance-never-ends',
     'A host takes VMs again after its maintenance.',
-    { from: 'done(endMaintenance(host, params))' },
+    { from: 'done(mustNotBeOutForUpdate(host).then(() => endMaintenance(host, params)))' },
     'safe-order-refused',
     'plain; 1s maintenance n1; done mend maintenance n1; 70s migrate web n3 n1',
   ),

@@ -9,7 +9,8 @@ import {
   vmsToStop,
 } from '../../../contract/cluster/update.ts';
 import { MinimeError } from '../../../contract/errors.ts';
-import { updateRecord } from '../../cluster/policy/updateTurn.ts';
+import { readMaintenance } from '../../cluster/policy/notes.ts';
+import { isOutForUpdate, updateRecord } from '../../cluster/policy/updateTurn.ts';
 import { type Host, nodeNameOf } from '../../host.ts';
 import { clusterObstacle, isInCluster } from './obstacles.ts';
 import { previewUpdate, unagreedStop } from './preview.ts';
@@ -47,6 +48,20 @@ export function mustNotBeOpen(run: UpdateRun | null): void {
       message: `Another update of all hosts ${run.state === 'running' ? 'is running' : 'has stopped, and is still open'}.`,
       cause: `${run.by ?? 'An admin'} has begun it, and it is at ${turnOf(run)?.host}.`,
       remedy: run.state === 'running' ? 'Follow that one.' : 'Continue or close that one first.',
+    });
+}
+
+/** No VM may come to a host that installs, or has not proved itself. */
+export async function mustNotBeOutForUpdate(host: Host): Promise<void> {
+  const self = await nodeNameOf(host);
+  if (await isOutForUpdate(host, self))
+    throw new MinimeError({
+      kind: 'conflict',
+      host: self,
+      message: `${self} is being updated, so it stays in maintenance.`,
+      cause: 'It may restart its services or reboot at any moment, and has not proved its updates yet.',
+      remedy:
+        'Wait: the update ends the maintenance itself. To end the update early, use the page Hosts or "vmcl update cancel".',
     });
 }
 
@@ -100,7 +115,10 @@ export async function continueUpdate(host: Host, about: AboutRun): Promise<Updat
   const obstacle = clusterObstacle(state, turn?.step === 'installing' ? turn.host : undefined);
   if (obstacle !== undefined) throw new MinimeError(obstacle);
   const members = state.members.map(({ name }) => name);
-  return await changeSameRun(host, about, (last, now) => continued(last, members, now));
+  const maintenance = await readMaintenance(host);
+  // A single host is never in maintenance.
+  const inService = state.alone === true ? [] : members.filter((name) => maintenance[name] === undefined);
+  return await changeSameRun(host, about, (last, now) => continued(last, { members, inService }, now));
 }
 
 export async function cancelUpdate(host: Host, about: AboutRun): Promise<UpdateRun> {

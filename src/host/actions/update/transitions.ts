@@ -1,4 +1,10 @@
-import { isOpenRun, turnOf, type UpdatedHost, type UpdateRun } from '../../../contract/cluster/update.ts';
+import {
+  isOpenRun,
+  owesProof,
+  turnOf,
+  type UpdatedHost,
+  type UpdateRun,
+} from '../../../contract/cluster/update.ts';
 import type { ErrorInfo } from '../../../contract/errors.ts';
 import type { DispatchCallParams } from '../../../contract/host-api/dispatchProtocol.ts';
 
@@ -40,11 +46,16 @@ export function noted(run: UpdateRun, { id, attempt, entry, failure }: Note, now
  * |---|---|---|
  * | `checking`, `emptying` | `checking` | VMs and free memory have changed since |
  * | `installing`, `proving` | `installing` | a mended package may be on offer, and the next host would get what is |
+ * | before the proof, and an admin has ended its maintenance | `checking` | it must be emptied again |
  * | any other step | that step | |
  *
  * `members` are the hosts that the cluster has now: an admin may have removed or added some since the run stopped.
  */
-export function continued(before: UpdateRun, members: readonly string[], now: number): UpdateRun {
+export function continued(
+  before: UpdateRun,
+  { members, inService }: Record<'members' | 'inService', readonly string[]>,
+  now: number,
+): UpdateRun {
   if (before.state !== 'stopped') return before;
   const kept = before.hosts.filter(({ host }) => members.includes(host));
   const added = members.filter((name) => kept.every(({ host }) => host !== name));
@@ -62,6 +73,13 @@ export function continued(before: UpdateRun, members: readonly string[], now: nu
     ...(isUntouched(turn) && { step: 'checking' }),
     ...(installsAgain && { step: 'installing', bootId: undefined }),
     ...((installsAgain || turn.step === 'rebooting') && { isRepeated: true }),
+    ...(owesProof(turn) &&
+      inService.includes(turn.host) && {
+        step: 'checking',
+        isUnproved: true,
+        isOut: undefined,
+        bootId: undefined,
+      }),
     since: now,
     detail: undefined,
   };

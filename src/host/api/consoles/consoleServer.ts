@@ -21,7 +21,12 @@ import { pause } from '../../actions/pause/pause.ts';
 import { resume } from '../../actions/pause/resume.ts';
 import { startSelfTest } from '../../actions/self-test/calls.ts';
 import { stopSite } from '../../actions/shutdown/stopSite.ts';
-import { beginUpdate, cancelUpdate, continueUpdate } from '../../actions/update/calls.ts';
+import {
+  beginUpdate,
+  cancelUpdate,
+  continueUpdate,
+  mustNotBeOutForUpdate,
+} from '../../actions/update/calls.ts';
 import { previewUpdate } from '../../actions/update/preview.ts';
 import { changeSnapshot } from '../../actions/vms/changeSnapshot.ts';
 import { migrateVm } from '../../actions/vms/migrate.ts';
@@ -143,7 +148,8 @@ export function consoleHandlers(
       beginDrill(host, target, { ...context, by, expected }),
     'fence.confirm': ({ target, by }) => confirmFence(host, target, by),
     'maintenance.enter': ({ by }) => done(beginMaintenance(host, by)),
-    'maintenance.leave': (params) => done(endMaintenance(host, params)),
+    'maintenance.leave': (params) =>
+      done(mustNotBeOutForUpdate(host).then(() => endMaintenance(host, params))),
     'failback.start': ({ uuids }) => done(bringVmsHome(host, uuids)),
     'notifications.set': async ({ settings, revision, editedBy }) => ({
       revision: await setNotifications(host, settings, { revision, by: editedBy }),
