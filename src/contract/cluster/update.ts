@@ -40,6 +40,8 @@ export const hostUpdatePreviewSchema = z.object({
   count,
   /** Those packages, at most 500. */
   packages: z.array(packageUpdateSchema).max(mostPackagesListed),
+  /** The packages whose updates the package manager holds back, at most 500. Only apt names them. */
+  heldBack: z.array(name).max(mostPackagesListed).optional(),
   /** `pending`: it needs one already. `expected`: its updates will ask for one. The host decides after the installation. */
   reboot: z.enum(['no', 'expected', 'pending']),
   /** True if the host has nothing to install and needs no reboot, so that it is left alone. */

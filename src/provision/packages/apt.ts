@@ -50,6 +50,7 @@ export const apt: Manager = {
               }),
             ),
             removals: all(stdout, /^Remv (\S+)/gm),
+            heldBack: /have been kept back:\n((?: .*\n)+)/.exec(stdout)?.[1]?.match(/\S+/g) ?? undefined,
           },
   },
   state: {

@@ -62,13 +62,13 @@ export function linuxPackages(manager: Manager, { runner, machine, files, folder
       const result = await runner.run(manager.list.argv, reading);
       const listed = manager.list.parse(result);
       if (listed === undefined) throw await refusal('list the updates', result);
-      const { updates, removals } = listed;
+      const { updates, removals, heldBack } = listed;
       const { hostname } = await machine.identity();
       const obstacles = [
         ...(removals.length === 0 ? [] : [wouldRemove(hostname, removals, manager)]),
         ...(bringsKernel(updates) ? await bootObstacles(runner, machine, hostname) : []),
       ];
-      return { updates, obstacles, ...(await stateNow()) };
+      return { updates, heldBack, obstacles, ...(await stateNow()) };
     },
     async install(id) {
       if ((await installation(id)).state !== 'none') return;

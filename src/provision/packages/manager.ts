@@ -10,7 +10,9 @@ export interface Manager {
   /** Works with the lists that were fetched last. `parse` returns undefined if the command has failed. */
   list: {
     argv: readonly string[];
-    parse(result: RunResult): { updates: PackageUpdate[]; removals: string[] } | undefined;
+    parse(
+      result: RunResult,
+    ): { updates: PackageUpdate[]; removals: string[]; heldBack?: string[] | undefined } | undefined;
   };
   /** Tells what waits for a reboot, and what is half installed. `bootedAt` is in Unix milliseconds. */
   state: {

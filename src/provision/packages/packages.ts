@@ -3,6 +3,8 @@ import type { ErrorInfo } from '../../contract/errors.ts';
 
 export interface PendingUpdates {
   updates: PackageUpdate[];
+  /** The packages that have an update which is not installed, as after `apt-mark hold`. Only apt names them. */
+  heldBack?: string[] | undefined;
   /** True if what is installed already waits for a reboot. */
   needsReboot: boolean;
   /** True if an installation was cut off. The next one completes it. */

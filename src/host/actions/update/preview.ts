@@ -82,7 +82,7 @@ export async function previewHost(
   try {
     const packages = await packagesOf(host);
     if (refresh) await refreshLists(host, packages);
-    const { updates, needsReboot, isUnfinished, obstacles } = await packages.pending();
+    const { updates, heldBack = [], needsReboot, isUnfinished, obstacles } = await packages.pending();
     const { hosts = [] } = (await updateRecord.read(host.engine)) ?? {};
     const isUnproved = hosts.some((entry) => entry.host === self && owesProof(entry));
     const isSkipped =
@@ -92,6 +92,7 @@ export async function previewHost(
       host: self,
       count: updates.length,
       packages: updates.slice(0, mostPackagesListed),
+      ...(heldBack.length > 0 && { heldBack: heldBack.slice(0, mostPackagesListed) }),
       reboot: needsReboot ? 'pending' : bringsKernel(updates) || alwaysReboot === true ? 'expected' : 'no',
       isSkipped,
       ...(isUnproved && { isUnproved }),

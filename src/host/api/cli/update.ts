@@ -217,13 +217,15 @@ function previewLines(preview: UpdatePreview): string[] {
     host,
     count: updates,
     packages,
+    heldBack,
     reboot,
     isSkipped,
     isUnproved,
     vms,
     obstacles,
   }: HostUpdatePreview): string[] => {
-    if (isSkipped) return [`${host}: nothing to do.`];
+    const held = heldBack === undefined ? [] : [`  Held back: ${firstOf(heldBack, 20)}.`];
+    if (isSkipped) return [`${host}: nothing to do.`, ...held];
     if (updates === 0 && reboot === 'no' && obstacles.length > 0) return [`${host}: see below.`];
     return [
       `${host}: ${count(updates, 'update')}, ${rebootTexts[reboot]}.`,
@@ -234,6 +236,7 @@ function previewLines(preview: UpdatePreview): string[] {
         ({ name, from, to, security }) =>
           `  ${name} ${from === undefined ? '' : `${from} -> `}${to}${security === true ? ' (security)' : ''}`,
       ),
+      ...held,
       ...vms.map(({ name, to, reason = '' }) =>
         to === undefined
           ? `  ${name} is shut down meanwhile. ${reason}`

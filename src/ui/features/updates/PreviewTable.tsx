@@ -1,5 +1,6 @@
 import { Td, Tr } from '@patternfly/react-table';
 import type { HostUpdatePreview } from '../../../contract/cluster/update.ts';
+import { firstOf } from '../../../util/words.ts';
 import { DataTable } from '../../components/lists/DataTable.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { texts } from './texts.ts';
@@ -40,6 +41,11 @@ export function PreviewTable({ hosts, alwaysReboot = false }: PreviewTableProps)
               <Td dataLabel={updatesColumn}>
                 {isUnknown ? words.unknown : <Packages host={host} />}
                 {host.isUnproved ? <div className="mm-because">{words.unproved}</div> : null}
+                {host.heldBack === undefined ? null : (
+                  <div>
+                    <Status tone="warning">{words.heldBack(firstOf(host.heldBack, 10))}</Status>
+                  </div>
+                )}
               </Td>
               <Td dataLabel={rebootColumn}>{isUnknown ? words.unknown : reboot}</Td>
               <Td dataLabel={vmsColumn}>{isUnknown ? words.unknown : <Vms host={host} />}</Td>

@@ -15,6 +15,7 @@ const preview = {
   columns: ['Host', 'Updates', 'Reboot', 'Its VMs'] as const,
   none: 'None',
   unknown: 'Not known',
+  heldBack: (packages: string) => `Held back: ${packages}`,
   unproved: 'Its last updates have not proved themselves, so it is tested again.',
   packages: (packages: number, security: number) =>
     `${count(packages, 'package')}${security === 0 ? '' : `, ${security} for security`}`,

@@ -50,6 +50,12 @@ it('begins only with the consent to stop the VM that cannot move, and asks again
   expect(begin).toHaveBeenCalledWith(expect.objectContaining({ mayStop: [gpu] }), expect.anything());
 });
 
+it('names the packages that are held back, and a host that must still prove itself', async () => {
+  const hosts = preview().hosts.map((host) => ({ ...host, heldBack: ['qemu'], isUnproved: true as const }));
+  await open(healthy(), { 'update.preview': () => ({ obstacles: [], hosts }) });
+  expect(screen.getByRole('row', { name: /^kvm1/ }).textContent).toMatch(/tested again.*Held back: qemu/);
+});
+
 it('shows an obstacle in place of the button', async () => {
   await open(healthy(), { 'update.preview': () => preview([{ kind: 'busy', message: 'kvm3 is down.' }]) });
   expect(screen.getByText('kvm3 is down.')).toBeTruthy();
