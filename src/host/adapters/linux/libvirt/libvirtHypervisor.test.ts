@@ -241,3 +241,25 @@ describe('virsh errors for one VM', () => {
     ]);
   });
 });
+
+it('gets the version of a QEMU that was mended after libvirt had started with a broken one', async () => {
+  let [isMended, isKnown] = [false, false];
+  const run: Runner['run'] = async (argv) => {
+    if (argv.includes('capabilities')) isKnown = isMended;
+    else if (!isKnown)
+      return {
+        code: 1,
+        stdout: '',
+        stderr: 'error: invalid argument: could not find capabilities for arch=x86_64\n',
+      };
+    return {
+      code: 0,
+      stdout: 'Using library: libvirt 11.3.0\nRunning hypervisor: QEMU 10.0.13\n',
+      stderr: '',
+    };
+  };
+  const hypervisor = new LibvirtHypervisor({ ...virsh({}), run }, '/run/none');
+  await expect(hypervisor.version()).rejects.toThrow('could not find capabilities');
+  isMended = true;
+  expect(await hypervisor.version()).toBe('libvirt 11.3.0, QEMU 10.0.13');
+});

@@ -1,3 +1,4 @@
+import { toErrorInfo } from '../../../../contract/errors.ts';
 import type { HostConfig } from '../../../../contract/host-api/manifest.ts';
 import type { PassedDevice } from '../../../../contract/vm/passedDevice.ts';
 import { systemClock } from '../../../ports/clock.ts';
@@ -113,7 +114,13 @@ export class LibvirtHypervisor implements Hypervisor {
   }
 
   async version(): Promise<string> {
-    const output = await this.#virsh.run(['version']);
+    const output = await this.#virsh.run(['version']).catch(async (error: unknown) => {
+      if (toErrorInfo(error).kind !== 'tool-failed') throw error;
+      // A libvirt that has started with a broken QEMU looks for a mended one only when it is asked for its capabilities.
+      this.#facts.invalidate();
+      await this.#virsh.run(['capabilities'], 30_000);
+      return await this.#virsh.run(['version']);
+    });
     const library = /^Using library: libvirt (\S+)/m.exec(output)?.[1] ?? '?';
     const emulator = /^Running hypervisor: (.+)$/m.exec(output)?.[1] ?? '';
     return `libvirt ${library}, ${emulator}`.replace(/, $/, '');
