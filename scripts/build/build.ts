@@ -109,6 +109,10 @@ async function bundle(
     plugins,
     banner: { js: format === 'esm' ? commonJsNames : '' },
     target: 'node26',
+    // This keeps the package small. Names are kept and lines are short, so an error in a log shows both.
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: 160,
     sourcemap: true,
     legalComments: 'none',
     metafile: true,
