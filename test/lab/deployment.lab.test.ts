@@ -6,7 +6,7 @@ import { runningTests } from './deployment/running.ts';
 import { DeploymentSite, three } from './deployment/site.ts';
 
 /** Real packages, Corosync, Pacemaker and SBD on real hosts, from bare hosts back to bare hosts. */
-describe.sequential('deployment', () => {
+describe('deployment', () => {
   let opened: DeploymentSite | undefined;
   const site = (): DeploymentSite => {
     if (opened === undefined) throw new Error('it is opened before the tests');

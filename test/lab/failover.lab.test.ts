@@ -9,7 +9,7 @@ import { stoppedEngineTests } from './failover/stoppedEngine.ts';
 import { vmActionTests } from './failover/vmActions.ts';
 
 /** Single hosts fail, return and are serviced, and admins act on VMs. */
-describe.sequential('failover', () => {
+describe('failover', () => {
   const site = siteOfSuite('failover');
 
   vmActionTests(site);

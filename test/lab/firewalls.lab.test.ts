@@ -46,7 +46,7 @@ const firewalls = [
 ] as const;
 
 /** Each test builds on the one before. */
-describe.sequential.each(firewalls)('a cluster behind $name', (firewall) => {
+describe.each(firewalls)('a cluster behind $name', (firewall) => {
   let site: DeploymentSite;
   let before: string[];
   const shell = (name: string, script: string) => site.lab.exec(name, ['sh', '-c', script]);

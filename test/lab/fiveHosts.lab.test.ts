@@ -4,7 +4,7 @@ import { ownerTests } from './failover/owners.ts';
 import { siteOfSuite } from './failover/siteOfSuite.ts';
 
 /** Two hosts fail. Of three hosts, that would cost the quorum. */
-describe.sequential('five hosts', () => {
+describe('five hosts', () => {
   const site = siteOfSuite('five', 5);
 
   describe('two of five hosts lose their power', () => {

@@ -12,7 +12,7 @@ const folder = `${sharedMountPoint}/backup`;
 const repository = 'Main';
 
 /** What an admin does in the first hour, through the console core. `test:all` runs no other test on real hosts. */
-describe.sequential('three stock hosts', () => {
+describe('three stock hosts', () => {
   let opened: OpenLab;
   let site: Site;
   /** Where db runs after the failover. */

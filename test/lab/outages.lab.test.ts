@@ -6,7 +6,7 @@ import { quorumDiskTests } from './failover/quorumDisks.ts';
 import { siteOfSuite } from './failover/siteOfSuite.ts';
 
 /** Hosts fail, and so do the networks, shared disks or other hosts that the failover needs. */
-describe.sequential('outages', () => {
+describe('outages', () => {
   const site = siteOfSuite('outages');
 
   networkTests(site);

@@ -6,7 +6,7 @@ import { unfenceableTests } from './witnesses/unfenceable.ts';
 import { wholeStartTests } from './witnesses/wholeStart.ts';
 
 /** Never twice, on a disk without locks, and never down in silence. Each test builds on the one before. */
-describe.sequential('witnesses', () => {
+describe('witnesses', () => {
   const site = siteOfSuite('witnesses');
 
   beforeAll(async () => {
