@@ -5,6 +5,9 @@ import type { WorldClock } from './time/worldClock.ts';
 import type { Boot } from './world/boot.ts';
 import type { Program } from './world/life.ts';
 
+/** This is `TimeoutStopSec` of minime-agent.service. */
+const stopTimeoutMs = 90_000;
+
 /** `RestartSec` of its unit. */
 const restartMs = 1000;
 /** The interval of that monitor, and its patience. */
@@ -74,7 +77,11 @@ export class HostAgents {
     this.#stopped.add(boot);
     if (running === undefined) return;
     const { agent, program } = running;
-    await Promise.race([agent.end(), new Promise<void>((resolve) => program.life.onEnd(resolve))]);
+    const killed = new Promise<void>((resolve) => {
+      program.life.onEnd(resolve);
+      this.#options.clock.after(stopTimeoutMs, resolve);
+    });
+    await Promise.race([agent.end(), killed]);
     program.life.end();
   }
 

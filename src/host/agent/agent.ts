@@ -5,7 +5,6 @@ import { minuteMs } from '../../util/units.ts';
 import { runMoves } from '../actions/migration/mover.ts';
 import { SelfTestSchedule } from '../actions/self-test/schedule.ts';
 import { takeOrderFromEngine } from '../actions/shutdown/orderThroughEngine.ts';
-import { shutDownHost } from '../actions/shutdown/shutdown.ts';
 import { BackupScheduler } from '../backup/schedule/scheduler.ts';
 import { LoadLog } from '../cluster/load/loadLog.ts';
 import { bringDocuments } from '../cluster/policy/keptDocuments.ts';
@@ -43,6 +42,8 @@ import { PeriodicLoop } from './periodicLoop.ts';
 import { regularSync } from './regularSync.ts';
 import { ReplicaWatch } from './replicaWatch.ts';
 import { RetryLoop } from './retryLoop.ts';
+import { SiteStopper } from './siteStopper.ts';
+import { vmsLeftOffReport } from './vmsLeftOff.ts';
 import { withoutAgent } from './waitsFor.ts';
 import { beginWatches } from './watches.ts';
 
@@ -66,8 +67,6 @@ export interface AgentOptions {
   die: (why: string) => void;
 }
 
-const leavingMs = 10_000;
-
 /** Runs everything that Minime does on a host: starts and stops loops, and retries those that failed. */
 export class Agent {
   readonly #options: AgentOptions;
@@ -77,6 +76,8 @@ export class Agent {
   readonly #selfTests: SelfTestSchedule | undefined;
   readonly #moves: RetryLoop;
   readonly #replicas: ReplicaWatch;
+  readonly #siteStop: SiteStopper;
+  readonly #noteRunning: () => Promise<void>;
   #load: PeriodicLoop | undefined;
   #backups: { scheduler: BackupScheduler; loop: PeriodicLoop } | undefined;
   #trials: { scheduler: TrialScheduler; loop: PeriodicLoop } | undefined;
@@ -89,7 +90,6 @@ export class Agent {
   #vmEvents = 0;
   #ending = false;
   #leaving = false;
-  #isStoppingWithSite = false;
   readonly #look = coalesce(() => this.#lookAtHomes());
   readonly #answer: () => Promise<void>;
 
@@ -101,6 +101,9 @@ export class Agent {
     this.#selfTests = host.selfTests && new SelfTestSchedule(host, host.selfTests);
     const strays = new StraySweeper(host);
     this.#ownList = new OwnListSender(host);
+    const listing = { ...host, hypervisor: cachedHost.hypervisor };
+    this.#noteRunning = coalesce(vmsLeftOffReport(listing, options.self, () => this.#vmEvents));
+    this.#siteStop = new SiteStopper(host, () => [this.#replicas.look(), this.#noteRunning(), this.leave()]);
     let hasSyncFailed = false;
     this.#sync = new PeriodicLoop({
       clock: host.clock,
@@ -156,7 +159,7 @@ export class Agent {
       standby: this.#standby,
       replicas: this.#replicas,
       selfTests: this.#selfTests,
-      vmEvents: () => this.#vmEvents,
+      noteRunning: this.#noteRunning,
       isHypervisorLost: () => this.#hypervisorLost,
       startOwnVms: () => void this.startOwnVms(),
       requestSync: () => this.#sync.request(),
@@ -240,24 +243,7 @@ export class Agent {
   }
 
   async stopWithSite(): Promise<void> {
-    const { host } = this.#options;
-    if (this.#isStoppingWithSite) return;
-    this.#isStoppingWithSite = true;
-    void (async () => {
-      // An agent that has only just begun does not send its replicas yet, and their last passes are due.
-      const sending = this.#replicas
-        .look()
-        .catch((error: unknown) => host.log.warn({ error }, 'cannot look after the replicas'));
-      const woken = Promise.all([sending, this.leave()]).then(() => undefined);
-      // A backup that is slow to end must not use up the time of the guests.
-      await shutDownHost(host, () => pause(host.clock, leavingMs, { woken }));
-      await host.machine.powerOff();
-    })().catch(async (error: unknown) => {
-      host.log.error({ error }, 'cannot power off with the site; retrying');
-      await host.clock.sleep(leavingMs);
-      this.#isStoppingWithSite = false;
-      if (!this.#ending) await this.stopWithSite();
-    });
+    this.#siteStop.begin();
   }
 
   /**
@@ -287,6 +273,8 @@ export class Agent {
    */
   async end(): Promise<void> {
     this.#ending = true;
+    const stopping = this.#siteStop.end();
+    if (stopping !== undefined) await stopping;
     for (const watch of [...this.#watches, ...this.#lookouts]) watch.stop();
     this.#load?.stop();
     this.#sync.stop();

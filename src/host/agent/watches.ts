@@ -26,7 +26,6 @@ import { RunsTwiceWatch } from './runsTwice.ts';
 import { lookAfterSurvivor } from './survivorWatch.ts';
 import { UnattendedNotifier } from './unattended.ts';
 import { reportUntriedVms, untriedLookMs } from './untriedVms.ts';
-import { vmsLeftOffReport } from './vmsLeftOff.ts';
 
 export interface WatchOptions {
   /** The same host, but it may answer from its last known state. */
@@ -35,8 +34,8 @@ export interface WatchOptions {
   standby: KeeperStandby;
   replicas: ReplicaWatch;
   selfTests: SelfTestSchedule | undefined;
-  /** Grows whenever the VMs may have changed. */
-  vmEvents: () => number;
+  /** Notes which VMs run, and reports those that a boot has left off. */
+  noteRunning: () => Promise<void>;
   isHypervisorLost: () => boolean;
   startOwnVms: () => void;
   requestSync: () => void;
@@ -54,7 +53,7 @@ export function beginWatches(
     standby,
     replicas,
     selfTests,
-    vmEvents,
+    noteRunning,
     isHypervisorLost,
     startOwnVms,
     requestSync,
@@ -128,12 +127,7 @@ export function beginWatches(
       reportFailedAutostarts({ ...host, hypervisor: cachedHost.hypervisor }, self),
     ),
     // The first look comes at once, since a host may be a single one only until it joins the next cluster.
-    every(
-      10_000,
-      'look for VMs that a boot has left off',
-      vmsLeftOffReport({ ...host, hypervisor: cachedHost.hypervisor }, self, vmEvents),
-      0,
-    ),
+    every(10_000, 'look for VMs that a boot has left off', noteRunning, 0),
     every(10_000, 'check whether restored VMs have started', () =>
       forgetStarted({ ...host, hypervisor: cachedHost.hypervisor }, async (vm) =>
         isOutdatedOnKvm(await knownCopies(host), vm),
