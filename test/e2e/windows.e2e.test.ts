@@ -86,7 +86,7 @@ test('a restore point that lacks its disk is named as such', async () => {
   await page.getByRole('link', { name: 'db', exact: true }).click();
   await press(/^Restore/);
   await confirm('Create the VM');
-  await seen('or lacks a file');
+  await seen(/is damaged: .*vda\.raw is missing/);
 });
 
 test('a second console may only look', async () => {

@@ -50,7 +50,9 @@ async function backUp(site: Site): Promise<{ stored: number }> {
 
 /** Leaves the disk on n3. */
 export function backupDiskTests(site: () => Site): void {
-  test('a backup disk is held by one host and used by all, even after it has moved', async () => {
+  test('a backup disk is held by one host and used by all, even after it has moved', {
+    concurrent: false,
+  }, async () => {
     const { lab, console_ } = site();
     const { spare: device } = lab.devices;
     const clusterId = (await console_.view('n1')).sections.cluster?.id ?? '';

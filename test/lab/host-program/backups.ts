@@ -41,7 +41,7 @@ export function backupTests(site: () => Site): void {
     return section;
   };
 
-  test('a host backs up its running VM as soon as there is a job for it', async () => {
+  test('a host backs up its running VM as soon as there is a job for it', { concurrent: false }, async () => {
     const { lab, console_ } = site();
     guest = await Recorder.start(lab, 'n2', vmName);
     const clusterId = await clusterIdOf(site());
@@ -66,7 +66,9 @@ export function backupTests(site: () => Site): void {
     await guest.expectStillWriting();
   });
 
-  test('it is backed up over SSH to a machine outside the cluster, and restored from there', async () => {
+  test('it is backed up over SSH to a machine outside the cluster, and restored from there', {
+    concurrent: false,
+  }, async () => {
     const { lab, console_ } = site();
     const clusterId = await clusterIdOf(site());
     const { address, sshPort: port } = console_.host('n1');
@@ -122,7 +124,9 @@ export function backupTests(site: () => Site): void {
     await console_.call('backups.set', { clusterId, settings: before.settings, revision });
   });
 
-  test('a backup gives way to a migration, and the new host makes it by itself', async () => {
+  test('a backup gives way to a migration, and the new host makes it by itself', {
+    concurrent: false,
+  }, async () => {
     const { lab, console_ } = site();
     const clusterId = await clusterIdOf(site());
     const uuid = (await lab.exec('n2', ['virsh', 'domuuid', vmName])).trim();

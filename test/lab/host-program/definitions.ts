@@ -47,7 +47,9 @@ export function savesChanges(cluster: () => LabCluster): void {
 /** Uses n1 and the VM that `savesChanges` left behind. */
 export function definitionTests(cluster: () => LabCluster): void {
   describe.concurrent('definitions', () => {
-    test('that no other host could use are reported as unprotected', async ({ onTestFinished }) => {
+    test('that no other host could use are reported as unprotected', { concurrent: false }, async ({
+      onTestFinished,
+    }) => {
       const { lab, clients } = bound(cluster());
       await lab.addVm('n1', { name: 'local', disk: 'local' });
       onTestFinished(() => lab.guests.remove('n1', 'local'));
@@ -60,7 +62,9 @@ export function definitionTests(cluster: () => LabCluster): void {
       expect(vmOf(cluster(), weirdName)?.protection).toEqual({ protected: true, findings: [] });
     });
 
-    test('that were tampered with are refused and replaced', async ({ onTestFinished }) => {
+    test('that were tampered with are refused and replaced', { concurrent: false }, async ({
+      onTestFinished,
+    }) => {
       const { clients, run, sh } = bound(cluster());
       const problems = () =>
         clients.n1.seen.quorumDisks?.disks.flatMap((disk) => disk.problems.map(({ id }) => id)) ?? [];
@@ -84,7 +88,7 @@ export function definitionTests(cluster: () => LabCluster): void {
       );
     });
 
-    test('survive storage that refuses every write', async ({ onTestFinished }) => {
+    test('survive storage that refuses every write', { concurrent: false }, async ({ onTestFinished }) => {
       const { lab, clients, run } = bound(cluster());
       const uuid = await cluster().uuidOf('n1', weirdName);
       const placement = () => clients.n1.seen.cluster?.quorumDisks.find(({ home }) => home === 'n1');

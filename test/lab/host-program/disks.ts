@@ -33,7 +33,7 @@ export function diskTests(cluster: () => LabCluster): void {
     // Pacemaker keeps failures on record until they are cleaned up.
     afterAll(async () => void (await run('crm_resource', '--cleanup')));
 
-    test('that is full keeps the old definitions', async ({ onTestFinished }) => {
+    test('that is full keeps the old definitions', { concurrent: false }, async ({ onTestFinished }) => {
       const { lab } = cluster();
       await lab.addVm('n2', { name: 'early' });
       const early = await cluster().uuidOf('n2', 'early');
@@ -64,7 +64,7 @@ export function diskTests(cluster: () => LabCluster): void {
       expect(await client().call('quorumDisk.roundTrip', {})).toMatchObject({ ok: true });
     });
 
-    test('that became read-only is reported, and remounted by Pacemaker', async () => {
+    test('that became read-only is reported, and remounted by Pacemaker', { concurrent: false }, async () => {
       await unmanaged(async () => {
         await changeMount('it is read-only', 'mount', '-o', 'remount,ro', disk);
         await client().until('it is seen to be read-only', () =>
@@ -76,7 +76,9 @@ export function diskTests(cluster: () => LabCluster): void {
       expect(await client().call('quorumDisk.roundTrip', {})).toMatchObject({ ok: true });
     });
 
-    test('that was unmounted is reported as missing, and remounted by Pacemaker', async () => {
+    test('that was unmounted is reported as missing, and remounted by Pacemaker', {
+      concurrent: false,
+    }, async () => {
       await unmanaged(async () => {
         await changeMount('it is unmounted', 'umount', disk);
         const report = await client().call('sync', {});

@@ -12,14 +12,16 @@ export function hostTests(cluster: () => LabCluster): void {
   const run = (...argv: string[]) => cluster().run('n3', ...argv);
 
   describe.concurrent('a host', () => {
-    test('reports its protocol to consoles of any version', async () => {
+    test('reports its protocol to consoles of any version', { concurrent: false }, async () => {
       for (const protocol of [HOST_PROTOCOL - 1, HOST_PROTOCOL, HOST_PROTOCOL + 1]) {
         const hello = await client().call('hello', { protocol, consoleVersion: '1' });
         expect(hello).toMatchObject({ host: 'n3', protocol: HOST_PROTOCOL });
       }
     });
 
-    test('is understood even if its shell first prints 8 MB of noise', async ({ onTestFinished }) => {
+    test('is understood even if its shell first prints 8 MB of noise', { concurrent: false }, async ({
+      onTestFinished,
+    }) => {
       await cluster().sh('n3', 'cp /root/.bashrc /root/bashrc.good 2>/dev/null; true');
       const restore =
         'if [ -e /root/bashrc.good ]; then mv /root/bashrc.good /root/.bashrc; else rm /root/.bashrc; fi';
@@ -33,7 +35,9 @@ export function hostTests(cluster: () => LabCluster): void {
       noisy.close();
     });
 
-    test('finds its files as deployed, or reports what has changed', async ({ onTestFinished }) => {
+    test('finds its files as deployed, or reports what has changed', { concurrent: false }, async ({
+      onTestFinished,
+    }) => {
       expect(await client().call('manifest.verify', {})).toMatchObject({ problems: [] });
       await run('chmod', '644', hostPaths.hostConfig);
       onTestFinished(async () => void (await run('chmod', '600', hostPaths.hostConfig)));
@@ -41,7 +45,9 @@ export function hostTests(cluster: () => LabCluster): void {
       expect(problems).toMatchObject([{ id: 'file-mode', subject: hostPaths.hostConfig }]);
     });
 
-    test('with a stopped libvirt shows its VMs as unknown, and finds them again', async () => {
+    test('with a stopped libvirt shows its VMs as unknown, and finds them again', {
+      concurrent: false,
+    }, async () => {
       const { lab } = cluster();
       await lab.addVm('n3', { name: 'quiet' });
       const vm = () => client().seen.vms?.vms.find(({ name }) => name === 'quiet')?.state;
@@ -67,7 +73,9 @@ export function hostTests(cluster: () => LabCluster): void {
       );
     });
 
-    test('reports which part of its corosync.conf is invalid', async ({ onTestFinished }) => {
+    test('reports which part of its corosync.conf is invalid', { concurrent: false }, async ({
+      onTestFinished,
+    }) => {
       const path = '/etc/corosync/corosync.conf';
       const lines = Number(await cluster().sh('n3', 'wc -l <"$1"', path));
       await cluster().sh('n3', 'cp -p "$1" /root/good.conf; echo nonsense >>"$1"', path);
@@ -78,7 +86,7 @@ export function hostTests(cluster: () => LabCluster): void {
       expect(problem?.cause).toContain(`Line ${lines + 1}:`);
     });
 
-    test('does not mount a quorum disk that another host holds', async () => {
+    test('does not mount a quorum disk that another host holds', { concurrent: false }, async () => {
       const { lab } = cluster();
       const result = await lab.run('n1', ['vmcl', 'disk', 'mount', 'n3']);
       expect(result.exitCode).toBe(4);
