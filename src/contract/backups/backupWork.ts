@@ -10,7 +10,7 @@ import { diskGapsSchema } from './diskGaps.ts';
 import { storageEncryptionSchema } from './encryption.ts';
 import { clusterHostsSchema, pointNameSchema } from './pointPlace.ts';
 import { replicaWork } from './replicaWork.ts';
-import { type RestoreTarget, restoreTargetSchema } from './restoreTarget.ts';
+import { restoreTargetSchema } from './restoreTarget.ts';
 import { sameDiskSchema } from './sameDisk.ts';
 import { offeredObjectSchema, siteRecordSchema } from './site.ts';
 import { vaultWork } from './vaultWork.ts';
@@ -397,7 +397,3 @@ export const workProgressSchema = z.object({
   waitsFor: z.string().optional(),
 });
 export type WorkProgress = z.infer<typeof workProgressSchema>;
-
-/** True if the restored VM has the UUID of the original. */
-export const replacesVm = (to: RestoreTarget): boolean =>
-  to.kind === 'in-place' || (to.kind === 'vmware' && to.name === undefined);

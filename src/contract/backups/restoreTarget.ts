@@ -88,3 +88,7 @@ export const restoreTargetSchema = z.discriminatedUnion('kind', [
   }),
 ]);
 export type RestoreTarget = z.infer<typeof restoreTargetSchema>;
+
+/** True if the restored VM has the UUID of the original. */
+export const replacesVm = (to: RestoreTarget): boolean =>
+  to.kind === 'in-place' || (to.kind === 'vmware' && to.name === undefined);

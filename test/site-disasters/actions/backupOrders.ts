@@ -190,7 +190,9 @@ export const backupOrders: Actions = {
     keepsOff: ([, , , start]) => start === 'no',
     run: (judge, [name, host, place, start, age]) => {
       const to = { kind: 'in-place' as const, folder: folderOf(place), start: start as RestoreStart };
-      return replace(judge, judge.vm(name), host, { age, to, isLost: true });
+      // A host whose data disk is away still has the definition, so the console shows the dialog of a roll-back.
+      const isLost = !judge.scene.site.cluster.host(host ?? '').domains.has(judge.vm(name).uuid);
+      return replace(judge, judge.vm(name), host, { age, to, isLost });
     },
   },
   'restore-to-esxi': {

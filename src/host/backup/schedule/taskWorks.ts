@@ -8,9 +8,9 @@ import {
 } from '../../../contract/backups/backup.ts';
 import type { BackupRequest } from '../../../contract/backups/backupRequest.ts';
 import type { BackupWorkParams, BackupWorkResult } from '../../../contract/backups/backupWork.ts';
-import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import { isChosen } from '../../../contract/backups/chosenVms.ts';
 import { backupDefaults } from '../../../contract/backups/defaults.ts';
+import { replacesVm } from '../../../contract/backups/restoreTarget.ts';
 import { widest } from '../../../contract/backups/retention.ts';
 import { vaultNameOf } from '../../../contract/backups/vault.ts';
 import { MinimeError, toErrorInfo } from '../../../contract/errors.ts';

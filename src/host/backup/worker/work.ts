@@ -6,11 +6,11 @@ import type {
   PointView,
   WorkProgress,
 } from '../../../contract/backups/backupWork.ts';
-import { replacesVm } from '../../../contract/backups/backupWork.ts';
 import type { InPoint } from '../../../contract/backups/pointFiles.ts';
 import { replicaWork } from '../../../contract/backups/replicaWork.ts';
 import { machineOf } from '../../../contract/backups/repositoryPlace.ts';
 import type { RestoreTarget } from '../../../contract/backups/restoreTarget.ts';
+import { replacesVm } from '../../../contract/backups/restoreTarget.ts';
 import { timeOf } from '../../../contract/backups/retention.ts';
 import { isVaultPlace, vaultNameOf } from '../../../contract/backups/vault.ts';
 import { limits } from '../../../contract/limits.ts';
