@@ -29,6 +29,8 @@ const roundingMs = 2000;
 export interface OwnVm {
   uuid: string;
   disks: readonly LocalDiskFile[];
+  /** The generation in the record of copies whose disks these are. */
+  generation?: string | undefined;
 }
 
 /**
@@ -70,22 +72,27 @@ export class OwnDisks {
     const faults = new Map(
       (await Promise.all(folders.map((each) => this.#faultsIn(each, inFolder(each))))).flat(),
     );
-    const goneVms = faults.size === 0 ? [] : await this.#goneElsewhere(vms);
+    const goneVms = faults.size === 0 ? [] : await this.#replaced(vms);
     for (const { disks } of goneVms)
       for (const { path } of disks) if (faults.get(path)?.kind === 'not-found') faults.delete(path);
     this.#faults = faults;
   }
 
   /**
-   * Returns the VMs whose current copy is on another host. Their missing disks are no fault: after a failover
-   * or a move, Minime itself renames the disks, and may do so before the next round has noticed.
+   * Returns the VMs that have another copy now, here or on another host. Their missing disks are no fault: after a
+   * failover or a move, Minime itself renames the disks, and may do so before the next round has noticed.
    */
-  async #goneElsewhere(vms: readonly OwnVm[]): Promise<OwnVm[]> {
+  async #replaced(vms: readonly OwnVm[]): Promise<OwnVm[]> {
     const { host } = this.#platform;
     const self = await nodeNameOf(host);
     // If the record of copies cannot be read, no VM counts as gone, so every fault is reported.
     const copies = await knownCopies(host);
-    return vms.filter(({ uuid }) => (copies.get(uuid)?.current?.copy.host ?? self) !== self);
+    return vms.filter(({ uuid, generation }) => {
+      const current = copies.get(uuid)?.current;
+      return (
+        current !== undefined && (current.copy.host !== self || current.id !== (generation ?? current.id))
+      );
+    });
   }
 
   /**

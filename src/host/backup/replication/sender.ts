@@ -121,7 +121,11 @@ class PlatformSender {
   }
 
   get ownVms(): OwnVm[] {
-    return [...this.#senders].map(([uuid, { observed }]) => ({ uuid, disks: observed?.disks ?? [] }));
+    return [...this.#senders].map(([uuid, { observed }]) => ({
+      uuid,
+      disks: observed?.disks ?? [],
+      generation: observed?.generation,
+    }));
   }
 
   statuses(ownDisks: OwnDisks): SendingStatus[] {
