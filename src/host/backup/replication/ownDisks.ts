@@ -79,8 +79,9 @@ export class OwnDisks {
   }
 
   /**
-   * Returns the VMs that have another copy now, here or on another host. Their missing disks are no fault: after a
-   * failover or a move, Minime itself renames the disks, and may do so before the next round has noticed.
+   * Returns the VMs that have another copy now, here or on another host. Their missing disks are no fault:
+   * after a failover or a move, Minime itself renames the disks, and may do so before the next round has
+   * noticed.
    */
   async #replaced(vms: readonly OwnVm[]): Promise<OwnVm[]> {
     const { host } = this.#platform;
