@@ -71,6 +71,9 @@ describe('a run that has stopped', () => {
         admin.fault('n2', 'mirror-fails', false);
         await site.outcome(site.membership.add('n4'));
         await admin.mustFinish(run);
+        expect(site.cluster.host('n4').packages.installed).toEqual(
+          site.cluster.host('n1').packages.installed,
+        );
       },
       { spare: ['n4'] },
     ),

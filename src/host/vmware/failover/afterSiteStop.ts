@@ -45,7 +45,7 @@ export function noteSiteStop(failover: FailoverState, observation: Observation, 
       const down = failover.down.find(({ vmx }) => vmx === vm.vmx);
       if (down?.phase === 'held') setPhase(observation, down, 'to-plan', 'it ran when the site stopped');
       if (down !== undefined) down.ignoresMark = true;
-      else want(failover, entry, vm);
+      else want(failover, entry, { ...vm, stoppedSince: observation.now });
     }
   }
   // A start that was in progress may have ended after the last look, and the host's shutdown leaves a clean mark.
@@ -63,7 +63,12 @@ function want(failover: FailoverState, entry: HostEntry, vm: HostEntry['wanted']
   const isIt = ({ vmx, uuid }: typeof vm): boolean => vmx === vm.vmx && uuid === vm.uuid;
   const unlocked = failover.hosts.flatMap(({ wanted }) => wanted).find(isIt)?.needs?.unlocked;
   for (const other of failover.hosts) other.wanted = other.wanted.filter((each) => !isIt(each));
-  entry.wanted.push({ ...factsOf(vm), needs: vm.needs && { ...vm.needs, unlocked }, stopped: true });
+  entry.wanted.push({
+    ...factsOf(vm),
+    needs: vm.needs && { ...vm.needs, unlocked },
+    stopped: true,
+    stoppedSince: vm.stoppedSince,
+  });
 }
 
 /** A clock that is set back must neither end the wait for a host, nor prolong it by hours. */

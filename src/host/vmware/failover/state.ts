@@ -25,7 +25,12 @@ const hostSchema = z.object({
   bootedAt: z.number(),
   /** The run record. `cutOff`: it was last seen without its storage. `stopped`: a stop of the site has shut it down. */
   wanted: z.array(
-    factsSchema.extend({ cutOff: z.literal(true).optional(), stopped: z.literal(true).optional() }),
+    factsSchema.extend({
+      cutOff: z.literal(true).optional(),
+      stopped: z.literal(true).optional(),
+      /** When the keeper learnt that the stop had asked its guest to shut down. */
+      stoppedSince: z.number().optional(),
+    }),
   ),
   /** Set from a stop of the site until its API answers. The wait began at `since`. No VM ran after `endedAt`. */
   siteStop: z.object({ since: z.number(), endedAt: z.number().optional() }).optional(),

@@ -1,5 +1,6 @@
 import type { VmwareState, VmwareVm } from '../../../contract/vmware/vmwareState.ts';
 import { needsOf } from '../../../planner/vmware/places.ts';
+import { minuteMs } from '../../../util/units.ts';
 import { isOutdatedOnVmware } from '../../store/register/entry.ts';
 import type { LostVm } from './incident.ts';
 import {
@@ -77,8 +78,11 @@ export function verdictOn(
   report: HostReport,
   vm: VmwareVm,
 ): Verdict {
-  if (runsWell(report.state, vm)) return { kind: 'wanted', vm: reportedFacts(failover, report, vm) };
   const was = report.before.get(vm.vmx);
+  if (runsWell(report.state, vm)) {
+    const stop = report.hasBooted ? {} : stopUnderWay(was, observation.now);
+    return { kind: 'wanted', vm: { ...reportedFacts(failover, report, vm), ...stop } };
+  }
   if (was !== undefined) return verdictOnWanted(observation, report, vm, was);
   // A VM that is on and does not run well has lost its storage before it was protected.
   const isCutOff = vm.valid && vm.power === 'on' && vm.question === undefined;
@@ -86,6 +90,18 @@ export function verdictOn(
     ? { kind: 'wanted', vm: { ...reportedFacts(failover, report, vm), cutOff: true } }
     : { kind: 'not-wanted' };
 }
+
+/** Windows may install its updates while it shuts down. */
+const slowestGuestMs = 15 * minuteMs;
+
+/**
+ * A guest whose host has outlasted a stop of the site may still be shutting down. Its end would pass for the
+ * will of an admin, so it keeps the mark of the stop for a while.
+ */
+const stopUnderWay = (was: Wanted | undefined, now: number): Pick<Wanted, 'stopped' | 'stoppedSince'> =>
+  was?.stoppedSince !== undefined && Math.abs(now - was.stoppedSince) < slowestGuestMs
+    ? { stopped: true, stoppedSince: was.stoppedSince }
+    : {};
 
 /** Decides about a VM that no longer runs well. `was` is its entry in the run record. */
 function verdictOnWanted(
