@@ -70,10 +70,9 @@ it('a job fills the vault from KVM and VMware, and the sheet brings the site bac
     expect(repositories[1].vault.stored).toBeGreaterThan(0);
     expect(problems).toEqual([]);
     await expect(site.order('n1', 'vault.remove', { name: 'far' })).rejects.toThrow('Away');
-    await site.outcome(deleteAllBackups(site.cluster, site.host('n1')));
-    // The hosts work on during the deletion, and may make the empty folder of a VM again.
-    const left = await site.order('n1', 'backup.survey', { folder: repository });
-    expect(left.vms.flatMap(({ pointNames }) => pointNames)).toEqual([]);
+    // The deletion takes real time. Virtual time must stand still meanwhile, or the next backup would be due.
+    await deleteAllBackups(site.cluster, site.host('n1'));
+    expect((await site.order('n1', 'backup.survey', { folder: repository })).vms).toEqual([]);
     await cp(site.cluster.at('/shared/.bucket'), copy, { recursive: true, preserveTimestamps: true });
   });
   await VmwareSite.run({ hosts: [], vms: [], linux: { name: 'new' } }, async (site) => {
