@@ -173,8 +173,8 @@ export const failoverSuites = (seed: number): LongSuite[] => [
   {
     name: 'patch-day',
     needs: ['lab'],
-    runs: [lab('packageUpdates'), { argv: ['npm', 'run', 'demo:update'] }],
-    minutes: 18,
+    runs: [lab('packageUpdates'), lab('updateUnit'), { argv: ['npm', 'run', 'demo:update'] }],
+    minutes: 22,
     guards: ['src/host/actions/update', 'src/provision/packages', 'src/host/api/cli/update.ts'],
   },
   {

@@ -54,6 +54,12 @@ export interface Updaters {
   restrain(ids: readonly UpdaterId[]): Promise<void>;
 }
 
+/** A process of `vmcl`. `words` are its arguments. */
+export interface RunningCommand {
+  pid: number;
+  words: string[];
+}
+
 /** The host as a machine, as its kernel reports it. */
 export interface Machine {
   /** Undefined on embedded hosts, which have no such programs. */
@@ -109,6 +115,8 @@ export interface Machine {
   lacksRules(): Promise<Denial['by'] | undefined>;
   /** VMs outside the libvirt that Minime uses. */
   foreignVms(): Promise<ForeignVm[]>;
+  /** The processes of `vmcl` that root runs. Embedded hosts have no processes. */
+  runningCommands?(): Promise<RunningCommand[]>;
   /**
    * Keeps SBD from feeding the watchdog, and lets no software reset the host for `forS` seconds. Then SBD
    * continues, and reboots it. Rejects with `conflict` if SBD feeds no watchdog.

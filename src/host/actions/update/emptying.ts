@@ -1,4 +1,3 @@
-import type { BackupTask } from '../../../contract/backups/backupStatus.ts';
 import { type ErrorInfo, MinimeError } from '../../../contract/errors.ts';
 import { isAlone } from '../../../contract/host-api/manifest.ts';
 import { restartOrder } from '../../../planner/restartOrder.ts';
@@ -7,7 +6,6 @@ import { firstOf } from '../../../util/words.ts';
 import { readMaintenance } from '../../cluster/policy/notes.ts';
 import { policyOf, readPolicy } from '../../cluster/policy/policy.ts';
 import { holdOff, remember } from '../../cluster/policy/updateTurn.ts';
-import { readBackupStatus } from '../../cluster/run-files/backupStatus.ts';
 import { readRequests } from '../../cluster/run-files/moveRequests.ts';
 import { readMoves } from '../../cluster/run-files/moves.ts';
 import { readTrials } from '../../cluster/run-files/trials.ts';
@@ -16,6 +14,7 @@ import type { VmRecord } from '../../ports/hypervisor.ts';
 import { leaveOff } from '../../protection/sync/run-record/changeWanted.ts';
 import { beginMaintenance } from '../migration/calls.ts';
 import { powerVms } from '../vms/power.ts';
+import { backupUnderWay } from './backupWork.ts';
 import { clusterObstacle, inMaintenance } from './obstacles.ts';
 import { activeVms, packagesOf, previewHost, unagreedStop } from './preview.ts';
 import { untilBack } from './rejoining.ts';
@@ -30,22 +29,6 @@ export const movesMs = 12 * hourMs;
 export const settleMs = 5 * minuteMs;
 /** Windows may install its own updates while it shuts down. */
 const guestMs = 15 * minuteMs;
-
-/** The installation restarts libvirt, and a reboot would cut a backup or a restore off. */
-export const backupUnderWay = async ({ host, self }: Turn): Promise<ErrorInfo | undefined> =>
-  runningTask((await readBackupStatus(host))?.tasks ?? [], self);
-
-export function runningTask(tasks: readonly BackupTask[], on: string): ErrorInfo | undefined {
-  const task = tasks.find(({ state }) => state === 'running');
-  return (
-    task && {
-      kind: 'busy',
-      message: `A ${task.kind === 'restore' ? 'restore' : 'backup task'} of ${task.vm.name} is under way on ${on}.`,
-      cause: 'The update would cut it off.',
-      remedy: `Let it end, or cancel it: "vmcl backup cancel ${task.id}" on ${on}.`,
-    }
-  );
-}
 
 export async function check(turn: Turn): Promise<void> {
   const { host, self, run } = turn;

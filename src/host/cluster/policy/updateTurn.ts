@@ -45,7 +45,7 @@ export const forget = (host: Host): Promise<void> => rm(pathOf(host), { force: t
 /** True while an update that is running keeps this host out of service. False if that cannot be told. */
 export async function isOutForUpdate(host: Host, self: string): Promise<boolean> {
   try {
-    // Only a host that has the turn needs to ask the engine.
+    // A host without the file of its turn is not out, so it need not ask the engine for the record of the run.
     const run = (await recall(host)) === undefined ? null : await updateRecord.read(host.engine);
     const turn = run?.state === 'running' ? turnOf(run) : undefined;
     return turn?.host === self && turn.isOut === true;

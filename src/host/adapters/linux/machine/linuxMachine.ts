@@ -9,7 +9,14 @@ import type { ForeignVm } from '../../../../contract/host-api/hostState.ts';
 import { blockDevices } from '../../../../provision/blockDevices.ts';
 import { type Denial, recentDenials } from '../../../../provision/denials.ts';
 import { nfsMountOf } from '../../../../provision/nfs.ts';
-import type { CpuTicks, Machine, MachineIdentity, Mount, ThinPool } from '../../../ports/machine.ts';
+import type {
+  CpuTicks,
+  Machine,
+  MachineIdentity,
+  Mount,
+  RunningCommand,
+  ThinPool,
+} from '../../../ports/machine.ts';
 import type { Runner } from '../../../ports/runner.ts';
 import { CachedValue } from '../../../util/cachedValue.ts';
 import { parseFstab, parseMeminfo, parseOsRelease, parseStat, startTicks } from '../../../util/proc.ts';
@@ -20,6 +27,7 @@ import { findForeignVms } from './foreignVms.ts';
 import { isLocked, withLockedFile } from './imageLocks.ts';
 import { lacksRules } from './lacksRules.ts';
 import { hasMark, withMark } from './marks.ts';
+import { findRunningCommands } from './runningCommands.ts';
 import { starveWatchdog } from './starveWatchdog.ts';
 import { lvsCommand, parseThinPools } from './thinPools.ts';
 
@@ -256,6 +264,10 @@ export class LinuxMachine implements Machine {
 
   async foreignVms(): Promise<ForeignVm[]> {
     return await findForeignVms(this.#runner, await this.mounts());
+  }
+
+  runningCommands(): Promise<RunningCommand[]> {
+    return findRunningCommands();
   }
 
   starveWatchdog(forS: number): Promise<void> {
