@@ -156,6 +156,17 @@ export function mergeEvents(...lists: readonly (readonly ClusterEvent[])[]): Clu
   return merged;
 }
 
+/** The monthly report lists these events, so routine ones do not displace the latest hundred of them. */
+export const isReported = ({ kind }: ClusterEvent): boolean => kind === 'drill' || kind === 'update';
+const maxReported = 100;
+
+/** The events that a journal keeps. `events` and the result are newest first. */
+export function keptEvents(events: readonly ClusterEvent[]): ClusterEvent[] {
+  const reported = new Set(events.filter(isReported).slice(0, maxReported));
+  const others = new Set(events.filter((event) => !reported.has(event)).slice(0, maxEvents - reported.size));
+  return events.filter((event) => reported.has(event) || others.has(event));
+}
+
 /** Truncates texts that are too long, so that an event with a long reason is not rejected. */
 export function truncated(event: ClusterEvent): ClusterEvent {
   const cut = (text: string): string =>

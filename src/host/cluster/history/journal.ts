@@ -4,6 +4,7 @@ import { z } from 'zod';
 import {
   type ClusterEvent,
   clusterEventSchema,
+  keptEvents,
   maxEvents,
   mergeEvents,
   truncated,
@@ -77,7 +78,7 @@ export async function changeJournal(
   return await host.exclusively('events', async () => {
     const before = await readJournal(host);
     const after = await change(before);
-    const events = mergeEvents(after.events.map(truncated)).slice(0, maxEvents);
+    const events = keptEvents(mergeEvents(after.events.map(truncated)));
     const known = new Map(before.events.map((event) => [event.id, event.changedAt]));
     const changed = events.filter(({ id, changedAt }) => known.get(id) !== changedAt);
     const path = pathOf(host);

@@ -56,6 +56,19 @@ describe('what happens on a host', () => {
     expect(await texts()).toEqual(later.map(({ text }) => text));
   });
 
+  it('keeps an update or a drill for the monthly report, however many other events follow', async () => {
+    await noteEvent(fake.host, { ...event('updated'), kind: 'update' });
+    const [first] = (await readJournal(fake.host)).events;
+    const later = Array.from({ length: maxEvents }, (_, n) => ({
+      ...first,
+      ...event('later'),
+      id: crypto.randomUUID(),
+      at: fake.now + 1 + n,
+    }));
+    await keepEvents(fake.host, later);
+    expect(await texts()).toEqual([...later.slice(1).map(({ text }) => text), 'updated']);
+  });
+
   it('is one event for as long as it lasts, sent to the others when it begins and ends', async () => {
     const failing = { kind: 'sync-failed', severity: 'error', host: 'n1', text: 'sync fails' } as const;
     await noteOutage(fake.host, failing, { over: true });
