@@ -47,6 +47,15 @@ export const limits = {
     'Restore points of one VM in one repository whose loss is reported. The newest count.',
   ),
   knownVms: count(20_000, 'VMs of one repository whose record of points a host fetches from another.'),
+  logbookDays: count(400, 'Days of which a host keeps its logbook of backups. The newest stay.'),
+  logbookLines: count(
+    20_000,
+    'Lines of one host in the logbook of one day, one for each VM, repository and kind of work. More are not recorded.',
+  ),
+  logbookAnswers: count(
+    32,
+    'Answers of about 4 MiB in which the console reads the logbook of one host. A host with more is named as left out.',
+  ),
   vaultInput: bytes(
     1 * MiB,
     'The input of `vmcl backup vault`, and each file that it is given. More is refused.',

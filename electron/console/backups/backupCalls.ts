@@ -8,11 +8,12 @@ import {
   onlineMembers,
   quorateMember,
 } from '../clusters/ask.ts';
-import { findCluster } from '../clusters/clusterRef.ts';
+import { findCluster, knownCluster } from '../clusters/clusterRef.ts';
 import { whileLocked } from '../deploy/host-lock/hostLock.ts';
 import { installLibguestfs } from '../deploy/installPackages.ts';
 import type { CallsOf } from '../dispatch.ts';
 import type { Sessions } from '../sessions/sessions.ts';
+import { readLogbook } from './logbook.ts';
 import { restoreHost } from './restoreHost.ts';
 
 /** The trend of a VM's backups is shown for this many. */
@@ -59,6 +60,11 @@ export function createBackupCalls({ sessions, editor }: { sessions: Sessions; ed
     },
     'backups.stored': ({ clusterId, node, folder }) =>
       askMember(sessions, clusterId, node, 'backup.survey', { folder, recent: shownSizes }),
+    async 'backups.logbook'({ clusterId, from, to }) {
+      const cluster = knownCluster(sessions.views(), clusterId);
+      const names = cluster.ref.members.map(({ nodeName }) => nodeName);
+      return await readLogbook(onlineMembers(sessions, cluster), names, { from, to });
+    },
     async 'backups.ask'({ clusterId, node, request }) {
       return await askMember(sessions, clusterId, node, 'backup.ask', { request, by: editor });
     },

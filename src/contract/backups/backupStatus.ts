@@ -210,6 +210,8 @@ export const backupsSectionSchema = z.object({
   hooks: z.array(hookSchema).optional(),
   /** Waiting and running tasks, and the last ones that ended, newest first. */
   tasks: z.array(backupTaskSchema),
+  /** When this host has last written to its logbook of backups. Absent if its agent has not done so since its start. */
+  loggedAt: time.optional(),
   /** Problems of this host's backups. */
   problems: z.array(findingSchema),
 });

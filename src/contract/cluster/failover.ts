@@ -338,3 +338,6 @@ function failedOverVmOf(vm: FailoverVm, leftDownByRule: ReadonlySet<string>): Fa
   if (isLost) result.isLost = true;
   return result;
 }
+
+/** How many records of failovers and rejoins a host keeps. */
+export const keptFailovers = 200;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { backupsSectionSchema } from '../backups/backupStatus.ts';
 import { knownPointsSchema, repositoryIdSchema, vmsPerCall } from '../backups/knownPoints.ts';
+import { bookSchema, daySchema, logPageSchema } from '../backups/logbook.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
 import { loginReportSchema } from '../backups/vaultLogins.ts';
 import { watchdogTestSchema } from '../cluster/clusterState.ts';
@@ -374,6 +375,11 @@ export const dispatchCalls = {
   },
   /** The highest format of a restore point's manifest that this host reads. Releases that lack this call know format 1. */
   'points.formats': { params: z.object({}), result: z.object({ manifest: z.number() }) },
+  /** Stores a page of the calling host's logbook, if one is given. Answers with the days of that book that this host has. */
+  'logbook.keep': {
+    params: z.object({ book: bookSchema, page: logPageSchema.optional() }),
+    result: z.object({ days: z.array(daySchema) }),
+  },
   /** Whether this host is copying to a vault. Those that are share its upload limit. */
   'vault.sends': { params: z.object({ name: vaultNameSchema }), result: z.object({ sends: z.boolean() }) },
   /** Whether root of this host can log in to the machine of a vault over SSH. Absent up to 0.4.1. */

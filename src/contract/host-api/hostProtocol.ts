@@ -3,6 +3,7 @@ import { backupJobSchema, backupSettingsSchema } from '../backups/backup.ts';
 import { backupDiskNameSchema, backupDiskSpecSchema, sharedDiskSchema } from '../backups/backupDisk.ts';
 import { backupRequestSchema } from '../backups/backupRequest.ts';
 import { backupWork } from '../backups/backupWork.ts';
+import { dayRangeSchema, logbookSchema } from '../backups/logbook.ts';
 import { vaultNameSchema } from '../backups/vault.ts';
 import { spareDiskSchema, vaultPlanSchema, wantedVaultSchema } from '../backups/vaultWork.ts';
 import { volumePoolsSchema } from '../backups/volumes.ts';
@@ -97,6 +98,11 @@ export const hostCalls = {
   'load.history': {
     params: z.object({ span: z.enum(loadSpans), vm: vmUuidSchema.optional() }),
     result: z.object({ samples: z.array(loadSampleSchema) }),
+  },
+  /** The pages of all books of the logbook that this host has. If `next` is set, ask again with it as `after`. */
+  'logbook.read': {
+    params: dayRangeSchema.extend({ after: z.string().max(400).optional() }),
+    result: logbookSchema.omit({ silent: true }).extend({ next: z.string().max(400).optional() }),
   },
   sync: { params: empty, result: syncReportSchema },
   /**

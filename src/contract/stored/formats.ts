@@ -46,6 +46,7 @@ export const storedFormats = {
   lastRunning: 'state/last-running.json',
   lateMoves: 'state/late-moves.json',
   load: 'state/load/{10,60}.jsonl',
+  logbookPage: 'state/logbook/*/*.json',
   metricsSetting: 'state/metrics.json',
   notificationsCopy: 'state/notifications.sealed',
   outbox: 'state/outbox.json',

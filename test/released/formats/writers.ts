@@ -191,6 +191,7 @@ export const writers: Record<string, [calls: number, ...(StoredFormat | (typeof 
     'src/host/backup/hooks/repositoryUsers.ts': [1, 'temporary'],
     'src/host/cluster/policy/ups.ts': [1, 'ups'],
     'src/host/store/known-points/recordFiles.ts': [2, 'knownPoints', 'knownPlaces'],
+    'src/host/store/logbook/pages.ts': [1, 'logbookPage'],
     'src/host/store/survivor.ts': [1, 'survivor'],
     'src/host/cluster/run-files/retries.ts': [1, 'temporary'],
     'src/host/cluster/run-files/selfTest.ts': [1, 'selfTest'],

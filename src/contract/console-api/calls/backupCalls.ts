@@ -3,6 +3,7 @@ import { backupSettingsSchema, folderSchema, repositoryPlaceSchema } from '../..
 import { backupDiskNameSchema, sharedDiskSchema } from '../../backups/backupDisk.ts';
 import { backupRequestSchema } from '../../backups/backupRequest.ts';
 import { backupWork, placeSchema, vmNeedsSchema } from '../../backups/backupWork.ts';
+import { dayRangeSchema, logbookSchema } from '../../backups/logbook.ts';
 import {
   fileChoiceSchema,
   filePlaceSchema,
@@ -90,6 +91,8 @@ export const backupCalls = {
     input: ofNode.extend({ folder: repositoryPlaceSchema }),
     output: backupWork.survey.result,
   },
+  /** What was done for each VM on these days, as far as the connected hosts have recorded it. */
+  'backups.logbook': { input: clusterId.extend(dayRangeSchema.shape), output: logbookSchema },
   /**
    * Requests a backup, a restore or a verification from `node`. Returns as soon as the request is accepted.
    * Progress is in the tasks of that host's section `backups`.

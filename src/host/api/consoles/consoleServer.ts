@@ -65,6 +65,7 @@ import { roundTrip } from '../../protection/sync/roundTrip.ts';
 import { sync } from '../../protection/sync/sync.ts';
 import { checkTrial } from '../../protection/trials/check.ts';
 import { changeReplicaSettings } from '../../replicas/changeSettings.ts';
+import { readPages } from '../../store/logbook/pages.ts';
 import { boundedConnection } from '../../util/boundedConnection.ts';
 import { WholeMessageWriter } from '../../util/wholeMessageWriter.ts';
 import { acceptLoss } from '../../vmware/acceptLoss.ts';
@@ -121,6 +122,7 @@ export function consoleHandlers(
     'member.check': (params) => checkMembership(host, params),
     status: () => sections.read(),
     subscribe: () => sections.follow(push),
+    'logbook.read': (range) => readPages(host, range),
     'load.history': async ({ span, vm }) => ({ samples: await loadHistory(host, span, vm) }),
     sync: () => sync(host),
     'quorumDisk.roundTrip': () => roundTrip(host),

@@ -10,7 +10,7 @@ import type { Handler } from '../register.ts';
  * content of a VM.
  */
 const readCalls: ReadonlySet<HostCallName> = new Set([
-  ...(['hello', 'status', 'subscribe', 'load.history', 'failover.get'] as const),
+  ...(['hello', 'status', 'subscribe', 'load.history', 'logbook.read', 'failover.get'] as const),
   ...(['vm.needs', 'vm.snapshots', 'vm.targets', 'vm.startTargets'] as const),
   ...(['fence.devices', 'manifest.verify'] as const),
 ]);

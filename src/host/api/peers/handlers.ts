@@ -56,6 +56,7 @@ import { vmsToTry, vmToTry } from '../../protection/trials/offer.ts';
 import { judgeReplicas, momentNow } from '../../replicas/loss.ts';
 import { readReplicasSection } from '../../replicas/status.ts';
 import { listKnownPoints, mergeKnownPoints } from '../../store/known-points/recordFiles.ts';
+import { keepPage } from '../../store/logbook/copies.ts';
 import { storedDiskFile, storeInMirror } from '../../store/mirrors/mirrorFiles.ts';
 import { answerList, answerRead, answerWrite } from '../../store/register/entryFiles.ts';
 import { endSurvival } from '../../store/survivor.ts';
@@ -204,6 +205,7 @@ export function dispatchHandlers(host: Host, asker: string, withoutAgent?: boole
     'replica.ofLostVm': async ({ uuid }) => ({ state: await stateOfOrphan(host, uuid) }),
     'replica.placed': ({ uuid }) => placedMark(host, uuid),
     'replica.migrated': (vm) => noteMigrated(host, asker, vm).then(() => ({})),
+    'logbook.keep': (sent) => keepPage(host, asker, sent),
     'points.note': ({ repository, vm }) => mergeKnownPoints(host, repository, [vm]).then(() => ({})),
     'points.list': async ({ repository, after }) => ({ vms: await listKnownPoints(host, repository, after) }),
     'points.formats': async () => ({ manifest: manifestFormat }),

@@ -165,6 +165,7 @@ export class BackupScheduler {
     await Promise.all([ended, this.#hooks.stop(ended)]);
     // The next agent takes a task that is still shown as running for interrupted.
     if (!isIdle) await this.#show();
+    await this.#works.logbook.write();
   }
 
   /**
@@ -341,8 +342,12 @@ export class BackupScheduler {
     }
   }
 
-  /** Updates the consoles, and notifies admins if needed. */
+  /** Updates the logbook and the consoles, and notifies admins if needed. */
   async #afterBackup(): Promise<void> {
+    if (!this.#stopped) {
+      this.#works.logbook.observe(this.#shown(), (task) => this.#tasks.has(task));
+      await this.#works.logbook.save(!this.#tasks.isCalm);
+    }
     await this.#show();
     const here = this.#vms.map(({ uuid }) => uuid);
     await this.#news.tell(this.#self, { here, vms: this.#shown().vms, damaged: this.#damagedVms() });
@@ -368,6 +373,7 @@ export class BackupScheduler {
       names: this.#names,
       hooks: this.#hooks.phases.hooks,
       tasks: this.#tasks.all(),
+      loggedAt: this.#works.logbook.changedAt,
       problems: [
         ...backupProblems(
           this.#self,

@@ -24,6 +24,7 @@ import type { Membership } from '../hooks/jobHooks.ts';
 import { gapsText } from '../restore/gaps.ts';
 import { CloningAhead } from './cloningAhead.ts';
 import type { BackedUpVm } from './due.ts';
+import { LogbookWriter } from './logbookWriter.ts';
 import type { BackupMemory } from './memory.ts';
 import type { OpenRestore, OpenRestores } from './openRestores.ts';
 import { type OwnVm, ownVms } from './ownVms.ts';
@@ -55,12 +56,14 @@ const firstTurnMs = 10 * minuteMs;
 export class TaskFactory {
   /** What backups and copies leave for later. */
   readonly cloning: CloningAhead;
+  readonly logbook: LogbookWriter;
   readonly #host: Host;
   readonly #memory: BackupMemory;
   readonly #settings: () => BackupSettings;
 
   constructor(host: Host, memory: BackupMemory, settings: () => BackupSettings) {
     this.cloning = new CloningAhead(host);
+    this.logbook = new LogbookWriter(host, settings);
     this.#host = host;
     this.#memory = memory;
     this.#settings = settings;
@@ -132,15 +135,17 @@ export class TaskFactory {
 
   /** Remembers whether the VM boots only if `point` is its latest one. */
   testBoot(vm: BackedUpVm, repository: string, point: string): TaskWork {
-    return async (signal, onProgress) => {
+    const subject = { kind: 'test-boot', vm, repository } as const;
+    return this.logbook.watch(subject, async (signal, onProgress) => {
       const of = { folder: this.#folderOf(repository), vm: vm.uuid, point };
       const { outcome, text } = await this.#host.backupWork.do('test-boot', of, { signal, onProgress });
       const hasFailed = outcome === 'failed';
       const isLast = point === this.#memory.known(repository, vm.uuid).last?.name;
       if (isLast) await this.#memory.bootTested(repository, vm.uuid, hasFailed ? text : undefined);
-      if (!hasFailed) return text;
-      throw doesNotBoot(vm.name, text);
-    };
+      if (hasFailed) throw doesNotBoot(vm.name, text);
+      this.logbook.count(subject, outcome === 'booted' ? 'passed' : 'unclear');
+      return text;
+    });
   }
 
   /** Verifies this point, the latest one, and the one whose last verification was longest ago. */
@@ -169,7 +174,8 @@ export class TaskFactory {
   ): TaskWork {
     const { point } = what;
     const latest = (): string | undefined => this.#memory.known(repository, vm.uuid).last?.name;
-    return async (signal, onProgress) => {
+    const subject = { kind: 'verify', vm, repository } as const;
+    return this.logbook.watch(subject, async (signal, onProgress) => {
       const last = latest();
       const params = { folder: this.#folderOf(repository), vm: vm.uuid, ...what };
       const found = await this.#host.backupWork.do('verify', params, { signal, onProgress });
@@ -180,8 +186,10 @@ export class TaskFactory {
       // Damage of the latest point stays on the Overview. An admin may never look at the result of this task.
       if (what.andOldest === true && older.length > 0)
         notifyInBackground(this.#host, olderPointsDamagedMessage(vm.name, repository, older));
-      return verifiedText(found);
-    };
+      const text = verifiedText(found);
+      if (found.points > 0) this.logbook.count(subject, 'passed');
+      return text;
+    });
   }
 
   #backUp(vm: BackedUpVm, repository: string, isDue?: () => boolean, hooks?: Membership): TaskWork {
@@ -210,6 +218,7 @@ export class TaskFactory {
         read: result.read,
         held: result.held,
       });
+      this.logbook.notePoint({ kind: 'back-up', vm, repository }, result.point);
       this.#afterNewPoint(vm, repository, result);
       return backedUpText(result);
     };
@@ -302,11 +311,11 @@ export class TaskFactory {
 
   /** Wraps `work` so that a failure, and its reason, is remembered for this VM and repository. */
   #noting(
-    { vm, repository }: { vm: BackedUpVm; repository: string },
+    { kind, vm, repository }: { kind: 'back-up' | 'copy'; vm: BackedUpVm; repository: string },
     work: TaskWork,
     hooks?: Membership,
   ): TaskWork {
-    return async (signal, onProgress, stepAside) => {
+    return this.logbook.watch({ kind, vm, repository }, async (signal, onProgress, stepAside) => {
       try {
         if (hooks !== undefined) await hooks.opened({ signal, onProgress });
         return await work(signal, onProgress, stepAside);
@@ -316,7 +325,7 @@ export class TaskFactory {
           await this.#memory.failed(repository, vm.uuid, info, info.kind !== 'busy');
         throw error;
       }
-    };
+    });
   }
 
   async #inTurn<T>(

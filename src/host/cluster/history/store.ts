@@ -1,6 +1,10 @@
 import { join } from 'node:path';
 import { z } from 'zod';
-import { type FailoverRecord, failoverRecordSchema } from '../../../contract/cluster/failover.ts';
+import {
+  type FailoverRecord,
+  failoverRecordSchema,
+  keptFailovers,
+} from '../../../contract/cluster/failover.ts';
 import { MinimeError } from '../../../contract/errors.ts';
 import { NewerError, readStored } from '../../../contract/stored/stored.ts';
 import type { Host } from '../../host.ts';
@@ -8,8 +12,8 @@ import { mkdir, readFile, rm, stat } from '../../util/files.ts';
 import { namesIn } from '../../util/filesIfThere.ts';
 import { writeStored } from '../../util/storedFile.ts';
 
-/** Records of failovers on this host, one file each. The oldest are deleted. */
-const keptRecords = 200;
+/* The records of failovers on this host are one file each. The oldest are deleted. */
+
 const ending = '.json';
 const idSchema = z.uuid();
 
@@ -87,7 +91,7 @@ export async function getRecord(paths: Paths, id: string): Promise<FailoverRecor
  * happens every second during a failover.
  */
 const caches = new WeakMap<Paths, Map<string, { stamp: string; record: FailoverRecord }>>();
-const mostKnown = 5 * keptRecords;
+const mostKnown = 5 * keptFailovers;
 
 async function readRecord(paths: Paths, id: string): Promise<FailoverRecord | NewerError | undefined> {
   const path = join(paths.history, `${idSchema.parse(id)}${ending}`);
@@ -120,9 +124,9 @@ async function idsIn(history: string): Promise<string[]> {
 
 async function thin(paths: Paths): Promise<void> {
   const ids = await idsIn(paths.history);
-  if (ids.length <= keptRecords) return;
+  if (ids.length <= keptFailovers) return;
   const records = await listRecords(paths);
-  const kept = new Set(records.slice(0, keptRecords).map(({ id }) => id));
+  const kept = new Set(records.slice(0, keptFailovers).map(({ id }) => id));
   for (const id of ids.filter((each) => !kept.has(each))) {
     if (!((await readRecord(paths, id)) instanceof NewerError))
       await rm(join(paths.history, `${id}${ending}`), { force: true });

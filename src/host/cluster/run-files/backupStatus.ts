@@ -13,6 +13,7 @@ const shownSchema = backupsSectionSchema.pick({
   names: true,
   hooks: true,
   tasks: true,
+  loggedAt: true,
   problems: true,
 });
 export type BackupStatus = z.infer<typeof shownSchema>;

@@ -33,6 +33,7 @@ import { readOnDatastore } from '../../../../src/host/replicas/onDatastore.ts';
 import { heldReplicas, oldDisks, replicaSources } from '../../../../src/host/replicas/records.ts';
 import { replicaSettings } from '../../../../src/host/replicas/settings.ts';
 import { readKnownPlaces, readKnownPoints } from '../../../../src/host/store/known-points/recordFiles.ts';
+import { readPage } from '../../../../src/host/store/logbook/pages.ts';
 import { openMirrorList, storedDiskFile } from '../../../../src/host/store/mirrors/mirrorFiles.ts';
 import { ownFile } from '../../../../src/host/store/register/entryFiles.ts';
 import { readSurvival } from '../../../../src/host/store/survivor.ts';
@@ -115,6 +116,7 @@ export const hostReaders = {
   outbox: whole(({ host }) => readOutbox(host)),
   pause: whole(({ host }) => readPause(host)),
   knownPlaces: whole(async ({ host }) => ({ places: await readKnownPlaces(host) })),
+  logbookPage: whole(({ host, names, stem }) => readPage(host, names.at(-2) ?? '', stem)),
   knownPoints: whole(({ host, names, stem }) => readKnownPoints(host, names.at(-2) ?? '', stem)),
   stopTimes: whole(({ host }) => readStopTimes(host)),
   survivor: whole(({ host }) => readSurvival(host)),
