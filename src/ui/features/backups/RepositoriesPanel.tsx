@@ -5,12 +5,14 @@ import { encryptionText } from '../../../contract/backups/encryption.ts';
 import { isMachinePlace, shownPlace } from '../../../contract/backups/machinePlace.ts';
 import { isVaultPlace } from '../../../contract/backups/vault.ts';
 import type { ClusterBackups, Repository } from '../../../health/site/backups.ts';
+import { hourMs } from '../../../util/units.ts';
 import { formatBytes } from '../../../util/words.ts';
 import { formatPart } from '../../components/format.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { CellAction } from '../../components/lists/CellAction.tsx';
 import { Meter } from '../../components/Meter.tsx';
 import { Status } from '../../components/status/Status.tsx';
+import { useNow } from '../../components/time/clock.ts';
 import { daysLeft } from './place/forecast.ts';
 import { RemoveRepositoryDialog } from './place/RemoveRepositoryDialog.tsx';
 import { RepositoryLimits } from './place/RepositoryLimits.tsx';
@@ -34,6 +36,7 @@ interface RepositoriesPanelProps {
 export function RepositoriesPanel({ clusterId, backups, add }: RepositoriesPanelProps) {
   const [removed, setRemoved] = useState<Repository | null>(null);
   const [renewed, setRenewed] = useState<Repository | null>(null);
+  const now = useNow(hourMs);
   const used = new Set(backups.settings.jobs.flatMap(({ repository, from }) => [repository, from]));
   return (
     <Panel
@@ -94,7 +97,7 @@ export function RepositoriesPanel({ clusterId, backups, add }: RepositoriesPanel
                       <span key={`${index} ${part}`}>{part}</span>
                     ))}
                   </div>
-                  <div className="mm-because">{factsOf(repository).join(' ')}</div>
+                  <div className="mm-because">{factsOf(repository, now).join(' ')}</div>
                   <UseChart repository={repository} />
                 </Td>
               </Tr>
@@ -152,7 +155,7 @@ function Space({ repository: { name, size, free } }: { repository: Repository })
 }
 
 /** Facts about a repository, one sentence each. */
-function factsOf(repository: Repository): string[] {
+function factsOf(repository: Repository, now: number): string[] {
   const {
     through,
     unusableOn,
@@ -173,7 +176,7 @@ function factsOf(repository: Repository): string[] {
     ...held,
     ...(unusableOn.length === 0 ? [] : [words.missingOn(unusableOn)]),
     clones === true ? words.complete : words.chained,
-    ...(perDay > 0 ? [words.growth(formatBytes(perDay), daysLeft(repository))] : []),
+    ...(perDay > 0 ? [words.growth(formatBytes(perDay), daysLeft(repository), now)] : []),
     ...(perDay > 0 && toCome > 0 ? [words.toCome(formatBytes(toCome), toCome < free)] : []),
     ...(perDay === 0 && use.length >= stableDays ? [words.stable] : []),
     ...(encryption === undefined ? [] : [encryptionText(encryption)]),

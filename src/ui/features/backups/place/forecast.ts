@@ -24,22 +24,32 @@ export function daysLeft({
   return perDay === 0 || days > farDays ? undefined : days;
 }
 
+/** A longer forecast would squeeze the past into a corner of the chart. */
+const drawnDays = 180;
+
 /**
- * The use of a repository until now, and as far ahead as it was watched, or until it is full. Empty if it was
- * watched for less than two days.
+ * The use of a repository until now, and ahead until the day on which it is full. One that will not be full is drawn as
+ * far ahead as it was watched. Empty if it was watched for less than two days.
  */
 export function curveOf(
-  { use = [], size = 0, free = 0, perDay = 0 }: Pick<RepositoryView, 'use' | 'size' | 'free' | 'perDay'>,
+  view: Pick<RepositoryView, 'use' | 'size' | 'free' | 'perDay' | 'toCome'>,
   now: number,
 ): UsePoint[] {
+  const { use = [], size = 0, free = 0, perDay = 0, toCome = 0 } = view;
   const past = use.filter(({ at }) => at < now);
   const [first] = past;
   if (first === undefined || now - first.at < 2 * dayMs) return [];
   const used = size - free;
-  const days = Math.min((now - first.at) / dayMs, perDay === 0 ? Infinity : free / perDay);
+  const fills = daysLeft(view) !== undefined;
+  const days = fills ? Math.min(free / perDay, drawnDays) : (now - first.at) / dayMs;
+  // The curve must not reach the size if the text beside it says that the retention is full first.
+  const growingDays = fills || toCome === 0 ? days : Math.min(days, toCome / perDay);
   return [
     ...past,
     { at: now, used, expected: used },
-    { at: now + days * dayMs, expected: used + days * perDay },
+    ...[...new Set([growingDays, days])].map((ahead) => ({
+      at: now + ahead * dayMs,
+      expected: used + growingDays * perDay,
+    })),
   ];
 }

@@ -1,5 +1,8 @@
+import { addDays, format } from 'date-fns';
 import type { SharedDisk } from '../../../../contract/backups/backupDisk.ts';
 import { count, firstOf } from '../../../../util/words.ts';
+
+const dateIn = (days: number, now: number): string => format(addDays(now, days), 'd MMM yyyy');
 
 export type PlaceKind = 'folder' | 'disk' | 'machine';
 
@@ -26,15 +29,18 @@ export const repositories = {
   used: (repository: string) => `Space used in ${repository}`,
   free: (part: string) => `${part} free`,
   /** `days` is undefined if the repository will not be full for years. */
-  growth: (perDay: string, days: number | undefined) => {
-    const left = days === 0 ? 'less than a day' : `about ${count(days ?? 0, 'day')}`;
-    return `Grows by ${perDay} a day${days === undefined ? '' : `, full in ${left}`}.`;
+  growth: (perDay: string, days: number | undefined, now: number) => {
+    const grows = `It grows by ${perDay} a day`;
+    if (days === undefined) return `${grows}.`;
+    const left = days === 0 ? 'less than a day' : `about ${count(days, 'day')}, on ${dateIn(days, now)}`;
+    return `${grows}, and will be full in ${left}.`;
   },
   toCome: (size: string, fits: boolean) =>
     `The retention will keep up to ${size} more${fits ? '' : ', which may not fit'}.`,
   stable: 'Does not grow: as much is deleted as backups add.',
   useOverTime: (repository: string, first: string) =>
     `Use of ${repository} over time, from ${first} on, with a forecast`,
+  fullOn: (days: number, now: number) => `full on ${dateIn(days, now)}`,
   capacity: (size: string) => `size ${size}`,
 };
 
