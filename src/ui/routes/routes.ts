@@ -10,6 +10,7 @@ export type Route =
   | { screen: 'vm'; key: string; uuid: string }
   | { screen: 'vmware-host'; key: string; name: string }
   | { screen: 'update'; key: string }
+  | { screen: 'report'; key: string }
   | { screen: 'failover'; key: string; id: string }
   | { screen: 'restore-points'; key: string; repository: string; uuid: string }
   /** What to show of a VM: its screen or its serial console. */
@@ -32,7 +33,7 @@ export function parseRoute(hash: string): Route {
     case 'clusters': {
       if (argument === undefined) return { screen: 'start' };
       if (tab === 'hosts' && id !== undefined) return { screen: 'vmware-host', key: argument, name: id };
-      if (tab === 'update') return { screen: 'update', key: argument };
+      if (tab === 'update' || tab === 'report') return { screen: tab, key: argument };
       if (tab === 'history' && id !== undefined) return { screen: 'failover', key: argument, id };
       if (tab === 'backups' && id !== undefined && uuid !== undefined)
         return { screen: 'restore-points', key: argument, repository: id, uuid };
@@ -73,7 +74,8 @@ export function routeHref(route: Route): string {
     case 'vmware-host':
       return `#/clusters/${encodeURIComponent(route.key)}/hosts/${encodeURIComponent(route.name)}`;
     case 'update':
-      return `#/clusters/${encodeURIComponent(route.key)}/update`;
+    case 'report':
+      return `#/clusters/${encodeURIComponent(route.key)}/${route.screen}`;
     case 'failover':
       return `#/clusters/${encodeURIComponent(route.key)}/history/${encodeURIComponent(route.id)}`;
     case 'restore-points':

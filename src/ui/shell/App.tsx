@@ -97,7 +97,7 @@ function SkipLink() {
 
 const DARK_CLASS = 'pf-v6-theme-dark';
 
-/** Applies the chosen theme to the page. Follows the system if that is the choice. */
+/** Applies the chosen theme to the page. Follows the system if that is the choice. Paper is always light. */
 function useTheme(): void {
   const theme = useConsole((state) => state.settings.theme);
   useEffect(() => {
@@ -107,7 +107,14 @@ function useTheme(): void {
       document.documentElement.classList.toggle(DARK_CLASS, dark);
     };
     apply();
-    system.addEventListener('change', apply);
-    return () => system.removeEventListener('change', apply);
+    const listening = new AbortController();
+    system.addEventListener('change', apply, listening);
+    window.addEventListener(
+      'beforeprint',
+      () => document.documentElement.classList.remove(DARK_CLASS),
+      listening,
+    );
+    window.addEventListener('afterprint', apply, listening);
+    return () => listening.abort();
   }, [theme]);
 }

@@ -16,6 +16,7 @@ import { ActivityScreen } from '../features/operations/ActivityScreen.tsx';
 import { OverviewScreen } from '../features/overview/OverviewScreen.tsx';
 import { PrioritiesScreen } from '../features/priorities/PrioritiesScreen.tsx';
 import { ProblemsScreen } from '../features/problems/ProblemsScreen.tsx';
+import { ReportScreen } from '../features/report/ReportScreen.tsx';
 import { SettingsScreen } from '../features/settings/SettingsScreen.tsx';
 import { HostTerminalScreen } from '../features/terminal/HostTerminalScreen.tsx';
 import { UpdateScreen } from '../features/updates/UpdateScreen.tsx';
@@ -42,6 +43,7 @@ export function ScreenSwitch() {
     case 'vm':
     case 'vmware-host':
     case 'update':
+    case 'report':
     case 'failover':
     case 'restore-points':
       return <ClusterScreen key={routeHref(route)} route={route} />;
@@ -78,6 +80,7 @@ function ClusterScreen({
   if (route.screen === 'vm') return <VmPage cluster={cluster} uuid={route.uuid} />;
   if (route.screen === 'vmware-host') return <VmwareHostScreen cluster={cluster} name={route.name} />;
   if (route.screen === 'update') return <UpdateScreen cluster={cluster} />;
+  if (route.screen === 'report') return <ReportScreen cluster={cluster} />;
   if (route.screen === 'failover') return <RecordScreen cluster={cluster} id={route.id} />;
   if (route.screen === 'restore-points')
     return <PointsScreen cluster={cluster} uuid={route.uuid} repository={route.repository} />;

@@ -10,6 +10,7 @@ const openFiles = (page: Page): Promise<void> =>
 
 export const backupsShots: readonly Shot[] = [
   { name: 'backups', scenario: 'backedUp', hash: `#/clusters/${CLUSTER}/backups` },
+  { name: 'report', scenario: 'reported', hash: `#/clusters/${CLUSTER}/report` },
   {
     name: 'backups-rates',
     scenario: 'backedUp',

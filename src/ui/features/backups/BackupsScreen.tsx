@@ -11,6 +11,7 @@ import { Age } from '../../components/time/Age.tsx';
 import { kindOf } from '../../routes/site.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { useBackupVms } from '../../store/useBackupVms.ts';
+import { ReportButton } from '../report/ReportButton.tsx';
 import { JobsPanel } from './jobs/JobsPanel.tsx';
 import { RepositoriesPanel } from './RepositoriesPanel.tsx';
 import { RepositoryDialog } from './RepositoryDialog.tsx';
@@ -35,9 +36,12 @@ export function BackupsScreen({ cluster }: { cluster: Cluster }) {
       title={words.title(cluster.name)}
       context={kindOf(cluster)}
       actions={
-        backups === undefined || backups.settings.jobs.length === 0 ? null : (
-          <SheetButton name={cluster.name} backups={backups} />
-        )
+        <>
+          <ReportButton cluster={cluster} />
+          {backups === undefined || backups.settings.jobs.length === 0 ? null : (
+            <SheetButton name={cluster.name} backups={backups} />
+          )}
+        </>
       }
       status={backups === undefined ? null : <Edited backups={backups} />}
     >

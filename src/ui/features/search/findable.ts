@@ -9,6 +9,7 @@ import type { Route } from '../../routes/routes.ts';
 import { tabsOf } from '../../routes/site.ts';
 import { texts as routeTexts } from '../../routes/texts.ts';
 import { type PolicyInForce, selectPolicies } from '../../store/selectors/policy.ts';
+import { texts as reportTexts } from '../report/texts.ts';
 import { texts as updateTexts } from '../updates/texts.ts';
 import { selectInventory, vmRoute } from '../vms/rows/inventory.ts';
 import { type ShownVm } from '../vms/rows/shownVm.ts';
@@ -58,6 +59,7 @@ export const selectFindable = memoize(
     ...clusters.flatMap(virtualIpsOf),
     ...clusters.flatMap((cluster) => actionsOf(cluster, policies[cluster.key])),
     ...clusters.flatMap(updateOf),
+    ...clusters.flatMap(reportOf),
     ...clusters.flatMap((cluster) => screensOf(cluster, vmware[cluster.key])),
     ...screens.map(([name, route]) => entry('screens', name, '', { kind: 'go', route })),
   ],
@@ -145,6 +147,11 @@ const updateOf = (cluster: Cluster): Findable[] =>
           route: { screen: 'update', key: cluster.key },
         }),
       ];
+
+const reportOf = ({ id, key, name }: Cluster): Findable[] =>
+  id === null
+    ? []
+    : [entry('screens', reportTexts.open, name, { kind: 'go', route: { screen: 'report', key } })];
 
 const screensOf = (cluster: Cluster, vmware: ClusterVmware | undefined): Findable[] =>
   tabsOf(cluster, (vmware?.hosts.length ?? 0) > 0).map((tab) =>

@@ -91,6 +91,7 @@ const tabOfScreen: Partial<Record<Route['screen'], ClusterTab>> = {
   vm: 'vms',
   'vm-view': 'vms',
   'restore-points': 'backups',
+  report: 'backups',
   failover: 'history',
 };
 

@@ -15,6 +15,7 @@ import {
 import { rehearsed } from '../fixtures/drill.ts';
 import { facts, sharedFolders } from '../fixtures/facts.ts';
 import { records, runningRecord } from '../fixtures/failoverRecords.ts';
+import { logbookOf } from '../fixtures/logbook.ts';
 import { fileHandlers } from '../fixtures/pointFiles.ts';
 import { policySection } from '../fixtures/policy.ts';
 import { updateHandlers } from '../fixtures/updates.ts';
@@ -59,6 +60,7 @@ export function scriptedHandlers(snapshot: Snapshot, fail: string | null): Handl
       bridge.emit('host.removed', { hostId });
       return {};
     },
+    'backups.logbook': (range) => logbookOf(snapshot, range, Date.now()),
     'history.get': ({ id }) => {
       const list = snapshot.hosts.some(({ sections }) => (sections.history?.carriedOn.length ?? 0) > 0)
         ? [runningRecord(), ...records()]

@@ -1,3 +1,4 @@
+import { reported } from '../fixtures/logbook.ts';
 import * as power from '../fixtures/power.ts';
 import { withVaults } from '../fixtures/vaults.ts';
 import '@patternfly/react-core/dist/styles/base.css';
@@ -59,6 +60,7 @@ const known: Record<string, () => Snapshot> = {
   silentHost: failovers.silentHost,
   backedUp: backups.backedUp,
   afterLoss: backups.afterLoss,
+  reported,
   backedUpToDisk: backups.backedUpToDisk,
   backupsFail: backups.backupsFail,
   withVaults,

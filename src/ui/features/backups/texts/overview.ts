@@ -23,6 +23,7 @@ export const vms = {
   columns: {
     name: 'Name',
     backup: 'Last restore point',
+    nights: 'Last 30 nights',
     age: 'Age',
     stored: 'Size',
     points: 'Restore points',

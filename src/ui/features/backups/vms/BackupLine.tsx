@@ -1,6 +1,7 @@
 import { Button } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
 import { type ReactNode } from 'react';
+import type { Night } from '../../../../health/logbook/nights.ts';
 import type { BackupRow, TaskRow } from '../../../../health/site/backups.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { formatBytes } from '../../../../util/words.ts';
@@ -8,6 +9,7 @@ import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatSpan } from '../../../components/format.ts';
 import { CellAction } from '../../../components/lists/CellAction.tsx';
 import { Meter } from '../../../components/Meter.tsx';
+import { NightStrip } from '../../../components/nights/NightStrip.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { momentWord } from '../../../components/time/moment.ts';
@@ -26,6 +28,8 @@ interface BackupLineProps {
   cluster: Cluster;
   clusterId: string;
   row: BackupRow;
+  /** Undefined until the logbook is read. */
+  nights: readonly Night[] | undefined;
   /** Copies of its restore points in other repositories. */
   copies: readonly BackupRow[];
   otherPoints: ReactNode;
@@ -37,7 +41,7 @@ interface BackupLineProps {
 
 /** A VM with its last good restore point. */
 export function BackupLine(props: BackupLineProps) {
-  const { cluster, clusterId, row, copies, isOneOfSeveral, task, sizes } = props;
+  const { cluster, clusterId, row, nights, copies, isOneOfSeveral, task, sizes } = props;
   const now = useNow();
   const call = useCall();
   const { uuid, name, host, last, points, repository, job } = row;
@@ -67,6 +71,9 @@ export function BackupLine(props: BackupLineProps) {
         ))}
         {props.otherPoints}
         {ask.error === null ? null : <ErrorNotice error={ask.error} />}
+      </Td>
+      <Td dataLabel={columns.nights}>
+        {nights === undefined ? <span className="mm-dim">–</span> : <NightStrip vm={name} nights={nights} />}
       </Td>
       <Td dataLabel={columns.age}>
         <BackupAge row={row} />

@@ -2,6 +2,8 @@
 import { act, cleanup, fireEvent, screen, within } from '@testing-library/react';
 import { afterEach, expect, it, vi } from 'vitest';
 import { backedUp, backupsFail, storedIn } from '../../../testing/fixtures/backups.ts';
+import { logbookOf } from '../../../testing/fixtures/logbook.ts';
+import { moveToNow } from '../../../testing/harness/moveToNow.ts';
 import { renderConsole } from '../../../testing/renderConsole.tsx';
 import { BackupsScreen } from '../BackupsScreen.tsx';
 
@@ -11,7 +13,12 @@ afterEach(cleanup);
 const content = (cluster) => <BackupsScreen cluster={cluster} />;
 
 const rowsOf = async (snapshot: ReturnType<typeof backedUp>) => {
-  await act(() => renderConsole(content, snapshot, { 'backups.stored': ({ folder }) => storedIn(folder) }));
+  await act(() =>
+    renderConsole(content, snapshot, {
+      'backups.stored': ({ folder }) => storedIn(folder),
+      'backups.logbook': (range) => logbookOf(snapshot, range, Date.now()),
+    }),
+  );
   const table = screen.getByRole('grid', { name: /^Backups of the VMs/ });
   return within(table).getAllByRole('row').slice(1);
 };
@@ -24,6 +31,20 @@ it('shows the trend of each VM, and a backup that is much larger than usual', as
   expect(within(mail).getByText(/times the usual size/)).toBeTruthy();
   expect(within(mail).getByRole('meter').getAttribute('aria-valuetext')).toMatch(/ of 24 h$/);
   expect(screen.getAllByText(/times the usual size/)).toHaveLength(1);
+});
+
+it('shows the last 30 nights of every VM, and names those without a restore point', async () => {
+  const rows = await rowsOf(moveToNow(backedUp()));
+  const nights = rows.map((row) =>
+    within(row)
+      .getByRole('img', { name: /was backed up in/ })
+      .getAttribute('aria-label'),
+  );
+  expect(nights).toContain('dc01 was backed up in 30 nights.');
+  expect(nights).toContain('web-1 was backed up in 12 nights.');
+  expect(nights.join('\n')).toMatch(
+    /^files was backed up in 28 nights. No restore point on \d+ \w+ to \d+ \w+\.$/m,
+  );
 });
 
 it('lists VMs first whose backups fail, with cause and remedy', async () => {

@@ -5,6 +5,7 @@ import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { isUpToDate } from '../../../../health/site/backups.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
+import { NightLegend } from '../../../components/nights/NightStrip.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { routeHref } from '../../../routes/routes.ts';
 import type { BackupVm, BackupVms } from '../../../store/useBackupVms.ts';
@@ -14,6 +15,7 @@ import type { StoredVm } from '../recovery/proposal.ts';
 import { texts } from '../texts/index.ts';
 import { BackupLine } from './BackupLine.tsx';
 import { sizesOf } from './trend.ts';
+import { useNights } from './useNights.ts';
 
 const words = texts.vms;
 const { columns } = words;
@@ -23,9 +25,10 @@ interface VmBackupsPanelProps extends BackupSite {
   stored: readonly StoredVm[];
 }
 
-/** Every VM with its last good restore point, including VMs that no job backs up. */
+/** Every VM with its last good restore point and its last 30 nights, including VMs that no job backs up. */
 export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmBackupsPanelProps) {
   const [filter, setFilter] = useState('');
+  const { nightsOfRow, doubt } = useNights({ cluster, backups });
   const fits = (name: string) => name.toLowerCase().includes(filter.trim().toLowerCase());
   const rows = worstFirst(backups.rows.filter(({ name }) => fits(name)));
   const covered = new Set(backups.rows.map(({ uuid }) => uuid));
@@ -76,6 +79,7 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
         columns={[
           columns.name,
           columns.backup,
+          columns.nights,
           columns.age,
           [columns.stored, 'figure'],
           [columns.points, 'figure'],
@@ -88,6 +92,7 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
             cluster={cluster}
             clusterId={clusterId}
             row={row}
+            nights={nightsOfRow(row)}
             otherPoints={otherPoints(row.uuid)}
             copies={backups.copies.filter(({ uuid, from }) => uuid === row.uuid && from === row.repository)}
             isOneOfSeveral={backups.settings.jobs.filter(({ from }) => from === undefined).length > 1}
@@ -108,6 +113,8 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
           <BareLine key={vm.uuid} vm={vm} hasJob={hasJob(vm)} otherPoints={otherPoints(vm.uuid)} />
         ))}
       </DataTable>
+      {backups.rows.length === 0 ? null : <NightLegend />}
+      {doubt === undefined || backups.rows.length === 0 ? null : <div className="mm-because">{doubt}</div>}
     </Panel>
   );
 }
@@ -116,7 +123,7 @@ function BareLine({ vm, hasJob, otherPoints }: { vm: BackupVm; hasJob: boolean; 
   return (
     <Tr>
       <Td dataLabel={columns.name}>{vm.name}</Td>
-      <Td dataLabel={columns.backup} colSpan={5}>
+      <Td dataLabel={columns.backup} colSpan={6}>
         <Status tone={hasJob ? 'unknown' : 'off'}>{hasJob ? words.unreported : words.noJob}</Status>
         {otherPoints}
       </Td>
