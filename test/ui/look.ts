@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
@@ -5,6 +6,7 @@ import { openBrowser, openPage } from '../support/browser.ts';
 import { axeFindings, cutOff } from '../support/pageFindings.ts';
 import { buildHarness } from './harness.ts';
 import { shots } from './shots/index.ts';
+import type { Shot } from './shots/shot.ts';
 
 /**
  * Takes screenshots of the renderer's screens with scripted data, and lists what axe finds and what is cut off. For a
@@ -35,9 +37,13 @@ const sizes = (values.size === undefined ? ['1440x900'] : [values.size]).map((si
 );
 const themes = values.theme === undefined ? ['light', ...(values.docs ? [] : ['dark'])] : [values.theme];
 const wanted = (values.only ?? '').split(',');
+const pictureOf = ({ name, picture = `${name}-light.png` }: Shot): string => picture;
+/** A picture belongs to the shot that names it, or else to the shot of its own name. */
+const isDocumented = (shot: Shot): boolean =>
+  shot.picture !== undefined ||
+  (existsSync(path.join(out, pictureOf(shot))) && !shots.some(({ picture }) => picture === pictureOf(shot)));
 const chosen = shots.filter(
-  ({ name, picture }) =>
-    wanted.some((part) => name.includes(part)) && (!values.docs || picture !== undefined),
+  (shot) => wanted.some((part) => shot.name.includes(part)) && (!values.docs || isDocumented(shot)),
 );
 let findings = 0;
 
@@ -58,7 +64,7 @@ for (const [width = 1440, height = 900] of sizes) {
         findings += 1;
       }
       await page.waitForTimeout(400);
-      const file = (values.docs ? shot.picture : undefined) ?? `${shot.name}-${theme}-${width}.png`;
+      const file = values.docs ? pictureOf(shot) : `${shot.name}-${theme}-${width}.png`;
       await page.screenshot({ path: path.join(out, file) });
       const found = values['no-axe'] ? [] : [...(await axeFindings(page)), ...(await cutOff(page))];
       for (const finding of found) console.log(`${shot.name} ${theme} ${width}: ${finding}`);

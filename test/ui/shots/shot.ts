@@ -8,7 +8,7 @@ export interface Shot {
   name: string;
   scenario: string;
   hash: string;
-  /** Its file in `docs/screenshots`, if the documentation shows it. */
+  /** Its file in `docs/screenshots`, if that is not `NAME-light.png`. */
   picture?: string;
   /** Height of the window, if the picture should end earlier than usual. */
   height?: number;
