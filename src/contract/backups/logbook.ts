@@ -47,6 +47,8 @@ export const logLineSchema = z.object({
   unclear: times.optional(),
   /** How many attempts have failed. */
   failed: times.optional(),
+  /** Set if copies were overdue on this day. None may even have begun, if their repository is away. */
+  isLate: z.literal(true).optional(),
   /** Why the last attempt has failed, or why none could begin. */
   error: text.optional(),
 });

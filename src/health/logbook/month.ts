@@ -29,6 +29,8 @@ export interface VmMonth {
   testBoots: Checks;
   /** How many of its restore points were copied to another repository or a vault, and how many of those were locked. */
   copies: { copied: number; locked: number; lockedUntil: number | undefined } & Pick<Checks, 'lastFailed'>;
+  /** The days on which its copies were overdue. */
+  lateCopies: string[];
 }
 
 export interface MonthReport {
@@ -116,6 +118,7 @@ function vmMonth(
       lockedUntil: locks.size === 0 ? undefined : Math.max(...locks.values()),
       lastFailed: checksOf(copies).lastFailed,
     },
+    lateCopies: [...new Set(copies.filter(({ isLate }) => isLate).map(({ day }) => day))],
   };
 }
 

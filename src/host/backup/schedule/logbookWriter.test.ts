@@ -71,6 +71,13 @@ it('notes a night whose backup cannot even begin, but not one whose backup is st
   ]);
 });
 
+it('notes the days on which a copy is late, since none can fail while its vault is away', async () => {
+  const row = { repository: 'Vault', from: 'Main', dueSince: at(7, 23) };
+  await observe(at(8, 14), { ...row, late: false });
+  await observe(at(9, 14), { ...row, late: true });
+  expect(await linesOn(fake)).toMatchObject([{ day: '12-09', kind: 'copy', isLate: true }]);
+});
+
 it('calls a copy locked only while no host can get around its lock', async () => {
   const last = pointAt(at(7, 23), { seal: { until: at(30, 0), isLocked: true } });
   const row = { last, repository: 'Vault', from: 'Main' };

@@ -66,14 +66,15 @@ export class LogbookWriter {
   ): void {
     const now = this.#host.clock.now();
     const seen = new Map<string, Seen>();
-    for (const { uuid, name, job, repository, from, last, dueSince, error } of vms) {
+    for (const { uuid, name, job, repository, from, last, dueSince, late, error } of vms) {
       const subject: Subject = {
         kind: from === undefined ? 'back-up' : 'copy',
         vm: { uuid, name },
         repository,
       };
       const isBypassed = repositories.find((each) => each.name === repository)?.vault?.isBypassed;
-      const isOwed = from === undefined && dueSince !== undefined && !isUnderWay(subject);
+      // A copy may wait for its window, or take days, so it is owed only once it is late.
+      const isOwed = from === undefined ? dueSince !== undefined && !isUnderWay(subject) : late;
       const point = JSON.stringify([last?.name, last?.seal?.until, isBypassed]);
       const owed = isOwed ? `${this.#nightOf(subject.vm, now)} ${error?.message}` : undefined;
       const before = this.#seen.get(`${job}/${uuid}`);
@@ -83,7 +84,10 @@ export class LogbookWriter {
       const isNews = before === undefined ? now - (last?.at ?? 0) < dayMs : before.point !== point;
       if (last !== undefined && isNews) this.notePoint(subject, last, isBypassed);
       if (isOwed && owed !== before?.owed)
-        this.#note(subject, now, (line) => ({ error: error ? cut(error.message) : line.error }));
+        this.#note(subject, now, (line) => ({
+          isLate: from === undefined ? undefined : true,
+          error: error ? cut(error.message) : line.error,
+        }));
     }
     this.#seen = seen;
   }

@@ -75,6 +75,13 @@ it.each([
     ({ failovers }) => failovers.push({ ...failover, counts: { ...counts, running: 1, down: 1 } }),
   ],
   ['1 fire drill began, but led to no failover.', ({ failovers }) => failovers.pop()],
+  [
+    'The copies of web were overdue on 2 days, last on 31 Dec 2026.',
+    (_, lines) =>
+      lines('copy')
+        .slice(-2)
+        .map((line) => Object.assign(line, { points: {}, isLate: true })),
+  ],
   ['No fire drill was held.', ({ failovers, events }) => [failovers.pop(), events.shift()]],
   ['No host was updated through Minime.', ({ events }) => (events[1].at = at(32))],
   [

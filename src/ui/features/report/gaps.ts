@@ -69,5 +69,7 @@ function failuresOf(vm: VmMonth): string[] {
     if (lastFailed !== undefined)
       failures.push(words.failed(words.work[work], vm.name, lastFailed.day, lastFailed.error));
   }
+  const lastLate = vm.lateCopies.at(-1);
+  if (lastLate !== undefined) failures.push(words.lateCopies(vm.name, vm.lateCopies.length, lastLate));
   return failures;
 }

@@ -33,6 +33,8 @@ export const texts = {
       `${vm} got no restore point in the repository "${repository}" in ${count(nights, 'night')}: ${days.join(', ')}.${error === undefined ? '' : ` The last error: ${error}`}`,
     lacks: (vm: string, disks: string, days: readonly string[]) =>
       `The restore points of ${vm} lack ${disks} on ${days.join(', ')}.`,
+    lateCopies: (vm: string, days: number, last: string) =>
+      `The copies of ${vm} were overdue on ${count(days, 'day')}, last on ${dateWord(last)}.`,
     noPoints: (names: readonly string[]) => `No restore point is recorded for ${vmsOf(names)}.`,
     mayBeNewer: 'A VM that was created after this month is listed too.',
     failed: (what: string, vm: string, day: string, error: string) =>

@@ -23,8 +23,7 @@ export const vms = {
   columns: {
     name: 'Name',
     backup: 'Last restore point',
-    nights: 'Last 30 nights',
-    age: 'Age',
+    nights: 'Last 30 nights, and age',
     stored: 'Size',
     points: 'Restore points',
     actions: 'Actions',

@@ -73,9 +73,7 @@ export function BackupLine(props: BackupLineProps) {
         {ask.error === null ? null : <ErrorNotice error={ask.error} />}
       </Td>
       <Td dataLabel={columns.nights}>
-        {nights === undefined ? <span className="mm-dim">–</span> : <NightStrip vm={name} nights={nights} />}
-      </Td>
-      <Td dataLabel={columns.age}>
+        <div>{nights === undefined ? null : <NightStrip vm={name} nights={nights} />}</div>
         <BackupAge row={row} />
       </Td>
       <Td dataLabel={columns.stored} className="mm-figure">

@@ -80,7 +80,6 @@ export function VmBackupsPanel({ cluster, clusterId, backups, vms, stored }: VmB
           columns.name,
           columns.backup,
           columns.nights,
-          columns.age,
           [columns.stored, 'figure'],
           [columns.points, 'figure'],
           [columns.actions, 'actions'],
@@ -123,7 +122,7 @@ function BareLine({ vm, hasJob, otherPoints }: { vm: BackupVm; hasJob: boolean; 
   return (
     <Tr>
       <Td dataLabel={columns.name}>{vm.name}</Td>
-      <Td dataLabel={columns.backup} colSpan={6}>
+      <Td dataLabel={columns.backup} colSpan={5}>
         <Status tone={hasJob ? 'unknown' : 'off'}>{hasJob ? words.unreported : words.noJob}</Status>
         {otherPoints}
       </Td>
