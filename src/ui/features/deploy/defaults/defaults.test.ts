@@ -9,7 +9,7 @@ import { perHostParameters } from './agentParameters.ts';
 import { commonDevices, quorumDiskCandidates } from './devices.ts';
 import { commonNetworks, networkOf } from './networks.ts';
 import { proposeMember } from './newMember.ts';
-import { commonFenceAgents, furtherFenceAgents, withDefaults } from './withDefaults.ts';
+import { commonFenceAgents, furtherFenceAgents, withDefaults, withSharedFolders } from './withDefaults.ts';
 
 const draft = { ...emptyDraft(), hostIds: ['kvm1', 'kvm2', 'kvm3'] };
 const input = {
@@ -145,6 +145,14 @@ describe('the wizard’s defaults', () => {
     const { spec } = toSpec(filled, null);
     expect(spec).toMatchObject({ sharedFolders: [], quorumDisks: { kind: 'copies' }, fencing: { method } });
     expect(spec.witness).toEqual(witness);
+  });
+
+  it('give up the poison-pill disk with the last shared folder, also after a witness was chosen', () => {
+    const two = withDefaults({ ...draft, hostIds: draft.hostIds.slice(0, 2) }, input);
+    expect(two.fencing).toBe('sbd-disk');
+    const witness = { hostId: 'pi', address: '10.0.0.9' };
+    const changed = withSharedFolders(touch({ ...two, witness }, 'fencing'), [], input.facts.slice(0, 2));
+    expect(changed).toMatchObject({ fencing: 'sbd-watchdog', witness });
   });
 
   it('keep the name and the witness of a cluster that is repaired', () => {

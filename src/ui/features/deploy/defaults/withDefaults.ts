@@ -1,5 +1,5 @@
 import type { HostFacts, SharedFolder } from '../../../../contract/deployment/deployment.ts';
-import type { DeployDraft, DraftPart } from '../draft/draft.ts';
+import { type DeployDraft, type DraftPart, touch } from '../draft/draft.ts';
 import { assignDevices, commonDevices, poisonPillCandidates, quorumDiskCandidates } from './devices.ts';
 import { proposedNetworks } from './networks.ts';
 
@@ -45,8 +45,19 @@ export function withDefaults(draft: DeployDraft, input: DefaultsInput): DeployDr
   return withStorageDefaults(next, facts);
 }
 
+/** Takes the admin's choice of shared folders. A poison-pill disk needs one, so it goes with the last. */
+export function withSharedFolders(
+  draft: DeployDraft,
+  sharedFolders: string[],
+  facts: HostFacts[],
+): DeployDraft {
+  const next = withStorageDefaults(touch({ ...draft, sharedFolders }, 'sharedFolders'), facts);
+  const isImpossible = next.fencing === 'sbd-disk' && sharedFolders.length === 0;
+  return isImpossible ? { ...next, ...defaultFencing(next, facts) } : next;
+}
+
 /** What follows from the shared folders. */
-export function withStorageDefaults(draft: DeployDraft, facts: HostFacts[]): DeployDraft {
+function withStorageDefaults(draft: DeployDraft, facts: HostFacts[]): DeployDraft {
   const next = { ...draft };
   if (!draft.touched.includes('quorumDisks')) Object.assign(next, defaultQuorumDisks(next, facts));
   if (!draft.touched.includes('fencing')) Object.assign(next, defaultFencing(next, facts));

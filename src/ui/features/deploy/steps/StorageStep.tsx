@@ -5,7 +5,7 @@ import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { useDeploy, useEditDraft } from '../DeployContext.tsx';
 import { commonDevices } from '../defaults/devices.ts';
-import { withStorageDefaults } from '../defaults/withDefaults.ts';
+import { withSharedFolders } from '../defaults/withDefaults.ts';
 import { type DeployDraft, touch } from '../draft/draft.ts';
 import { fieldNames } from '../draft/toSpec.ts';
 import { texts } from '../texts/index.ts';
@@ -67,8 +67,9 @@ function SharedFolders({ draft, problems }: { draft: DeployDraft; problems: Prob
   const facts = useDeploy((state) => state.facts);
   const set = (sharedFolders: string[]) =>
     edit((before) =>
-      withStorageDefaults(
-        touch({ ...before, sharedFolders }, 'sharedFolders'),
+      withSharedFolders(
+        before,
+        sharedFolders,
         before.hostIds.flatMap((id) => facts[id] ?? []),
       ),
     );

@@ -67,8 +67,7 @@ export const lines = {
   fencing: {
     'sbd-disk':
       'The other hosts use this small shared disk to tell a failed host to reset itself. Works with any hardware.',
-    'sbd-watchdog':
-      'A host that loses quorum is reset by its watchdog. No small free disk that all hosts see was found.',
+    'sbd-watchdog': 'A host that loses quorum is reset by its watchdog. That needs no shared disk.',
     agent: 'The other hosts cut the power of a failed host.',
     manual: '',
   } satisfies Record<DeploymentSpec['fencing']['method'], string>,
