@@ -18,7 +18,7 @@ export const texts = {
     'Asking the hosts, reading the quorum disk, and checking each VM on the host that would start it…',
   /** What differs for an ESXi host. */
   esxi: {
-    none: 'A drill needs a protected VMware host that answers. Protect them on the screen VMware.',
+    none: 'A drill needs a protected VMware host that answers. Choose "Protect…" on the screen Hosts.',
     difference: (hasBoard: boolean) =>
       `A dry run plans the failover and changes nothing. A real drill cuts the power of the host through its management board${hasBoard ? '' : ', which you have not entered yet'}.`,
     underWay: 'Planning the failover…',

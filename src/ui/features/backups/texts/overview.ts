@@ -152,10 +152,12 @@ export const recovery = {
   secretHelp: 'It is in no backup. Leave empty to keep this channel off.',
   sheet: 'Recovery sheet',
   sheetTitle: (name: string, day: string) =>
-    `Recovery sheet of ${name}, ${day}\nKeep it away from the host. It has no password or key, and none is needed.`,
+    `Recovery sheet of ${name}, ${day}\nKeep it away from the host. It has no password or key.`,
   sheetRepositories: 'Repositories (note here how their storage is mounted or reached):',
   sheetJobs: 'Jobs:',
   sheetVms: 'VMs:',
+  sheetVault:
+    'This sheet does not open a vault. Each vault has a recovery sheet of its own, with its key.\nAfter an intrusion, restore only from a vault: root on a host can change every other repository.',
   sheetSteps: [
     'If the host is lost:',
     '  1. Install Linux and libvirt on a new one, with the same names of bridges. Its virtual networks come from the backup.',

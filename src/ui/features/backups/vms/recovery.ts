@@ -1,6 +1,7 @@
 import type { BackupSettings } from '../../../../contract/backups/backup.ts';
 import { isVaultJob } from '../../../../contract/backups/backup.ts';
 import { shownPlace } from '../../../../contract/backups/machinePlace.ts';
+import { isVaultPlace } from '../../../../contract/backups/vault.ts';
 import { retentionWord, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
 
@@ -19,5 +20,6 @@ export function recoverySheet(
     `${words.sheetJobs}\n${list(jobs.map((job) => `${job.name}: to ${job.repository}, ${scheduleWord(job.schedule)}; keeps ${isVaultJob({ repositories }, job) ? texts.vaults.onOwnSheet : retentionWord(job.retention)}`))}`,
     `${words.sheetVms}\n${list(vms)}`,
     words.sheetSteps,
+    ...(repositories.some(({ folder }) => isVaultPlace(folder)) ? [words.sheetVault] : []),
   ].join('\n\n')}\n`;
 }
