@@ -36,6 +36,10 @@ test.each([
 
 test.each([
   ['hosts/A.tsx', 'cluster.view.alone || point.ofVmware || known.workstation', 3],
+  ['hosts/A.tsx', '<NumberInput /><Slider isInputVisible /><input maxLength={8} type="number" />', 4],
+  ['load/A.tsx', '<XAxis tickFormatter={(at) => at}\n type="number" />', 0],
+  ['hosts/aForm.ts', 'const a = { port: Number(port), size: Number.parseFloat(size) };', 2],
+  ['hosts/ADialog.tsx', 'rows.sort((a, b) => Number(a.isOn) - Number(b.isOn));', 0],
   ['vms/rows/a.ts', 'known.workstation', 1],
   ['vmware/hosts/A.tsx', 'known?.workstation', 0],
 ])('the screen %s with %j has %i problems', (path, source, problems) => {

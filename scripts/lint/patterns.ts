@@ -92,6 +92,17 @@ const rules: readonly Rule[] = [
     refused: /\bknown\??\.workstation\b/g,
     why: 'only src/health, and the dialogs that set VMware hosts up, may tell Workstation from ESXi',
   },
+  {
+    files: /^src\/ui\//,
+    // The axis of a chart has a type too.
+    refused: /\b(maxLength|isInputVisible)\b|<NumberInput\b|type="number"(?<!<[XYZ]Axis\b[^<]*)/g,
+    why: 'this changes what was typed without a word; use NumberField, or a TextField that names its limits',
+  },
+  {
+    files: /^src\/ui\/.*([Ff]orm|Fields|Dialog|Step|toSpec)\.tsx?$/,
+    refused: /[:=?] Number\(|\bparse(Int|Float)\(/g,
+    why: 'this takes an empty text for 0, or "1e3" for a number; use src/ui/components/fields/typedNumber.ts',
+  },
   { files: plainFolders, refused: /\.\.\.\{/g, why: 'write the properties out in place of ...{ a, b }' },
   {
     files: plainFolders,

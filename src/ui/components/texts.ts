@@ -48,6 +48,8 @@ export const texts = {
   cancel: 'Cancel',
   close: 'Close',
   wholeNumber: (least: number, most: number) => `Enter a whole number from ${least} to ${most}.`,
+  decimalNumber: (least: number, most: number) =>
+    `Enter a number from ${least} to ${most}, with at most two decimals, e.g. 1.5.`,
   confirmByTyping: (what: string, expected: string) => `To confirm, type ${what}: ${expected}`,
   copy: 'Copy details',
   copyCommand: 'Copy command',

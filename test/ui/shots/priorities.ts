@@ -52,6 +52,16 @@ export const prioritiesShots: readonly Shot[] = [
     hash: `#/clusters/${CLUSTER}/priorities`,
     act: async (page: Page) => page.getByRole('tab', { name: tab }).click(),
   })),
+  {
+    name: 'priorities-thresholds-wrong',
+    scenario: 'prioritized',
+    hash: `#/clusters/${CLUSTER}/priorities`,
+    act: async (page) => {
+      await page.getByRole('tab', { name: 'Thresholds' }).click();
+      await page.getByRole('button', { name: 'Set own value: memory of kvm1' }).click();
+      await page.getByRole('spinbutton', { name: /^Highest CPU use of all/ }).fill('150');
+    },
+  },
   ...['Move to…', 'Rules…', 'New tier…'].map((button) => ({
     name: `priorities-dialog-${button.toLowerCase().replaceAll(/[^a-z]+/g, '-')}`,
     scenario: 'prioritized',

@@ -1,4 +1,5 @@
 import { type HostAddress, hostAddressSchema } from '../../../contract/console-api/inventory.ts';
+import { wholeNumberIn } from '../../components/fields/typedNumber.ts';
 import { isIpv6, readKeyPath, readPasted, unwrap } from './pasted.ts';
 import { texts } from './texts.ts';
 
@@ -22,12 +23,12 @@ export function readAddress(fields: AddressFields): { value: HostAddress } | { p
   const { address, port, user, identityFile } = tidyFields(fields);
   if (/\s/.test(address) || (address.includes(':') && !isIpv6(address)))
     return { problems: { address: notOneHost } };
-  if (port !== '' && !/^\d+$/.test(port)) return { problems: { port: portRange } };
+  if (port !== '' && Number.isNaN(wholeNumberIn(port))) return { problems: { port: portRange } };
   if (/^(-----BEGIN |PuTTY-User-Key-File|\S+ AAAA)/.test(identityFile))
     return { problems: { identityFile: keyNotPath } };
   const parsed = hostAddressSchema.safeParse({
     address,
-    ...(port === '' ? {} : { port: Number(port) }),
+    ...(port === '' ? {} : { port: wholeNumberIn(port) }),
     ...(user === '' ? {} : { user }),
     ...(identityFile === '' ? {} : { identityFile }),
   });

@@ -90,6 +90,7 @@ describe('with hosts that know mail servers', () => {
     [{ host: 'other.example.net' }, 'password', /password again/],
     [{ host: 'anna@example.net' }, 'host', /name or address/],
     [{ port: '70000' }, 'port', /1 to 65535/],
+    [{ port: '1e3' }, 'port', /1 to 65535/],
     [{ port: 'smtp' }, 'port', /1 to 65535/],
     [{ security: 'none' }, 'user', /in the clear/],
     [{ user: '', password: 'p' }, 'user', /Enter the user/],

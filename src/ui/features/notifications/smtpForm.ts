@@ -6,6 +6,7 @@ import {
   type SmtpSettings,
   smtpSettingsSchema,
 } from '../../../contract/cluster/notifications.ts';
+import { wholeNumberIn } from '../../components/fields/typedNumber.ts';
 import { texts } from './texts.ts';
 
 const words = texts.smtp;
@@ -40,7 +41,7 @@ export const smtpFormOf = (smtp: NotificationView['smtp']): SmtpForm => ({
 export function tidied(form: SmtpForm): SmtpForm {
   const parts = /^(?:(smtps?|ssl):\/\/)?(?:\[([^\]]+)\]|([^:/]+))(?::(\d+))?\/?$/i.exec(form.host.trim());
   const [, scheme = '', address, name = form.host, port = form.port] = parts ?? [];
-  const isTls = /^(?:smtps|ssl)$/i.test(scheme) || Number(port) === usualPorts.tls;
+  const isTls = /^(?:smtps|ssl)$/i.test(scheme) || wholeNumberIn(port) === usualPorts.tls;
   return {
     ...form,
     host: address ?? name,
@@ -60,7 +61,7 @@ export function parseSmtp(
   const hasUser = user.trim() !== '';
   const parsed = smtpSettingsSchema.safeParse({
     host,
-    port: port.trim() === '' ? usualPorts[security] : Number(port),
+    port: port.trim() === '' ? usualPorts[security] : wholeNumberIn(port),
     security,
     ...(hasUser ? { user } : {}),
     ...(password === '' ? {} : { password }),

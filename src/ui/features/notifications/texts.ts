@@ -74,7 +74,7 @@ export const texts = {
     security: 'Encryption',
     securities: { starttls: 'STARTTLS', tls: 'TLS', none: 'None' } satisfies Record<SmtpSecurity, string>,
     port: 'Port',
-    portHelp: (usual: number) => `Leave empty to use ${usual}.`,
+    portHelp: (usual: number) => `Leave empty to use ${usual}. Port 465 always uses TLS.`,
     user: 'User',
     userHelp: 'Leave empty if the server needs no login.',
     noUser: 'Enter the user that this password belongs to.',

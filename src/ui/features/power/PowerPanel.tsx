@@ -52,6 +52,7 @@ function UpsDialog({ clusterId, estimate, close }: SiteDialogProps & { estimate:
     estimate.upsS,
     siteStopLimitsS.least,
     siteStopLimitsS.most,
+    { mayBeEmpty: true },
   );
   return (
     <FormDialog

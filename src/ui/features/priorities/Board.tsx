@@ -4,6 +4,7 @@ import { siteAbilities } from '../../../health/site/abilities.ts';
 import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
 import { boundForKvm } from '../../../planner/vmware/planInput.ts';
+import { focusWrongNumber } from '../../components/fields/wrongNumber.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
@@ -130,8 +131,12 @@ interface TabStripProps {
 }
 
 const TabStrip = memo(function TabStrip({ tab, setTab, hasFailover, hasRules }: TabStripProps) {
+  // Another tab would drop a wrong number, and the draft would keep the earlier one without a word.
+  const open = (next: TabName) => {
+    if (!focusWrongNumber(document.body)) setTab(next);
+  };
   return (
-    <Tabs aria-label={texts.tabs} activeKey={tab} onSelect={(_event, key) => setTab(key as TabName)}>
+    <Tabs aria-label={texts.tabs} activeKey={tab} onSelect={(_event, key) => open(key as TabName)}>
       {Object.entries(common.parts)
         .filter(([key]) => hasFailover || (key === 'rules' ? hasRules : key !== 'failover'))
         .map(([key, name]) => (

@@ -1,5 +1,6 @@
 import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import type { Cluster } from '../../../health/site/clusters.ts';
+import { focusWrongNumber } from '../../components/fields/wrongNumber.ts';
 import { Screen } from '../../components/layout/Screen.tsx';
 import { kindOf } from '../../routes/site.ts';
 import { ConflictDialog } from './apply/ConflictDialog.tsx';
@@ -39,6 +40,9 @@ export function PrioritiesBody({ cluster, priorities, title, status }: Prioritie
     const outcome = await send();
     if (outcome !== 'failed') setDialog(null);
   };
+  const unlessWrong = (go: () => void) => () => {
+    if (!focusWrongNumber(document.body)) go();
+  };
   return (
     <Screen
       title={title}
@@ -49,7 +53,7 @@ export function PrioritiesBody({ cluster, priorities, title, status }: Prioritie
           priorities={priorities}
           changes={lines.length}
           readOnly={readOnly}
-          review={() => setDialog(outdated ? 'conflict' : 'review')}
+          review={unlessWrong(() => setDialog(outdated ? 'conflict' : 'review'))}
           discard={() => setDialog('discard')}
         />
       }
@@ -58,7 +62,7 @@ export function PrioritiesBody({ cluster, priorities, title, status }: Prioritie
         priorities={priorities}
         readOnly={why}
         showConflict={() => setDialog('conflict')}
-        retry={() => void apply()}
+        retry={unlessWrong(() => void apply())}
       />
       <Board cluster={cluster} priorities={priorities} vms={vms} readOnly={readOnly} />
       {dialog === 'review' ? (

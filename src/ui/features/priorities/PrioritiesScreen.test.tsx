@@ -351,6 +351,28 @@ describe('thresholds and settings', () => {
     expect(screen.queryByText(/not applied/)).toBeNull();
   });
 
+  it('keep a wrong number as it was typed, and neither hide nor apply it', async () => {
+    await open(prioritized());
+    const openTab = (name: string) => act(async () => fireEvent.click(screen.getByRole('tab', { name })));
+    await openTab('Thresholds');
+    const type = async (name: RegExp, value: string) => {
+      const field = screen.getByRole<HTMLInputElement>('spinbutton', { name });
+      await act(async () => fireEvent.change(field, { target: { value } }));
+      await act(async () => fireEvent.blur(field));
+      return field;
+    };
+    await type(/^Memory to keep free on all/, '1.5');
+    const field = await type(/^Highest CPU use of all/, '150');
+    expect(field.value).toBe('150');
+    screen.getByText(/^Enter a number from 0 to 100/);
+    await openTab('Failover');
+    await click('Review and apply');
+    expect([screen.queryByRole('dialog'), document.activeElement]).toEqual([null, field]);
+    await type(/^Highest CPU use of all/, '80');
+    await click('Review and apply');
+    expect(screen.getByRole('dialog').textContent).toMatch(/→ 1\.5.GiB.*→ 80.%/);
+  });
+
   it('allow memory to be overcommitted', async () => {
     await open(prioritized());
     await act(async () => fireEvent.click(screen.getByRole('tab', { name: 'Thresholds' })));

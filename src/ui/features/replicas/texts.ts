@@ -34,7 +34,6 @@ export const texts = {
     anyPeer: 'Minime chooses one with room',
     limit: 'Rate limit of each host, in MiB/s',
     limitHelp: 'For all its replicas together. 0 means none.',
-    range: (least: number, most: number) => `Enter a whole number from ${least} to ${most}.`,
   },
   end: {
     button: 'Delete replica…',

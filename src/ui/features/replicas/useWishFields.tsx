@@ -2,14 +2,11 @@ import { useState } from 'react';
 import { leastLossS, type ReplicaWish, usualLossS } from '../../../contract/vm/replicas.ts';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
+import { wholeNumberIn } from '../../components/fields/typedNumber.ts';
+import { wholeNumberProblem } from '../../components/fields/useWholeNumber.ts';
 import { texts } from './texts.ts';
 
 const words = texts.set;
-
-const problemOf = (text: string, least: number, most: number): string | undefined =>
-  /^\d+$/.test(text.trim()) && Number(text) >= least && Number(text) <= most
-    ? undefined
-    : words.range(least, most);
 
 interface WishOptions {
   before: ReplicaWish | undefined;
@@ -26,12 +23,12 @@ export function useWishFields({ before, limit: savedLimit, shortestS, hosts, any
   const [typedLoss, setLoss] = useState(before?.mostLossS.toString());
   const [peer, setPeer] = useState(before?.peer ?? (anyHost === undefined ? hosts[0] : '') ?? '');
   const [limit, setLimit] = useState(String(savedLimit));
-  const intervalS = Number(every) || shortestS;
+  const intervalS = wholeNumberIn(every) || shortestS;
   const loss = typedLoss ?? String(usualLossS(intervalS));
   const problems = [
-    problemOf(every, shortestS, 86_400),
-    problemOf(loss, leastLossS(intervalS), 2_592_000),
-    problemOf(limit, 0, 100_000),
+    wholeNumberProblem(every, shortestS, 86_400),
+    wholeNumberProblem(loss, leastLossS(intervalS), 2_592_000),
+    wholeNumberProblem(limit, 0, 100_000),
   ];
   const fields = (
     <>
@@ -62,9 +59,9 @@ export function useWishFields({ before, limit: savedLimit, shortestS, hosts, any
   return {
     fields,
     peer,
-    limit: Number(limit),
+    limit: wholeNumberIn(limit),
     wish: problems.some(Boolean)
       ? undefined
-      : { intervalS, mostLossS: Number(loss), peer: peer || undefined },
+      : { intervalS, mostLossS: wholeNumberIn(loss), peer: peer || undefined },
   };
 }

@@ -2,6 +2,7 @@ import { type VirtualIpSpec, virtualIpSpecSchema } from '../../../contract/clust
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
+import { wholeNumberIn } from '../../components/fields/typedNumber.ts';
 import { useFields } from '../../components/fields/useFields.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
 import { usePlaces } from '../kvm-place/FolderField.tsx';
@@ -76,12 +77,12 @@ export function readVirtualIp(
   fields: VirtualIpFields,
 ): { value: VirtualIpSpec } | { problems: VirtualIpProblems } {
   const networkCard = fields.networkCard.trim();
-  const [, address, prefixLength] = /^([^/\s]+)\/(\d{1,3})$/.exec(fields.address.trim()) ?? [];
+  const [, address, prefixLength = ''] = /^([^/\s]+)\/(\d{1,3})$/.exec(fields.address.trim()) ?? [];
   if (address === undefined) return { problems: { address: addressFormat } };
   const parsed = virtualIpSpecSchema.safeParse({
     name: fields.name.trim(),
     address,
-    prefixLength: Number(prefixLength),
+    prefixLength: wholeNumberIn(prefixLength),
     ...(networkCard === '' ? {} : { networkCard }),
     ...(fields.preferredHost === '' ? {} : { preferredHost: fields.preferredHost }),
   });

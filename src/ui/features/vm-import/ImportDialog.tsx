@@ -14,6 +14,7 @@ import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { HostSelect } from '../../components/fields/HostSelect.tsx';
 import { SelectField } from '../../components/fields/SelectField.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
+import { wholeNumberIn } from '../../components/fields/typedNumber.ts';
 import { FindingList } from '../../components/findings/FindingLine.tsx';
 import { Pair } from '../../components/layout/Pair.tsx';
 import { useCall } from '../../store/ConsoleContext.tsx';
@@ -89,7 +90,7 @@ export function ImportDialog({ cluster, clusterId, started, close }: ImportDialo
       firmware: firmware || undefined,
       ...(hardware && {
         memory: memoryIn(hardware.memory),
-        vcpus: Number(hardware.vcpus),
+        vcpus: wholeNumberIn(hardware.vcpus),
         bus: hardware.bus,
       }),
     });

@@ -1,5 +1,6 @@
 import { ExpandableSection } from '@patternfly/react-core';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode } from 'react';
+import { Fold } from '../../../components/fields/Fold.tsx';
 import { LongTextField } from '../../../components/fields/LongTextField.tsx';
 import { TextField } from '../../../components/fields/TextField.tsx';
 import { texts } from '../texts/index.ts';
@@ -17,7 +18,6 @@ interface AccessFieldsProps extends VaultFieldsProps<AccessForm> {
 
 /** How a bucket is reached. */
 export function AccessFields({ form, problems, change, advice, isKnown, children }: AccessFieldsProps) {
-  const [showsNetwork, setShowsNetwork] = useState(false);
   const need = isKnown ? { help: words.stays } : { isRequired: true };
   return (
     <>
@@ -39,29 +39,23 @@ export function AccessFields({ form, problems, change, advice, isKnown, children
         />
       </div>
       <ExpandableSection toggleText={words.permissions}>{advice}</ExpandableSection>
-      <ExpandableSection
-        toggleText={words.network}
-        isExpanded={showsNetwork || (problems.proxy ?? problems.certificate) !== undefined}
-        onToggle={(_event, shows) => setShowsNetwork(shows)}
-      >
-        <div className="mm-stack">
-          <TextField
-            label={words.proxy}
-            help={words.proxyHelp}
-            value={form.proxy}
-            problem={problems.proxy}
-            onChange={(proxy) => change({ proxy })}
-          />
-          <LongTextField
-            label={words.certificate}
-            help={words.certificateHelp}
-            value={form.certificate}
-            problem={problems.certificate}
-            onChange={(certificate) => change({ certificate })}
-          />
-          {children}
-        </div>
-      </ExpandableSection>
+      <Fold title={words.network} hasProblem={(problems.proxy ?? problems.certificate) !== undefined}>
+        <TextField
+          label={words.proxy}
+          help={words.proxyHelp}
+          value={form.proxy}
+          problem={problems.proxy}
+          onChange={(proxy) => change({ proxy })}
+        />
+        <LongTextField
+          label={words.certificate}
+          help={words.certificateHelp}
+          value={form.certificate}
+          problem={problems.certificate}
+          onChange={(certificate) => change({ certificate })}
+        />
+        {children}
+      </Fold>
     </>
   );
 }

@@ -19,9 +19,10 @@ export function KeepingFields({ form, change }: VaultFieldsProps) {
     <div className="mm-pair-of-fields">
       <FormGroup role="group" label={words.keep} fieldId={id}>
         <div className="mm-backup-kept">
-          <label>
+          <label htmlFor={`${id}-days`}>
             {words.days}
             <NumberField
+              id={`${id}-days`}
               label={words.days}
               value={form.days}
               min={1}
@@ -29,9 +30,10 @@ export function KeepingFields({ form, change }: VaultFieldsProps) {
               onChange={(days) => change({ days })}
             />
           </label>
-          <label>
+          <label htmlFor={`${id}-months`}>
             {words.months}
             <NumberField
+              id={`${id}-months`}
               label={words.months}
               value={form.months}
               min={0}

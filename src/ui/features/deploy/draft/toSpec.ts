@@ -3,6 +3,7 @@ import {
   deploymentSpecSchema,
   type FenceAgent,
 } from '../../../../contract/deployment/deployment.ts';
+import { wholeNumberIn } from '../../../components/fields/typedNumber.ts';
 import { texts } from '../texts/index.ts';
 import { chosenCables, type DeployDraft } from './draft.ts';
 
@@ -55,8 +56,6 @@ export function toFencing(
   return { choice: parsed.success && Object.keys(problems).length === 0 ? parsed.data : null, problems };
 }
 
-const number = (text: string) => (/^\d+$/.test(text.trim()) ? Number(text) : Number.NaN);
-
 function specOf(draft: DeployDraft): unknown {
   const nodeName = (hostId: string) => draft.nodeNames[hostId]?.trim() ?? '';
   const perNode = <T>(values: Record<string, T>) =>
@@ -74,13 +73,13 @@ function specOf(draft: DeployDraft): unknown {
       linkAddresses: draft.links.map((link) => link.addresses[hostId]?.trim() ?? ''),
     })),
     transport: transportOf(draft),
-    tokenMs: number(draft.tokenMs),
+    tokenMs: wholeNumberIn(draft.tokenMs),
     quorumDisks:
       draft.quorumDisks === 'device'
         ? { kind: 'device', devices: perNode(trimmed(draft.quorumDevices)) }
         : draft.quorumDisks === 'copies'
           ? { kind: 'copies' }
-          : { kind: 'image', folder: draft.imageFolder.trim(), sizeMiB: number(draft.imageSizeMiB) },
+          : { kind: 'image', folder: draft.imageFolder.trim(), sizeMiB: wholeNumberIn(draft.imageSizeMiB) },
     fencing: fencingOf(draft, perNode),
     sharedFolders: draft.sharedFolders.map((folder) => folder.trim()),
     ...(draft.witness !== undefined &&
@@ -94,9 +93,13 @@ function transportOf(draft: DeployDraft): unknown {
     case 'knet':
       return { kind: 'knet' };
     case 'udp-multicast':
-      return { kind: 'udp-multicast', address: draft.multicastAddress.trim(), port: number(draft.udpPort) };
+      return {
+        kind: 'udp-multicast',
+        address: draft.multicastAddress.trim(),
+        port: wholeNumberIn(draft.udpPort),
+      };
     case 'udp-broadcast':
-      return { kind: 'udp-broadcast', port: number(draft.udpPort) };
+      return { kind: 'udp-broadcast', port: wholeNumberIn(draft.udpPort) };
   }
 }
 
@@ -105,7 +108,7 @@ function fencingOf(
   perNode: <T>(values: Record<string, T>) => Record<string, T>,
 ): unknown {
   const device = draft.watchdog.trim();
-  const times = draft.watchdogS.trim() === '' ? {} : { watchdogS: number(draft.watchdogS) };
+  const times = draft.watchdogS.trim() === '' ? {} : { watchdogS: wholeNumberIn(draft.watchdogS) };
   switch (draft.fencing) {
     case 'sbd-disk':
       return {
@@ -282,7 +285,7 @@ function duplicates(ids: string[], valueOf: (id: string) => string): string[] {
 }
 
 function isMulticast(address: string): boolean {
-  const parts = address.split('.').map(Number);
+  const parts = address.split('.').map(wholeNumberIn);
   const [first = 0] = parts;
   return (
     parts.length === 4 && parts.every((part) => part >= 0 && part <= 255) && first >= 224 && first <= 239

@@ -1,4 +1,5 @@
 import { Button, Form, FormGroup, Slider } from '@patternfly/react-core';
+import { useState } from 'react';
 import {
   mostOvercommitPercent,
   type OverCpu,
@@ -8,6 +9,7 @@ import {
 import { thresholdsOf } from '../../../../planner/figures.ts';
 import { GiB } from '../../../../util/units.ts';
 import { formatBytes } from '../../../../util/words.ts';
+import { NumberField } from '../../../components/fields/NumberField.tsx';
 import { Radio, RadioGroup } from '../../../components/fields/RadioGroup.tsx';
 import { formatPercent } from '../../../components/format.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
@@ -257,29 +259,34 @@ interface ThresholdSliderProps {
   onChange: (value: number) => void;
 }
 
-/** A slider with a number field. A typed value outside the range is set to the nearest end. */
+/** A slider with a number field. */
 function ThresholdSlider({ label, value, max, step, unit, isDisabled, onChange }: ThresholdSliderProps) {
+  // A threshold that was set on the command line, or taken over from all hosts, may exceed a host's memory.
+  const [atFirst] = useState(value);
+  const most = Math.max(max, atFirst);
   return (
-    <Slider
-      className="mm-prio-slider"
-      value={value}
-      min={0}
-      max={max}
-      step={step}
-      isInputVisible
-      inputValue={value}
-      inputLabel={unit}
-      inputAriaLabel={label}
-      thumbAriaLabel={label}
-      showBoundaries={false}
-      isDisabled={isDisabled}
-      onChange={(_event, next, input, setInput) => {
-        const wanted = input ?? next;
-        if (!Number.isFinite(wanted)) return;
-        const held = Math.min(max, Math.max(0, wanted));
-        if (input !== undefined) setInput?.(held);
-        onChange(held);
-      }}
-    />
+    <div className="mm-prio-slider">
+      <Slider
+        value={value}
+        min={0}
+        max={most}
+        step={step}
+        thumbAriaLabel={label}
+        showBoundaries={false}
+        isDisabled={isDisabled}
+        onChange={(_event, next) => onChange(Math.min(most, next))}
+      />
+      <NumberField
+        label={label}
+        value={value}
+        min={0}
+        max={most}
+        unit={unit}
+        hasDecimals
+        hasButtons={false}
+        isDisabled={isDisabled}
+        onChange={onChange}
+      />
+    </div>
   );
 }

@@ -1,5 +1,6 @@
 import { type Board, boardSchema } from '../../../../contract/vmware/board.ts';
 import type { KnownVmwareHost } from '../../../../contract/vmware/vmwareSettings.ts';
+import { wholeNumberIn } from '../../../components/fields/typedNumber.ts';
 import { board as words } from '../texts/failover.ts';
 
 export type BoardForm = Record<keyof Board, string>;
@@ -22,7 +23,7 @@ export function readBoard(form: BoardForm): { board: Board | undefined; problems
   );
   const { data, error } = boardSchema.safeParse({
     ...{ agent: form.agent.trim(), address: form.address.trim(), user: form.user, password: form.password },
-    ...(form.port.trim() === '' ? {} : { port: Number(form.port) }),
+    ...(form.port.trim() === '' ? {} : { port: wholeNumberIn(form.port) }),
     ...(pairs.length === 0 ? {} : { options: Object.fromEntries(pairs) }),
   });
   const plain: BoardProblems = { port: words.portProblem, options: words.optionsProblem };

@@ -5,6 +5,7 @@ import {
 } from '../../../../contract/console-api/calls/vmwareCalls.ts';
 import { workstationSchema } from '../../../../contract/vmware/vmwareAddress.ts';
 import type { KnownVmwareHost } from '../../../../contract/vmware/vmwareSettings.ts';
+import { wholeNumberIn } from '../../../components/fields/typedNumber.ts';
 import { setUp as words } from '../texts/hosts.ts';
 
 export type EsxiFields = Record<keyof EsxiPlace | 'folders', string>;
@@ -55,7 +56,7 @@ export function readFields(
 ): { value: { host: EsxiPlace; folders: string[] | undefined } } | { problems: Partial<EsxiFields> } {
   const read = esxiPlaceSchema.safeParse({
     ...{ name: fields.name.trim(), address: fields.address.trim() },
-    ...{ sshPort: Number(fields.sshPort), apiPort: Number(fields.apiPort) },
+    ...{ sshPort: wholeNumberIn(fields.sshPort), apiPort: wholeNumberIn(fields.apiPort) },
   });
   const listed = hasFolders ? readFolders(fields.folders) : { folders: undefined };
   if (read.success && 'folders' in listed) return { value: { host: read.data, ...listed } };
