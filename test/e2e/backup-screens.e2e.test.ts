@@ -96,3 +96,17 @@ test('a folder that is typed just as the host proposes one stays as it is typed'
   expect(await page.getByLabel(/^Folder/).inputValue()).toBe('/mnt/typed');
   await page.close();
 });
+
+test.each(['folder', 'disk', 'machine'])('setting up backups to a %s needs no scrolling', async (place) => {
+  const page = await open(`backups-first-${place}`, 1280, 720);
+  const body = page.getByRole('dialog').locator('.pf-v6-c-modal-box__body');
+  expect(await body.evaluate((box) => box.scrollHeight - box.clientHeight)).toBe(0);
+  await page.close();
+});
+
+test('a number with a comma stays as it was typed, and its dialog stays open', async () => {
+  const page = await open('backups-first-wrong', 1280, 720);
+  expect(await page.getByLabel('Keep, Days', { exact: true }).inputValue()).toBe('1,5');
+  await page.getByText('Enter a whole number from 0 to 1000.').waitFor();
+  await page.close();
+});

@@ -80,22 +80,23 @@ it('a single Linux host has the what-if for its ESXi hosts, and knows their VMs 
   );
 });
 
-it('a job leaves out a disk of an ESXi VM, but none that it does not have', async () => {
+it('a job leaves out a disk of an ESXi VM, but not all of them', async () => {
   const route = { screen: 'cluster', key, tab: 'backups' } as const;
   const snapshot = vmwareProtected();
   const uuid = '00000000-0000-4000-8000-0000000000c1';
   Object.assign(snapshot.hosts[0]?.sections.vmware?.keeper?.hosts[0]?.state?.vms[1] ?? {}, { uuid });
   const { bridge } = await show(snapshot, route, { 'backups.set': () => ({ revision: 0 }) });
   fireEvent.click(screen.getByLabelText('Edit Databases'));
-  const save = async (value: string) => {
-    fireEvent.change(screen.getByLabelText('Leave out disks'), { target: { value } });
+  fireEvent.click(screen.getByLabelText('All VMs'));
+  const save = async (disk: string) => {
+    fireEvent.click(screen.getByLabelText(disk));
     await act(async () => fireEvent.click(screen.getByRole('button', { name: 'Save' })));
     return JSON.stringify(bridge.calls.filter(({ name }) => name === 'backups.set'));
   };
-  screen.getByText('crm: sdb scsi0:1');
-  expect(await save('crm:sdc')).toBe('[]');
-  screen.getByText(/crm:sdc/);
-  expect(await save('crm:sdb')).toContain(`"exclude":[{"vm":"${uuid}","disk":"sdb","slot":"scsi0:1"}]`);
+  fireEvent.click(screen.getByLabelText('crm: sdb'));
+  expect(await save('crm: sda')).toBe('[]');
+  screen.getByText(/leaves no disk of crm/);
+  expect(await save('crm: sda')).toContain(`"exclude":[{"vm":"${uuid}","disk":"sdb","slot":"scsi0:1"}]`);
 });
 
 it('the removal of the cluster says what becomes of its ESXi hosts', async () => {

@@ -55,6 +55,39 @@ export const backupsShots: readonly Shot[] = [
   { name: 'backups-fail', scenario: 'backupsFail', hash: `#/clusters/${CLUSTER}/backups` },
   ...vaultShots,
   { name: 'backups-none', scenario: 'healthy', hash: `#/clusters/${CLUSTER}/backups` },
+  ...Object.entries({
+    folder: (page: Page) => page.getByLabel('Folder').fill('/srv/backup'),
+    disk: async (page: Page) => {
+      await page.getByLabel('A disk or LUN').check();
+      await page.getByLabel('wwn-0x60060160a1b02d00').check();
+    },
+    machine: (page: Page) => page.getByLabel('A machine over SSH').check(),
+    wrong: async (page: Page) => {
+      await page.getByRole('button', { name: /^Change the VMs/ }).click();
+      const days = page.getByLabel('Keep, Days', { exact: true });
+      await days.clear();
+      await days.pressSequentially('1,5');
+      await page.getByRole('dialog').getByRole('button', { name: 'Set up backups' }).click();
+    },
+  }).map(([name, act]) => ({
+    name: `backups-first-${name}`,
+    scenario: 'healthy',
+    hash: `#/clusters/${CLUSTER}/backups`,
+    act: async (page: Page) => {
+      await press(page, 'Set up backups');
+      await act(page);
+    },
+  })),
+  {
+    name: 'backups-left-out',
+    scenario: 'vmwareProtected',
+    hash: `#/clusters/${CLUSTER}/backups`,
+    act: async (page) => {
+      await press(page, 'Edit Databases');
+      await page.getByRole('radio', { name: 'All VMs' }).check();
+      await page.getByLabel('crm: sdb').check();
+    },
+  },
   {
     name: 'backups-set-up',
     scenario: 'healthy',

@@ -5,8 +5,7 @@ import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { useAction } from '../../components/useAction.ts';
-import { retentionWord } from './backupWords.ts';
-import { JobFields, WhenFields } from './jobs/JobFields.tsx';
+import { FirstJobFields } from './jobs/FirstJobFields.tsx';
 import { PlaceNotices } from './PlaceNotices.tsx';
 import { PlaceFields } from './place/PlaceFields.tsx';
 import { texts } from './texts/index.ts';
@@ -68,14 +67,7 @@ function RepositoryForm({ toVault, close, ...site }: RepositoryDialogProps & { t
       />
       {isRecovery && install !== undefined ? <VaultOffer install={install} toVault={toVault} /> : null}
       <PlaceNotices place={place} />
-      {job === undefined ? null : install === undefined ? (
-        <JobFields {...job} vms={vms} />
-      ) : (
-        <>
-          <p>{words.keeps(retentionWord(job.form.retention))}</p>
-          <WhenFields {...job} />
-        </>
-      )}
+      {job === undefined ? null : <FirstJobFields {...job} vms={vms} knowsVms={install === undefined} />}
       {isFirst && repositories.length === 0 ? null : (
         <TextField
           label={words.name}

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { backupWord, retentionWord, scheduleWord, worstFirst } from './backupWords.ts';
-import { excludableDisks, formOf, newJob, readJob, timesOf, uniqueName } from './jobs/jobForm.ts';
+import { formOf, newJob, readJob, timesOf } from './jobs/jobForm.ts';
 
 const now = new Date('2026-12-20T14:00:00').getTime();
 const last = {
@@ -79,14 +79,4 @@ describe('the job form', () => {
     expect(readJob({ ...form, days: [] }, [])).toMatchObject({ problems: { days: expect.any(String) } });
     expect(readJob({ ...form, choice: 'only' }, [])).toMatchObject({ problems: { vms: expect.any(String) } });
   });
-});
-
-it.each(['cdrom', 'floppy', 'lun'])('leaves out some disks of one of two namesakes with a %s', (device) => {
-  const disks = [{ target: 'vda' }, { target: 'vdb' }, { target: 'sda', device }];
-  const vms = [1, 2].map(() => ({ uuid: crypto.randomUUID(), name: 'db', disks }));
-  const read = (vm) => readJob({ ...newJob('Main'), excludeText: `${vm}:vdb` }, [], vms);
-  expect(read(`vda, ${vms[0].uuid}`).problems.exclude).toContain('leaves no disk of db');
-  expect(excludableDisks(vms[0])).toHaveLength(device === 'lun' ? 3 : 2);
-  expect(read('db')).toHaveProperty('problems.exclude');
-  expect(read(uniqueName(vms[1], vms)).value.exclude).toEqual([{ vm: vms[1].uuid, disk: 'vdb' }]);
 });

@@ -110,7 +110,14 @@ export function JobDialog({ clusterId, backups: now, job, proposed, vms, close }
           </div>
         )}
       </SelectField>
-      <JobFields form={form} problems={problems} change={change} vms={vms} isToVault={isToVault} />
+      <JobFields
+        form={form}
+        problems={problems}
+        change={change}
+        vms={vms}
+        points={now.rows}
+        isToVault={isToVault}
+      />
     </FormDialog>
   );
 }

@@ -11,37 +11,39 @@ import type { BackupVms } from '../../../store/useBackupVms.ts';
 import { VmPicker } from '../../vm-picker/VmPicker.tsx';
 import { dayName, scheduleWord } from '../backupWords.ts';
 import { texts } from '../texts/index.ts';
-import {
-  allDays,
-  excludableDisks,
-  exclusionsText,
-  type JobForm,
-  type JobProblems,
-  uniqueName,
-  withSlots,
-} from './jobForm.ts';
+import { DiskPicker } from './DiskPicker.tsx';
+import { allDays, type JobForm, type JobProblems } from './jobForm.ts';
+import type { LastPoints } from './leftOutDisks.ts';
 
 const words = texts.job;
 const choices: JobForm['choice'][] = ['all', 'only', 'named'];
 
-interface JobFieldsProps {
+export interface JobFieldsProps {
   form: JobForm;
   problems: JobProblems;
   change: (part: Partial<JobForm>) => void;
   vms: BackupVms;
+  /** These show which storage of a VM no backup can read. */
+  points?: LastPoints;
   isToVault?: boolean;
 }
 
 const rhythms = Object.entries(words.rhythms).map(([perDay, label]) => [Number(perDay), label] as const);
 
 /** Which VMs are backed up, when, and how long their restore points are kept. */
-export function JobFields({ form, problems, change, vms, isToVault = false }: JobFieldsProps) {
+export function JobFields({ form, problems, change, vms, points = [], isToVault = false }: JobFieldsProps) {
   return (
     <>
       <VmsFields form={form} problems={problems} change={change} vms={vms} />
       {form.from === '' ? (
         <>
-          <DiskFields form={form} problems={problems} change={change} vms={vms} />
+          <DiskPicker
+            form={form}
+            vms={vms}
+            points={points}
+            problem={problems.exclude}
+            onChange={(exclude) => change({ exclude })}
+          />
           <Checkbox
             label={words.freeze}
             description={words.freezeHelp}
@@ -79,36 +81,6 @@ export function JobFields({ form, problems, change, vms, isToVault = false }: Jo
         onChange={(value) => change({ verify: value as JobForm['verify'] })}
       />
     </>
-  );
-}
-
-function DiskFields({ form, problems, change, vms }: JobFieldsProps) {
-  const nameOf = (uuid: string) => uniqueName({ uuid, name: vms.nameOf(uuid) }, vms.rows);
-  const text = form.excludeText ?? exclusionsText(withSlots(form.exclude, vms.rows), nameOf);
-  const disks = vms.rows
-    .filter((vm) => excludableDisks(vm).length > 1)
-    .flatMap((vm) =>
-      excludableDisks(vm).map(
-        ({ target, slot, source }) =>
-          [`${nameOf(vm.uuid)}:${target}`, `${vm.name}: ${target} ${slot ?? source ?? ''}`] as const,
-      ),
-    );
-  return (
-    <div className="mm-halves">
-      <TextField
-        label={words.disks}
-        value={text}
-        problem={problems.exclude}
-        help={words.disksHelp}
-        onChange={(excludeText) => change({ excludeText })}
-      />
-      <SelectField<string>
-        label={words.addDisk}
-        value=""
-        options={[['', disks.length === 0 ? words.noSecondDisk : ''], ...disks]}
-        onChange={(disk) => change({ excludeText: text === '' ? disk : `${text}, ${disk}` })}
-      />
-    </div>
   );
 }
 
@@ -225,13 +197,15 @@ const kept: { part: keyof Retention; most: number }[] = [
 ];
 
 function RetentionFields({ value, onChange }: { value: Retention; onChange: (value: Retention) => void }) {
+  const id = useId();
   return (
     <FormGroup role="group" label={words.keep} fieldId="retention">
       <div className="mm-backup-kept">
         {kept.map(({ part, most }) => (
-          <label key={part}>
+          <label key={part} htmlFor={`${id}-${part}`}>
             {words.kept[part]}
             <NumberField
+              id={`${id}-${part}`}
               label={words.keepPart(words.kept[part])}
               value={value[part]}
               min={0}

@@ -1,9 +1,8 @@
 import { type BackupJob, backupJobSchema, type ChosenVms } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { backupDefaults } from '../../../../contract/backups/defaults.ts';
-import { isOtherStorage } from '../../../../contract/backups/leftOut.ts';
-import type { BackupVm } from '../../../store/useBackupVms.ts';
 import { texts } from '../texts/index.ts';
+import { keepsNoDisk, type VmWithDisks, withSlots } from './leftOutDisks.ts';
 
 const words = texts.jobProblems;
 
@@ -15,8 +14,6 @@ export interface JobForm extends Omit<BackupJob, 'from' | 'vms' | 'schedule'> {
   except: string[];
   only: string[];
   pattern: string;
-  /** What is typed for `exclude`. Absent until the admin changes it. */
-  excludeText?: string;
   /** Backups a day. Null if the form cannot express the schedule; its times are then kept. */
   perDay: number | null;
   firstAt: string;
@@ -92,9 +89,8 @@ export function readJob(
   if (from === repository) return { problems: { repository: words.sameRepository } };
   if (perDay !== null && !isTime(firstAt)) return { problems: { firstAt: words.firstAt } };
   if (until.trim() !== '' && !isTime(until)) return { problems: { until: words.until } };
-  const exclude = form.excludeText === undefined ? form.exclude : readExclusions(form.excludeText, vms);
-  if (typeof exclude === 'string') return { problems: { exclude: words.noSuchVm(exclude) } };
-  const bare = vms.find((vm) => isChosen(vmsOf(form), vm) && keepsNoDisk(vm, withSlots(exclude, [vm])));
+  const exclude = withSlots(form.exclude ?? [], vms);
+  const bare = vms.find((vm) => isChosen(vmsOf(form), vm) && keepsNoDisk(vm, exclude));
   if (bare !== undefined && !from) return { problems: { exclude: words.noDiskLeft(bare.name) } };
   const schedule = {
     days,
@@ -106,7 +102,7 @@ export function readJob(
     ...form,
     from: from || undefined,
     vms: vmsOf(form),
-    exclude: withSlots(exclude, vms),
+    exclude: exclude.length === 0 ? undefined : exclude,
     schedule,
   });
   if (read.success) {
@@ -117,62 +113,11 @@ export function readJob(
   return { problems: { [field]: issue?.message ?? words.invalid } };
 }
 
-type VmWithDisks = Pick<BackupVm, 'uuid' | 'name' | 'disks'>;
-
-/** A LUN is never read, and its VM's backups are incomplete unless it is excluded. */
-export const excludableDisks = ({ disks }: VmWithDisks): BackupVm['disks'] =>
-  disks.filter(({ device }) => !device || device === 'lun');
-
-function keepsNoDisk(of: VmWithDisks, exclude: BackupJob['exclude'] = []): boolean {
-  const excluded = exclude.filter(({ vm = of.uuid }) => vm === of.uuid).map(({ disk }) => disk);
-  const read = of.disks.filter(({ device }) => !device);
-  return read.length > 0 && read.every(({ target }) => excluded.includes(target));
-}
-
-/** VMware's disks are named by their position. Ties each to its slot, and gives it the name that it has now. */
-export const withSlots = (exclude: BackupJob['exclude'], vms: readonly VmWithDisks[]): BackupJob['exclude'] =>
-  exclude?.flatMap((entry) => {
-    const { disks = [] } = vms.find(({ uuid }) => uuid === entry.vm) ?? {};
-    if (disks.length === 0 || (entry.slot ?? disks[0]?.slot) === undefined) return entry;
-    const now = disks.find(({ target, slot }) =>
-      entry.slot === undefined ? target === entry.disk : slot === entry.slot,
-    );
-    return now === undefined ? [] : { ...entry, disk: now.target, slot: now.slot };
-  });
-
-/** Two hosts may each have a VM of this name. */
-export const uniqueName = (
-  { uuid, name }: { uuid: string; name: string },
-  vms: readonly VmWithDisks[],
-): string => (/[,;]/.test(name) || vms.some((vm) => vm.name === name && vm.uuid !== uuid) ? uuid : name);
-
-export const exclusionsText = (exclude: BackupJob['exclude'], nameOf: (uuid: string) => string): string =>
-  (exclude ?? []).map(({ vm, disk }) => (vm === undefined ? disk : `${nameOf(vm)}:${disk}`)).join(', ');
-
-/** "db:vdb, vdc": a disk without a VM is that of all VMs. Returns the first part that names no disk, if there is one. */
-function readExclusions(text: string, vms: readonly VmWithDisks[]): BackupJob['exclude'] | string {
-  const exclude: NonNullable<BackupJob['exclude']> = [];
-  for (const part of text
-    .split(/[,;]/)
-    .map((each) => each.trim())
-    .filter(Boolean)) {
-    const [, name, disk = ''] = /^(?:(.*?)\s*:\s*)?([^:]*)$/.exec(part) ?? [];
-    const owners = vms.filter(
-      (vm) =>
-        [undefined, vm.name, vm.uuid].includes(name) &&
-        (isOtherStorage(disk) || vm.disks.some(({ target }) => target === disk)),
-    );
-    if (owners.length === 0 || (name !== undefined && owners.length > 1)) return part;
-    exclude.push(...(name === undefined ? [{ disk }] : owners.map(({ uuid }) => ({ vm: uuid, disk }))));
-  }
-  return exclude.length === 0 ? undefined : exclude;
-}
-
 interface JobFault {
   problems: JobProblems;
 }
 
-function vmsOf({ choice, except, only, pattern }: JobForm): ChosenVms {
+export function vmsOf({ choice, except, only, pattern }: JobForm): ChosenVms {
   switch (choice) {
     case 'all':
       return { kind: 'all', except };

@@ -33,7 +33,7 @@ export function DiskFields({ clusterId, form, problems, taken, change }: DiskFie
   const word = disk === null ? null : confirmationOf(disk);
   return (
     <>
-      <RadioGroup label={words.title} isRequired>
+      <RadioGroup label={words.title} isRequired className="mm-kinds mm-across">
         {free.map((each) => (
           <Radio
             key={each.device}
@@ -48,7 +48,7 @@ export function DiskFields({ clusterId, form, problems, taken, change }: DiskFie
         <Alert variant="danger" isInline isPlain component="p" title={problems.disk} />
       )}
       {disk === null || word === null ? null : (
-        <>
+        <div className="mm-pair-of-fields">
           <Alert
             variant={disk.holds === 'nothing' ? 'danger' : 'warning'}
             isInline
@@ -64,7 +64,7 @@ export function DiskFields({ clusterId, form, problems, taken, change }: DiskFie
             problem={problems.confirmed}
             onChange={(confirmed) => change({ confirmed })}
           />
-        </>
+        </div>
       )}
     </>
   );

@@ -41,7 +41,7 @@ export function PlaceFields(props: PlaceFieldsProps) {
   return (
     <>
       {isEmbedded ? null : (
-        <RadioGroup label={words.where}>
+        <RadioGroup label={words.where} className="mm-kinds mm-across">
           {kinds
             .filter((kind) => isShared || kind !== 'disk')
             .map((kind) => (
@@ -56,16 +56,19 @@ export function PlaceFields(props: PlaceFieldsProps) {
       )}
       {isMachine ? (
         <>
-          <TextField
-            label={words.address}
-            isRequired
-            value={form.address}
-            problem={problems.address}
-            help={words.addressHelp}
-            onChange={(address) => change({ address })}
-            onBlur={() => change(splitPasted(form.address))}
-          />
-          <div className="mm-halves">
+          <div className="mm-pair-of-fields">
+            <TextField
+              label={words.address}
+              isRequired
+              value={form.address}
+              problem={problems.address}
+              help={words.addressHelp}
+              onChange={(address) => change({ address })}
+              onBlur={() => change(splitPasted(form.address))}
+            />
+            <TextField {...folder} help={words.folderThere} />
+          </div>
+          <div className="mm-pair-of-fields">
             <TextField
               label={words.user}
               value={form.user}
@@ -82,8 +85,7 @@ export function PlaceFields(props: PlaceFieldsProps) {
             />
           </div>
         </>
-      ) : null}
-      {form.kind === 'disk' ? (
+      ) : form.kind === 'disk' ? (
         <DiskFields
           clusterId={clusterId}
           form={form}
@@ -91,8 +93,6 @@ export function PlaceFields(props: PlaceFieldsProps) {
           taken={takenDisks}
           change={change}
         />
-      ) : isMachine ? (
-        <TextField {...folder} help={words.folderThere} />
       ) : (
         <FolderField
           {...folder}

@@ -29,7 +29,7 @@ const settle = (bridge: ScriptedBridge, { settings, revision }: { settings: obje
     }
   });
 
-it('keeps what was entered to set up backups if another admin does the same meanwhile', async () => {
+async function openSetUp() {
   const snapshot = backedUp();
   for (const { sections } of snapshot.hosts)
     if (sections.backups !== undefined) sections.backups.settings = { repositories: [], jobs: [] };
@@ -43,14 +43,50 @@ it('keeps what was entered to set up backups if another admin does the same mean
   );
   fireEvent.click(screen.getByRole('button', { name: 'Set up backups' }));
   const dialog = within(screen.getByRole('dialog'));
+  const submit = () =>
+    act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Set up backups' })));
+  return { bridge, dialog, submit };
+}
+
+it('asks only for the place of the first backups, and says what it will do', async () => {
+  const { bridge, dialog, submit } = await openSetUp();
+  const type = (label: string | RegExp, value: string) =>
+    fireEvent.change(dialog.getByLabelText(label), { target: { value } });
+  const fold = dialog.getByRole('button', { name: /^Change the VMs/ });
+  const isOpen = () => fold.getAttribute('aria-expanded') === 'true';
+  const saved = () => bridge.calls.find(({ name }) => name === 'backups.set')?.input;
+  expect(dialog.getAllByRole('textbox')).toEqual([dialog.getByLabelText(/^Folder/)]);
+  dialog.getByText(
+    'Minime backs up all VMs every day at 02:00. It keeps the last 3 restore points, plus 7 daily, 4 weekly and 6 monthly.',
+  );
+  type(/^Folder/, '/mnt/mine');
+  fireEvent.click(fold);
+  type('Keep, Days', '1095');
+  fireEvent.click(fold);
+  await submit();
+  expect([isOpen(), saved()]).toEqual([true, undefined]);
+  type('Keep, Days', '14');
+  type(/^At/, '25:00');
+  fireEvent.click(fold);
+  expect(isOpen()).toBe(false);
+  await submit();
+  expect([isOpen(), saved()]).toEqual([true, undefined]);
+  type(/^At/, '3:30');
+  dialog.getByText(/every day at 03:30.*14 daily/);
+  await submit();
+  expect(saved()).toMatchObject({
+    settings: { jobs: [{ schedule: { times: ['03:30'] }, retention: { days: 14 } }] },
+  });
+});
+
+it('keeps what was entered to set up backups if another admin does the same meanwhile', async () => {
+  const { bridge, dialog, submit } = await openSetUp();
   const folder = () => dialog.getByRole<HTMLInputElement>('textbox', { name: /^Folder/ });
   fireEvent.change(folder(), { target: { value: '/mnt/mine' } });
   const [job] = backedUp().hosts[0]?.sections.backups?.settings.jobs ?? [];
   const repositories = [{ name: 'Backups', folder: '/srv/backup' }];
   await settle(bridge, { settings: { repositories, jobs: [job] }, revision: 4 });
   expect(folder().value).toBe('/mnt/mine');
-  const submit = () =>
-    act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Set up backups' })));
   await submit();
   expect(dialog.getByText('There is already a repository with this name.')).toBeTruthy();
   fireEvent.change(dialog.getByRole('textbox', { name: /^Name/ }), { target: { value: 'Mine' } });

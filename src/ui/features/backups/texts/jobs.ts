@@ -65,10 +65,6 @@ export const job = {
   namesHelp: '* stands for any text, ? for one character. Divide several patterns by commas.',
   matched: (names: readonly string[]) =>
     names.length === 0 ? 'No VM has such a name now.' : `Now: ${firstOf(names, 5)}.`,
-  disks: 'Leave out disks',
-  disksHelp: 'VM and disk, e.g. db:vdb, web:vdc. Every restore point names what it lacks.',
-  addDisk: 'Choose one',
-  noSecondDisk: 'No VM has a second disk',
   freeze: 'Freeze the file systems for the moment of the restore point',
   freezeHelp: 'Needs the guest agent. Without it, a restore point is like a disk after a power cut.',
   trackInMemory: 'Track the changes of raw disks, and of VMs with snapshots',
@@ -105,6 +101,35 @@ export const job = {
   } satisfies Record<BackupJob['verify'], string>,
 };
 
+export const leftOutDisks = {
+  title: 'Leave out disks',
+  help: 'Tick the disks that need no backup. Every restore point names what it lacks.',
+  none: 'No VM of this job has a second disk.',
+  list: 'Disks to leave out',
+  find: 'Find a disk by its VM, name or file',
+  disk: (vm: string, disk: string) => `${vm}: ${disk}`,
+  namesake: (vm: string, host: string) => `${vm} on ${host}`,
+  everyVm: 'Every VM',
+  notListed: 'No host reports this disk now.',
+};
+
+function chosenVms(vms: ChosenVms): string {
+  if (vms.kind === 'only') return count(vms.vms.length, 'selected VM');
+  if (vms.kind === 'named') return `the VMs named ${vms.pattern}`;
+  return vms.except.length === 0 ? 'all VMs' : `all VMs but ${vms.except.length}`;
+}
+
+/** The job that comes with the first repository. */
+export const firstJob = {
+  vms: (vms: ChosenVms, disks: number) =>
+    `${chosenVms(vms)}${disks === 0 ? '' : `, without ${count(disks, 'disk')},`}`,
+  summary: (vms: string, schedule: string, retention: string) =>
+    `Minime backs up ${vms} ${schedule.replace(/^(?!every)/, 'on ')}. It keeps ${retention}.`,
+  incomplete: 'A setting below is missing or not valid.',
+  change: 'Change the VMs, the schedule or the retention',
+  changeSchedule: 'Change the schedule',
+};
+
 /** What is wrong with a field of a job. */
 export const jobProblems = {
   sameRepository: 'Choose a different repository than the one that restore points are copied from.',
@@ -112,6 +137,5 @@ export const jobProblems = {
   until: 'Enter a time, e.g. 06:00.',
   nameTaken: 'There is already a job with this name.',
   noDiskLeft: (vm: string) => `That leaves no disk of ${vm}. Keep one, or take the VM out of the job.`,
-  noSuchVm: (text: string) => `"${text}" names no disk of exactly one VM. Choose it from the list.`,
   invalid: 'This is not valid.',
 };

@@ -48,7 +48,6 @@ export const newRepository = {
   first: 'Set up backups',
   firstWhat:
     'The hosts back up your VMs automatically, even when Minime is closed. The first backup of each VM starts right away.',
-  keeps: (retention: string) => `It keeps ${retention}.`,
   firstAlone:
     'The host backs up all its VMs by itself, even when Minime is closed. The first backup of each VM starts right away.',
   recoveryWhat: 'Name the place that has the backups. Next you choose which of its VMs come back.',

@@ -45,6 +45,7 @@ export function StorageStep({ problems }: { problems: Problems }) {
               isRequired
               value={draft.imageFolder}
               problem={problems.imageFolder}
+              suggestions={draft.sharedFolders.filter((folder) => folder !== '')}
               onChange={(imageFolder) => edit((before) => touch({ ...before, imageFolder }, 'quorumDisks'))}
             />
             <TextField

@@ -11,6 +11,16 @@ import { useCall } from '../../../store/ConsoleContext.tsx';
 import { board as words } from '../texts/failover.ts';
 import { type BoardForm, type BoardProblems, boardForm, readBoard } from './boardForm.ts';
 
+/** The fence agents for the usual management boards. Any other one can be typed. */
+const boardAgents = [
+  'fence_ipmilan',
+  'fence_redfish',
+  'fence_idrac',
+  'fence_ilo4',
+  'fence_ilo5',
+  'fence_imm',
+];
+
 interface BoardDialogProps extends VmwareHostDialogProps {
   all: readonly EsxiHost[];
 }
@@ -69,7 +79,7 @@ export function BoardDialog({ clusterId, host: { name, known }, all, close }: Bo
         <TextField {...field('port')} help={words.portHelp} />
         <TextField {...field('user')} />
         <TextField {...field('password')} type="password" />
-        <TextField {...field('agent')} isRequired help={words.agentHelp} />
+        <TextField {...field('agent')} isRequired help={words.agentHelp} suggestions={boardAgents} />
         <TextField {...field('options')} help={words.optionsHelp} />
       </div>
       {known.board === undefined ? null : <p className="mm-dim">{words.again(known.board.options ?? [])}</p>}
