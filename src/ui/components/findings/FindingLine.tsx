@@ -11,9 +11,9 @@ interface FindingLineProps {
   finding: Finding;
   /** True if the heading above already names the host. */
   hideHost?: boolean;
-  /** Shown at the end of the title line: an age, a link. */
+  /** Shown after the title: an age, a place. */
   aside?: ReactNode;
-  /** A button that fixes it right here. */
+  /** What the admin can do about it. It stands in one row: beside the text if there is room, otherwise below. */
   action?: ReactNode;
 }
 
@@ -22,21 +22,23 @@ export function FindingLine({ finding, hideHost = false, aside, action }: Findin
   return (
     <div className={`mm-finding mm-finding-${finding.severity}`}>
       <StatusIcon tone={findingTone[finding.severity]} label={severityWord[finding.severity]} />
-      <div className="mm-finding-text">
-        <div className="mm-finding-title">
-          <strong>{heading(hideHost ? finding.title : titleWithHost(finding))}</strong>
-          <span className="mm-finding-aside">
+      <div className="mm-finding-body">
+        <div className="mm-finding-text">
+          <div className="mm-finding-title">
+            <strong>{heading(hideHost ? finding.title : titleWithHost(finding))}</strong>
             {aside}
-            {finding.severity === 'error' ? <CopyButton text={findingText(finding)} /> : null}
-          </span>
-        </div>
-        {finding.cause === undefined ? null : <div className="mm-finding-cause">{finding.cause}</div>}
-        {finding.remedy === undefined ? null : (
-          <div className="mm-finding-remedy">
-            <span className="mm-label">{texts.error.whatToDo}:</span> {inOwnTime(finding.remedy)}
           </div>
-        )}
-        {action}
+          {finding.cause === undefined ? null : <div className="mm-finding-cause">{finding.cause}</div>}
+          {finding.remedy === undefined ? null : (
+            <div className="mm-finding-remedy">
+              <span className="mm-label">{texts.error.whatToDo}:</span> {inOwnTime(finding.remedy)}
+            </div>
+          )}
+        </div>
+        <div className="mm-finding-actions">
+          {action}
+          {finding.severity === 'error' ? <CopyButton text={findingText(finding)} /> : null}
+        </div>
       </div>
     </div>
   );

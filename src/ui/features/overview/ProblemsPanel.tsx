@@ -50,8 +50,8 @@ export function ProblemsPanel({ cluster }: { cluster: Cluster }) {
           <li key={problem.key} hidden={!open && index >= SHOWN}>
             <FindingLine
               finding={problem.finding}
-              aside={<Aside cluster={cluster} problem={problem} />}
-              action={<ProblemActions cluster={cluster} problem={problem} />}
+              aside={problem.staleSince === null ? null : <StaleBadge since={problem.staleSince} />}
+              action={<Actions cluster={cluster} problem={problem} />}
             />
           </li>
         ))}
@@ -88,12 +88,12 @@ function NothingWrong({ cluster, text }: { cluster: Cluster; text: string }) {
   return <Status tone={text === words.noneNew ? 'info' : 'ok'}>{text}</Status>;
 }
 
-function Aside({ cluster, problem }: { cluster: Cluster; problem: Problem }) {
+function Actions({ cluster, problem }: { cluster: Cluster; problem: Problem }) {
   // A link to the host helps only if there is no better action.
   const hostId = actionsOf(problem, cluster).length === 0 ? problem.hostId : null;
   return (
     <>
-      {problem.staleSince === null ? null : <StaleBadge since={problem.staleSince} />}
+      <ProblemActions cluster={cluster} problem={problem} />
       {hostId === null ? null : <a href={routeHref({ screen: 'host', hostId })}>{words.openHost}</a>}
       <AcknowledgeButton cluster={cluster} problem={problem} />
     </>

@@ -54,8 +54,9 @@ it('accepts a risk only for the VMs that are ticked', async () => {
       return {};
     },
   });
-  fireEvent.click(screen.getByRole('button', { name: /^Accept: desk, sandbox/ }));
+  fireEvent.click(screen.getByRole('button', { name: /^Acknowledge or accept: desk, sandbox/ }));
   const dialog = within(screen.getByRole('dialog'));
+  fireEvent.click(dialog.getByRole('radio', { name: 'For good: accept this risk' }));
   fireEvent.click(dialog.getByRole('checkbox', { name: 'desk' }));
   await act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Accept' })));
   expect(asked).toMatchObject([{ problem: 'backup-vms-foreign||accepted', accepted: ['kvm1 ops sandbox'] }]);

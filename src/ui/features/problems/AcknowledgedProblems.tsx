@@ -41,24 +41,22 @@ function Known({ cluster, known: { problem, word } }: { cluster: Cluster; known:
       await call('problems.withdraw', { clusterId: cluster.id, problems: [word.problem] });
   });
   const text =
-    word.until === undefined ? words.untilChange(word.by) : words.until(word.by, momentWord(word.until, now));
+    word.accepted !== undefined
+      ? words.accepted(word.by)
+      : word.until === undefined
+        ? words.untilChange(word.by)
+        : words.until(word.by, momentWord(word.until, now));
   return (
     <>
       <FindingLine
         finding={problem.finding}
         aside={
+          <span className="mm-dim">{word.note === undefined ? text : words.withNote(text, word.note)}</span>
+        }
+        action={
           <Button variant="link" isInline isDisabled={withdraw.pending} onClick={() => void withdraw.run()}>
             {words.withdraw}
           </Button>
-        }
-        action={
-          <div className="mm-dim">
-            {word.accepted !== undefined
-              ? words.accepted(word.by)
-              : word.note === undefined
-                ? text
-                : words.withNote(text, word.note)}
-          </div>
         }
       />
       {withdraw.error === null ? null : <ErrorNotice error={withdraw.error} />}

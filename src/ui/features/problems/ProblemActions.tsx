@@ -20,7 +20,6 @@ import { PauseDialog, ResumeDialog } from '../pause/PauseDialogs.tsx';
 import { texts as pauseTexts } from '../pause/texts.ts';
 import { StartFromReplica } from '../replicas/StartFromReplica.tsx';
 import { EsxiRemedy } from '../vmware/hosts/EsxiRemedy.tsx';
-import { AcceptRisk } from './AcceptRisk.tsx';
 import { DownVms } from './DownVms.tsx';
 import { actionsOf, type ProblemAction } from './problemActions.ts';
 import { RestrainUpdaters } from './RestrainUpdaters.tsx';
@@ -28,33 +27,27 @@ import { texts } from './texts.ts';
 
 const words = texts.actions;
 
-/** The buttons that help with a problem, shown below its text. */
+/** The buttons that help with a problem, for the `action` of its line. */
 export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem: Problem }) {
-  const { resume, acceptable, finding, staleSince } = problem;
+  const { resume, finding, staleSince } = problem;
   if (cluster.id === null) return null;
   if (resume !== undefined) return <ResumeVms clusterId={cluster.id} paused={resume} />;
   if (finding.copy !== undefined) return <CopyRemedy cluster={cluster} named={finding.copy} />;
   if (finding.stranded !== undefined)
     return (
-      <div className="mm-finding-action">
-        <div className="mm-finding-buttons">
-          <StartFromReplica
-            clusterId={cluster.id}
-            clusterKey={cluster.key}
-            uuids={finding.stranded.map(({ uuid }) => uuid)}
-          />
-        </div>
-      </div>
+      <StartFromReplica
+        clusterId={cluster.id}
+        clusterKey={cluster.key}
+        uuids={finding.stranded.map(({ uuid }) => uuid)}
+      />
     );
   if (finding.cutOff !== undefined && staleSince === null && cluster.hosts.length > 1) {
     const { id: clusterId } = cluster;
     const vms = finding.cutOff.map((vm) => ({ ...vm, node: finding.host ?? '' }));
     return (
-      <div className="mm-finding-action">
-        <DialogButton text={words.migrate(vms.length)} variant="primary" size="sm">
-          {(close) => <MigrateDialog clusterId={clusterId} vms={vms} close={close} />}
-        </DialogButton>
-      </div>
+      <DialogButton text={words.migrate(vms.length)} variant="primary" size="sm">
+        {(close) => <MigrateDialog clusterId={clusterId} vms={vms} close={close} />}
+      </DialogButton>
     );
   }
   const down = finding.down ?? [];
@@ -69,15 +62,8 @@ export function ProblemActions({ cluster, problem }: { cluster: Cluster; problem
       {down.length === 0 ? null : (
         <DownVms clusterId={cluster.id} clusterKey={cluster.key} vms={down} isOffered={isDecidable} />
       )}
-      {actions.length === 0 ? null : (
-        <div className="mm-finding-action">
-          <EsxiRemedy cluster={cluster} finding={finding} />
-          {actions[0]?.kind === 'resume-ha' ? <div className="mm-finding-buttons">{shown}</div> : shown}
-          {acceptable === undefined ? null : (
-            <AcceptRisk clusterId={cluster.id} finding={finding} items={acceptable} />
-          )}
-        </div>
-      )}
+      {actions.length === 0 ? null : <EsxiRemedy cluster={cluster} finding={finding} />}
+      {shown}
     </>
   );
 }
@@ -197,7 +183,7 @@ function ResumeVms({ clusterId, paused }: { clusterId: string; paused: readonly 
   });
   const vms = paused.reduce((sum, { uuids }) => sum + uuids.length, 0);
   return (
-    <div className="mm-finding-action">
+    <>
       <Button
         variant="primary"
         size="sm"
@@ -210,6 +196,6 @@ function ResumeVms({ clusterId, paused }: { clusterId: string; paused: readonly 
       {errors.map((error) => (
         <ErrorNotice key={`${error.host ?? ''} ${error.message}`} error={error} />
       ))}
-    </div>
+    </>
   );
 }

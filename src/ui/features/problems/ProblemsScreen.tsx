@@ -8,6 +8,7 @@ import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { routeHref } from '../../routes/routes.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
+import { AcknowledgeButton } from './AcknowledgeButton.tsx';
 import { ProblemActions } from './ProblemActions.tsx';
 import { texts } from './texts.ts';
 
@@ -46,7 +47,12 @@ export function ProblemsScreen() {
 }
 
 const Actions = ({ problem, cluster }: { problem: Problem; cluster: Cluster | undefined }) =>
-  cluster === undefined ? null : <ProblemActions cluster={cluster} problem={problem} />;
+  cluster === undefined ? null : (
+    <>
+      <ProblemActions cluster={cluster} problem={problem} />
+      {problem.acceptable === undefined ? null : <AcknowledgeButton cluster={cluster} problem={problem} />}
+    </>
+  );
 
 function Place({ problem, cluster }: { problem: Problem; cluster: string | undefined }) {
   const { clusterKey: key, hostId, staleSince } = problem;

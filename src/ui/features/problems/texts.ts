@@ -56,12 +56,13 @@ const acknowledge = {
 };
 
 const accept = {
-  open: 'Accept…',
-  openOf: (problem: string) => `Accept: ${problem}`,
-  title: 'Accept this risk?',
+  open: 'Acknowledge or accept…',
+  openOf: (problem: string) => `Acknowledge or accept: ${problem}`,
+  title: 'Acknowledge this problem, or accept the risk?',
   action: 'Accept',
+  forGood: 'For good: accept this risk',
   meaning:
-    'It no longer counts as a problem, for any admin or monitoring, and this does not expire. You can take it back on the Overview, among the acknowledged problems.',
+    'An acknowledged problem returns after its time. An accepted risk never expires, and the site can show “No problems” despite it. You can take either back on the Overview.',
   which: 'Accept it for',
   only: (names: string) => `Only for ${names}`,
 };
