@@ -64,6 +64,7 @@ export const texts = {
   since: (moment: string) => `since ${moment}`,
   lastContact: (age: string) => `seen ${age}`,
   notUpToDate: 'not up to date',
+  quorumDiskUse: { mirrored: 'mirrored on the hosts', notMeasured: 'not measured' },
   wayOut: 'Press Ctrl+Alt+Shift to get back to the buttons.',
   health: {
     ok: 'No problems',

@@ -1,10 +1,9 @@
 import { Td, Tr } from '@patternfly/react-table';
 import type { Cluster } from '../../../health/site/clusters.ts';
-import { formatPart } from '../../components/format.ts';
 import { HostName } from '../../components/HostName.tsx';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { DataTable } from '../../components/lists/DataTable.tsx';
-import { Meter } from '../../components/Meter.tsx';
+import { QuorumDiskUse } from '../../components/status/QuorumDiskUse.tsx';
 import { StaleBadge } from '../../components/status/StaleBadge.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { SyncState } from '../../components/status/SyncState.tsx';
@@ -54,11 +53,7 @@ function DiskRow({ row, live }: { row: QuorumDiskRow; live: boolean }) {
         {row.disk === null ? (
           <span className="mm-dim">{words.unknown}</span>
         ) : (
-          <Meter
-            value={row.disk.size === 0 ? 0 : (row.disk.used / row.disk.size) * 100}
-            label={words.use(row.home)}
-            text={formatPart(row.disk.used, row.disk.size)}
-          />
+          <QuorumDiskUse disk={row.disk} label={words.use(row.home)} />
         )}
       </Td>
       <Td dataLabel={words.lastSync}>

@@ -1,9 +1,8 @@
 import type { QuorumDisksSection } from '../../../../contract/host-api/hostState.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
-import { formatPart } from '../../../components/format.ts';
 import { Pair } from '../../../components/layout/Pair.tsx';
 import { Panel } from '../../../components/layout/Panel.tsx';
-import { Meter } from '../../../components/Meter.tsx';
+import { QuorumDiskUse } from '../../../components/status/QuorumDiskUse.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { SyncState } from '../../../components/status/SyncState.tsx';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
@@ -39,7 +38,6 @@ interface DiskProps {
 function Disk({ disk, host, sync }: DiskProps) {
   const live = host.freshness === 'live';
   const current = disk.definitions.filter((definition) => definition.state === 'current').length;
-  const share = disk.size === 0 ? 0 : (disk.used / disk.size) * 100;
   return (
     <dl className="mm-pairs">
       <Pair name={words.home}>
@@ -52,7 +50,7 @@ function Disk({ disk, host, sync }: DiskProps) {
       <dt>{words.source}</dt>
       <dd className="mm-code">{disk.source}</dd>
       <Pair name={words.used}>
-        <Meter value={share} label={words.useOf(disk.home)} text={formatPart(disk.used, disk.size)} />
+        <QuorumDiskUse disk={disk} label={words.useOf(disk.home)} />
       </Pair>
       <Pair name={words.mode}>
         {disk.readOnly ? <Status tone="error">{words.readOnly}</Status> : words.readWrite}
