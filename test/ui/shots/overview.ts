@@ -64,6 +64,7 @@ export const overviewShots: readonly Shot[] = [
   { name: 'overview-silent-host', scenario: 'silentHost', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-troubled', scenario: 'troubled', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-large', scenario: 'large', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'overview-72-hosts', scenario: 'seventyTwoHosts', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-recovered', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-taking-over', scenario: 'takingOver', hash: `#/clusters/${CLUSTER}/overview` },
   { name: 'overview-locks', scenario: 'waitingForLocks', hash: `#/clusters/${CLUSTER}/overview` },
@@ -96,7 +97,10 @@ export const overviewShots: readonly Shot[] = [
     name: 'overview-accept',
     scenario: 'withRisks',
     hash: `#/clusters/${CLUSTER}/overview`,
-    act: (page) => page.getByRole('button', { name: /^Accept: desk/ }).click(),
+    act: async (page) => {
+      await page.getByRole('button', { name: /^Acknowledge or accept: desk/ }).click();
+      await page.getByRole('radio', { name: /^For good/ }).check();
+    },
   },
   {
     name: 'overview-acknowledged',

@@ -24,6 +24,7 @@ import { MembershipBanner } from './MembershipBanner.tsx';
 import { ProblemsPanel } from './ProblemsPanel.tsx';
 import { QuorumDisksPanel } from './QuorumDisksPanel.tsx';
 import { ReadinessPanel } from './ReadinessPanel.tsx';
+import { SitePicture } from './site-picture/SitePicture.tsx';
 import { texts } from './texts.ts';
 import { VmStoragePanel } from './VmStoragePanel.tsx';
 
@@ -55,6 +56,7 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
       actions={<ClusterActions cluster={cluster} />}
     >
       <ClusterFacts cluster={cluster} />
+      <SitePicture cluster={cluster} />
       {failed.map((shown) => (
         <IncidentCard key={shown.incident.key} cluster={cluster} shown={shown} isHidden={!isLive} />
       ))}

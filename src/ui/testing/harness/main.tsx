@@ -82,6 +82,7 @@ const known: Record<string, () => Snapshot> = {
   embedded: embedded.embedded,
   embeddedStarting: embedded.embeddedStarting,
   embeddedFailed: embedded.embeddedFailed,
+  seventyTwoHosts: largeClusters.seventyTwoHosts,
   hundreds: largeClusters.hundreds,
   thousands: largeClusters.thousands,
   vmware: vmware.vmware,
