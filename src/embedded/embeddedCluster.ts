@@ -21,6 +21,7 @@ import { BareHosts } from './linux/bareHosts.ts';
 import { agentUnit } from './linux/hostSystem.ts';
 import { resourceAgents } from './resourceAgent.ts';
 import { sleepOn } from './time/worldClock.ts';
+import { withoutAddress } from './world/backupMachine.ts';
 import { Boot } from './world/boot.ts';
 import { describedHost, describedVm } from './world/described.ts';
 import type { Domain } from './world/domains.ts';
@@ -337,10 +338,10 @@ export class EmbeddedCluster {
     this.guests.adopt(source.path, host, { uuid, name }, load);
   }
 
-  /** Real path of a file on the shared storage, or on the disk of this host. */
+  /** Real path of a file on the shared storage, on the backup machine, or on the disk of this host. */
   at(path: string, host = ''): string {
     const { storage = '' } = this.options;
-    const plain = storable(posix.resolve('/', path.replaceAll('\\', '/')));
+    const plain = storable(posix.resolve('/', withoutAddress(path).replaceAll('\\', '/')));
     return isShared(plain)
       ? join(storage, plain.slice(sharedFolder.length))
       : join(storage, '.hosts', host, plain);

@@ -1,18 +1,29 @@
 import { describe, expect, test } from 'vitest';
-import { axeFindings } from '../support/pageFindings.ts';
+import { examine } from './console/look.ts';
 import { freshConsoles } from './embedded/consoles.ts';
-import { breakIt, openRecord, openTab, startEmbedded } from './embedded/steps.ts';
+import { breakIt, openBreakPanel, openRecord, openTab, startEmbedded } from './embedded/steps.ts';
 
 /** The shortest way through the built product: page, web shell, console core, SSH and the host program. */
 describe('the first minute', { concurrent: false }, () => {
   const consoles = freshConsoles();
+  const picture = () => consoles.page.getByRole('region', { name: 'Hosts and their VMs' });
+  const expectPictureInView = async () => {
+    const [box, main] = [await picture().boundingBox(), await consoles.page.getByRole('main').boundingBox()];
+    expect(box?.y).toBeGreaterThan(main?.y ?? 0);
+    expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThan((main?.y ?? 0) + (main?.height ?? 0));
+  };
 
   test('a cluster with a dozen VMs starts from the first screen', async () => {
     const { page } = consoles;
+    await page.setViewportSize({ width: 1280, height: 720 });
     await page.getByText('Add your first host').waitFor();
-    await startEmbedded(page, { speed: 'Five times as fast' });
+    await startEmbedded(page, { speed: 'Five times as fast', esxi: false });
     await page.getByText(/embedded-3: 3 VMs would restart/).waitFor();
-    expect(await axeFindings(page)).toEqual([]);
+    await page.getByRole('button', { name: '3 acknowledged problems' }).waitFor();
+    await expectPictureInView();
+    await openBreakPanel(page);
+    await expectPictureInView();
+    expect(await examine(page, 'embedded-overview')).toEqual([]);
   });
 
   test('all VMs are backed up', async () => {
@@ -20,13 +31,18 @@ describe('the first minute', { concurrent: false }, () => {
     await openTab(page, 'Backups');
     await page.getByRole('button', { name: 'Set up backups' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Set up backups' }).click();
-    await page.getByText('17 of 17 VMs up to date').waitFor();
+    await page.getByText('12 of 12 VMs up to date').waitFor();
   });
 
   test('the VMs of a killed host restart on the others', async () => {
     const { page } = consoles;
     await openTab(page, 'Overview');
     await breakIt(page, 'Kill embedded-3');
+    await picture().getByRole('link', { name: 'embedded-3, Down' }).waitFor();
+    await picture()
+      .getByRole('list', { name: /^VMs of embedded-[12]$/ })
+      .getByRole('link', { name: 'erp, running' })
+      .waitFor();
     await openRecord(page, 'embedded-3');
     await page.getByText('3 of 3', { exact: true }).waitFor();
     await page.getByText('Completed', { exact: true }).first().waitFor();
@@ -38,7 +54,7 @@ describe('the first minute', { concurrent: false }, () => {
     await openTab(page, 'Overview');
     await page.getByText('3 of 3 online').waitFor();
     await page.getByText('3 of 3 at home').waitFor();
-    await page.getByText('17 running', { exact: true }).waitFor();
+    await page.getByText('12 running', { exact: true }).waitFor();
   });
 
   test('the cluster is removed, and the first screen returns', async () => {

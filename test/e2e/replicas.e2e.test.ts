@@ -98,3 +98,21 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
     await see(/^accounting\s*running.*ESXi\s*esxi-2/);
   });
 });
+
+describe('the backups of an embedded cluster without shared storage', { concurrent: false }, () => {
+  const consoles = freshConsoles();
+
+  test('go to a machine outside the cluster, and raise no warning', async () => {
+    const { page } = consoles;
+    await startEmbedded(page, { speed: 'Five times as fast', replicas: true, esxi: false });
+    await openTab(page, 'Backups');
+    await page.getByRole('button', { name: 'Set up backups' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Set up backups' }).click();
+    await page.getByText('12 of 12 VMs up to date').waitFor();
+    await page.getByText('nas.invalid').first().waitFor();
+    await openTab(page, 'Overview');
+    await page.getByRole('button', { name: '3 acknowledged problems' }).waitFor();
+    await page.getByRole('main').getByText('No new problems', { exact: true }).waitFor();
+    expect(await page.getByRole('main').innerText()).not.toMatch(/\/shared|poison|of 100 MiB/i);
+  });
+});

@@ -126,7 +126,7 @@ describe('working with VMs in the console', { timeout: 300_000 }, () => {
     const words = (one: Snapshot) => survivor(one)?.sections.policy?.acknowledged ?? [];
     await until('it to be told', (one) => words(one).some(({ title }) => title === problem.title));
     await core.call('problems.withdraw', { clusterId, problems: [problem.problem] });
-    await until('it to count again', (one) => words(one).length === 0);
+    await until('it to count again', (one) => words(one).every(({ title }) => title !== problem.title));
   });
 });
 

@@ -55,6 +55,21 @@ it('the hosts keep their key for a machine if it is not known whether a job or a
   expect(await leave([], refused)).toEqual(['nas.example']);
 });
 
+it('no real machine is visited for embedded hosts', async () => {
+  const settings = { repositories: [], jobs: [] };
+  const backups = { revision: 1, settings, repositories: [], vms: [], tasks: [], problems: [] };
+  const view = hostView('n1', [], { sections: { backups } });
+  view.entry.embedded = true;
+  const session = { view: () => view, vmcl: () => ({ call: async () => ({ users: [] }) }) };
+  const sessions = { views: () => [view], get: () => session } as unknown as Sessions;
+  const links = { visit: () => Promise.reject(new Error('A machine was visited.')) };
+  const calls = createMachineCalls({ sessions, links, program: async () => Buffer.alloc(0) });
+  const asked = { clusterId: CLUSTER, machine: { address: 'nas.invalid' }, folder: '/srv/backups' };
+  const { folder } = await calls['backups.prepareMachine'](asked);
+  expect(folder).toBe('ssh://backup@nas.invalid/srv/backups');
+  expect(await calls['backups.leaveMachine']({ clusterId: CLUSTER, folder })).toEqual({});
+});
+
 const ed25519 = 'AAAAC3NzaC1lZDI1NTE5'.padEnd(68, 'A');
 const ecdsa = 'E'.repeat(140);
 

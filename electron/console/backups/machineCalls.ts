@@ -1,5 +1,6 @@
 import type { BackupSettings } from '../../../src/contract/backups/backup.ts';
 import { formatMachinePlace, parseMachinePlace } from '../../../src/contract/backups/machinePlace.ts';
+import { embeddedBackupMachine } from '../../../src/contract/console-api/embedded.ts';
 import { MinimeError } from '../../../src/contract/errors.ts';
 import { fipsHostKey, isEd25519 } from '../../../src/provision/fips.ts';
 import { type ClusterKeys, leaveMachine, prepareMachine } from '../../../src/provision/prepareMachine.ts';
@@ -45,9 +46,16 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
       remedy: 'Connect to one of them, then try again.',
     });
   };
+  /** Embedded hosts reach only a simulated machine, so no real one is visited for them. */
+  const isEmbedded = (clusterId: string): boolean =>
+    sessions.views().some(({ entry, sections }) => entry.embedded && sections.cluster?.id === clusterId);
   return {
-    'backups.prepareMachine': ({ clusterId, machine, folder, isVault }) =>
-      links.visit(machine, async ({ remote, user, hostname, port, hostKey }) => {
+    async 'backups.prepareMachine'({ clusterId, machine, folder, isVault }) {
+      if (isEmbedded(clusterId)) {
+        const { address, port = 22, user = embeddedBackupMachine.user } = machine;
+        return { folder: formatMachinePlace({ user, machine: address, port, folder }) };
+      }
+      return await links.visit(machine, async ({ remote, user, hostname, port, hostKey }) => {
         const shown = hostKey.toString('base64');
         const isRefused = isEd25519(shown) && (await hasFipsHost(sessions, clusterId));
         const place = formatMachinePlace({
@@ -62,7 +70,8 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
         const keys = await keysFor(clusterId, place);
         await prepareMachine(remote, { folder, isVault, ...keys, program: await program() });
         return { folder: place };
-      }),
+      });
+    },
     async 'backups.leaveMachine'({ clusterId, folder }) {
       const place = parseMachinePlace(folder);
       if (place === undefined) return {};
@@ -74,6 +83,7 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
         .sections.backups?.repositories.some(({ vault }) => vault?.address === folder);
       if (isVault !== true)
         await mustBeUnused(folder, () => ask(member.session, 'backup.survey', { folder }, options));
+      if (isEmbedded(clusterId)) return {};
       const keys = await keysFor(clusterId, folder);
       const { machine: address, port, user } = place;
       await links.visit({ address, port, user }, ({ remote }) => leaveMachine(remote, keys));

@@ -157,7 +157,7 @@ export const embeddedOptionsSchema = z.object({
   speed: z.number().min(1).max(100).default(1),
   /** Creates hosts without high availability, to try out deployment. */
   bare: z.boolean().default(false),
-  /** All VMs have local disks and replicas. Not with `bare`, and only for three hosts or more. */
+  /** All VMs have local disks and replicas. Two hosts get a witness. Not with `bare`, and not for a single host. */
   sharesNothing: z.boolean().optional(),
   /** Adds two ESXi hosts, unless `bare`. Default: only to three hosts with their usual VMs. */
   esxi: z.boolean().optional(),
@@ -165,6 +165,15 @@ export const embeddedOptionsSchema = z.object({
   esxiVms: z.number().int().min(1).max(5000).optional(),
 });
 export type EmbeddedOptions = z.infer<typeof embeddedOptionsSchema>;
+
+/** The two ESXi hosts that a site can have, and their VMs. */
+export const embeddedEsxi = { hosts: 2, vms: 5 };
+
+/** The number of VMs on so many Linux hosts, unless the options name another. */
+export const embeddedVmCount = (hosts: number): number => 12 + Math.max(0, hosts - 3) * 4;
+
+/** The simulated machine outside the cluster that stores backups. No connection goes to that name. */
+export const embeddedBackupMachine = { user: 'backup', machine: 'nas.invalid', folder: '/srv/backups' };
 
 /** The simulated bucket for a vault. No request goes to that address, and its keys open nothing. */
 export const embeddedBucket = {

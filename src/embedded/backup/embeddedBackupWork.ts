@@ -1,9 +1,11 @@
-import { shownPlace } from '../../contract/backups/machinePlace.ts';
+import { isMachinePlace, shownPlace } from '../../contract/backups/machinePlace.ts';
 import { isVaultPlace } from '../../contract/backups/vault.ts';
+import { embeddedBackupMachine } from '../../contract/console-api/embedded.ts';
 import { type ErrorInfo, MinimeError, toErrorInfo } from '../../contract/errors.ts';
 import { doWork } from '../../host/backup/worker/doWork.ts';
 import type { BackupWork } from '../../host/ports/backupWork.ts';
 import type { ClusterParts } from '../clusterParts.ts';
+import { withAddress, withoutAddress } from '../world/backupMachine.ts';
 import type { Boot } from '../world/boot.ts';
 import type { Life } from '../world/life.ts';
 import { isBelow, isShared, localFolder, sharedFolder } from '../world/sharedStorage.ts';
@@ -56,7 +58,8 @@ export function embeddedBackupWork(cluster: ClusterParts, boot: Boot, caller: Li
 
 /** Throws `not-found` unless hosts can have backups in this folder. */
 export function mustBeShared({ options }: ClusterParts, folder: string): void {
-  if (options.storage === undefined || !(isShared(folder) || isVaultPlace(folder))) throw noStorage(folder);
+  if (options.storage !== undefined && (isShared(withoutAddress(folder)) || isVaultPlace(folder))) return;
+  throw isMachinePlace(folder) ? noMachine(folder) : noStorage(folder);
 }
 
 /** Returns the error with folders named as the hosts see them. */
@@ -65,8 +68,16 @@ export function withHostPaths(cluster: ClusterParts, error: unknown): MinimeErro
   const text = JSON.stringify(toErrorInfo(error))
     .replaceAll(real, sharedFolder)
     .replaceAll(/\/shared\/\.hosts\/[^/]+/g, '');
-  return new MinimeError(JSON.parse(text) as ErrorInfo);
+  return new MinimeError(JSON.parse(withAddress(text)) as ErrorInfo);
 }
+
+const noMachine = (place: string): MinimeError =>
+  new MinimeError({
+    kind: 'not-found',
+    message: `Embedded hosts cannot reach ${shownPlace(place)}.`,
+    cause: 'They reach only one simulated machine.',
+    remedy: `Choose the machine ${embeddedBackupMachine.machine} with the user ${embeddedBackupMachine.user}, and no port.`,
+  });
 
 const noStorage = (folder: string): MinimeError =>
   new MinimeError({

@@ -13,6 +13,7 @@ import { FolderStore } from '../../host/backup/targets/vault/stores/folderStore.
 import { type Host } from '../../host/host.ts';
 import { type Clock } from '../../host/ports/clock.ts';
 import { type ClusterParts } from '../clusterParts.ts';
+import { withoutAddress } from '../world/backupMachine.ts';
 import { type Program, portIn } from '../world/life.ts';
 import { isShared, sharedFolder } from '../world/sharedStorage.ts';
 
@@ -43,7 +44,7 @@ export const embeddedStores =
 export async function deleteAllBackups(cluster: ClusterParts, host: Host): Promise<void> {
   const { repositories } = (await readBackupSettings(host)).settings;
   for (const folder of repositories
-    .filter((each) => isShared(each.folder))
+    .filter((each) => isShared(withoutAddress(each.folder)))
     .map((each) => cluster.at(each.folder))) {
     const vms = (await readdir(folder).catch(() => [])).filter(
       (name) => vmUuidSchema.safeParse(name).success,

@@ -3,6 +3,7 @@ import { pointOfFile } from '../../contract/backups/pointPlace.ts';
 import type { Hypervisor, VmDisk } from '../../host/ports/hypervisor.ts';
 import { attribute, change, withAttributes, type XmlElement } from '../../util/xml.ts';
 import type { ClusterParts } from '../clusterParts.ts';
+import { withAddress } from '../world/backupMachine.ts';
 import { changeDisks } from '../world/domains.ts';
 import { sharedFolder } from '../world/sharedStorage.ts';
 
@@ -15,7 +16,9 @@ export function withRealPoints(hypervisor: Hypervisor, cluster: ClusterParts): H
   const source = (one: XmlElement): XmlElement => {
     const name = attribute(one, 'name');
     if (!name.startsWith(real)) return one;
-    return withAttributes(one, { name: sharedFolder + name.slice(real.length).replaceAll('\\', '/') });
+    return withAttributes(one, {
+      name: withAddress(sharedFolder + name.slice(real.length).replaceAll('\\', '/')),
+    });
   };
   const forHost = (xml: string): string =>
     xml.includes('<backingStore')

@@ -117,7 +117,8 @@ export class EmbeddedClusterEngine implements ClusterEngine {
 
   async fenceDevices(): Promise<FenceDevices> {
     this.#mustRun();
-    const { engine, hosts } = this.#options;
+    const { engine, hosts, isDiskless } = this.#options;
+    if (isDiskless) return { devices: [], watchdog: true };
     const deaf = hosts.filter((host) => !engine.fencingWorks(host));
     const reason = `It does not reach ${deaf.join(', ')}.`;
     return {

@@ -1,12 +1,11 @@
 import { z } from 'zod';
 import { initialPolicy, type Policy } from '../../contract/cluster/policy.ts';
-import type { EmbeddedOptions } from '../../contract/console-api/embedded.ts';
+import { type EmbeddedOptions, embeddedVmCount } from '../../contract/console-api/embedded.ts';
 import { type ClusterDescription, clusterDescriptionSchema, uuidOf } from '../description.ts';
 import { type EsxiDescription, esxiDescriptionSchema } from '../esxi/description.ts';
 
 /** Corosync does not support more. */
 const hostsPerCluster = 32;
-const vmsPerFurtherHost = 4;
 
 type VmKind = Omit<ClusterDescription['vms'][number], 'host' | 'running' | 'autostart'> & {
   tier: keyof typeof tierNames;
@@ -98,11 +97,11 @@ export function designSite({
   esxiVms,
   sharesNothing,
 }: EmbeddedOptions): SiteDesign {
-  const local = (sharesNothing === true && !bare && hosts > 2) || undefined;
+  const local = (sharesNothing === true && !bare && hosts > 1) || undefined;
   const hasEsxi = !bare && (esxi ?? (hosts === 3 && vms === undefined));
   const clusters = Math.ceil(hosts / hostsPerCluster);
   const names = Array.from({ length: hosts }, (_, index) => `embedded-${index + 1}`);
-  const placed = placeVms(names, vms ?? 12 + Math.max(0, hosts - 3) * vmsPerFurtherHost);
+  const placed = placeVms(names, vms ?? embeddedVmCount(hosts));
   const memory = hostMemory(placed, hosts);
   return {
     format: 1,
@@ -115,6 +114,7 @@ export function designSite({
           name: clusters === 1 ? 'embedded' : `embedded-${String.fromCharCode(97 + index)}`,
           seed: index + 1,
           sharesNothing: local,
+          witness: local && hosts === 2 ? true : undefined,
           bare,
           alone: hosts === 1 && !bare ? true : undefined,
           hosts: own.map((name) => ({ name, memory, cores: Math.max(8, Math.round(memory / 4)) })),

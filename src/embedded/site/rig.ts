@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { shortestIntervalS, usualLossS } from '../../contract/vm/replicas.ts';
+import { acknowledge } from '../../host/cluster/policy/acknowledged.ts';
 import { readPolicy, setPolicy } from '../../host/cluster/policy/policy.ts';
 import type { Host } from '../../host/host.ts';
 import { sync } from '../../host/protection/sync/sync.ts';
@@ -23,6 +24,7 @@ import type { Timing } from '../timing.ts';
 import type { Boot } from '../world/boot.ts';
 import { GuestDisks } from '../world/guestDisks.ts';
 import { policyOf, type SiteDesign } from './design.ts';
+import { firstWarnings } from './firstWarnings.ts';
 import { SavedFile } from './savedFile.ts';
 import { captureWorld, restoreWorld, type WorldState, worldStateSchema } from './worldState.ts';
 
@@ -197,7 +199,10 @@ export class Rig {
     while (groups.placement(boot.host)?.state !== 'started') await host.clock.sleep(lookAgainMs);
     await Promise.all(starts);
     const isFirst = boot.host === design.description.hosts[0]?.name;
-    if (isFirst && (await readPolicy(host)) === null) await setPolicy(host, policyOf(design), 'Minime');
+    if (isFirst && (await readPolicy(host)) === null) {
+      await acknowledge(host, firstWarnings(design.description), 'Minime');
+      await setPolicy(host, policyOf(design), 'Minime');
+    }
     if (isFirst && design.description.sharesNothing === true) {
       const wish = { intervalS: shortestIntervalS, mostLossS: usualLossS(shortestIntervalS) };
       const vms = Object.fromEntries(

@@ -3,7 +3,7 @@ import { examine, findingsInBothThemes } from '../console/look.ts';
 import { allBackedUp } from './allBackedUp.ts';
 import { freshConsoles } from './consoles.ts';
 import { aHostIsKilled } from './killedHost.ts';
-import { breakIt, openTab, startEmbedded } from './steps.ts';
+import { breakIt, openBreakPanel, openTab, startEmbedded } from './steps.ts';
 import { twoAdminsEditPriorities } from './twoAdmins.ts';
 
 /**
@@ -14,12 +14,12 @@ export function everyScreen(): void {
   describe('every screen of the embedded cluster', { concurrent: false }, () => {
     const consoles = freshConsoles();
 
-    test('two clicks start a cluster with a dozen VMs', async () => {
+    test('a cluster with KVM and ESXi hosts starts from the first screen', async () => {
       const { page } = consoles;
       await page.getByText('Add your first host').waitFor();
       await startEmbedded(page);
       await page.getByText(/embedded-3: 3 VMs would restart/).waitFor();
-      expect(await examine(page, 'embedded-overview')).toEqual([]);
+      expect(await findingsInBothThemes(page, 'embedded-overview')).toEqual([]);
     });
 
     test('the tour leads from screen to screen and can be closed', async () => {
@@ -80,6 +80,7 @@ export function everyScreen(): void {
       await allBackedUp(page);
       expect(await findingsInBothThemes(page, 'backups')).toEqual([]);
       await openTab(page, 'Overview');
+      await openBreakPanel(page);
       await page.getByLabel('VM to break').selectOption({ label: 'ci-runner, 8 GiB, on embedded-1' });
       await breakIt(page, 'Delete its disk');
       await openTab(page, 'Backups');

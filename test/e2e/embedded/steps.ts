@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import type { NewHost } from '../console/hosts.ts';
 
 /**
@@ -15,6 +15,8 @@ interface Beginning {
   speed?: string;
   /** True to start it without high availability. */
   bare?: boolean;
+  /** False to leave the dialog as a newcomer would, without ESXi hosts. */
+  esxi?: boolean;
 }
 
 /**
@@ -23,20 +25,21 @@ interface Beginning {
  */
 export async function startEmbedded(
   page: Page,
-  { speed, bare = false, replicas = false }: Beginning & { replicas?: boolean } = {},
+  { speed, bare = false, esxi = true, replicas = false }: Beginning & { replicas?: boolean } = {},
 ): Promise<void> {
   await page.getByRole('button', { name: 'Try the embedded cluster' }).click();
   const dialog = page.getByRole('dialog', { name: 'Try the embedded cluster' });
   if (speed !== undefined) await dialog.getByLabel('Speed').selectOption({ label: speed });
   if (bare) await dialog.getByLabel('High availability').selectOption({ label: bareLabel });
   if (replicas) await dialog.getByLabel('High availability').selectOption({ index: 1 });
+  if (esxi && !bare) await dialog.getByLabel('Add 2 ESXi hosts with 5 VMs').check();
   await dialog.getByRole('button', { name: 'Start it' }).click();
   if (bare) {
     await page.getByRole('heading', { name: 'High availability is not set up yet' }).waitFor();
     return;
   }
   await page.getByText('3 of 3 online').waitFor();
-  await page.getByText('17 running', { exact: true }).waitFor();
+  await page.getByText(esxi ? '17 running' : '12 running', { exact: true }).waitFor();
   await page.getByText('3 of 3 at home').waitFor();
 }
 
@@ -54,12 +57,18 @@ export async function findVm(page: Page, words: string): Promise<void> {
   await page.getByLabel('Filter by name, host or uuid').fill(words);
 }
 
-export async function breakIt(page: Page, button: string): Promise<void> {
+/** Opens the panel that breaks the cluster, unless it is open. */
+export async function openBreakPanel(page: Page): Promise<Locator> {
   const panel = page.getByRole('region', { name: 'Break it' });
   const opens = page.getByRole('button', { name: 'Break it', exact: true });
-  // On the first screen of a cluster it opens by itself once the hosts are there.
+  // Hosts without high availability have the panel, and no button.
   await panel.or(opens).first().waitFor();
   if (!(await panel.isVisible())) await opens.click();
+  return panel;
+}
+
+export async function breakIt(page: Page, button: string): Promise<void> {
+  const panel = await openBreakPanel(page);
   await panel.getByRole('button', { name: button, exact: true }).click();
 }
 

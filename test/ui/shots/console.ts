@@ -30,6 +30,12 @@ export const consoleShots: readonly Shot[] = [
   { name: 'embedded-starting', scenario: 'embeddedStarting', hash: '#/embedded' },
   { name: 'embedded-failed', scenario: 'embeddedFailed', hash: '#/embedded' },
   { name: 'embedded-overview', scenario: 'embedded', hash: `#/clusters/${CLUSTER}/overview` },
+  {
+    name: 'embedded-break',
+    scenario: 'embedded',
+    hash: `#/clusters/${CLUSTER}/overview`,
+    act: (page) => page.getByRole('button', { name: 'Break it' }).click(),
+  },
   { name: 'embedded-hosts', scenario: 'embedded', hash: `#/clusters/${CLUSTER}/hosts` },
   {
     name: 'embedded-tour',

@@ -110,7 +110,6 @@ function HostBreakage({
   const power = isEsxi ? esxiPowerOf(host) : powerOf(host);
   return (
     <li className="mm-break-host">
-      <strong>{host.name}</strong>
       <Status tone={tone}>{word}</Status>
       <Button
         variant="secondary"
@@ -126,10 +125,12 @@ function HostBreakage({
         label={texts.breaking.moreOf(host.name)}
         size="sm"
         isDisabled={host.power === 'off'}
-        items={(isEsxi ? esxiBreakages : hostBreakages)(host.name).map(({ label, action, watch }) => ({
-          label,
-          onClick: () => breaking.act(action, watch),
-        }))}
+        items={(isEsxi ? esxiBreakages : hostBreakages)(host.name)
+          .filter(breaking.applies)
+          .map(({ label, action, watch }) => ({
+            label,
+            onClick: () => breaking.act(action, watch),
+          }))}
       />
     </li>
   );
@@ -148,17 +149,19 @@ function VmBreakage({ vms, breaking }: { vms: EmbeddedVm[]; breaking: Breaking }
         ))}
       </FormSelect>
       <div className="mm-break-buttons">
-        {vmBreakages(vm).map(({ label, action, watch }) => (
-          <Button
-            key={label}
-            variant="secondary"
-            size="sm"
-            isDisabled={breaking.pending}
-            onClick={() => breaking.act(action, watch)}
-          >
-            {label}
-          </Button>
-        ))}
+        {vmBreakages(vm)
+          .filter(breaking.applies)
+          .map(({ label, action, watch }) => (
+            <Button
+              key={label}
+              variant="secondary"
+              size="sm"
+              isDisabled={breaking.pending}
+              onClick={() => breaking.act(action, watch)}
+            >
+              {label}
+            </Button>
+          ))}
       </div>
     </div>
   );

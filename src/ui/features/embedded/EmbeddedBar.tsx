@@ -16,27 +16,24 @@ const words = texts.bar;
 interface EmbeddedBarProps {
   /** Key of the cluster on the screen. Null if there is none. */
   clusterKey: string | null;
-  /** True if the panel is open at first. */
-  startOpen: boolean;
 }
 
 /**
  * Shown above every screen of an embedded cluster. Marks it as embedded, and opens the panel that breaks it.
  */
-export function EmbeddedBar({ clusterKey, startOpen }: EmbeddedBarProps) {
+export function EmbeddedBar({ clusterKey }: EmbeddedBarProps) {
   const cluster = useConsole(selectEmbeddedClusters).find(({ key }) => key === clusterKey);
   const site = useConsole((state) => state.embedded);
   if (cluster === undefined) return null;
-  return <Bar site={site} clusterId={cluster.id ?? ''} startOpen={startOpen} />;
+  return <Bar site={site} clusterId={cluster.id ?? ''} />;
 }
 
-function Bar(props: { site: EmbeddedSite | null; clusterId: string; startOpen: boolean }) {
-  const { site, clusterId, startOpen } = props;
-  const [open, setOpen] = useState(startOpen);
+function Bar({ site, clusterId }: { site: EmbeddedSite | null; clusterId: string }) {
+  const [open, setOpen] = useState(false);
   const running = site?.state === 'running';
   return (
-    <div className="mm-embedded-bar">
-      <div className="mm-embedded-line">
+    <>
+      <div className="mm-embedded-bar">
         <EmbeddedLabel />
         <span>{sentence(site)}</span>
         {site === null || site.faults.length === 0 ? null : (
@@ -59,8 +56,12 @@ function Bar(props: { site: EmbeddedSite | null; clusterId: string; startOpen: b
           </DialogButton>
         </span>
       </div>
-      {open && running ? <BreakPanel site={site} clusterId={clusterId} isDeployed /> : null}
-    </div>
+      {open && running ? (
+        <div className="mm-break-drawer">
+          <BreakPanel site={site} clusterId={clusterId} isDeployed />
+        </div>
+      ) : null}
+    </>
   );
 }
 

@@ -1,5 +1,7 @@
 import { useState } from 'react';
+import { embeddedEsxi, embeddedVmCount } from '../../../contract/console-api/embedded.ts';
 import { FormDialog } from '../../components/dialogs/FormDialog.tsx';
+import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { SelectField } from '../../components/fields/SelectField.tsx';
 import { navigate } from '../../routes/useRoute.ts';
 import { useCall } from '../../store/ConsoleContext.tsx';
@@ -7,8 +9,7 @@ import { texts } from './texts.ts';
 
 const words = texts.start;
 
-const sizes = [1, 3, 5, 8];
-const vmsPerHost = 4;
+const sizes = [1, 2, 3, 5, 8];
 const kinds = { setUp: 0, bare: 1, sharesNothing: 2 };
 
 /**
@@ -19,13 +20,12 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
   const [hosts, setHosts] = useState(3);
   const [speed, setSpeed] = useState(1);
   const [kind, setKind] = useState(kinds.setUp);
+  const [wantsEsxi, setWantsEsxi] = useState(false);
+  const bare = kind === kinds.bare && hosts > 1;
+  const sharesNothing = kind === kinds.sharesNothing && hosts > 1;
+  const esxi = wantsEsxi && !bare;
   const submit = async () => {
-    await call('embedded.start', {
-      hosts,
-      speed,
-      bare: kind === kinds.bare && hosts > 1,
-      ...(kind === kinds.sharesNothing && { sharesNothing: true }),
-    });
+    await call('embedded.start', { hosts, speed, bare, esxi, ...(sharesNothing && { sharesNothing }) });
     navigate({ screen: 'embedded' });
     return true;
   };
@@ -39,10 +39,7 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
     >
       <SelectField
         label={words.size}
-        options={sizes.map((size) => [
-          size,
-          size === 1 ? words.single : words.sizeOf(size, size * vmsPerHost),
-        ])}
+        options={sizes.map((size) => [size, words.sizeOf(size, embeddedVmCount(size))])}
         value={hosts}
         onChange={setHosts}
       />
@@ -67,6 +64,24 @@ export function StartEmbeddedDialog({ close }: { close: () => void }) {
           onChange={setKind}
         />
       )}
+      {bare ? null : (
+        <Checkbox
+          label={words.esxi(embeddedEsxi.hosts, embeddedEsxi.vms)}
+          description={words.esxiHint}
+          isChecked={wantsEsxi}
+          onChange={setWantsEsxi}
+        />
+      )}
+      <p role="status">
+        {words.result(hosts, embeddedVmCount(hosts), esxi ? embeddedEsxi : null)}{' '}
+        {hosts === 1
+          ? words.alone
+          : bare
+            ? words.toDeploy
+            : sharesNothing
+              ? words.local(hosts === 2)
+              : words.shared}
+      </p>
     </FormDialog>
   );
 }

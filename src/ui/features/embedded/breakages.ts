@@ -63,6 +63,16 @@ export function hostBreakages(host: string): Breakage[] {
   ];
 }
 
+/** The simulation applies these to the shared storage, so they would do nothing to hosts that have none. */
+const ofSharedStorage: readonly EmbeddedAction['kind'][] = [
+  'quorum-disk',
+  'vm-storage',
+  'intruder',
+  'tamper-definition',
+];
+
+export const needsSharedStorage = ({ action }: Breakage): boolean => ofSharedStorage.includes(action.kind);
+
 export function esxiPowerOf({ name: host, power }: EmbeddedHost): Breakage {
   const action = { kind: 'esxi', host, part: 'power', works: power === 'off' } as const;
   return action.works

@@ -58,8 +58,23 @@ describe('the first minute', () => {
       hosts: 3,
       speed: 1,
       bare: false,
+      esxi: false,
     });
     expect(window.location.hash).toBe('#/embedded');
+  });
+
+  it('announces the hosts and VMs that it asks for', async () => {
+    const { bridge } = await open(empty(), '#/', { 'embedded.start': () => ({}) });
+    await click('Try the embedded cluster');
+    const announced = () => within(screen.getByRole('dialog')).getByText(/^You get/).textContent;
+    expect(announced()).toMatch(/^You get 3 hosts and 12 VMs\. The KVM hosts share storage/);
+    fireEvent.change(screen.getByLabelText('Size'), { target: { value: '2' } });
+    fireEvent.change(screen.getByLabelText('High availability'), { target: { value: '2' } });
+    fireEvent.click(screen.getByLabelText('Add 2 ESXi hosts with 5 VMs'));
+    expect(announced()).toMatch(/^You get 4 hosts and 17 VMs\..*watchdogs\. A witness/);
+    await click('Start it');
+    const asked = { hosts: 2, speed: 1, bare: false, esxi: true, sharesNothing: true };
+    expect(bridge.calls.find(({ name }) => name === 'embedded.start')?.input).toEqual(asked);
   });
 
   it('shows why it cannot be started, and stays open', async () => {
@@ -118,8 +133,9 @@ describe('breaking it', () => {
     expect(screen.queryByRole('button', { name: /^Kill / })).toBeNull();
   });
 
-  it('kills a host with one click on the overview, and says what to watch', async () => {
+  it('kills a host from the overview, and says what to watch', async () => {
     const { bridge } = await open(embedded(), overview, { 'embedded.act': () => ({}) });
+    await click('Break it');
     await click('Kill embedded-1');
     expect(acted(bridge.calls)).toEqual([{ kind: 'kill-host', host: 'embedded-1' }]);
     expect(screen.getByText(/Watch the others notice/)).toBeTruthy();
@@ -128,6 +144,7 @@ describe('breaking it', () => {
   it('boots a host that is off, and repairs what is broken', async () => {
     const { bridge } = await open(embedded(), overview, { 'embedded.act': () => ({}) });
     expect(screen.getByText('2 things broken on purpose')).toBeTruthy();
+    await click('Break it');
     await click('Boot embedded-3');
     await click('Repair: Heartbeat link 1 of embedded-2 is cut.');
     expect(acted(bridge.calls)).toEqual([
@@ -138,6 +155,7 @@ describe('breaking it', () => {
 
   it('can break the selected host and VM in all other ways', async () => {
     const { bridge } = await open(embedded(), overview, { 'embedded.act': () => ({}) });
+    await click('Break it');
     await click('More for embedded-2');
     await act(async () => fireEvent.click(screen.getByRole('menuitem', { name: 'Fill its quorum disk' })));
     fireEvent.change(screen.getByLabelText('VM to break'), { target: { value: 'uuid-db' } });
@@ -146,6 +164,18 @@ describe('breaking it', () => {
       { kind: 'quorum-disk', host: 'embedded-2', becomes: 'full' },
       { kind: 'tamper-definition', vm: 'uuid-db' },
     ]);
+  });
+
+  it('offers no fault of the shared storage to hosts that have none', async () => {
+    const snapshot = embedded();
+    for (const { sections } of snapshot.hosts) if (sections.cluster) sections.cluster.sharesNothing = true;
+    await open(snapshot, overview);
+    expect(screen.queryByRole('region', { name: 'Break it' })).toBeNull();
+    await click('Break it');
+    await click('More for embedded-2');
+    const items = screen.getAllByRole('menuitem').map(({ textContent }) => textContent);
+    expect(items).toContain('Cut heartbeat link 0');
+    expect(items.filter((item) => /quorum disk|storage/.test(item))).toEqual([]);
   });
 
   it('can test its fencing like any cluster, but cannot add a host or remove the cluster', async () => {
@@ -189,6 +219,7 @@ describe('breaking it', () => {
         throw new MinimeError({ kind: 'not-found', message: 'No quorum disk holds it.', remedy: 'Wait.' });
       },
     });
+    await click('Break it');
     await click('Kill embedded-1');
     expect(await screen.findByText('No quorum disk holds it.')).toBeTruthy();
     expect(screen.queryByText(/Watch the others notice/)).toBeNull();

@@ -174,7 +174,7 @@ const bar = {
   starting: 'The embedded cluster is starting.',
   removing: 'The embedded cluster is being removed.',
   unusable: 'The embedded cluster cannot be used.',
-  running: 'These hosts run inside Minime. Break what you like: no real host is touched.',
+  running: 'These hosts run inside Minime. No real host is touched.',
   broken: (things: number) => `${count(things, 'thing')} broken on purpose`,
   hide: 'Hide',
 };
@@ -208,15 +208,23 @@ const start = {
   intro:
     'Hosts that run inside Minime, with the real host program and simulated VMs. They are reached over SSH like any host, kept in one folder, and removed with one button. Nothing outside Minime is touched.',
   size: 'Size',
-  single: 'A single host with 12 VMs: backups, and no failover',
-  sizeOf: (hosts: number, vms: number) => `${hosts} hosts, ${vms} VMs`,
+  sizeOf: (hosts: number, vms: number) => `${count(hosts, 'KVM host')} with ${count(vms, 'VM')}`,
   speed: 'Speed',
   realSpeed: 'Like real hosts: a failover takes about half a minute',
   fast: 'Five times as fast',
   highAvailability: 'High availability',
-  setUp: 'Already set up',
+  setUp: 'Already set up, with shared storage',
   sharesNothing: 'Already set up, with replicas instead of shared storage',
   bare: 'Not set up: you deploy it, as on real hosts',
+  esxi: (hosts: number, vms: number) => `Add ${count(hosts, 'ESXi host')} with ${count(vms, 'VM')}`,
+  esxiHint: 'Their VMs are unprotected until you turn on failover for them under Hosts.',
+  result: (hosts: number, vms: number, esxi: { hosts: number; vms: number } | null) =>
+    `You get ${count(hosts + (esxi?.hosts ?? 0), 'host')} and ${count(vms + (esxi?.vms ?? 0), 'VM')}.`,
+  alone: 'A single KVM host has backups, but no failover.',
+  toDeploy: 'The hosts share storage, and you deploy high availability on them.',
+  shared: 'The KVM hosts share storage, and are fenced through a poison-pill disk.',
+  local: (hasWitness: boolean) =>
+    `The KVM hosts have only local disks, and are fenced by their watchdogs. ${hasWitness ? 'A witness has the third vote. ' : ''}Backups go to a simulated machine outside the cluster.`,
   action: 'Start it',
 };
 

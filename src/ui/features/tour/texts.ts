@@ -27,7 +27,7 @@ export const texts = {
   stop: (stop: number, all: number) => `Tour, ${stop} of ${all}`,
   stops,
   endEmbedded:
-    'That’s it. Now kill a host: “Break it” above does it, and the Overview shows how the others restart its VMs.',
+    'That’s it. Now choose “Break it” above, and kill a host. The Overview shows how the others restart its VMs.',
   endReal:
     'That’s it. On real hosts: verify the cluster and test fencing before you rely on it. Both are on the Overview.',
   done: 'Done',

@@ -5,14 +5,14 @@ import { useRoute } from '../../routes/useRoute.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { currentCluster } from './currentCluster.ts';
 
-/** Shown above the screens of a cluster. The key resets the bar when the overview opens or closes. */
+/** Shown above the screens of a cluster. The key closes the bar's panel when the overview opens or closes. */
 export function ScreenHead() {
   const route = useRoute();
   const here = currentCluster(route, useConsole(selectClusters));
   const onOverview = route.screen === 'cluster' && route.tab === 'overview';
   return (
     <>
-      <EmbeddedBar key={onOverview ? 'overview' : 'elsewhere'} clusterKey={here} startOpen={onOverview} />
+      <EmbeddedBar key={onOverview ? 'overview' : 'elsewhere'} clusterKey={here} />
       {onOverview && here !== null ? <TourOffer /> : null}
     </>
   );

@@ -15,6 +15,10 @@ export const selectEmbeddedClusters = memoize(
   (clusters, ids): Cluster[] => clusters.filter((cluster) => isEmbedded(cluster, ids)),
 );
 
+/** True if the embedded hosts have no shared storage. */
+export const selectEmbeddedSharesNothing = (state: ConsoleState): boolean =>
+  selectEmbeddedClusters(state).some(({ view }) => view.sharesNothing === true);
+
 /** Also true while the embedded site is not running: the inventory marks its hosts as embedded. */
 function isEmbedded({ id, hosts }: Cluster, ids: ReadonlySet<string>): boolean {
   return (id !== null && ids.has(id)) || hosts.some(({ host }) => host?.embedded === true);

@@ -1,7 +1,9 @@
 import { useState } from 'react';
 import type { SeenPlace } from '../../../../contract/console-api/calls/backupCalls.ts';
+import { embeddedBackupMachine } from '../../../../contract/console-api/embedded.ts';
 import { MinimeError } from '../../../../contract/errors.ts';
-import { useCall } from '../../../store/ConsoleContext.tsx';
+import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
+import { selectEmbeddedSharesNothing } from '../../../store/selectors/embedded.ts';
 import { texts } from '../texts/index.ts';
 import { diskNameFor, type NewPlace, type PlaceForm } from './placeForm.ts';
 import { reviewPlace } from './placeReview.ts';
@@ -13,6 +15,8 @@ export type NewPlaceState = ReturnType<typeof useNewPlace>;
 /** The place of a new repository: what the admin has entered, and what the hosts have found there. */
 export function useNewPlace(members: readonly string[], isEmbedded: boolean, isRecovery: boolean) {
   const call = useCall();
+  const needsMachine = useConsole(selectEmbeddedSharesNothing) && isEmbedded;
+  const { machine: address, ...login } = embeddedBackupMachine;
   const [form, setForm] = useState<PlaceForm>({
     kind: 'folder',
     folder: isEmbedded ? '/shared/backup' : '',
@@ -21,6 +25,7 @@ export function useNewPlace(members: readonly string[], isEmbedded: boolean, isR
     user: '',
     disk: null,
     confirmed: '',
+    ...(needsMachine && { kind: 'machine', address, ...login }),
   });
   /** The folder, and what the hosts see in it, while the admin still has to decide about it. */
   const [undecided, setUndecided] = useState<{ folder: string; seen: readonly SeenPlace[] }>();

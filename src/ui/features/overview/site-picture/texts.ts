@@ -2,8 +2,7 @@ import { count } from '../../../../util/words.ts';
 
 export const texts = {
   title: 'Hosts and their VMs',
-  quorumDisks:
-    'A quorum disk holds the VM definitions of its host, and has no vote.',
+  quorumDisks: 'A quorum disk holds the VM definitions of its host, and has no vote.',
   tileLegend: 'Each host has its number of VMs, its heartbeat links above it, and its quorum disk below it.',
   inMaintenance: 'In maintenance',
   named: (name: string, state: string) => `${name}, ${state}`,
