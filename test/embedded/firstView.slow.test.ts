@@ -58,7 +58,6 @@ it('two new hosts without shared storage have no open warning, a witness, and a 
     machine: { address, user },
     folder: there,
   });
-  await core.call('backups.look', { clusterId, folder, make: true });
   const job = {
     ...{ name: 'Nightly', repository: 'Main', vms: { kind: 'all', except: [] }, limit: 0, verify: 'no' },
     schedule: { days: [1], times: ['02:00'] },

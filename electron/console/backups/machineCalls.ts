@@ -53,7 +53,10 @@ export function createMachineCalls({ sessions, links, program }: MachineCallsOpt
     async 'backups.prepareMachine'({ clusterId, machine, folder, isVault }) {
       if (isEmbedded(clusterId)) {
         const { address, port = 22, user = embeddedBackupMachine.user } = machine;
-        return { folder: formatMachinePlace({ user, machine: address, port, folder }) };
+        const place = formatMachinePlace({ user, machine: address, port, folder });
+        const { session } = quorateMember(sessions, findCluster(sessions.views(), clusterId));
+        await ask(session, 'backup.look', { folder: place, make: true, onSystemDisk: false });
+        return { folder: place };
       }
       return await links.visit(machine, async ({ remote, user, hostname, port, hostKey }) => {
         const shown = hostKey.toString('base64');
