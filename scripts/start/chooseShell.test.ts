@@ -7,7 +7,7 @@ function surroundings(different: Partial<Surroundings> = {}) {
     runtime: null,
     hasInstaller: true,
     hasDisplay: true,
-    downloadIsRedirected: false,
+    downloadIsRedirected: () => false,
     probeDownloadHost: vi.fn<Surroundings['probeDownloadHost']>(() => Promise.resolve(null)),
     fetchRuntime: vi.fn<Surroundings['fetchRuntime']>(() => Promise.resolve({ runtime: '/fetched' })),
     ...different,
@@ -45,7 +45,7 @@ describe('the shell', () => {
   });
 
   test('is Electron from a mirror, whether or not the download host answers', async () => {
-    const here = surroundings({ downloadIsRedirected: true });
+    const here = surroundings({ downloadIsRedirected: () => true });
     expect((await chooseShell(here)).shell).toBe('electron');
     expect(here.probeDownloadHost).not.toHaveBeenCalled();
   });

@@ -10,7 +10,7 @@ export interface Surroundings {
   /**
    * True if a mirror, proxy or cache is set. Then it does not matter whether the download host is reachable.
    */
-  downloadIsRedirected: boolean;
+  downloadIsRedirected(): boolean;
   /** Null if the download host answers, otherwise why not. */
   probeDownloadHost(): Promise<string | null>;
   /** Downloads the runtime. Returns its path, or why that failed. */
@@ -33,7 +33,7 @@ export async function chooseShell(surroundings: Surroundings): Promise<Choice> {
   if (!hasDisplay) return orElse('there is no graphical display');
   if (runtime !== null) return { shell: 'electron', runtime };
   if (!surroundings.hasInstaller) return orElse('Electron is not installed');
-  if (!surroundings.downloadIsRedirected) {
+  if (!surroundings.downloadIsRedirected()) {
     const unreachable = await surroundings.probeDownloadHost();
     if (unreachable !== null)
       return orElse(`Electron's runtime is not here and cannot be fetched: ${unreachable}`);

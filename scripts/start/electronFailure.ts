@@ -3,12 +3,11 @@ import type { Ending } from './foreground.ts';
 
 const LONGEST_QUOTE = 300;
 
+export const NO_SANDBOX = 'this system does not let it set up its sandbox';
+
 /** What the loaders of Linux and macOS, Chromium and the shell print before they give up. */
 const knownCauses: readonly [RegExp, (found: string) => string][] = [
-  [
-    /SUID sandbox helper|No usable sandbox|Failed to move to new namespace/,
-    () => 'this system does not let it set up its sandbox',
-  ],
+  [/SUID sandbox helper|No usable sandbox|Failed to move to new namespace/, () => NO_SANDBOX],
   [
     /(?:error while loading shared libraries|Library not loaded): ([^\s:]+)/,
     (name) => `the library ${name} is missing`,

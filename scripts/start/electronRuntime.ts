@@ -1,27 +1,8 @@
-import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
 const DOWNLOAD_HOST = 'https://github.com/electron/electron/releases/';
 const PROBE_MS = 4_000;
-
-/** Settings of @electron/get and of npm that redirect the download. */
-const REDIRECTING = [
-  'ELECTRON_MIRROR',
-  'ELECTRON_NIGHTLY_MIRROR',
-  'ELECTRON_CUSTOM_DIR',
-  'npm_config_electron_mirror',
-  'electron_config_cache',
-  'ELECTRON_GET_USE_PROXY',
-  'HTTPS_PROXY',
-  'https_proxy',
-  'npm_config_https_proxy',
-  'npm_config_proxy',
-];
-
-export function downloadIsRedirected(environment: NodeJS.ProcessEnv): boolean {
-  return REDIRECTING.some((name) => Boolean(environment[name]));
-}
 
 /**
  * The folder of the package `electron`: a checkout's own, or one that is installed beside Minime and has at least
@@ -62,37 +43,4 @@ export async function probeDownloadHost(): Promise<string | null> {
   } catch {
     return 'github.com does not answer';
   }
-}
-
-/** Runs the package's own installer and shows its output. */
-export async function fetchRuntime(
-  packageFolder: string,
-  environment: NodeJS.ProcessEnv,
-): Promise<{ runtime: string } | { failure: string }> {
-  const { code, lastLine } = await runInstaller(join(packageFolder, 'install.js'));
-  const runtime = findRuntime(packageFolder, environment);
-  if (code === 0 && runtime !== null) return { runtime };
-  return { failure: lastLine === '' ? `its installer ended with exit code ${code}` : lastLine };
-}
-
-function runInstaller(script: string): Promise<{ code: number | null; lastLine: string }> {
-  return new Promise((resolve) => {
-    const child = spawn(process.execPath, [script], { stdio: ['ignore', 'inherit', 'pipe'] });
-    let said = '';
-    child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      said += text;
-    });
-    child.once('error', (error) => resolve({ code: null, lastLine: error.message }));
-    // The first line of a stack trace is the message.
-    child.once('close', (code) =>
-      resolve({
-        code,
-        lastLine:
-          said
-            .trim()
-            .split('\n')[0]
-            ?.replace(/^\w*Error: /, '') ?? '',
-      }),
-    );
-  });
 }

@@ -4,15 +4,13 @@ import { fileURLToPath } from 'node:url';
 import manifest from '../../package.json' with { type: 'json' };
 import { chooseShell } from './chooseShell.ts';
 import { readCommandLine, withoutElectronOptions } from './commandLine.ts';
-import {
-  downloadIsRedirected,
-  fetchRuntime,
-  findPackage,
-  findRuntime,
-  probeDownloadHost,
-} from './electronRuntime.ts';
+import { fetchRuntime } from './download.ts';
+import { downloadIsRedirected, installerEnvironment, readNpmSettings } from './downloadSettings.ts';
+import { NO_SANDBOX } from './electronFailure.ts';
+import { findPackage, findRuntime, probeDownloadHost } from './electronRuntime.ts';
 import { runInForeground } from './foreground.ts';
 import { runElectron } from './runElectron.ts';
+import { sandboxAdvice } from './sandboxAdvice.ts';
 
 /** The checkout or the installed package: this file is built to out/cli. */
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -33,14 +31,18 @@ export async function start(words: readonly string[], from: 'checkout' | 'instal
   const named = process.env.ELECTRON_EXEC_PATH;
   if (named && request.forced !== 'web' && !existsSync(named))
     say(`ELECTRON_EXEC_PATH names ${named}, which does not exist.`);
+  let settings: NodeJS.ProcessEnv | undefined;
+  // Asking npm takes a moment, which only a start without the runtime should spend.
+  const downloadSettings = (): NodeJS.ProcessEnv =>
+    (settings ??= installerEnvironment(process.env, readNpmSettings(root, process.env)));
   const choice = await chooseShell({
     forced: request.forced,
     runtime: findRuntime(electronPackage, process.env),
     hasInstaller: found !== null,
     hasDisplay: hasDisplay(),
-    downloadIsRedirected: downloadIsRedirected(process.env),
+    downloadIsRedirected: () => downloadIsRedirected(downloadSettings()),
     probeDownloadHost,
-    fetchRuntime: () => fetchRuntime(electronPackage, process.env),
+    fetchRuntime: () => fetchRuntime(electronPackage, downloadSettings(), say),
   });
   if (choice.shell === 'none') return fail(`Electron cannot be started: ${choice.because}.`);
   if (choice.shell === 'web') return await runWebShell(choice.because, request.options);
@@ -54,6 +56,8 @@ export async function start(words: readonly string[], from: 'checkout' | 'instal
   // A browser that opens in the middle of the admin's work would hide the crash.
   if (outcome.kind === 'crashed') return fail(`Electron ${outcome.how}. ${instead}`);
   const because = `Electron cannot open its window (${outcome.because})`;
+  const advice = outcome.because === NO_SANDBOX ? sandboxAdvice(choice.runtime) : null;
+  if (advice !== null) say(advice);
   if (request.forced === 'electron') return fail(`${because}. ${instead}`);
   return await runWebShell(because, withoutElectronOptions(request.options));
 }

@@ -1,6 +1,6 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { startReports } from '../../electron/shell/startReport.ts';
@@ -71,6 +71,23 @@ describe.each<[string, () => string, string]>([
     expect(run.output()).toMatch(line);
     expect(run.output()).not.toContain('web shell');
   });
+});
+
+test('if Electron has no sandbox, the message has commands that give it one', async () => {
+  const program = script('echo "The SUID sandbox helper binary was found" >&2; kill -TRAP $$');
+  const folder = join(program, "../Anna's $HOME");
+  mkdirSync(folder);
+  copyFileSync(program, join(folder, 'electron'));
+  writeFileSync(join(folder, 'chrome-sandbox'), '');
+  const run = minime(join(folder, 'electron'), '--require-window');
+  await expect.poll(run.output).toContain('Minime is running in a window');
+
+  const commands = run.output().match(/^ +sudo .*/gm) ?? [];
+  // Only root can change the owner, so this `sudo` prints that command, and runs the other.
+  const sudo = 'sudo() { if [ "$1" = chown ]; then printf "[%s]" "$@"; else "$@"; fi; }';
+  const printed = execFileSync('sh', ['-ec', [sudo, ...commands].join('\n')], { encoding: 'utf8' });
+  expect(printed).toBe(`[chown][root:root][${join(folder, 'chrome-sandbox')}]`);
+  expect(statSync(join(folder, 'chrome-sandbox')).mode & 0o7777).toBe(0o4755);
 });
 
 test.each([
