@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { type BuildOptions, build as esbuild } from 'esbuild';
 import type { Plugin } from 'vite';
 import { localFiles } from '../../src/files/localFiles.ts';
 import { buildHostProgram, bundledBuilds, inlineZstd } from './hostProgram.ts';
-import { licensesOf } from './licenses.ts';
+import { licensesOf, PACKAGE_LIST, packageFolders, packagesIn } from './licenses.ts';
 import { withBuildLock } from './lock.ts';
 import { slashPaths } from './slashPaths.ts';
 import { isCurrent, markCurrent } from './stamp.ts';
@@ -41,12 +41,24 @@ export async function buildOutdated(quiet: boolean): Promise<boolean> {
 /** Replaces the output only once the build is complete. Resolves with the modules that the bundler has read. */
 async function buildTarget(target: Target): Promise<string[]> {
   const output = join(root, 'out', target.name);
-  if (target.builder === 'hostProgram') return await buildHostProgram(join(output, target.made));
+  if (target.builder === 'hostProgram') {
+    const modules = await buildHostProgram(join(output, target.made));
+    await listPackages(target, output, modules);
+    return modules;
+  }
   const directory = join(root, `out/.building-${target.name}`);
   const modules = await buildInto(target, directory);
+  await listPackages(target, directory, modules);
   await localFiles.rm(output, { recursive: true, force: true });
   await localFiles.rename(directory, output);
   return modules;
+}
+
+async function listPackages({ name }: Target, directory: string, modules: readonly string[]): Promise<void> {
+  const folders = packageFolders(root, modules);
+  await writeFile(join(directory, PACKAGE_LIST), `${JSON.stringify(await packagesIn(folders))}\n`);
+  // Vite writes the licenses of the renderer itself.
+  if (name !== 'renderer') await writeFile(join(directory, 'licenses.md'), await licensesOf(folders));
 }
 
 function buildInto(target: Target, directory: string): Promise<string[]> {
@@ -118,7 +130,5 @@ async function bundle(
     metafile: true,
     logLevel: 'warning',
   });
-  const modules = Object.keys(metafile.inputs);
-  await writeFile(join(dirname(outfile), 'licenses.md'), await licensesOf(root, modules));
-  return modules;
+  return Object.keys(metafile.inputs);
 }

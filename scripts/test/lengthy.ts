@@ -5,6 +5,8 @@
 export const lengthyTests: readonly string[] = [
   // These start programs besides Node and a shell, such as Perl or ssh.
   '{src,electron,scripts,test}/**/*.linux.test.ts',
+  'scripts/package/audit.test.ts',
+  'scripts/start/download.test.ts',
   'src/host/api/cli/backup/remoteCommands.test.ts',
   // Each of these takes more than five seconds of processor time.
   'src/embedded/esxi/failover.test.ts',
