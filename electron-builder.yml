@@ -28,6 +28,7 @@ files:
 asar: true
 # No dependency needs to be compiled: the keyring's addon comes prebuilt.
 npmRebuild: false
+beforePack: ./scripts/package/requireKeyring.ts
 
 electronFuses:
   # The executable cannot be used as a Node interpreter, by no argument and no variable.
@@ -66,6 +67,9 @@ mac:
   hardenedRuntime: true
   extendInfo:
     NSLocalNetworkUsageDescription: Minime connects to your hypervisor hosts over SSH.
+# Each kind of processor has its own image. By default, the name of Intel's would not say so.
+dmg:
+  artifactName: ${productName}-${version}-${arch}.${ext}
 win:
   target: nsis
   icon: packaging/icon.ico

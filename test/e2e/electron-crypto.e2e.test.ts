@@ -1,12 +1,19 @@
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
 import { decrypt, encrypt } from '../../src/host/backup/targets/vault/format/age.ts';
 import { newSheetKey, recipientOf } from '../../src/vault/keys.ts';
-import { makeFolder, projectFolder, removeFolder } from './electron/shell.ts';
+import {
+  makeFolder,
+  onlyOnDouble,
+  projectFolder,
+  removeFolder,
+  runtime,
+  testedOn,
+} from './electron/shell.ts';
 
 const ed448 = JSON.stringify(
   generateKeyPairSync('ed448').privateKey.export({ type: 'pkcs8', format: 'pem' }),
@@ -52,12 +59,12 @@ const app = `
   parentPort.postMessage(results);
 `;
 
-test("the double has only BoringSSL's algorithms, in workers too", () => {
+test.each(onlyOnDouble)("the double has only BoringSSL's algorithms, in workers too", () => {
   const folder = makeFolder();
   onTestFinished(() => removeFolder(folder));
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'app', main: 'main.mjs' }));
   writeFileSync(join(folder, 'main.mjs'), app);
-  const output = execFileSync(join(projectFolder, 'test/electron-double/electron'), [folder], {
+  const output = execFileSync(runtime, [folder], {
     encoding: 'utf8',
   });
   const expected = [
@@ -67,16 +74,19 @@ test("the double has only BoringSSL's algorithms, in workers too", () => {
   expect(JSON.parse(output)).toEqual([expected, expected]);
 });
 
-test('embedded hosts read and write the files of a vault with those algorithms', async () => {
+test(`embedded hosts read and write the files of a vault with BoringSSL's algorithms (${testedOn})`, async () => {
   const folder = makeFolder();
   onTestFinished(() => removeFolder(folder));
   const [key, plain] = [newSheetKey(), Buffer.alloc(70_000, 'data')];
   const input = Buffer.concat(await encrypt(plain, [await recipientOf(key)]));
+  const output = join(folder, 'encrypted');
   const contents = `
+    import { writeFileSync } from 'node:fs';
     import { decrypt, encrypt } from './src/host/backup/targets/vault/format/age.ts';
     import { recipientOf } from './src/vault/keys.ts';
     const plain = await decrypt(Buffer.from('${input.toString('hex')}', 'hex'), '${key}');
-    process.stdout.write(Buffer.concat(await encrypt(plain, [await recipientOf('${key}')])), () => process.exit());`;
+    writeFileSync(${JSON.stringify(output)}, Buffer.concat(await encrypt(plain, [await recipientOf('${key}')])));
+    process.exit();`;
   buildSync({
     stdin: { contents, resolveDir: projectFolder },
     outfile: join(folder, 'main.mjs'),
@@ -85,6 +95,7 @@ test('embedded hosts read and write the files of a vault with those algorithms',
     format: 'esm',
   });
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ name: 'app', main: 'main.mjs' }));
-  const output = execFileSync(join(projectFolder, 'test/electron-double/electron'), [folder]);
-  expect((await decrypt(output, key)).equals(plain)).toBe(true);
+  // Electron shows an uncaught error in a dialog, and would wait there for ever.
+  execFileSync(runtime, ['--no-sandbox', folder], { timeout: 120_000, killSignal: 'SIGKILL' });
+  expect((await decrypt(readFileSync(output), key)).equals(plain)).toBe(true);
 });

@@ -23,7 +23,8 @@ describe(`lifecycle of the Electron shell (${testedOn})`, () => {
   });
 
   test('the window reopens with its position and colour, and quitting releases the data folder', async () => {
-    const bounds = { x: 40, y: 30, width: 1100, height: 700 };
+    // A desktop may shrink a window to its screen, which on a test machine can be 1024 by 768.
+    const bounds = { x: 40, y: 50, width: 940, height: 610 };
     const first = await launchShell({ appFolder, dataFolder });
     expect(existsSync(join(dataFolder, 'lock'))).toBe(true);
     await first.page.evaluate("minime.call('settings.set', { theme: 'dark' })");

@@ -1,11 +1,13 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { chmodSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { chmodSync, globSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { extractFile } from '@electron/asar';
 import { NtExecutable, NtExecutableResource, Resource } from 'resedit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { version } from '../../package.json' with { type: 'json' };
 import { type Packaging, packageOn } from './electron/packaging.ts';
 import { makeFolder, projectFolder, removeFolder } from './electron/shell.ts';
+import { projectOn } from './packages/project.ts';
 import { linuxRuntime, macRuntime, putProgram, windowsRuntime } from './packages/runtimes.ts';
 import { appImageRuntime, packagingTools } from './packages/tools.ts';
 
@@ -16,8 +18,12 @@ const tools = join(folder, 'tools');
 const dist = join(folder, 'für alle');
 const text = (...path: string[]): string => readFileSync(join(...path), 'utf8');
 const ours = (path: string): Buffer => readFileSync(join(projectFolder, path));
-const pack = (runtime: (folder: string) => string, ...options: string[]): Promise<Packaging> =>
-  packageOn(runtime(join(folder, runtime.name)), dist, options, packagingTools(tools));
+const pack = (
+  runtime: (folder: string) => string,
+  project: string,
+  ...options: string[]
+): Promise<Packaging> =>
+  packageOn(runtime(join(folder, runtime.name)), dist, options, packagingTools(tools), project);
 
 beforeAll(() => void execFileSync(process.execPath, ['scripts/build.mjs', '--quiet'], { stdio: 'inherit' }));
 afterAll(() => removeFolder(folder));
@@ -26,7 +32,7 @@ describe('Linux', () => {
   const image = join(folder, 'image');
   const deb = join(tools, 'fpm.tree');
   beforeAll(async () => {
-    const { code, output } = await pack(linuxRuntime, '--linux');
+    const { code, output } = await pack(linuxRuntime, projectFolder, '--linux');
     if (code !== 0) throw new Error(output);
     const file = readdirSync(dist).find((name) => name.endsWith('.AppImage')) ?? 'no AppImage';
     execFileSync('unsquashfs', ['-o', String(appImageRuntime.length), '-d', image, join(dist, file)]);
@@ -71,11 +77,26 @@ describe('Linux', () => {
   });
 });
 
-describe('macOS', () => {
-  const app = join(dist, 'mac-arm64/Minime.app');
+describe.each([
+  ['arm64', 'mac-arm64'],
+  ['x64', 'mac'],
+])('macOS on %s', (processor, place) => {
+  const app = join(dist, place, 'Minime.app');
   beforeAll(async () => {
-    const { code, output } = await pack(macRuntime, '--mac', '--arm64');
+    const { code, output } = await pack(
+      macRuntime,
+      projectOn(`darwin-${processor}`, folder),
+      '--mac',
+      `--${processor}`,
+    );
     if (code !== 0) throw new Error(output);
+  });
+
+  test('the disk image names the processor, and the app has the keyring addon for it', () => {
+    expect(readdirSync(dist)).toContain(`Minime-${version}-${processor}.dmg`);
+    expect(globSync('**/*.node', { cwd: app }).map((path) => basename(path))).toEqual([
+      `keyring.darwin-${processor}.node`,
+    ]);
   });
 
   test('the app says why it uses the local network', () => {
@@ -91,9 +112,15 @@ describe('macOS', () => {
   });
 });
 
+test('the packager refuses a processor whose keyring addon it lacks', async () => {
+  const { code, output } = await pack(macRuntime, projectOn('darwin-arm64', folder), '--mac', '--x64');
+  expect(output).toContain('@napi-rs/keyring-darwin-x64 is not installed');
+  expect(code).toBe(1);
+});
+
 describe('Windows', () => {
   beforeAll(async () => {
-    const { output } = await pack(windowsRuntime, '--win', '--x64');
+    const { output } = await pack(windowsRuntime, projectOn('win32-x64-msvc', folder), '--win', '--x64');
     if (!output.includes('This is not NSIS.')) throw new Error(output);
   });
 
@@ -111,7 +138,7 @@ describe('Windows', () => {
     expect(text(tools, 'makensis.arguments').split('\n')).toEqual(
       expect.arrayContaining([
         '-DAPP_ID=io.minime.console',
-        `-DMUI_ICON=${join(projectFolder, 'packaging/icon.ico')}`,
+        `-DMUI_ICON=${join(folder, 'win32-x64-msvc/packaging/icon.ico')}`,
       ]),
     );
   });

@@ -3,10 +3,10 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { builtinModules } from 'node:module';
 import { join } from 'node:path';
 import { extractAll, extractFile, listPackage } from '@electron/asar';
-import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { shippedPackages } from '../../scripts/package/audit.ts';
 import * as checks from './electron/checks.ts';
-import { fuses, type Packaging, packageOn } from './electron/packaging.ts';
+import { fuses, fusesOf, type Packaging, packageOn } from './electron/packaging.ts';
 import { launchShell, makeFolder, projectFolder, removeFolder, testedOn } from './electron/shell.ts';
 import { linuxRuntime } from './packages/runtimes.ts';
 
@@ -68,19 +68,19 @@ describe('packaging on a stand-in runtime', () => {
     });
   });
 
+  test('the audit covers the packages of every part, and none that is only for building or testing', async () => {
+    const names = (await shippedPackages(projectFolder)).map(({ name }) => name);
+    expect(names).toEqual(expect.arrayContaining(['ssh2', 'asn1', 'ws', 'react', 'tar', 'electron']));
+    expect(names.filter((name) => ['vite', 'vitest', 'esbuild', 'electron-builder'].includes(name))).toEqual(
+      [],
+    );
+    expect(extractFile(archive, 'out/main/licenses.md').toString()).toMatch(/^## ssh2 /m);
+  });
+
   test('the fuses are set', async () => {
-    const read = async (executable: string) => {
-      const wire = (await getCurrentFuseWire(executable)) as unknown as Record<number, number>;
-      return Object.fromEntries(
-        Object.keys(fuses).map((name) => [
-          name,
-          wire[FuseV1Options[name as keyof typeof fuses]] === '1'.charCodeAt(0),
-        ]),
-      );
-    };
     const opposite = Object.fromEntries(Object.entries(fuses).map(([name, wanted]) => [name, !wanted]));
-    expect(await read(join(runtime, 'electron'))).toEqual(opposite);
-    expect(await read(join(product, 'minime'))).toEqual(fuses);
+    expect(await fusesOf(join(runtime, 'electron'))).toEqual(opposite);
+    expect(await fusesOf(join(product, 'minime'))).toEqual(fuses);
   });
 
   describe(`the archive, unpacked and started (${testedOn})`, () => {

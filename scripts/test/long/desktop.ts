@@ -35,16 +35,18 @@ export const desktopSuites: readonly LongSuite[] = [
     needs: ['chromium'],
     runs: [
       e2e(
+        'electron-command',
         'electron-crypto',
         'electron-first-minute',
         'electron-life',
         'electron-shell',
+        'packaged-app',
         'packaging',
         'start',
         'web-shell',
       ),
     ],
-    minutes: 7,
+    minutes: 9,
     guards: [
       'scripts/start',
       'electron/shell',
@@ -103,7 +105,13 @@ export const desktopSuites: readonly LongSuite[] = [
     needs: ['packagers'],
     runs: [e2e('packages')],
     minutes: 1,
-    guards: ['electron-builder.yml', 'package-lock.json', 'packaging', 'test/e2e/packages'],
+    guards: [
+      'electron-builder.yml',
+      'package-lock.json',
+      'packaging',
+      'scripts/package',
+      'test/e2e/packages',
+    ],
   },
   {
     name: 'newcomer',

@@ -154,7 +154,7 @@ export function shellCopy(): string {
   for (const path of ['package.json', 'out/main', 'out/preload', 'out/host', 'resources']) {
     cpSync(join(projectFolder, path), join(folder, path), { recursive: true });
   }
-  symlinkSync(join(projectFolder, 'node_modules'), join(folder, 'node_modules'));
+  symlinkSync(join(projectFolder, 'node_modules'), join(folder, 'node_modules'), 'junction');
   mkdirSync(join(folder, 'out/renderer'));
   writeFileSync(join(folder, 'out/renderer/index.html'), '<!doctype html><div id="root"><p>Minime</p></div>');
   return folder;

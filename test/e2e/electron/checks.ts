@@ -1,4 +1,4 @@
-import { expect } from 'vitest';
+import { expect, vi } from 'vitest';
 import type { ConsoleBridge } from '../../../src/contract/console-api/consoleApi.ts';
 import type { Shell } from './shell.ts';
 
@@ -18,6 +18,10 @@ declare global {
 
 /** The bridge, as seen by code that runs in the page. */
 declare const minime: ConsoleBridge;
+
+/** Repeats an assertion for this time. A busy page may not answer once in it, so a last attempt has no time limit. */
+const within = (ms: number, assertion: () => Promise<void>): Promise<void> =>
+  vi.waitFor(assertion, ms).catch(assertion);
 
 export const windowIsSandboxed: Check = async ({ app }) => {
   const preferences = await app.evaluate(({ BrowserWindow }) =>
@@ -108,11 +112,8 @@ export const badCallsAreRefused: Check = async ({ page }) => {
 
 /** A foreign page with our preload. In reality, another bug would have to load it first. */
 export const strangersAreRefused: Check = async ({ app, page }) => {
-  const answer = await app.evaluate(async ({ BrowserWindow }) => {
-    const own = BrowserWindow.getAllWindows()[0]?.webContents as unknown as {
-      getLastWebPreferences(): { preload: string };
-    };
-    const { preload } = own.getLastWebPreferences();
+  const answer = await app.evaluate(async ({ app: own, BrowserWindow }) => {
+    const preload = `${own.getAppPath()}/out/preload/preload.cjs`;
     const stranger = new BrowserWindow({ show: false, webPreferences: { preload } });
     try {
       await stranger.loadURL('data:text/html,<title>stranger</title>');
@@ -234,16 +235,16 @@ export const navigationIsConfined: Check = async ({ app, page, patientMs }) => {
   await page.evaluate(() => {
     location.href = 'https://example.org/by-script';
   });
-  await expect
-    .poll(attempts, { timeout: patientMs })
-    .toEqual([{ url: 'https://example.org/by-script', prevented: true }]);
+  await within(patientMs, async () =>
+    expect(await attempts()).toEqual([{ url: 'https://example.org/by-script', prevented: true }]),
+  );
   await page.evaluate(() => {
     const link = document.createElement('a');
     link.href = 'http://example.org/by-link';
     document.body.append(link);
     link.click();
   });
-  await expect.poll(attempts, { timeout: patientMs }).toHaveLength(2);
+  await within(patientMs, async () => expect(await attempts()).toHaveLength(2));
   expect((await attempts())[1]).toEqual({ url: 'http://example.org/by-link', prevented: true });
   const urls = await app.evaluate(({ BrowserWindow }) =>
     BrowserWindow.getAllWindows().map((window) => window.webContents.getURL()),
@@ -282,7 +283,7 @@ export const newWindowsAreDenied: Check = async ({ app, page, patientMs }) => {
     link.click();
   });
   const opened = () => app.evaluate(() => (globalThis as { opened?: string[] }).opened);
-  await expect.poll(opened, { timeout: patientMs }).toContain('https://example.org/link');
+  await within(patientMs, async () => expect(await opened()).toContain('https://example.org/link'));
   expect(await opened()).toEqual(['https://example.org/docs', 'https://example.org/link']);
   expect(await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length)).toBe(1);
 };
@@ -304,6 +305,6 @@ export const themeReachesThePage: Check = async ({ page, patientMs }) => {
     ['light', false],
   ] as const) {
     await page.evaluate((name) => minime.call('settings.set', { theme: name }), theme);
-    await expect.poll(isDark, { timeout: patientMs }).toBe(dark);
+    await within(patientMs, async () => expect(await isDark()).toBe(dark));
   }
 };

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 import { projectFolder } from './shell.ts';
 
 /** The fuses in the order of Electron's executable, and the values that Minime requires. */
@@ -22,6 +23,16 @@ const opposites = Object.values(fuses).map((wanted) => (wanted ? '0' : '1'));
 /** The fuses as an executable holds them, each set to the opposite of its required value. */
 export const fuseWire = `${SENTINEL}${String.fromCharCode(1, opposites.length)}${opposites.join('')}\n`;
 
+export async function fusesOf(executable: string): Promise<Record<string, boolean>> {
+  const wire = (await getCurrentFuseWire(executable)) as unknown as Record<number, number>;
+  return Object.fromEntries(
+    Object.keys(fuses).map((name) => [
+      name,
+      wire[FuseV1Options[name as keyof typeof fuses]] === '1'.charCodeAt(0),
+    ]),
+  );
+}
+
 export interface Packaging {
   code: number;
   output: string;
@@ -33,6 +44,7 @@ export function packageOn(
   output: string,
   options: readonly string[],
   tools: NodeJS.ProcessEnv = {},
+  project: string = projectFolder,
 ): Promise<Packaging> {
   const builder = join(projectFolder, 'node_modules/electron-builder/cli.js');
   const settings = [`-c.electronDist=${runtime}`, `-c.directories.output=${output}`, ...options];
@@ -49,7 +61,7 @@ export function packageOn(
     const child = execFile(
       process.execPath,
       [builder, '--publish', 'never', ...settings],
-      { cwd: projectFolder, env, timeout: 120_000 },
+      { cwd: project, env, timeout: 120_000 },
       (_error, stdout, stderr) => resolve({ code: child.exitCode ?? -1, output: stdout + stderr }),
     );
   });

@@ -110,7 +110,17 @@ async function shellTraces({ app, dataFolder }: Shell): Promise<string> {
   const files = await vi.waitFor(() =>
     readdirSync(dataFolder, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
-      .map((entry) => readFileSync(join(entry.parentPath, entry.name), 'latin1')),
+      .map((entry) => contentOf(join(entry.parentPath, entry.name))),
   );
   return [JSON.stringify(started), ...files].join('\n');
+}
+
+/** On Windows, Chromium locks some files of its profile against all readers while it runs. */
+function contentOf(path: string): string {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch (error) {
+    if (process.platform === 'win32' && (error as NodeJS.ErrnoException).code === 'EBUSY') return '';
+    throw error;
+  }
 }

@@ -1,25 +1,18 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { _electron, type ElectronApplication, type Page } from 'playwright-core';
 import { withTimeout } from '../../../src/util/time.ts';
 import { pageTimeoutMs } from '../../support/pageTimeout.ts';
+import { double, runtimeForTests } from './runtime.ts';
 
 export const projectFolder = join(import.meta.dirname, '../../..');
-const doubleFolder = join(projectFolder, 'test/electron-double');
 
-/** True if the real runtime has been downloaded and there is a display for its windows. */
-function realElectron(): boolean {
-  const folder = join(projectFolder, 'node_modules/electron');
-  const path = join(folder, 'path.txt');
-  if (!existsSync(path) || !existsSync(join(folder, 'dist', readFileSync(path, 'utf8')))) return false;
-  return process.platform !== 'linux' || Boolean(process.env.DISPLAY || process.env.WAYLAND_DISPLAY);
-}
-
-export const onDouble = !realElectron();
+export const runtime = runtimeForTests(join(projectFolder, 'node_modules/electron'), process.env);
+export const onDouble = runtime === double;
 /** For `test.each`: declares the test once on the double, and not at all on Electron. */
 export const onlyOnDouble = onDouble ? ['double'] : [];
 export const testedOn = onDouble ? 'tested on a double of Electron' : 'tested on Electron';
@@ -47,20 +40,32 @@ export interface ShellOptions {
   switches?: readonly string[];
 }
 
+/** Some shells are broken on purpose, and would load the addresses that the checks try. */
+export const noOutsideHosts = '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost';
+
+/** The variables of a shell with this data folder. It is the home folder too, which hides the developer's own ~/.ssh. */
+export function privateEnvironment(dataFolder: string): Record<string, string> {
+  // Windows derives these folders from the home folder, and Electron fails if they do not exist.
+  if (process.platform === 'win32')
+    for (const name of ['Local', 'Roaming'])
+      mkdirSync(join(dataFolder, 'AppData', name), { recursive: true });
+  return {
+    ...withoutUndefined(process.env),
+    MINIME_DATA: dataFolder,
+    HOME: dataFolder,
+    USERPROFILE: dataFolder,
+  };
+}
+
 export async function launchShell(options: ShellOptions = {}): Promise<Shell> {
   const dataFolder = options.dataFolder ?? makeFolder();
   // node_modules/electron reads this when Playwright asks for the path of the executable.
-  if (onDouble) process.env.ELECTRON_OVERRIDE_DIST_PATH = doubleFolder;
+  if (onDouble) process.env.ELECTRON_OVERRIDE_DIST_PATH = dirname(double);
   const app = await _electron.launch({
-    args: [options.appFolder ?? projectFolder, ...(options.switches ?? [])],
-    // The home folder also hides the developer's own ~/.ssh.
-    env: {
-      ...withoutUndefined(process.env),
-      MINIME_DATA: dataFolder,
-      MINIME_LOG_LEVEL: 'trace',
-      HOME: dataFolder,
-      USERPROFILE: dataFolder,
-    },
+    args: [options.appFolder ?? projectFolder, noOutsideHosts, ...(options.switches ?? [])],
+    env: { ...privateEnvironment(dataFolder), MINIME_LOG_LEVEL: 'trace' },
+    // Playwright would make the page light, whatever the shell's theme is.
+    colorScheme: null,
     timeout: 120_000,
   });
   const said: string[] = [];
@@ -111,7 +116,7 @@ export interface ShellRun {
  * double only.
  */
 export async function runShell(appFolder: string, dataFolder: string): Promise<ShellRun> {
-  const child = spawn(join(doubleFolder, 'electron'), [appFolder], {
+  const child = spawn(double, [appFolder], {
     env: { ...process.env, MINIME_DATA: dataFolder },
     stdio: ['ignore', 'pipe', 'pipe'],
   });

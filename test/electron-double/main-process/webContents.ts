@@ -74,8 +74,10 @@ class WebContentsDouble extends EventEmitter {
   getURL(): string {
     return this.url;
   }
-  getLastWebPreferences(): WebPreferences {
-    return { ...this.preferences };
+  /** Electron reports only some of the preferences, and never the preload. */
+  getLastWebPreferences(): Record<string, boolean | undefined> {
+    const { sandbox, contextIsolation, nodeIntegration, webviewTag, webSecurity } = this.preferences;
+    return { sandbox, contextIsolation, nodeIntegration, webviewTag, webSecurity };
   }
   isDestroyed(): boolean {
     return this.destroyed;
@@ -154,6 +156,7 @@ class WebContentsDouble extends EventEmitter {
         this.url = url;
         this.emit('did-navigate', cancellable({}), url);
       },
+      closed: () => this.close(),
       loaded: () => this.emit('did-finish-load'),
       crashed: () => this.emit('render-process-gone', cancellable({}), { reason: 'crashed', exitCode: 139 }),
     };

@@ -11,6 +11,8 @@ export interface PageEvents {
   navigated(url: string): void;
   loaded(): void;
   crashed(): void;
+  /** A debugger has closed the page. */
+  closed(): void;
 }
 
 export interface PageOptions {
@@ -153,6 +155,9 @@ export class Page {
       events.loaded();
     });
     session.on('Inspector.targetCrashed', () => events.crashed());
+    this.connection.browser.on('Target.detachedFromTarget', ({ targetId }) => {
+      if (targetId === this.targetId && !this.closed) events.closed();
+    });
     session.on('Fetch.requestPaused', (paused) => void this.unlessGone(this.answer(paused)));
   }
 
