@@ -180,7 +180,7 @@ test('protect two ESXi hosts, of which one is added too early', async () => {
   await follow('Overview');
   await e1.powerCut();
   await page.getByRole('row', { name: /^e1 Not answering seen/ }).waitFor();
-  await seen(/^Handled in (\d\d s|\d+ min)/);
+  await seen(/^Down for at most (\d\d\.\d s|\d+ min)/);
   await look('esxi-failed');
 });
 

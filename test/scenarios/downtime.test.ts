@@ -27,6 +27,7 @@ it('a dead ESXi host shows after one missed poll, and downtime counts from its l
       expect(downSince(history.failovers.find(({ ofVmware }) => ofVmware))).toBe(seen);
       expect(site.letters.map(({ text }) => text).join()).toMatch(/Now on e2: \w/);
       const said = Number(/down for up to (\d+) s/.exec(site.letters.map(({ text }) => text).join())?.[1]);
+      expect(said).toBe(Math.ceil(durationOf(history.failovers.find(({ ofVmware }) => ofVmware)) / 1000));
       expect(said).toBeGreaterThanOrEqual((site.starts.at(-1).at - cutAt) / 1000);
     },
   ));

@@ -1,6 +1,6 @@
 import {
   causeText,
-  downSince,
+  durationOf,
   type FailoverRecord,
   shutDownCleanly,
   summaryOf,
@@ -73,10 +73,11 @@ export function endedMessage(record: FailoverRecord): Message {
   };
 }
 
-function downtimeLines({ times, vms: all }: FailoverRecord): string[] {
-  const starts = all.flatMap(({ outcome, runningAt }) => (outcome === 'running' ? (runningAt ?? []) : []));
-  if (times.lastSeen === undefined || starts.length === 0) return [];
-  const span = lossInWords(Math.ceil((Math.max(...starts) - downSince(times)) / 1000));
+function downtimeLines(record: FailoverRecord): string[] {
+  const total = durationOf(summaryOf(record));
+  const hasRestarted = record.vms.some(({ outcome }) => outcome === 'running');
+  if (record.times.lastSeen === undefined || total === null || !hasRestarted) return [];
+  const span = lossInWords(total / 1000);
   return [`The restarted VMs were down for up to ${span} since the last sign of life, plus their boot.`];
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { durationOf } from '../../../contract/cluster/failover.ts';
 import type { Incident, IncidentVm } from '../../../health/problems/incidents.ts';
 import type { UnfencedHost } from '../../../health/site/failovers.ts';
 import { fencingProgress, needsConfirmation } from './fencing.ts';
@@ -66,13 +67,16 @@ describe('the words of an incident', () => {
     expect(placesText(incident({ vms: [vm('down')] }))).toBe('');
   });
 
-  it('count the time until the last VM is up', () => {
-    const failover = {
-      details: { vms: [], times: { lastSeen: 1000, detected: 8000, begun: 9000, ended: 18_000 } },
-    } as Incident['failover'];
+  it('give the duration that the history has, unless a later failover has started the last VM', () => {
+    const times = { lastSeen: 1000, detected: 8000, begun: 9000, ended: 18_800 };
+    const failover = { ...times, details: { vms: [], times } } as Incident['failover'];
     const last = (vms: IncidentVm[]) => incidentFacts(incident({ failover, vms }), 60_000).at(-1)?.text;
-    expect(last([{ ...vm('away'), since: 17_000 }, vm('down')])).toBe('Down for 59 s');
-    expect(last([17_000, 41_000].map((since) => ({ ...vm('away'), since })))).toBe('Handled in 40 s');
+    const upAt = (...moments: number[]) => moments.map((since) => ({ ...vm('away'), since }));
+    expect(durationOf(failover)).toBe(17_800);
+    expect(last(upAt(17_000))).toMatch(/^Down for at most 17\.8 s/);
+    expect(last([])).toBe('Took 17.8 s');
+    expect(last(upAt(17_000, 41_000))).toMatch(/^Down for at most 40\.0 s/);
+    expect(last([...upAt(17_000), vm('down')])).toBe('Down for 59 s so far');
   });
 
   it('say that a host ran no VMs only if its record has none', () => {

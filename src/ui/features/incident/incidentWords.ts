@@ -1,4 +1,4 @@
-import { downSince } from '../../../contract/cluster/failover.ts';
+import { downSince, durationOf } from '../../../contract/cluster/failover.ts';
 import { listed } from '../../../contract/listed.ts';
 import { lossInWords } from '../../../contract/vm/replicas.ts';
 import type { Incident } from '../../../health/problems/incidents.ts';
@@ -82,9 +82,12 @@ export function incidentFacts(incident: Incident, now: number): Fact[] {
   // The failover ends when nothing more can be started now. For the admin, it lasts until the last VM is up.
   if (stateCount(incident, 'down', 'starting', 'waiting') > 0)
     return [...facts, { tone: 'info', text: words.downFor(tookText(Math.max(0, now - began))) }];
-  const ups = incident.vms.flatMap(({ since }) => since ?? []);
-  const end = ups.length === 0 ? times.ended : Math.max(...ups);
-  return [...facts, { tone: 'info', text: words.handledIn(tookText(Math.max(0, end - began))) }];
+  // If the host that took over has failed too, a later failover has started the last VMs.
+  const ups = incident.vms.flatMap(({ since }) => (since === undefined ? [] : since - began));
+  const total = formatDuration(Math.max((failover && durationOf(failover)) ?? 0, ...ups));
+  // The last sign of life is what makes the duration an upper bound of the downtime.
+  const isDowntime = wanted > 0 && times.lastSeen !== undefined;
+  return [...facts, { tone: 'info', text: isDowntime ? words.downAtMost(total) : words.took(total) }];
 }
 
 function lossFacts({ failover }: Incident): Fact[] {

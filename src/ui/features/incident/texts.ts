@@ -67,8 +67,9 @@ const facts = {
   runningOn: (host: string, vms: string) => `Running on ${host}: ${vms}.`,
   more: (vms: number) => `${vms} more`,
   down: (vms: number) => (vms === 1 ? '1 VM is down' : `${vms} VMs are down`),
-  handledIn: (duration: string) => `Handled in ${duration}`,
-  downFor: (duration: string) => `Down for ${duration}`,
+  took: (duration: string) => `Took ${duration}`,
+  downAtMost: (duration: string) => `Down for at most ${duration}, plus the guests’ boot`,
+  downFor: (duration: string) => `Down for ${duration} so far`,
   progress: 'View progress',
   record: 'Full record',
   fencing: (host: string, elapsedS: number, expectedS: number) =>
@@ -79,9 +80,10 @@ const facts = {
 
 /** What comes next. */
 const next = {
-  handledBy: (host: string) => `${host} is handling it. It continues even if you close Minime.`,
+  handledBy: (host: string) => `${host} is handling the failover, which continues even if you close Minime.`,
   anotherHost: 'Another host',
-  interrupted: 'No connected host is working on it. The next host that gets the quorum disk finishes it.',
+  interrupted:
+    'No connected host is working on the failover. The next host that gets the quorum disk finishes it.',
   gone: 'If VMs ran there, they restart elsewhere within seconds, unless the policy leaves them down.',
   notBegun: 'The failover of its VMs has not begun. The other problems may say why.',
   noQuorum: 'This part of the cluster has no quorum, so nothing restarts. Bring hosts back.',
