@@ -32,6 +32,14 @@ describe('the record of a failover', () => {
     expect(screen.getByText(/possible, but at 71.4 % load/)).toBeTruthy();
   });
 
+  it('draws each step as wide as it took, after the step before it', async () => {
+    await open(recovered(), endedRecord);
+    const bars = [...document.querySelectorAll('.mm-timeline .mm-bar-part')];
+    const inMs = (side) => bars.map(({ style }) => Math.round(392 * Number.parseFloat(style[side])));
+    expect(inMs('width')).toEqual([11_400, 400, 300, 500, 2300, 3900, 20_400]);
+    expect(inMs('left')).toEqual([0, 11_400, 11_800, 12_100, 12_600, 14_900, 18_800]);
+  });
+
   it('explains why no host has the record, and tries again on request', async () => {
     let known = false;
     await open(recovered(), () => {

@@ -3,29 +3,32 @@ import { formatDuration } from '../../../components/format.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { StatusIcon } from '../../../components/status/Status.tsx';
 import { fullTime } from '../../../components/time/moment.ts';
-import { type RecordStep, stepsOf } from './steps.ts';
+import { type RecordStep, type StepBar, stepBars, stepsOf } from './steps.ts';
 import { texts } from './texts.ts';
 
 const words = texts.timeline;
 
 /**
- * The steps from the failure to the end, each with its time and duration. Says so if a time was not recorded.
+ * The steps from the failure to the end, each with its time, and a bar as long as it took. Says so if a time was not
+ * recorded.
  */
 export function RecordTimeline({ record }: { record: FailoverRecord }) {
+  const steps = stepsOf(record);
+  const bars = stepBars(steps);
   return (
     <Panel title={words.title} summary={<span className="mm-dim">{words.legend}</span>}>
       <ol className="mm-timeline">
-        {stepsOf(record).map((step) => (
-          <Step key={step.id} step={step} />
+        {steps.map((step, index) => (
+          <Step key={step.id} step={step} bar={bars[index] ?? null} />
         ))}
       </ol>
     </Panel>
   );
 }
 
-function Step({ step: { name, at, tookMs, gap } }: { step: RecordStep }) {
+function Step({ step: { name, at, tookMs, gap }, bar }: { step: RecordStep; bar: StepBar | null }) {
   return (
-    <li className={at === null ? 'mm-timeline-step mm-timeline-gap' : 'mm-timeline-step'}>
+    <li className="mm-timeline-step">
       <span className="mm-timeline-name">
         <StatusIcon tone={at !== null ? 'ok' : gap === words.notYet ? 'waiting' : 'unknown'} /> {name}
       </span>
@@ -34,8 +37,13 @@ function Step({ step: { name, at, tookMs, gap } }: { step: RecordStep }) {
           {clockTime(at)}
         </time>
       )}
-      {tookMs === null ? null : <strong className="mm-figures">+ {formatDuration(tookMs)}</strong>}
-      {gap === null ? null : <span className="mm-dim">{gap}</span>}
+      {tookMs === null ? null : <strong className="mm-figure">+ {formatDuration(tookMs)}</strong>}
+      {bar === null ? null : (
+        <span className="mm-bars">
+          <span className="mm-bar-part" style={{ left: `${bar.from}%`, width: `${bar.width}%` }} />
+        </span>
+      )}
+      {gap === null ? null : <span className="mm-dim mm-timeline-gap">{gap}</span>}
     </li>
   );
 }

@@ -39,6 +39,24 @@ export function stepsOf(record: FailoverRecord): RecordStep[] {
   });
 }
 
+/** Where a step lies on the time scale of all steps, in percent. */
+export interface StepBar {
+  from: number;
+  width: number;
+}
+
+/** One entry for each step: null if its duration is not known. The bars follow each other without gaps. */
+export function stepBars(steps: readonly RecordStep[]): (StepBar | null)[] {
+  const total = steps.reduce((sum, { tookMs }) => sum + (tookMs ?? 0), 0);
+  let end = 0;
+  return steps.map(({ tookMs }) => {
+    if (tookMs === null) return null;
+    const bar = { from: end, width: (100 * tookMs) / Math.max(1, total) };
+    end += bar.width;
+    return bar;
+  });
+}
+
 function knownSteps(record: FailoverRecord): Known[] {
   const { times, kind } = record;
   const runningAt = record.vms.flatMap((vm) =>

@@ -35,10 +35,10 @@ const steps: Record<StepId, string> = {
 
 const timeline = {
   title: 'Timeline',
-  legend: '+ is the time since the previous step',
+  legend: 'each bar is the time since the previous step',
   steps,
   rejoinBegun: 'Started',
-  clocksDiffer: 'earlier than the previous step: two clocks differ',
+  clocksDiffer: 'before the previous step, because the hosts’ clocks differ',
   notYet: 'not yet',
   notRecorded: 'not recorded',
   noVmStarted: 'no VM was started',
@@ -60,7 +60,7 @@ const facts = {
   durationUnknown: 'not recorded',
   handledBy: 'Handled by',
   owners: (hosts: readonly string[]) => hosts.join(', then '),
-  earlierFailed: 'the earlier ones failed too',
+  earlierFailed: 'the earlier hosts failed too',
   fencing: 'Fencing',
   fencingUnknown: 'not recorded',
 };
@@ -87,7 +87,7 @@ const vms = {
   starts: 'Starts',
   startsScale: (duration: string) => `Starts, 0 to ${duration}`,
   noStarts: 'none',
-  startedLater: 'only after the failover',
+  startedLater: 'started after the failover had ended',
   attempt: (host: string, outcome: string) => `${host}: ${outcome}`,
   startingOn: (host: string) => `starting on ${host}`,
   notRecorded: 'not recorded',
