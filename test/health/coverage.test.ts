@@ -83,7 +83,7 @@ it.each([
     );
     backups.vms = places.map((repository) => backupOf('web', { repository }));
   });
-  expect(problems.map((text) => text.split(',')[0])).toEqual(
-    isLost ? ['warning: The only backups lie with the VMs'] : [],
+  expect(problems.map((text) => text.split(' (')[0])).toEqual(
+    isLost ? ['warning: Some VMs are backed up only to the machine that holds their disks'] : [],
   );
 });

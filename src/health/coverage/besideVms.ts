@@ -56,11 +56,10 @@ export function besideRisks(hosts: readonly HostStorage[], words: readonly Ackno
   return risksOf([...items.values()], words, (some) => ({
     id: 'backup-beside-vms',
     severity: 'warning',
-    title: `The only backups lie with the VMs, in ${namesOf(some)}`,
-    cause:
-      'One machine holds both the disks of VMs and all their restore points. If it is lost, so is everything.',
+    title: `Some VMs are backed up only to the machine that holds their disks (${some.length === 1 ? 'repository' : 'repositories'}: ${namesOf(some)})`,
+    cause: 'If that machine is lost, the VMs and all their restore points are lost together.',
     remedy:
-      'Add a job that copies them to another machine. If you carry the disks away or copy them yourself, accept this.',
+      'Add a job that copies the restore points to another machine. If you carry the backup disks away or copy them yourself, accept this risk.',
   }));
 }
 

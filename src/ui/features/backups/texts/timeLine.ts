@@ -8,7 +8,7 @@ export const timeLine = {
   title: 'Restore points',
   /** `kept`: what the retention keeps, if a job backs up the VM. */
   count: (points: number, kept: string | undefined) =>
-    kept === undefined ? String(points) : `${points}, of which the job keeps ${kept}`,
+    kept === undefined ? `${points} stored` : `${points} stored. The job keeps ${kept}.`,
   view: 'View',
   views: { timeLine: 'Timeline', list: 'List' },
   label: 'Restore point',
