@@ -31,7 +31,7 @@ describe('an embedded cluster without shared storage', { concurrent: false }, ()
     await page.getByLabel('Interval in seconds').fill('20');
     await click('Replicate');
     await page.getByRole('link', { name: 'erp', exact: true }).click();
-    await see(/^On embedded-\d: would lose/);
+    await see(/^On embedded-\d, up to .* behind/);
     await see(/^Restarts on embedded-\d/);
   });
 

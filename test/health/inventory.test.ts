@@ -8,7 +8,6 @@ import { selectClusters } from '../../src/health/site/clusters.ts';
 import { planFailures } from '../../src/host/agent/health/planFailures.ts';
 import { giveMoveCommand } from '../../src/host/vmware/moves/commands.ts';
 import { selectInventory } from '../../src/ui/features/vms/rows/inventory.ts';
-import { blockerOf } from '../../src/ui/features/vms/rows/shownVm.ts';
 
 /* What the list of VMs makes of the reports of embedded hosts. */
 
@@ -59,7 +58,7 @@ it('promises nothing for a VM whose hypervisor does not tell its state', () =>
     const { wiki, readiness } = await shown(site, ([, n2]) => {
       n2.status.sections.vms.vms[0].state = 'unknown';
     });
-    expect(wiki).toMatchObject({ failsOver: false, protection: { tone: 'unknown' } });
+    expect(wiki).toMatchObject({ restart: 'unknown', protection: { tone: 'unknown' } });
     expect(readiness.hosts.map(({ host }) => host)).toEqual(['n1', 'n3']);
   }));
 
@@ -89,16 +88,19 @@ it.each(['move', 'failover'])('a %s to KVM cannot go through a vault', (what) =>
 
 it('the last vote concerns only the VMs of hosts that vote, but a lost quorum all', () =>
   VmwareSite.run(both, async (site) => {
-    const { wiki, web, cluster } = await shown(site);
-    const problems = [{ id: 'readiness-no-quorum', severity: 'error' }];
-    const blocked = (quorate) =>
-      [wiki, web].map(
-        (row) => blockerOf(row, { view: { ...cluster.view, quorate } }, problems) !== undefined,
-      );
-    expect([blocked(true), blocked(false)]).toEqual([
-      [true, false],
-      [true, true],
-    ]);
+    await site.wait(60);
+    const verdicts = async (quorate) => {
+      const { wiki, web } = await shown(site, (reports) => {
+        for (const { status } of reports) {
+          for (const known of status.sections.vmware.settings.hosts) known.protected = true;
+          status.sections.cluster.quorate = quorate;
+          status.sections.cluster.members[2].online = false;
+        }
+      });
+      return [wiki.restart, web.restart];
+    };
+    expect(await verdicts(true)).toEqual(['last-vote', 'restarts']);
+    expect(await verdicts(false)).toEqual(['no-quorum', 'no-quorum']);
   }));
 
 it('a single host warns of a VM that it may not restart, without a word of other hosts', () =>

@@ -90,7 +90,7 @@ const noQuorum = ({ name }: StateToPlan): Finding => ({
 const lastVote = (cluster: ClusterSection): Finding => ({
   id: 'readiness-no-quorum',
   severity: 'error',
-  title: 'The next failure costs the quorum: no VM would restart until that is back.',
+  title: 'If another Linux host fails, the cluster loses quorum, and no VM restarts.',
   remedy: bringBackVotes(cluster),
 });
 

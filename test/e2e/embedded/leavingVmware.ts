@@ -157,7 +157,7 @@ export function leavingVmware(): void {
       await page.getByText(/it would lose what it wrote in the last/).waitFor();
       await confirm('Save');
       await page
-        .getByText(/^Else on embedded/)
+        .getByText(/^Otherwise on embedded/)
         .first()
         .waitFor();
       await openTab(page, 'Overview');

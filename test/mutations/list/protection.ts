@@ -82,9 +82,9 @@ export const protection: Mutation[] = [
   {
     name: 'protected-on-page',
     promise: 'The page does not call an unprotected KVM VM protected.',
-    file: 'src/ui/features/vms/vmWords.ts',
-    from: 'if (!row.protected) return { tone',
-    to: 'if (false) return { tone',
+    file: 'src/health/restart/kvmRestart.ts',
+    from: 'if (!row.protected) return isTried',
+    to: 'if (false) return isTried',
     caughtBy: {
       file: 'src/ui/features/vms/rows/protection.test.ts',
       name: 'a VM that is tied to its host is shown as unprotected',
@@ -93,9 +93,9 @@ export const protection: Mutation[] = [
   {
     name: 'protected-during-stop',
     promise: 'The page does not call a VM protected while a stop of its ESXi host is planned.',
-    file: 'src/ui/features/vms/rows/vmwareRows.ts',
-    from: 'if (host.known.stopped !== undefined) return unprotected',
-    to: 'if (false) return unprotected',
+    file: 'src/health/restart/vmwareRestart.ts',
+    from: 'if (host.known.stopped !== undefined)',
+    to: 'if (false)',
     caughtBy: {
       file: 'src/ui/features/vms/assurances.test.tsx',
       name: 'the page of a VM says that it is not restarted during a planned stop of its ESXi host',

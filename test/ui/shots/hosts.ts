@@ -16,6 +16,7 @@ export const hostsShots: readonly Shot[] = [
     hash: '#/hosts/kvm2',
     act: (page) => page.getByText('Restore and compare').scrollIntoViewIfNeeded(),
   },
+  { name: 'host-after-failover', scenario: 'restarted', hash: '#/hosts/kvm1' },
   { name: 'host-down', scenario: 'hostDown', hash: '#/hosts/kvm3' },
   {
     name: 'host-reboot',

@@ -24,6 +24,7 @@ export const vmsShots: readonly Shot[] = [
     hash: `#/clusters/${CLUSTER}/overview`,
     act: (page) => press(page, 'Migrate 2 VMs…'),
   },
+  { name: 'vm-last-vote', scenario: 'restarted', hash: `#/clusters/${CLUSTER}/vms/uuid-mail` },
   { name: 'vm-page', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/vms/uuid-files` },
   {
     name: 'vms',

@@ -10,7 +10,7 @@ import {
   YAxis,
 } from 'recharts';
 import type { LoadSpan } from '../../../contract/host-api/load.ts';
-import type { LoadPoint } from './loadSeries.ts';
+import { type LoadPoint, labelSide } from './loadSeries.ts';
 import { texts } from './texts.ts';
 
 /** An event, drawn as a line in the chart. */
@@ -91,7 +91,7 @@ export function Chart({ title, now, points, span, from, to, marks, dataKey, max,
               x={at}
               stroke="var(--mm-warning)"
               strokeDasharray="3 3"
-              label={{ value: word, position: 'insideTopLeft', ...text }}
+              label={{ value: word, position: labelSide(at, from, to), ...text }}
             />
           ))}
           {limit === undefined ? null : (

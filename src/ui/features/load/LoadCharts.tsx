@@ -7,7 +7,7 @@ import { formatPercent } from '../../components/format.ts';
 import { Panel } from '../../components/layout/Panel.tsx';
 import { useNow } from '../../components/time/clock.ts';
 import { Chart, type ChartMark } from './Chart.tsx';
-import { chartPoints } from './loadSeries.ts';
+import { chartPoints, currentSample, shareOfVcpus } from './loadSeries.ts';
 import { texts } from './texts.ts';
 import { type LoadSubject, useLoadHistory } from './useLoadHistory.ts';
 
@@ -16,8 +16,8 @@ const stepMs = 15_000;
 
 interface LoadChartsProps {
   subject: LoadSubject;
-  /** Upper end of the CPU scale in percent: 100 for a host, 100 per vCPU for a VM. */
-  cpuMax: number;
+  /** Set if the subject is a VM. */
+  vcpus?: number;
   /** Bytes. */
   memoryMax: number;
   /** Bytes in use up to which a cluster has room for the VMs of its largest host. */
@@ -27,13 +27,17 @@ interface LoadChartsProps {
 }
 
 /** CPU and memory over an hour to a month, with the events of that time. */
-export function LoadCharts({ subject, cpuMax, memoryMax, memoryWithSpare, marks }: LoadChartsProps) {
+export function LoadCharts({ subject, vcpus, memoryMax, memoryWithSpare, marks }: LoadChartsProps) {
   const [span, setSpan] = useState<LoadSpan>('hour');
-  const { samples, error } = useLoadHistory(subject, span);
+  const { samples: measured, error } = useLoadHistory(subject, span);
+  const samples =
+    vcpus === undefined
+      ? measured
+      : measured.map((sample) => ({ ...sample, cpuPercent: shareOfVcpus(sample.cpuPercent, vcpus) }));
   const now = useNow(stepMs) + stepMs;
   const points = chartPoints(samples, span, now);
   const from = now - loadSpanMs[span].covers;
-  const last = samples.at(-1);
+  const last = currentSample(samples, span, now - stepMs);
   const shared = { points, span, from, to: now, marks: marks.filter(({ at }) => at >= from) };
   return (
     <Panel
@@ -61,7 +65,7 @@ export function LoadCharts({ subject, cpuMax, memoryMax, memoryWithSpare, marks 
             title={texts.cpu}
             now={last === undefined ? '' : formatPercent(last.cpuPercent)}
             dataKey="cpu"
-            max={cpuMax}
+            max={100}
             tick={formatPercent}
           />
           <Chart

@@ -1,11 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import type { LoadSample } from '../../../contract/host-api/load.ts';
-import { chartPoints, joinSamples } from './loadSeries.ts';
+import { chartPoints, joinSamples, labelSide } from './loadSeries.ts';
 
 const hour = 3_600_000;
 const at = (ms: number, cpuPercent = 10): LoadSample => ({ at: ms, cpuPercent, memoryUsed: 1 });
 
 describe('load over time', () => {
+  it('puts the label of a recent mark to the left of its line, where it has room', () =>
+    expect([1, hour - 1].map((mark) => labelSide(mark, 0, hour))).toEqual([
+      'insideTopLeft',
+      'insideTopRight',
+    ]));
+
   it('joins stored and new samples, without duplicates and without samples that are too old', () => {
     const joined = joinSamples([at(hour), at(hour + 3)], [at(1), at(hour + 3), at(hour + 5)], hour + 5);
     expect(joined.map((sample) => sample.at)).toEqual([hour, hour + 3, hour + 5]);

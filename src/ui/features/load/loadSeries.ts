@@ -15,6 +15,20 @@ export interface LoadPoint {
   memory: number | null;
 }
 
+/** Hosts measure a VM in percent of one core. The threads of its emulator count too, so that may exceed its vCPUs. */
+export const shareOfVcpus = (percentOfOneCore: number, vcpus: number): number =>
+  Math.min(100, percentOfOneCore / Math.max(1, vcpus));
+
+/** The last sample, unless none has come for so long that it no longer describes the present. */
+export function currentSample(
+  samples: readonly LoadSample[],
+  span: LoadSpan,
+  now: number,
+): LoadSample | undefined {
+  const last = samples.at(-1);
+  return last !== undefined && now - last.at <= GAP * loadSpanMs[span].every ? last : undefined;
+}
+
 /**
  * The samples that the hosts have stored and those that arrived since, except new ones that are too old to be
  * shown.
@@ -65,3 +79,7 @@ export function chartPoints(samples: readonly LoadSample[], span: LoadSpan, now:
   flush();
   return points;
 }
+
+/** The label of a mark stands on the side of its line that has more room. Recharts names the end that touches the line. */
+export const labelSide = (at: number, from: number, to: number): 'insideTopLeft' | 'insideTopRight' =>
+  at - from > to - at ? 'insideTopRight' : 'insideTopLeft';

@@ -1,5 +1,6 @@
 import { isOutdated } from '../../../contract/vm/copies.ts';
 import { isActive } from '../../../contract/vm/vm.ts';
+import { isUnprotected } from '../../../health/restart/restart.ts';
 import { siteAbilities } from '../../../health/site/abilities.ts';
 import { isUpToDate, selectBackups } from '../../../health/site/backups.ts';
 import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
@@ -16,6 +17,7 @@ import { quorumDiskRows } from '../../store/selectors/quorumDisks.ts';
 import { useBackupVms } from '../../store/useBackupVms.ts';
 import { texts as pauseTexts } from '../pause/texts.ts';
 import { useInventory } from '../vms/rows/inventory.ts';
+import { hasRestartAtStake } from '../vms/rows/shownVm.ts';
 import { texts } from './texts.ts';
 
 const words = texts.facts;
@@ -152,8 +154,10 @@ function VmCount({ cluster }: { cluster: Cluster }) {
   // The hypervisor pauses a VM for a moment while it starts or migrates.
   const paused = active.filter(({ views, status }) => views.paused && status.tone !== 'working');
   const stuck = paused.some(({ status }) => status.because !== undefined);
-  const unprotected = active.filter(({ views }) => views.unprotected).length;
-  const untried = active.filter(({ protection }) => protection.tone === 'waiting').length;
+  const verdicts = rows.filter(hasRestartAtStake).map(({ restart }) => restart);
+  const unprotected = verdicts.filter(isUnprotected).length;
+  const byRule = verdicts.filter((restart) => restart === 'rule').length;
+  const untried = verdicts.filter((restart) => restart === 'untried').length;
   const unseen = rows.filter(
     ({ live, state, views }) => (!live || state === 'unknown') && !views.down,
   ).length;
@@ -174,6 +178,7 @@ function VmCount({ cluster }: { cluster: Cluster }) {
     waiting === 0 ? '' : words.waiting(waiting),
     stuck ? standing.running : paused.length === 0 ? '' : standing.paused,
     unprotected === 0 ? '' : words.unprotected(unprotected),
+    byRule === 0 ? '' : words.byRule(byRule),
     outdated === 0 ? '' : words.onlyOutdated(outdated),
     untried === 0 ? '' : words.untried(untried),
     unseen === 0 ? '' : words.unknown(unseen),

@@ -1,8 +1,9 @@
 import { Button } from '@patternfly/react-core';
 import { useId, useState } from 'react';
-import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
+import type { Plan } from '../../../contract/cluster/plan.ts';
 import { refusalText, staysDownText } from '../../../contract/cluster/planText.ts';
 import { isOfFamily } from '../../../contract/findingIds.ts';
+import type { PlannedVm } from '../../../health/restart/restart.ts';
 import { siteAbilities } from '../../../health/site/abilities.ts';
 import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
@@ -13,7 +14,9 @@ import { Status } from '../../components/status/Status.tsx';
 import { Age } from '../../components/time/Age.tsx';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { texts as pauseTexts } from '../pause/texts.ts';
-import { failureOutcome } from './failureOutcome.ts';
+import { useInventory } from '../vms/rows/inventory.ts';
+import { hasRestartAtStake } from '../vms/rows/shownVm.ts';
+import { failureOutcome, type Verdicts } from './failureOutcome.ts';
 import { texts } from './texts.ts';
 
 const words = texts.readiness;
@@ -23,6 +26,7 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
   const readiness = useConsole((state) => state.readiness[cluster.id ?? '']);
   const live = cluster.viewFrom.freshness === 'live';
   const esxi = useConsole((state) => selectVmware(state)[cluster.key]?.hosts) ?? [];
+  const rows = useInventory(cluster.key).filter(hasRestartAtStake);
   const guarded = esxi.filter(({ known }) => known.protected);
   const { failsOver } = siteAbilities(cluster);
   if (cluster.id === null || (!failsOver && guarded.length === 0)) return null;
@@ -41,6 +45,8 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
   }
   // Hosts report contradictions in the policy themselves, and this screen shows them at the top.
   const problems = readiness.problems.filter(({ id }) => !isOfFamily(id, 'policy'));
+  const byHost = Map.groupBy(rows, ({ runningOn }) => runningOn[0]?.name);
+  const verdictsOn = (host: string): Verdicts => new Map(byHost.get(host)?.map((row) => [row.uuid, row]));
   const reportedHosts = new Set(readiness.hosts.map(({ host }) => host));
   const unreportedHosts = [
     ...cluster.hosts
@@ -69,7 +75,7 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
       <Bounded rows={readiness.hosts.length} label={words.title}>
         <ul className="mm-readiness">
           {readiness.hosts.map(({ host, plan }) => (
-            <ReadinessRow key={host} host={host} plan={plan} toKvm={readiness.toKvm} />
+            <ReadinessRow key={host} host={host} plan={plan} verdicts={verdictsOn(host)} />
           ))}
           {unreportedHosts.map(({ name, why }) => (
             <li key={name}>
@@ -85,10 +91,10 @@ export function ReadinessPanel({ cluster }: { cluster: Cluster }) {
 }
 
 /** One host: a single line if all is well, else the VMs that would stay down, with the reasons to unfold. */
-function ReadinessRow({ host, plan, toKvm }: { host: string; plan: Plan; toKvm: string[] | undefined }) {
+function ReadinessRow({ host, plan, verdicts }: { host: string; plan: Plan; verdicts: Verdicts }) {
   const id = useId();
   const [open, setOpen] = useState(false);
-  const { tone, text, down } = failureOutcome(plan, toKvm);
+  const { tone, text, down } = failureOutcome(plan, verdicts);
   return (
     <li>
       <div className="mm-readiness-line">
@@ -111,7 +117,7 @@ function ReadinessRow({ host, plan, toKvm }: { host: string; plan: Plan; toKvm: 
       {open ? (
         <ul id={id} className="mm-readiness-why">
           {down.map((vm) => (
-            <Why key={vm.uuid} vm={vm} />
+            <Why key={vm.uuid} vm={vm} because={verdicts.get(vm.uuid)?.protection.because} />
           ))}
         </ul>
       ) : null}
@@ -119,11 +125,12 @@ function ReadinessRow({ host, plan, toKvm }: { host: string; plan: Plan; toKvm: 
   );
 }
 
-function Why({ vm }: { vm: PlannedStaysDown }) {
+/** `because`: the reason of its verdict, for a VM that the planner alone would start. */
+function Why({ vm, because }: { vm: PlannedVm; because: string | undefined }) {
   return (
     <li>
-      <strong>{vm.name}</strong>: {staysDownText(vm)}
-      {vm.refused.length === 0 ? null : (
+      <strong>{vm.name}</strong>: {vm.outcome === 'stays-down' ? staysDownText(vm) : because}
+      {vm.outcome === 'start' || vm.refused.length === 0 ? null : (
         <ul className="mm-dim">
           {vm.refused.map((refusal) => (
             <li key={refusal.host}>{refusalText(refusal)}</li>

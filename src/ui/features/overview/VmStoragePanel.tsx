@@ -52,8 +52,10 @@ function StorageRow({ row }: { row: VmStorageRow }) {
           .join(', ')}
       </Td>
       <Td dataLabel={words.used}>
-        {space === null ? (
-          <Status tone={live ? 'warning' : 'unknown'}>{words.noAnswer}</Status>
+        {!live ? (
+          <Status tone="unknown">{words.unknown}</Status>
+        ) : space === null ? (
+          <Status tone="warning">{words.noAnswer}</Status>
         ) : (
           <Meter
             value={usedPercent(space)}
@@ -64,7 +66,7 @@ function StorageRow({ row }: { row: VmStorageRow }) {
         )}
       </Td>
       <Td dataLabel={words.free}>
-        {space === null ? null : words.freeOf(formatBytes(space.free), formatBytes(space.size))}
+        {!live || space === null ? null : words.freeOf(formatBytes(space.free), formatBytes(space.size))}
       </Td>
     </Tr>
   );

@@ -1,6 +1,14 @@
-import type { Plan, PlannedStaysDown } from '../../../contract/cluster/plan.ts';
+import type { Plan } from '../../../contract/cluster/plan.ts';
 import { overCpuText } from '../../../contract/cluster/planText.ts';
+import {
+  type PlannedVm,
+  type Restart,
+  restartByPlan,
+  wouldRestart,
+} from '../../../health/restart/restart.ts';
 import type { Tone } from '../../components/status/Status.tsx';
+import { restartCaveats } from '../vms/protectionWords.ts';
+import type { ShownVm } from '../vms/rows/shownVm.ts';
 import { texts } from './texts.ts';
 
 const words = texts.readiness;
@@ -11,11 +19,16 @@ const NAMED = 4;
 export interface FailureOutcome {
   tone: Tone;
   text: string;
-  down: PlannedStaysDown[];
+  /** The VMs that would not restart, or may not. */
+  down: PlannedVm[];
 }
 
+/** By UUID. */
+export type Verdicts = ReadonlyMap<string, Pick<ShownVm, 'restart' | 'leavesPlatform' | 'protection'>>;
+
 /**
- * What the failure of a host would mean, in one line.
+ * What the failure of a host would mean, in one line. The plan says which VMs run there, and their verdicts say what
+ * becomes of them.
  *
  * | VMs of the host                      | tone    |
  * |--------------------------------------|---------|
@@ -23,34 +36,42 @@ export interface FailureOutcome {
  * | all start, or stay down by rule      | ok      |
  * | some start on an overloaded host     | warning |
  * | some start on KVM, and lose data     | warning |
+ * | some wait, or are untried or unknown | warning |
  * | some stay down for any other reason  | warning |
  */
-export function failureOutcome({ vms, search }: Plan, toKvm: readonly string[] = []): FailureOutcome {
-  const down = vms.filter((vm) => vm.outcome === 'stays-down');
-  const unplaced = down.filter(({ cause }) => cause !== 'rule');
-  const unwanted = unplaced.filter(({ uuid }) => !toKvm.includes(uuid));
-  const onKvm = unplaced.filter(({ uuid }) => toKvm.includes(uuid));
-  const undecided = unwanted.filter(({ cause }) => cause === 'undecided').length;
-  const over = [...overCpu(vms), ...(onKvm.length === 0 ? [] : [words.onKvm(namesOf(onKvm))])];
-  if (vms.length === 0) return { tone: 'off', text: words.noVms, down };
-  const byRule = down.length - unplaced.length;
-  const text = (main: string, ...more: string[]) =>
-    [byRule === 0 ? main : `${main} ${words.byRule(byRule)}`, ...more, ...over].join('; ');
-  if (unwanted.length === 0) {
-    const started = vms.length - down.length;
-    const main =
-      started === 0 ? (onKvm.length === 0 ? words.nothing : words.nothingOnEsxi) : words.restarted(started);
-    return { tone: over.length === 0 ? 'ok' : 'warning', text: text(main), down };
-  }
-  const unsure = undecided === 0 ? [] : [words.undecided(undecided, search.steps)];
+export function failureOutcome({ vms, search }: Plan, verdicts: Verdicts = new Map()): FailureOutcome {
+  if (vms.length === 0) return { tone: 'off', text: words.noVms, down: [] };
+  const restartOf = (vm: PlannedVm): Restart => verdicts.get(vm.uuid)?.restart ?? restartByPlan(vm);
+  const starting = vms.filter((vm) => wouldRestart(restartOf(vm)));
+  const onKvm = starting.filter(({ uuid }) => verdicts.get(uuid)?.leavesPlatform === true);
+  const down = vms.filter((vm) => !wouldRestart(restartOf(vm)) && restartOf(vm) !== 'unknown');
+  const byRule = down.filter((vm) => restartOf(vm) === 'rule').length;
+  const unproved = down.filter((vm) => restartOf(vm) === 'unproved');
+  const unwanted = down.filter((vm) => !['rule', 'unproved'].includes(restartOf(vm)));
+  const undecided = unwanted.filter((vm) => vm.outcome === 'stays-down' && vm.cause === 'undecided').length;
+  const caveats = [
+    ...(undecided === 0 ? [] : [words.undecided(undecided, search.steps)]),
+    ...overCpu(starting),
+    ...(onKvm.length === 0 ? [] : [words.onKvm(namesOf(onKvm))]),
+    ...(unproved.length === 0 ? [] : [words.unproved(namesOf(unproved))]),
+    ...restartCaveats(vms.map(restartOf)),
+  ];
+  const started = starting.length - onKvm.length;
+  const summary = (): string[] => {
+    if (unwanted.length > 0) return [words.down(unwanted.length, vms.length, namesOf(unwanted))];
+    if (started > 0) return [words.restarted(started)];
+    if (onKvm.length > 0) return [words.nothingOnEsxi];
+    return byRule === vms.length ? [words.nothing] : [];
+  };
+  const main = [...summary(), ...(byRule === 0 ? [] : [words.byRule(byRule)])].join(' ');
   return {
-    tone: 'warning',
-    text: text(words.down(unwanted.length, vms.length, namesOf(unwanted)), ...unsure),
+    tone: unwanted.length + caveats.length === 0 ? 'ok' : 'warning',
+    text: [main, ...caveats].filter(Boolean).join('; '),
     down,
   };
 }
 
-const namesOf = (vms: readonly PlannedStaysDown[]): string =>
+const namesOf = (vms: readonly PlannedVm[]): string =>
   words.names(
     vms.slice(0, NAMED).map(({ name }) => name),
     Math.max(0, vms.length - NAMED),

@@ -489,7 +489,10 @@ describe('a host that the cluster has confirmed to be off', () => {
 
 describe('if a host failed now', () => {
   it('says which VMs would stay down, with the reason for every host', async () => {
-    await open(recovered());
+    const snapshot = recovered();
+    // The plans of this fixture start VMs on kvm2.
+    for (const { sections } of snapshot.hosts) sections.policy.maintenance = {};
+    await open(snapshot);
     const panel = screen.getByRole('region', { name: 'If a host failed now' });
     expect(within(panel).getByText(/2 VMs would restart/)).toBeTruthy();
     expect(within(panel).getByText(/1 of 2 VMs would stay down: erp-db/)).toBeTruthy();

@@ -57,6 +57,7 @@ const facts = {
   down: (vms: number) => `${vms} down`,
   waiting: (vms: number) => `${vms} waiting to restart`,
   unprotected: (vms: number) => `${vms} unprotected`,
+  byRule: (vms: number) => `${vms} excluded from failover`,
   onlyOutdated: (vms: number) => `${vms} with only an outdated copy`,
   untried: (vms: number) => `${vms} not tried elsewhere yet`,
   unknown: (vms: number) => `${vms} unknown`,
@@ -120,7 +121,7 @@ const hosts = {
 const readiness = {
   title: 'If a host failed now',
   calculating: 'Calculating…',
-  notConnected: 'No host is connected, so it cannot be calculated.',
+  notConnected: 'No host is connected, so the outcome cannot be calculated.',
   updated: 'updated',
   vmsUnknown: 'its running VMs are not known',
   why: 'Why',
@@ -141,6 +142,7 @@ const readiness = {
   byRule: (vms: number) => `(${vms} left down by rule)`,
   undecided: (vms: number, steps: number) =>
     `the planner found no answer for ${vms} of them within ${steps} steps`,
+  unproved: (names: string) => `${names} may stay down`,
   overCpu: (vms: number, why: string) => `${vms} of them ${why}`,
   moreOverCpu: (hosts: number) => `${count(hosts, 'more host')} as well`,
 };
@@ -183,6 +185,7 @@ const storage = {
   used: 'Used',
   free: 'Free',
   noAnswer: 'no answer',
+  unknown: 'unknown',
   use: (folder: string) => `Use of ${folder}`,
   freeOf: (free: string, size: string) => `${free} of ${size}`,
 };

@@ -1,5 +1,6 @@
 import { Tab, Tabs, TabTitleText } from '@patternfly/react-core';
 import { memo, useMemo, useState } from 'react';
+import { obstacleIfFailed } from '../../../health/restart/site.ts';
 import { siteAbilities } from '../../../health/site/abilities.ts';
 import { type Cluster, isPaused } from '../../../health/site/clusters.ts';
 import { selectVmware } from '../../../health/site/vmware.ts';
@@ -112,6 +113,7 @@ export function Board({ cluster, priorities, vms, readOnly }: BoardProps) {
           policy={policy}
           hosts={mayFail}
           toKvm={toKvm}
+          obstacle={obstacleIfFailed(cluster, failed)}
           running={running}
           failed={failed}
           setFailed={actions.setFailed}

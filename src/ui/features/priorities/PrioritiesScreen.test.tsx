@@ -63,6 +63,14 @@ const asked = (bridge: ScriptedBridge) =>
     name === 'policy.forecast' ? [input as { policy: Policy; failed: string[] }] : [],
   );
 
+it('promises no start if the hosts that fail would cost the quorum', async () => {
+  await open(prioritized());
+  await screen.findByText(/VMs would start/);
+  await click(/^kvm1/);
+  await screen.findByText(/^No VM would restart, because the remaining hosts would lose quorum/);
+  expect(screen.queryByText(/VMs would start/)).toBeNull();
+});
+
 describe('the list of priorities', () => {
   it('shows all VMs in restart order, by tier, and last those in no tier', async () => {
     await open(prioritized());

@@ -43,7 +43,7 @@ interface Load {
 }
 
 export type PolicyHost = { name: string } & (
-  | { isEsxi: false; hostId: string }
+  | { isEsxi: false; hostId: string | null }
   | { isEsxi: true; load: Load | undefined }
 );
 
@@ -52,12 +52,18 @@ export function usePolicyHosts(cluster: Cluster): PolicyHost[] {
   const esxi = useConsole((state) => selectVmware(state)[cluster.key]?.hosts);
   return useMemo(
     () => [
-      ...cluster.hosts.map(({ name, host }): PolicyHost => ({ name, isEsxi: false, hostId: host?.id ?? '' })),
+      ...cluster.hosts.map(
+        ({ name, host }): PolicyHost => ({
+          name,
+          isEsxi: false,
+          hostId: host?.freshness === 'live' ? host.id : null,
+        }),
+      ),
       ...(esxi ?? []).map(
         (host): PolicyHost => ({
           name: host.name,
           isEsxi: true,
-          load: host.state && planHost(siteHostOf(host)),
+          load: host.live ? planHost(siteHostOf(host)) : undefined,
         }),
       ),
     ],
@@ -65,5 +71,6 @@ export function usePolicyHosts(cluster: Cluster): PolicyHost[] {
   );
 }
 
+/** Undefined unless the host reports now. */
 export const loadOf = (state: ConsoleState, host: PolicyHost | undefined): Load | undefined =>
-  host?.isEsxi === false ? state.sections.load[host.hostId] : host?.load;
+  host?.isEsxi === false ? state.sections.load[host.hostId ?? ''] : host?.load;

@@ -8,17 +8,18 @@ const these = (names: readonly string[]): string =>
 export const texts = {
   title: 'Replica',
   wouldLose: (seconds: number) => `would lose ${lossInWords(seconds)}`,
+  behind: (seconds: number) => `its replica is up to ${lossInWords(seconds)} behind`,
   copying: (to: string, share: number) => `copying to ${to}: ${Math.floor(100 * share)} %`,
   progress: (to: string) => `Copy to ${to}`,
-  on: (peer: string, seconds: number) => `On ${peer}: would lose ${lossInWords(seconds)}`,
+  on: (peer: string, seconds: number) => `On ${peer}, up to ${lossInWords(seconds)} behind`,
   wayOut: (peer: string, seconds: number) =>
     `You can start its replica on ${peer}, which would lose ${lossInWords(seconds)}`,
-  notReady: 'None could start yet',
+  notReady: 'No replica is ready yet',
   unknown: 'Its host does not report it',
   none: 'Its disks are only on its host. With a replica, it can fail over and move.',
   wish: ({ intervalS, mostLossS }: ReplicaWish) =>
-    `Renewed every ${lossInWords(intervalS)}, except during a backup of the VM. A failover that would lose more than ${lossInWords(mostLossS)} waits for you.`,
-  offer: (names: readonly string[]) => `Without a replica, ${these(names)} on local disks cannot fail over.`,
+    `The replica is updated every ${lossInWords(intervalS)}, except during a backup of the VM. A failover that would lose more than ${lossInWords(mostLossS)} waits for your decision.`,
+  offer: (names: readonly string[]) => `${these(names)} cannot fail over: local disks need a replica.`,
   replicate: 'Replicate…',
   change: 'Change…',
   set: {
@@ -29,7 +30,8 @@ export const texts = {
     save: 'Save',
     interval: 'Interval in seconds',
     mostLoss: 'Most that a failover may lose, in seconds',
-    mostLossHelp: 'Beyond this, it waits for you. A replica also ages while its VM is backed up.',
+    mostLossHelp:
+      'A failover that would lose more waits for your decision. A replica also ages while its VM is backed up.',
     peer: 'Host for the replica',
     anyPeer: 'Minime chooses one with room',
     limit: 'Rate limit of each host, in MiB/s',
@@ -59,7 +61,7 @@ export const texts = {
     asking: 'Finding out what that would lose.',
     loss: (seconds: number) => `It loses up to ${lossInWords(seconds)} of its last writes.`,
     otherwise:
-      'To lose nothing, bring its host back instead. If that returns later, it keeps the disks for at least a week.',
+      'To lose nothing, bring its host back instead. If the host returns later, it keeps the old disks for at least a week.',
     action: 'Accept the loss and start',
   },
   old: {

@@ -2,10 +2,9 @@ import type { Vm } from '../../../contract/host-api/hostState.ts';
 import { isActive, isStuck, type Pause, pauseText, type VmState } from '../../../contract/vm/vm.ts';
 import type { StrandedVm } from '../../../health/site/leftVms.ts';
 import type { SyncState } from '../../../health/site/vmObstacles.ts';
-import { isOnSingleHost, type VmRow } from '../../../health/site/vms.ts';
+import type { VmRow } from '../../../health/site/vms.ts';
 import type { Tone } from '../../components/status/Status.tsx';
 import { copyStatus } from '../copies/copyStatus.ts';
-import { trialStatus } from './details/trialWords.ts';
 import { texts as pageTexts } from './texts/page.ts';
 import { texts } from './texts/states.ts';
 
@@ -87,21 +86,6 @@ function leftStatus({ told }: StrandedVm): VmStatus {
         ? { tone: 'off', word: texts.down, because: texts.byRule }
         : { tone: 'error', word: texts.down, because: told.reasons[0] };
   }
-}
-
-export const inPause: VmStatus = { tone: 'warning', word: texts.inPause };
-
-/** Whether the VM could start on another host. It counts as protected only if a connected host confirms that. */
-export function protectionStatus(row: VmRow): VmStatus {
-  if (row.protected && isOnSingleHost(row)) return { tone: 'info', word: texts.alone };
-  if (!row.protected) return { tone: 'warning', word: texts.unprotected };
-  if (row.isHaPaused) return inPause;
-  if (!row.live) return { tone: 'unknown', word: texts.wasProtected };
-  if ([row.sync, row.state].includes('unknown')) return { tone: 'unknown', word: texts.protectionUnknown };
-  if (row.isOnLastHost) return { tone: 'warning', word: texts.protectedLater };
-  if (row.sync === 'stale') return { tone: 'warning', word: texts.protectedOlder };
-  // A failover does not start a VM that is off, so no host tries it.
-  return (isActive(row.state) ? trialStatus(row) : null) ?? { tone: 'ok', word: texts.protected };
 }
 
 /** Who starts a VM when its host comes up. */

@@ -13,7 +13,7 @@ import { texts } from '../texts/index.ts';
 
 const words = texts.list;
 
-/** What a host has last said of itself. Sizes are bytes. */
+/** What a host says of itself. Load, running VMs and boot time are absent unless it reports now. Sizes are bytes. */
 export type HostFigures = Partial<
   Record<
     'cpuPercent' | 'memoryFree' | 'memoryTotal' | 'running' | 'defined' | 'bootedAt',
@@ -44,6 +44,7 @@ export function linuxRow(
   clusters: readonly Cluster[],
 ): InventoryHost {
   const { id = '', address = '' } = host ?? {};
+  const isLive = host?.freshness === 'live';
   return {
     key: id || name,
     name,
@@ -57,15 +58,16 @@ export function linuxRow(
       ...clusters.flatMap((each) => (each.view.witness?.address === address ? words.witness(each.name) : [])),
     ],
     figures(sections) {
-      const { cpuPercent, memoryFree, memoryTotal } = sections.load[id] ?? {};
+      const { cpuPercent, memoryFree, memoryTotal } = (isLive ? sections.load[id] : undefined) ?? {};
       const { distribution, hypervisor, bootedAt } = sections.system[id] ?? {};
       const vms = sections.vms[id]?.vms;
-      const counted = vms?.some(({ state }) => state === 'unknown') ? undefined : vms && runningCount(vms);
+      const counted =
+        !isLive || vms?.some(({ state }) => state === 'unknown') ? undefined : vms && runningCount(vms);
       return {
         cpuPercent,
         memoryFree,
         memoryTotal,
-        bootedAt,
+        bootedAt: isLive ? bootedAt : undefined,
         running: vms && (host !== null && isDown(host, member) ? 0 : counted),
         defined: vms && countedVms(vms).length,
         system: distribution?.prettyName,
@@ -81,12 +83,14 @@ function vmwareRow(host: EsxiHost, key: string): InventoryHost {
   const { name, known, state, live } = host;
   const vms = countedVms(state?.vms ?? []);
   const figures = state && {
-    cpuPercent: Math.round((100 * state.cpu.usedMhz) / (state.cpu.mhz || 1)),
-    memoryFree: Math.max(0, state.memory.total - state.memory.used),
-    memoryTotal: state.memory.total,
-    running: live ? vms.filter(({ valid, power }) => valid && power === 'on').length : undefined,
+    ...(live && {
+      cpuPercent: Math.round((100 * state.cpu.usedMhz) / (state.cpu.mhz || 1)),
+      memoryFree: Math.max(0, state.memory.total - state.memory.used),
+      memoryTotal: state.memory.total,
+      running: vms.filter(({ valid, power }) => valid && power === 'on').length,
+      bootedAt: state.bootedAt,
+    }),
     defined: vms.length,
-    bootedAt: state.bootedAt,
     system: `${state.product} ${state.version}`,
     hypervisor: vmwareWords.build(state.build, state.freeLicence),
   };

@@ -13,12 +13,6 @@ export function ClusterCharts({ cluster }: { cluster: Cluster }) {
   const largest = useConsole((state) => Math.max(0, ...sizes(state)));
   if (hostIds.length < 2 || total === 0) return null;
   return (
-    <LoadCharts
-      subject={{ hostIds }}
-      cpuMax={100}
-      memoryMax={total}
-      memoryWithSpare={total - largest}
-      marks={marks}
-    />
+    <LoadCharts subject={{ hostIds }} memoryMax={total} memoryWithSpare={total - largest} marks={marks} />
   );
 }

@@ -24,5 +24,5 @@ export function HostCharts({ host, clusterKey }: { host: HostIdentity; clusterKe
       </Panel>
     );
   }
-  return <LoadCharts subject={{ hostIds: [host.id] }} cpuMax={100} memoryMax={memory} marks={marks} />;
+  return <LoadCharts subject={{ hostIds: [host.id] }} memoryMax={memory} marks={marks} />;
 }

@@ -43,10 +43,10 @@ function Links({ links, live }: { links: HeartbeatLink[]; live: boolean }) {
               <LinkState connected={peer.connected} live={live} />
             </Td>
             <Td dataLabel={columns.average}>
-              {peer.latencyUs === undefined ? '–' : formatLatency(peer.latencyUs)}
+              {!live || peer.latencyUs === undefined ? '–' : formatLatency(peer.latencyUs)}
             </Td>
             <Td dataLabel={columns.worst}>
-              {peer.latencyMaxUs === undefined ? '–' : formatLatency(peer.latencyMaxUs)}
+              {!live || peer.latencyMaxUs === undefined ? '–' : formatLatency(peer.latencyMaxUs)}
             </Td>
           </Tr>
         )),

@@ -17,7 +17,7 @@ export function HostQuorumDisks({ host }: { host: HostIdentity }) {
   // A sync that was running at the last contact is no longer of interest.
   const sync = host.freshness === 'live' ? (section?.sync ?? null) : null;
   return (
-    <Panel title={words.title} summary={words.purpose}>
+    <Panel title={host.freshness === 'live' ? words.title : words.titleBefore} summary={words.purpose}>
       {disks.length === 0 ? (
         <Status tone={host.freshness === 'live' ? 'error' : 'unknown'}>{words.none}</Status>
       ) : (
@@ -50,17 +50,17 @@ function Disk({ disk, host, sync }: DiskProps) {
       <dt>{words.source}</dt>
       <dd className="mm-code">{disk.source}</dd>
       <Pair name={words.used}>
-        <QuorumDiskUse disk={disk} label={words.useOf(disk.home)} />
+        {live ? <QuorumDiskUse disk={disk} label={words.useOf(disk.home)} /> : '–'}
       </Pair>
       <Pair name={words.mode}>
-        {disk.readOnly ? <Status tone="error">{words.readOnly}</Status> : words.readWrite}
+        {!live ? '–' : disk.readOnly ? <Status tone="error">{words.readOnly}</Status> : words.readWrite}
       </Pair>
       <Pair name={words.lastSync}>
         <SyncState completeAt={disk.lastSyncAt} sync={sync} />
       </Pair>
       <Pair name={words.definitions}>
         <Status tone={live ? (current === disk.definitions.length ? 'ok' : 'warning') : 'unknown'}>
-          {words.current(current, disk.definitions.length)}
+          {(live ? words.current : words.wereCurrent)(current, disk.definitions.length)}
         </Status>
       </Pair>
     </dl>

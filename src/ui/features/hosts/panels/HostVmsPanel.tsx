@@ -2,7 +2,7 @@ import { Td, Tr } from '@patternfly/react-table';
 import type { Vm } from '../../../../contract/host-api/hostState.ts';
 import { isOutdated } from '../../../../contract/vm/copies.ts';
 import type { HostIdentity } from '../../../../health/site/hosts.ts';
-import { selectVmRows, type VmRow, vmRowsOf } from '../../../../health/site/vms.ts';
+import type { VmRow } from '../../../../health/site/vms.ts';
 import { firstOf, formatBytes } from '../../../../util/words.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
@@ -11,10 +11,12 @@ import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { copyStatus } from '../../copies/copyStatus.ts';
 import { CopyAge } from '../../copies/OtherCopies.tsx';
+import { useInventory } from '../../vms/rows/inventory.ts';
+import type { ShownVm } from '../../vms/rows/shownVm.ts';
 import { texts as states } from '../../vms/texts/states.ts';
 import { VmCpu } from '../../vms/VmCpu.tsx';
 import { VmName } from '../../vms/VmName.tsx';
-import { protectionStatus, vmStatus } from '../../vms/vmWords.ts';
+import { vmStatus } from '../../vms/vmWords.ts';
 import { texts } from '../texts/index.ts';
 import { useGlance } from '../useGlance.ts';
 
@@ -29,7 +31,10 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
   const { glance, problem } = useGlance(host);
   const glanced = glance?.vms?.map(({ name, isRunning }) => (isRunning ? words.running(name) : name));
   const live = host.freshness === 'live';
-  const rows = new Map(vmRowsOf(useConsole(selectVmRows), clusterKey).map((row) => [row.uuid, row] as const));
+  const onKvm = useInventory(clusterKey ?? '').filter(
+    ({ kvm, copy }) => kvm !== undefined && !isOutdated({ copy }),
+  );
+  const rows = new Map(onKvm.map((row) => [row.uuid, row] as const));
   return (
     <Panel
       title={words.title}
@@ -63,7 +68,7 @@ export function HostVmsPanel({ host, clusterKey }: { host: HostIdentity; cluster
                 <VmName clusterKey={clusterKey} vm={vm} />
               </Td>
               <Td dataLabel={columns.state}>
-                <State vm={vm} isLive={live} row={rows.get(vm.uuid)} />
+                <State vm={vm} isLive={live} row={rows.get(vm.uuid)?.kvm} />
                 <CopyAge copy={vm.copy} />
               </Td>
               <Td dataLabel={columns.memory}>{formatBytes(vm.memory)}</Td>
@@ -99,8 +104,8 @@ function State({ vm, isLive, row }: { vm: Vm; isLive: boolean; row: VmRow | unde
 }
 
 /** The same verdict as in the VM table: the host alone does not know what the quorum disk holds. */
-function Protection({ row }: { row: VmRow | undefined }) {
-  if (row === undefined) return null;
-  const { tone, word } = protectionStatus(row);
+function Protection({ row }: { row: ShownVm | undefined }) {
+  if (row === undefined || row.views.down) return null;
+  const { tone, word } = row.protection;
   return <Status tone={tone}>{word}</Status>;
 }

@@ -32,9 +32,11 @@ export function SystemPanel({ host }: { host: HostIdentity }) {
             <Status tone="error">{texts.list.noHypervisor(system.hypervisor.kind)}</Status>
           )}
         </Pair>
-        <Pair name={words.booted}>
-          <Age at={system.bootedAt} />
-        </Pair>
+        {host.freshness === 'live' ? (
+          <Pair name={words.booted}>
+            <Age at={system.bootedAt} />
+          </Pair>
+        ) : null}
         <dt>{words.machineId}</dt>
         <dd className="mm-code">{system.machineId}</dd>
       </dl>

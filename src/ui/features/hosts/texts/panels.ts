@@ -53,6 +53,7 @@ export const links = {
 
 export const disks = {
   title: 'Quorum disks mounted here',
+  titleBefore: 'Quorum disks last mounted here',
   purpose: 'They hold VM definitions and have no vote.',
   none: 'None. The definitions of its VMs are not saved anywhere.',
   home: 'Home',
@@ -67,6 +68,7 @@ export const disks = {
   lastSync: 'Last sync',
   definitions: 'Definitions',
   current: (current: number, all: number) => `${current} of ${all} current`,
+  wereCurrent: (current: number, all: number) => `${current} of ${all} were current`,
 };
 
 export const vms = {

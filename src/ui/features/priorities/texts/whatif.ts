@@ -17,6 +17,8 @@ const summary = {
   overCpu: (vms: number) => `${vms} of them on hosts over the CPU threshold`,
   againstRule: (vms: number) => `a group rule is broken for ${vms} of them`,
   staysDown: (vms: number) => `${vms} would stay down`,
+  blocked: (cause: string) =>
+    `No VM would restart, because ${cause}. The plan below applies once that is fixed.`,
   differs: (vms: number) => `${count(vms, 'VM')} would end up differently than under the current policy.`,
   before: (time: string) => `Detection, fencing and mounting take about ${time} before the first start.`,
   beforeEsxi: (time: string) => `Detection and VMware’s locks take about ${time} before the first start.`,
@@ -30,7 +32,7 @@ const summary = {
 const hosts = {
   label: 'Remaining hosts, scrollable',
   host: 'Host',
-  memory: 'Memory in use',
+  memory: 'Memory',
   cpu: 'CPU',
   maintenance: '(maintenance)',
   memoryOf: (host: string) => `Memory of ${host}`,

@@ -69,22 +69,24 @@ function PlanLine({ outcome, isOpen, toggle }: { outcome: Outcome; isOpen: boole
     <>
       <button type="button" className="mm-prio-plan-button" aria-expanded={isOpen} onClick={toggle}>
         <span className="mm-prio-number">{starts ? planned.position : <StatusIcon tone="warning" />}</span>
-        <span className="mm-prio-cut mm-grow" title={planned.name}>
-          {planned.name}
-        </span>
-        {otherwise === null ? null : (
-          <span className="mm-prio-otherwise">{words.now(resultText(otherwise))}</span>
-        )}
-        {over === null ? null : <span className="mm-prio-over">{words.overCpu}</span>}
-        {starts && planned.losesS !== undefined ? (
-          <span className="mm-prio-otherwise">{words.loses(planned.losesS)}</span>
-        ) : null}
-        {starts && planned.yielded !== undefined ? (
-          <span className="mm-prio-over">
-            {planned.yielded.some(({ kind }) => kind === 'keep-apart') ? words.notApart : words.notTogether}
+        <span className="mm-prio-plan-vm">
+          <span className="mm-prio-cut" title={planned.name}>
+            {planned.name}
           </span>
-        ) : null}
-        <span className={starts ? 'mm-prio-cut' : 'mm-prio-cut mm-prio-down'}>
+          {otherwise === null ? null : (
+            <span className="mm-prio-otherwise">{words.now(resultText(otherwise))}</span>
+          )}
+          {over === null ? null : <span className="mm-prio-over">{words.overCpu}</span>}
+          {starts && planned.losesS !== undefined ? (
+            <span className="mm-prio-otherwise">{words.loses(planned.losesS)}</span>
+          ) : null}
+          {starts && planned.yielded !== undefined ? (
+            <span className="mm-prio-over">
+              {planned.yielded.some(({ kind }) => kind === 'keep-apart') ? words.notApart : words.notTogether}
+            </span>
+          ) : null}
+        </span>
+        <span className={starts ? 'mm-prio-plan-target' : 'mm-prio-plan-target mm-prio-down'}>
           {starts ? words.starts(planned.host) : words.staysDown}
         </span>
         <span className="mm-prio-number mm-prio-seconds">

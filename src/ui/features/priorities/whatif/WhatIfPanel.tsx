@@ -1,10 +1,12 @@
 import { Spinner } from '@patternfly/react-core';
 import { useMemo } from 'react';
 import type { Policy } from '../../../../contract/cluster/policy.ts';
+import type { obstacleIfFailed } from '../../../../health/restart/site.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { formatForecast } from '../../../components/format.ts';
 import { Panel } from '../../../components/layout/Panel.tsx';
 import { Status } from '../../../components/status/Status.tsx';
+import { texts as states } from '../../vms/texts/states.ts';
 import type { PolicyHost } from '../members.ts';
 import { texts } from '../texts/whatif.ts';
 import { HostBars } from './HostBars.tsx';
@@ -18,6 +20,7 @@ interface WhatIfPanelProps {
   hosts: PolicyHost[];
   /** UUIDs of the VMs of ESXi hosts that may fail over to KVM. */
   toKvm: readonly string[];
+  obstacle: ReturnType<typeof obstacleIfFailed>;
   running: ReadonlyMap<string, number>;
   failed: string[];
   setFailed: (hosts: string[]) => void;
@@ -31,7 +34,7 @@ interface WhatIfPanelProps {
 
 /** What would happen if the selected hosts failed now. */
 export function WhatIfPanel(props: WhatIfPanelProps) {
-  const { whatIf, policy, hosts, toKvm, running, failed, setFailed, maintenance, about } = props;
+  const { whatIf, policy, hosts, toKvm, obstacle, running, failed, setFailed, maintenance, about } = props;
   const { forecast, outcomes, pending, error } = whatIf;
   const all = useMemo(() => [...outcomes.values()], [outcomes]);
   const isEsxi = (name = '') => hosts.some((host) => host.name === name && host.isEsxi);
@@ -71,7 +74,7 @@ export function WhatIfPanel(props: WhatIfPanelProps) {
       )}
       {failed.length === 0 || forecast === null ? null : (
         <div className="mm-prio-answer">
-          <SummaryLine whatIf={whatIf} about={about} isEsxi={isEsxi(failed[0])} />
+          <SummaryLine whatIf={whatIf} about={about} obstacle={obstacle} isEsxi={isEsxi(failed[0])} />
           {onKvm.length > 0 && isEsxi(failed[0]) ? (
             <Status tone="info">{texts.summary.onKvm(onKvm)}</Status>
           ) : null}
@@ -87,10 +90,12 @@ export function WhatIfPanel(props: WhatIfPanelProps) {
 function SummaryLine({
   whatIf: { outcomes, forecast },
   about,
+  obstacle,
   isEsxi,
 }: {
   whatIf: WhatIf;
   about: string;
+  obstacle: WhatIfPanelProps['obstacle'];
   isEsxi: boolean;
 }) {
   const { starts, staysDown, overCpu, brokenRules: againstRule, lastAtS, differs } = summaryOf(outcomes);
@@ -105,7 +110,11 @@ function SummaryLine({
   return (
     <div className="mm-prio-summary">
       <span className="mm-prio-about">{about}</span>
-      <Status tone={staysDown + overCpu > 0 ? 'warning' : 'ok'}>{parts.join('; ')}</Status>
+      {obstacle === undefined ? (
+        <Status tone={staysDown + overCpu > 0 ? 'warning' : 'ok'}>{parts.join('; ')}</Status>
+      ) : (
+        <Status tone="error">{words.blocked(states.causes[obstacle])}</Status>
+      )}
       <span className="mm-dim">
         {differs === 0 ? '' : words.differs(differs)}{' '}
         {forecast === null

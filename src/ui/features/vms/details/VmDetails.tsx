@@ -1,4 +1,5 @@
 import { storageAt } from '../../../../contract/host-api/storage.ts';
+import { wouldRestart } from '../../../../health/restart/restart.ts';
 import { isOnSingleHost, type VmInstance, VmRow } from '../../../../health/site/vms.ts';
 import { type EsxiVm } from '../../../../health/site/vmware.ts';
 import { formatBytes } from '../../../../util/words.ts';
@@ -28,7 +29,7 @@ export function VmDetails({ row, isOnPage = false }: { row: ShownVm; isOnPage?: 
       {row.findings.length === 0 ? null : <FindingList findings={row.findings} />}
       <CopyLines copies={copies} hasButtons />
       <dl className="mm-pairs">
-        {row.kvm && <KvmPairs row={row.kvm} withoutTrials={isOnPage} />}
+        {row.kvm && <KvmPairs row={row.kvm} withoutTrials={isOnPage} restarts={wouldRestart(row.restart)} />}
         {row.vmware && <VmwarePairs vm={row.vmware} />}
         <dt>{words.uuid}</dt>
         <dd className="mm-code">{row.uuid}</dd>
@@ -47,7 +48,15 @@ const VmwarePairs = ({ vm: { host, vmx, size, slots = [], networks } }: { vm: Es
   </>
 );
 
-function KvmPairs({ row, withoutTrials }: { row: VmRow; withoutTrials: boolean }) {
+function KvmPairs({
+  row,
+  withoutTrials,
+  restarts,
+}: {
+  row: VmRow;
+  withoutTrials: boolean;
+  restarts: boolean;
+}) {
   const { host, vm } = row.shown;
   const storage = useConsole((state) => state.sections.vms[host.id]?.storage);
   const freeAt = (source: string | undefined): string => {
@@ -59,7 +68,7 @@ function KvmPairs({ row, withoutTrials }: { row: VmRow; withoutTrials: boolean }
     <>
       {withoutTrials || vm.copy !== undefined || row.tried.length + row.untried.length === 0 ? null : (
         <Pair name={words.trials}>
-          <VmTrials row={row} />
+          <VmTrials row={row} restarts={restarts} />
         </Pair>
       )}
       {isOnSingleHost(row) ? null : (

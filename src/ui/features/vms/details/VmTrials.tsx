@@ -11,7 +11,7 @@ import { triedAt } from './trialWords.ts';
 const words = texts.details;
 
 /** What each other host found in a trial start of the VM. */
-export function VmTrials({ row }: { row: VmRow }) {
+export function VmTrials({ row, restarts }: { row: VmRow; restarts: boolean }) {
   const { name, tried, untried } = row;
   const now = useNow();
   const leftOut = [...new Set(tried.flatMap(({ trial }) => trial.leftOut))];
@@ -20,8 +20,8 @@ export function VmTrials({ row }: { row: VmRow }) {
       {tried.map(({ host, trial }) =>
         trial.obstacles.length === 0 ? (
           <div key={host}>
-            {/* A trial leaves out what keeps an unprotected VM on its host, so its success must not look like protection. */}
-            {row.protected ? (
+            {/* A passed trial must not look like protection if the VM would stay down for another reason. */}
+            {restarts ? (
               <Status tone="ok">{words.canStart(host, triedAt(trial.at, now))}</Status>
             ) : (
               <Status tone="info">{words.nothingElse(host, triedAt(trial.at, now))}</Status>

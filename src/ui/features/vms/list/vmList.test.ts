@@ -32,7 +32,9 @@ describe('the list of virtual machines', () => {
       'data-warehouse',
       'print',
     ]);
-    expect(namesOf(after.filter((row) => inView(row, 'unprotected')))).toEqual(['gpu-render']);
+    // The VMs of the two other hosts are all unprotected: the next failure would cost the quorum.
+    const others = after.filter((row) => !inView(row, 'unprotected'));
+    expect(namesOf(others).sort()).toEqual(['crm', 'data-warehouse', 'old-wiki', 'print']);
   });
 
   it('does not count a VM as running while its host is silent', () => {
@@ -64,10 +66,9 @@ describe('the list of virtual machines', () => {
   it('sorts by memory and by measured CPU use', () => {
     expect(namesOf(sortRows(rows, { column: 'memory', direction: 'desc' }, {}))[0]).toBe('erp-db');
     const [busiest] = sortRows(rows, { column: 'cpu', direction: 'desc' }, state.sections.load);
-    const figures = rows.map((row) => state.sections.load[row.reporterId]?.vms[row.uuid]?.cpuPercent ?? -1);
-    expect(state.sections.load[busiest?.reporterId ?? '']?.vms[busiest?.uuid ?? '']?.cpuPercent).toBe(
-      Math.max(...figures),
-    );
+    const share = ({ reporterId, uuid, vcpus }) =>
+      (state.sections.load[reporterId]?.vms[uuid]?.cpuPercent ?? -1) / vcpus;
+    expect(share(busiest)).toBe(Math.max(...rows.map(share)));
   });
 
   it.each(vmColumns)('sorts by %s without losing a row', (column) =>

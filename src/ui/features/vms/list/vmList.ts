@@ -1,6 +1,7 @@
 import type { VmBackup } from '../../../../contract/backups/backupStatus.ts';
 import type { LoadSection } from '../../../../contract/host-api/hostState.ts';
 import type { SyncState } from '../../../../health/site/vmObstacles.ts';
+import { shareOfVcpus } from '../../load/loadSeries.ts';
 import { type ShownVm } from '../rows/shownVm.ts';
 import { type VmColumn, type VmView, vmColumns } from '../texts/list.ts';
 
@@ -13,7 +14,7 @@ export interface VmSort {
 }
 
 type Loads = Record<string, LoadSection>;
-export type MeasuredVm = Pick<ShownVm, 'reporterId' | 'uuid' | 'cpuPercent' | 'live' | 'state'>;
+export type MeasuredVm = Pick<ShownVm, 'reporterId' | 'uuid' | 'cpuPercent' | 'live' | 'state' | 'vcpus'>;
 
 export const inView = ({ views }: ShownVm, view: VmView): boolean => view === 'all' || views[view] === true;
 
@@ -23,6 +24,12 @@ export const cpuOf = (
   loads: Loads,
 ): number | null =>
   live && state !== 'shut-off' ? (cpuPercent ?? loads[reporterId]?.vms[uuid]?.cpuPercent ?? null) : null;
+
+/** Screens show the CPU use of a VM as they show that of a host: in percent of all its processors. */
+export function cpuShareOf(vm: MeasuredVm, loads: Loads): number | null {
+  const ofOneCore = cpuOf(vm, loads);
+  return ofOneCore === null ? null : shareOfVcpus(ofOneCore, vm.vcpus);
+}
 
 /** What needs attention comes first. */
 const syncRank: Record<SyncState, number> = {
@@ -83,7 +90,7 @@ function comparison(column: Exclude<VmColumn, 'name'>, loads: Loads, backups: La
     case 'vcpus':
       return (a, b) => a[column] - b[column];
     case 'cpu':
-      return (a, b) => (cpuOf(a, loads) ?? -1) - (cpuOf(b, loads) ?? -1);
+      return (a, b) => (cpuShareOf(a, loads) ?? -1) - (cpuShareOf(b, loads) ?? -1);
     case 'sync':
       return (a, b) => syncRank[a.sync ?? 'current'] - syncRank[b.sync ?? 'current'];
     case 'protection':

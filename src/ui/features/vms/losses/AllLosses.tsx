@@ -1,6 +1,7 @@
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
 import { selectVmBackups } from '../../../../health/coverage/backupsOf.ts';
 import { isTwin } from '../../../../health/inventory/inventoryVm.ts';
+import { wouldRestart } from '../../../../health/restart/restart.ts';
 import { selectBackups } from '../../../../health/site/backups.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { Fact, FactDetail } from '../../../components/layout/Fact.tsx';
@@ -9,8 +10,9 @@ import { Status } from '../../../components/status/Status.tsx';
 import { useNow } from '../../../components/time/clock.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
+import { restartCaveats } from '../protectionWords.ts';
 import { useInventory, vmRoute } from '../rows/inventory.ts';
-import { awaitsAdmin, blockerOf, planFor, type ShownVm } from '../rows/shownVm.ts';
+import { hasRestartAtStake, type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -22,19 +24,22 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
   const { key, id } = cluster;
   const rows = useInventory(key).filter(({ copy }) => copy === undefined);
   const backups = useConsole(selectVmBackups)[key];
-  const readiness = useConsole((state) => state.readiness[id ?? '']);
   const jobs = useConsole(selectBackups)[key]?.settings.jobs ?? [];
   const isAwaited = !backups?.size && rows.some((row) => jobs.some(({ vms }) => isChosen(vms, row)));
   const unreported = isAwaited && <Status tone="unknown">{words.unreported}</Status>;
   const now = useNow(60_000);
   if (id === null || rows.length === 0) return null;
-  const plans = new Map(readiness?.hosts.flatMap(({ plan }) => plan?.vms.map((vm) => [vm.uuid, vm]) ?? []));
-  const sum = (what: string, all: ShownVm[], isGood: (row: ShownVm) => boolean | undefined) => {
+  const sum = (
+    what: string,
+    all: ShownVm[],
+    isGood: (row: ShownVm) => boolean | undefined,
+    caveats: string[] = [],
+  ) => {
     const bad = all.filter((row) => isTwin(row) || !isGood(row));
     return (
       <>
-        <Status tone={all.length === 0 ? 'off' : bad.length === 0 ? 'ok' : 'warning'}>
-          {words.sum(all.length - bad.length, all.length, what)}
+        <Status tone={all.length === 0 ? 'off' : bad.length + caveats.length === 0 ? 'ok' : 'warning'}>
+          {[words.sum(all.length - bad.length, all.length, what), ...caveats].join('; ')}
         </Status>
         <FactDetail>
           {bad.slice(0, mostNamed).map((row, index) => (
@@ -48,21 +53,18 @@ export function AllLosses({ cluster }: { cluster: Cluster }) {
       </>
     );
   };
-  const restarts = (row: ShownVm): boolean =>
-    row.failsOver &&
-    blockerOf(row, cluster, readiness?.problems) === undefined &&
-    planFor(row, plans.get(row.uuid))?.outcome !== 'stays-down';
-  const active = rows.filter(({ runningOn, kvm }) => runningOn.length > 0 || kvm?.state === 'unknown');
+  const active = rows.filter(hasRestartAtStake);
+  const verdicts = active.map(({ restart }) => restart);
+  const isLive = cluster.viewFrom.freshness === 'live';
   return (
-    <Panel
-      title={words.all}
-      summary={
-        cluster.viewFrom.freshness !== 'live' && <a href={routeHref({ screen: 'hosts' })}>{words.ifLost}</a>
-      }
-    >
+    <Panel title={words.all} summary={!isLive && <a href={routeHref({ screen: 'hosts' })}>{words.ifLost}</a>}>
       <div className="mm-losses">
         <Fact name={words.ofAll.host}>
-          {sum(words.sums.host(active.filter((row) => awaitsAdmin(row, cluster)).length), active, restarts)}
+          {!isLive ? (
+            <Status tone="unknown">{words.unknown}</Status>
+          ) : (
+            sum(words.sums.host, active, ({ restart }) => wouldRestart(restart), restartCaveats(verdicts))
+          )}
         </Fact>
         <Fact name={words.ofAll.storage}>
           {unreported ||

@@ -1,5 +1,5 @@
 import { Button } from '@patternfly/react-core';
-import { type Plan } from '../../../../contract/cluster/plan.ts';
+import { bringBackVotes } from '../../../../contract/cluster/lastVote.ts';
 import {
   overCpuText,
   refusalText,
@@ -7,7 +7,9 @@ import {
   yieldedTexts,
 } from '../../../../contract/cluster/planText.ts';
 import { isOff } from '../../../../contract/vm/vm.ts';
-import { type Cluster, isPaused } from '../../../../health/site/clusters.ts';
+import { type PlannedVm, wouldRestart } from '../../../../health/restart/restart.ts';
+import { selectRestartSites } from '../../../../health/restart/site.ts';
+import { type Cluster } from '../../../../health/site/clusters.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { DialogButton } from '../../../components/dialogs/DialogButton.tsx';
 import { formatForecast } from '../../../components/format.ts';
@@ -16,13 +18,12 @@ import { useAnswer } from '../../../components/useAnswer.ts';
 import { routeHref } from '../../../routes/routes.ts';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { selectPolicies } from '../../../store/selectors/policy.ts';
-import { texts as pauseTexts } from '../../pause/texts.ts';
 import { StartFromReplica } from '../../replicas/StartFromReplica.tsx';
 import { ProtectDialog } from '../../vmware/failover/ProtectDialog.tsx';
 import { offeredActions } from '../actions/targets.ts';
 import { actionLabel, useAct } from '../actions/VmActions.tsx';
 import { Protection } from '../details/Protection.tsx';
-import { awaitsAdmin, blockerOf, planFor, type ShownVm } from '../rows/shownVm.ts';
+import { type ShownVm } from '../rows/shownVm.ts';
 import { texts } from '../texts/page.ts';
 
 const words = texts.losses;
@@ -36,16 +37,16 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: ShownVm })
   const failed = row.runningOn.map(({ name }) => name);
   const policy = useConsole(selectPolicies)[key]?.policy;
   const vmware = useConsole(selectVmware)[key];
-  const readiness = useConsole((state) => state.readiness[clusterId]);
-  const blocking = blockerOf(row, cluster, readiness?.problems);
-  const plan = readiness?.hosts.find(({ host }) => host === failed[0])?.plan;
-  const planned = planFor(
-    row,
-    plan?.vms.find(({ uuid }) => uuid === row.uuid),
+  const { restart } = row;
+  const planned = useConsole((state) =>
+    failed.length === 0 || row.leavesPlatform
+      ? undefined
+      : selectRestartSites(state).get(key)?.plans?.get(row.uuid),
   );
+  const start = wouldRestart(restart) && planned?.outcome === 'start' ? planned : undefined;
   const { answer } = useAnswer(
-    async () => planned && policy && (await call('policy.forecast', { clusterId, policy, failed })),
-    [failed, policy?.revision, planned?.outcome === 'start' && planned.position].join(),
+    async () => start && policy && (await call('policy.forecast', { clusterId, policy, failed })),
+    [failed, policy?.revision, start?.position].join(),
   );
   if (row.kvm && cluster.hosts.length < 2)
     return (
@@ -71,28 +72,27 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: ShownVm })
         {fromReplica}
       </>
     );
-  if (isPaused(cluster)) return <Status tone="warning">{pauseTexts.nothingFailsOver}</Status>;
-  const waits = awaitsAdmin(row, cluster) && planned?.outcome !== 'stays-down';
   const remedies = offeredActions([row], new Map()).filter(
     ({ action }) => action === 'replicate' || action === 'kvm-fallback',
   );
-  const isPlanned = planned !== undefined && !row.views.unprotected && blocking === undefined;
+  const waits = restart === 'awaits-admin';
+  const afterS = waits ? undefined : answer?.startedAtS[row.uuid];
+  const headline = start
+    ? words.restarts(start.host, afterS === undefined ? undefined : formatForecast(afterS))
+    : verdictOf(row);
   return (
     <>
-      {blocking && <Status tone="error">{blocking.title}</Status>}
-      {isOff(row.state) && !row.views.down ? <Status tone="off">{words.isOff}</Status> : null}
-      {isPlanned ? (
-        <Planned planned={planned} afterS={waits ? undefined : answer?.startedAtS[row.uuid]} />
-      ) : null}
       <div>
-        <Protection row={row} hasWord={!isPlanned || !['ok', 'info'].includes(row.protection.tone)} />
+        <Status tone={isOff(row.state) ? 'off' : row.protection.tone}>{headline}</Status>
+        <Protection row={row} hasWord={false} />
+        {notesOf(row, planned, cluster).map((text) => (
+          <div key={text} className="mm-because">
+            {text}
+          </div>
+        ))}
       </div>
-      {isPlanned && planned.outcome === 'start' && row.failsOver && !row.isReplicated ? (
-        <p className="mm-dim">{words.noLoss}</p>
-      ) : null}
-      {waits ? <Status tone="warning">{words.awaitsAdmin}</Status> : null}
       {fromReplica}
-      {row.failsOver && planned?.outcome === 'stays-down' ? (
+      {restart === 'rule' || restart === 'no-host' ? (
         <a href={routeHref({ screen: 'cluster', key, tab: 'priorities' })}>{words.priorities}</a>
       ) : null}
       <DialogButton
@@ -102,7 +102,7 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: ShownVm })
       >
         {(close) => vmware && <ProtectDialog clusterId={clusterId} vmware={vmware} close={close} />}
       </DialogButton>
-      {(row.failsOver ? [] : remedies).map((wanted) => (
+      {(restart === 'unprotected' || restart === 'unproved' ? remedies : []).map((wanted) => (
         <Button key={wanted.action} variant="secondary" size="sm" onClick={() => act?.(wanted)}>
           {actionLabel(wanted)}
         </Button>
@@ -111,30 +111,30 @@ export function IfHostDies({ cluster, row }: { cluster: Cluster; row: ShownVm })
   );
 }
 
-function Planned({ planned, afterS }: { planned: Plan['vms'][number]; afterS: number | undefined }) {
-  const notes =
-    planned.outcome === 'start'
-      ? [
-          ...(planned.overCpu ? [overCpuText(planned)] : []),
-          ...yieldedTexts({ host: planned.host, yielded: planned.yielded ?? [] }),
-        ]
-      : [];
-  return (
-    <div>
-      {planned.outcome === 'start' ? (
-        <Status tone={planned.overCpu === undefined ? 'ok' : 'warning'}>
-          {words.restarts(planned.host, afterS === undefined ? undefined : formatForecast(afterS))}
-        </Status>
-      ) : (
-        <Status tone={planned.cause === 'rule' ? 'off' : 'error'}>
-          {words.staysDown(staysDownText(planned))}
-        </Status>
-      )}
-      {[...notes, ...planned.refused.map((refusal) => refusalText(refusal))].map((text) => (
-        <div key={text} className="mm-because">
-          {text}
-        </div>
-      ))}
-    </div>
-  );
+/** The answer in a few words, if no plan names the host on which the VM restarts. */
+function verdictOf({ state, restart, protection }: ShownVm): string {
+  if (isOff(state)) return words.isOff;
+  if (wouldRestart(restart)) return words.restartsElsewhere(protection.word);
+  if (restart === 'unknown') return words.unknown;
+  return restart === 'unproved' ? words.mayStayDown : words.staysDown;
+}
+
+/** What the plan and the cluster add to the verdict. They never give a verdict of their own. */
+function notesOf(row: ShownVm, planned: PlannedVm | undefined, { view }: Cluster): string[] {
+  const { restart } = row;
+  if (isOff(row.state)) return [];
+  if (restart === 'last-vote') return [bringBackVotes(view)];
+  if (restart === 'no-host' && planned?.outcome === 'stays-down')
+    return [staysDownText(planned), ...planned.refused.map(refusalText)];
+  const caveats = [
+    ...(restart === 'awaits-admin' ? [words.awaitsAdmin] : []),
+    ...(restart === 'untried' ? [words.untried] : []),
+  ];
+  if (!wouldRestart(restart) || planned?.outcome !== 'start') return caveats;
+  return [
+    ...caveats,
+    ...(planned.overCpu ? [overCpuText(planned) ?? ''] : []),
+    ...yieldedTexts({ host: planned.host, yielded: planned.yielded ?? [] }),
+    ...(row.isReplicated ? [] : [words.noLoss]),
+  ];
 }

@@ -81,7 +81,11 @@ export function VmLosses({ cluster, row }: { cluster: Cluster; row: ShownVm }) {
               key={each.job}
               clusterKey={cluster.key}
               row={each}
-              warning={each.isBeside ? words.beside : each.isUntraced && words.untraced}
+              warning={
+                each.isBeside
+                  ? words.beside(each.repository)
+                  : each.isUntraced && words.untraced(each.repository)
+              }
             >
               {each.last && <Proofs {...site} row={each} point={each.last.name} />}
             </LastPoint>

@@ -76,6 +76,15 @@ it.each(['rule', 'no-host'])('a VM that would fail over to KVM, and stays down f
   expect(/accounting.*Storage dies/.test(document.body.textContent)).toBe(cause === 'rule');
 });
 
+it('names the repository that would be lost with the storage of the VM', async () => {
+  const snapshot = structuredClone(withVaults());
+  for (const host of snapshot.hosts) stored('nas:/vms', 'nas:/backups')(host);
+  await act(() => renderConsole((cluster) => <VmPage cluster={cluster} uuid="uuid-web-2" />, snapshot));
+  expect(document.body.textContent).toMatch(
+    /restore points in the repository “Backups” are on the same storage/,
+  );
+});
+
 it('names a repository that may have more, but cannot be read', async () => {
   const page = (cluster) => <VmPage cluster={cluster} uuid="uuid-web-2" />;
   await act(() =>

@@ -14,7 +14,15 @@ import { type JudgedNeed, judgeNeeds } from './whoHas.ts';
 const words = texts.needs;
 
 /** What a VM needs from a host, which other hosts have it, and what their trial starts have shown. */
-export function VmNeeds({ clusterId, row }: { clusterId: string | null; row: VmRow }) {
+export function VmNeeds({
+  clusterId,
+  row,
+  restarts,
+}: {
+  clusterId: string | null;
+  row: VmRow;
+  restarts: boolean;
+}) {
   const hasTrials = row.tried.length + row.untried.length > 0;
   // A VM that is down together with its host is shown from another one, which does not have it.
   const isHere = clusterId !== null && row.left === null && row.shown.host.freshness === 'live';
@@ -26,7 +34,7 @@ export function VmNeeds({ clusterId, row }: { clusterId: string | null; row: VmR
         {hasTrials ? (
           <dl className="mm-pairs">
             <Pair name={texts.details.trials}>
-              <VmTrials row={row} />
+              <VmTrials row={row} restarts={restarts} />
             </Pair>
           </dl>
         ) : null}

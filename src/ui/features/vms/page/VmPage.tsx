@@ -1,4 +1,5 @@
 import { isTwin } from '../../../../health/inventory/inventoryVm.ts';
+import { wouldRestart } from '../../../../health/restart/restart.ts';
 import type { Cluster } from '../../../../health/site/clusters.ts';
 import { type VmRow } from '../../../../health/site/vms.ts';
 import { formatBytes } from '../../../../util/words.ts';
@@ -74,7 +75,9 @@ export function VmPage({ cluster, uuid: id }: { cluster: Cluster; uuid: string }
       {kvm && (
         <>
           <ReplicaPanel cluster={cluster} row={kvm} />
-          {cluster.hosts.length > 1 ? <VmNeeds key={uuid} clusterId={cluster.id} row={kvm} /> : null}
+          {cluster.hosts.length > 1 ? (
+            <VmNeeds key={uuid} clusterId={cluster.id} row={kvm} restarts={wouldRestart(row.restart)} />
+          ) : null}
           {row.copy === undefined ? <SnapshotsPanel clusterId={cluster.id} row={kvm} /> : null}
           <VmCharts cluster={cluster} row={kvm} />
         </>
@@ -90,7 +93,5 @@ function VmCharts({ cluster, row }: { cluster: Cluster; row: VmRow }) {
   const hostIds = cluster.hosts.flatMap(({ host }) => (host?.freshness === 'live' ? [host.id] : []));
   if (hostIds.length === 0) return null;
   const { vcpus, memory } = row.shown.vm;
-  return (
-    <LoadCharts subject={{ hostIds, vm: row.uuid }} cpuMax={100 * vcpus} memoryMax={memory} marks={marks} />
-  );
+  return <LoadCharts subject={{ hostIds, vm: row.uuid }} vcpus={vcpus} memoryMax={memory} marks={marks} />;
 }

@@ -4,38 +4,38 @@ import { type PowerAction } from '../../../../contract/vm/vmPower.ts';
 import { type InventoryVm, isTwin } from '../../../../health/inventory/inventoryVm.ts';
 import { selectVmwareVms } from '../../../../health/inventory/vmwareVms.ts';
 import { selectEsxiIncidents } from '../../../../health/problems/esxiIncidents.ts';
-import { isPaused, selectClusters } from '../../../../health/site/clusters.ts';
-import { memoize, memoizeByObject, memoizeEach } from '../../../../health/site/memoize.ts';
+import { kvmRestart } from '../../../../health/restart/kvmRestart.ts';
+import { selectRestartSites } from '../../../../health/restart/site.ts';
+import { memoize, memoizeEach } from '../../../../health/site/memoize.ts';
 import { selectListedVmRows } from '../../../../health/site/vms.ts';
 import { selectVmware } from '../../../../health/site/vmware.ts';
 import { type Route } from '../../../routes/routes.ts';
 import { useConsole } from '../../../store/ConsoleContext.tsx';
 import { texts } from '../texts/states.ts';
-import { inPause, type VmStatus } from '../vmWords.ts';
+import { type VmStatus } from '../vmWords.ts';
 import { kvmRow } from './kvmRow.ts';
 import { type ShownVm } from './shownVm.ts';
 import { vmwareRows } from './vmwareRows.ts';
 
-/** A row stays the same object while its VM does, so that it is not drawn again. */
-const rowOnKvm = memoizeByObject(kvmRow);
-const selectOnKvm = memoize([selectListedVmRows] as const, (rows) => rows.map(rowOnKvm));
+/** A row stays the same object while its VM and the verdict on it do, so that it is not drawn again. */
+const rowsOnKvm = memoizeEach(kvmRow);
+const selectOnKvm = memoize([selectListedVmRows, selectRestartSites] as const, (rows, sites) => {
+  const inputs = rows.map((row): [string, Parameters<typeof kvmRow>] => {
+    const site = sites.get(row.clusterKey ?? '');
+    const id = `${row.clusterKey ?? row.shown.host.id}/${row.uuid}`;
+    return [id, [row, kvmRestart(row, site), site?.inMaintenance ?? []]];
+  });
+  return [...rowsOnKvm(new Map(inputs)).values()];
+});
 const rowsOfEach = memoizeEach(vmwareRows);
 const selectOnVmware = memoize(
-  [selectClusters, selectVmwareVms, selectVmware, selectEsxiIncidents] as const,
-  (clusters, vms, sites, incidents) => {
-    const inputs = clusters.map(({ key, hosts }): [string, Parameters<typeof vmwareRows>] => {
-      const online = hosts.flatMap(({ name, member }) => (member?.online ? name : []));
-      const machines = hosts.map(({ name, host }) => `${name} ${host?.address}`);
-      return [key, [vms.get(key), sites[key], incidents[key] ?? [], online, machines]];
-    });
-    const paused = new Set(clusters.filter(isPaused).map(({ key }) => key));
-    return [...rowsOfEach(new Map(inputs)).values()]
-      .flat()
-      .map((row) =>
-        paused.has(row.clusterKey) && !row.views.unprotected
-          ? { ...row, protection: inPause, failsOver: false }
-          : row,
-      );
+  [selectRestartSites, selectVmwareVms, selectVmware, selectEsxiIncidents] as const,
+  (sites, vms, vmware, incidents) => {
+    const inputs = [...sites].map(([key, site]): [string, Parameters<typeof vmwareRows>] => [
+      key,
+      [vms.get(key), vmware[key], incidents[key] ?? [], site],
+    ]);
+    return [...rowsOfEach(new Map(inputs)).values()].flat();
   },
 );
 

@@ -1,7 +1,5 @@
-import { type Plan } from '../../../../contract/cluster/plan.ts';
-import { type Finding } from '../../../../contract/finding.ts';
 import { type InventoryVm } from '../../../../health/inventory/inventoryVm.ts';
-import { type Cluster } from '../../../../health/site/clusters.ts';
+import { type Restart } from '../../../../health/restart/restart.ts';
 import type { VmView } from '../texts/list.ts';
 import { type VmStatus } from '../vmWords.ts';
 
@@ -9,33 +7,15 @@ import { type VmStatus } from '../vmWords.ts';
 export interface ShownVm extends InventoryVm {
   runningOn: { name: string; href: string }[];
   status: VmStatus;
+  restart: Restart;
+  /** `restart` in words. */
   protection: VmStatus;
-  /** True if another host could start it. */
-  failsOver: boolean;
-  /** True if that host would be of another platform, which plans leave out. */
+  /** True if it would restart on another platform, which plans leave out. */
   leavesPlatform?: boolean;
-  /** True if it would start only on an admin's word. Absent if the fencing of its cluster decides. */
-  awaitsAdmin?: boolean;
   /** The filters that show it. */
   views: Partial<Record<VmView, boolean>>;
 }
 
-export const awaitsAdmin = (row: ShownVm, { view }: Cluster): boolean =>
-  row.failsOver && (row.awaitsAdmin ?? view.fencing.method === 'none');
-
-/** Why nothing would restart it now. The failure of a host without a vote costs no quorum. */
-export const blockerOf = (
-  row: InventoryVm,
-  { view }: Cluster,
-  problems: Finding[] = [],
-): Finding | undefined =>
-  problems.find(
-    ({ id, severity }) =>
-      severity === 'error' && !(row.vmware && view.quorate && id === 'readiness-no-quorum'),
-  );
-
-/** Of a plan that leaves its platform out, only a rule holds. */
-export const planFor = (row: ShownVm, planned: Plan['vms'][number] | undefined): typeof planned =>
-  !row.leavesPlatform || (planned?.outcome === 'stays-down' && planned.cause === 'rule')
-    ? planned
-    : undefined;
+/** True if the sums of the Overview count the verdict on it: it runs on a host that reports, whatever its guest does. */
+export const hasRestartAtStake = ({ copy, live, runningOn, kvm }: ShownVm): boolean =>
+  copy === undefined && live && (runningOn.length > 0 || kvm?.state === 'unknown');

@@ -1,5 +1,6 @@
 import type { VmState } from '../../../../contract/vm/vm.ts';
 import type { PowerAction } from '../../../../contract/vm/vmPower.ts';
+import type { Restart } from '../../../../health/restart/restart.ts';
 import type { SyncState } from '../../../../health/site/vmObstacles.ts';
 
 const states: Record<VmState, string> = {
@@ -42,6 +43,26 @@ const trials = {
   today: (time: string) => `today ${time}`,
 };
 
+/** Why a VM would not restart although nothing is wrong with it. Each follows "because". */
+const causes = {
+  paused: 'high availability is paused',
+  'no-quorum': 'the cluster has no quorum',
+  'last-vote': 'the remaining hosts would lose quorum',
+  'last-host': 'no other host is up',
+  outside: 'its host has left the cluster',
+  'no-fencing': 'fencing is off',
+  maintenance: 'every host that could start it is in maintenance',
+  'no-host': 'no other host could take it now',
+  rule: 'its rule says to leave it down',
+} satisfies Partial<Record<Restart, string>>;
+
+/** These follow a count of VMs that would restart. */
+const caveats = {
+  'awaits-admin': (vms: number) => `${vms} only after you confirm that the host is off`,
+  untried: (vms: number) => `${vms} without a trial start so far`,
+  unknown: (vms: number) => `the outcome is not known for ${vms}`,
+} satisfies Partial<Record<Restart, (vms: number) => string>>;
+
 /** What is happening to a VM at an admin's request. The other actions take no time. */
 const doing: Partial<Record<PowerAction, string>> = {
   start: 'starting',
@@ -55,6 +76,8 @@ export const texts = {
   definitions,
   definitionMeanings,
   trials,
+  causes,
+  caveats,
   doing,
   hung: 'hung',
   runningOnHosts: (hosts: number) => `running on ${hosts} hosts`,
@@ -69,6 +92,9 @@ export const texts = {
   byRule: 'left down by its rule',
   unprotected: 'unprotected',
   protected: 'protected',
+  notRestarted: 'not restarted, by its rule',
+  onlyOn: (hosts: string) => `it can start only on ${hosts}`,
+  onceConfirmed: (word: string) => `${word}, once you confirm`,
   alone: 'Restarts if the VM crashes',
   inPause: 'protection paused',
   protectedLater: 'no other host is up',

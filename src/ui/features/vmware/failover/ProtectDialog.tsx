@@ -1,6 +1,7 @@
 import { Alert, Button, FormGroup } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
 import { useId, useMemo, useState } from 'react';
+import { vmPlaces } from '../../../../health/restart/vmPlaces.ts';
 import { type Cluster } from '../../../../health/site/clusters.ts';
 import { type ClusterVmware, selectVmware, siteHostOf } from '../../../../health/site/vmware.ts';
 import { vcenterWarnings } from '../../../../planner/vmware/vcenter.ts';
@@ -11,7 +12,6 @@ import { DataTable } from '../../../components/lists/DataTable.tsx';
 import { Status } from '../../../components/status/Status.tsx';
 import { useCall, useConsole } from '../../../store/ConsoleContext.tsx';
 import { places, protect as words } from '../texts/failover.ts';
-import { vmPlaces } from './vmPlaces.ts';
 
 const mostRows = 100;
 

@@ -50,7 +50,7 @@ function Line({ seen }: { seen: readonly Seen[] }) {
       </Td>
       <Td dataLabel={columns.type}>{words.types[type]}</Td>
       <Td dataLabel={columns.used}>
-        {accessible ? (
+        {accessible && host.live ? (
           <Meter
             value={usedPercent({ size: capacity, free })}
             label={words.useOf(name)}

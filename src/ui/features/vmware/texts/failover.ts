@@ -1,4 +1,4 @@
-import { asClause, count, firstOf } from '../../../../util/words.ts';
+import { count, firstOf } from '../../../../util/words.ts';
 
 export const protect = {
   open: 'Protect…',
@@ -26,18 +26,11 @@ export const protect = {
 };
 
 export const places = {
-  inStop: (host: string) => `${host} is in a planned stop, so its VMs are not restarted.`,
   on: (hosts: readonly string[]) => firstOf(hosts, 4),
   onceBack: (hosts: readonly string[]) => `${firstOf(hosts, 4)}, once back`,
-  off: (host: string) => `Failover is off for ${host}.`,
-  because: (reason: string) => `Because ${asClause(reason)}.`,
-  notOn: (hosts: readonly string[], reason: string) => `Not on ${firstOf(hosts, 4)}: ${reason}.`,
-  alone: 'no other host is protected',
   kvm: (host: string) => `${host} (KVM)`,
-  sameMachine: (host: string) => `${host} is the same machine.`,
-  elseKvm: (host: string) => `Else on ${host} (KVM)`,
+  elseKvm: (host: string) => `Otherwise on ${host} (KVM)`,
   point: (when: string) => `From its restore point of ${when}`,
-  noPoint: 'No restore point of this copy is known.',
 };
 
 export const ofHost = {

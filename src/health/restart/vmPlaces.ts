@@ -1,6 +1,6 @@
-import type { EsxiVm } from '../../../../health/site/vmware.ts';
-import { placesOf, type SiteHost } from '../../../../planner/vmware/places.ts';
-import { places as words } from '../texts/failover.ts';
+import { placesOf, type SiteHost } from '../../planner/vmware/places.ts';
+import { asClause, firstOf } from '../../util/words.ts';
+import type { EsxiVm } from '../site/vmware.ts';
 
 export interface VmPlaces {
   /** The other hosts that have all that it needs. */
@@ -15,15 +15,15 @@ export function vmPlaces(vm: EsxiVm, all: readonly SiteHost[]): VmPlaces {
   if (home === undefined) return { hosts: [], reasons: [] };
   const group = new Set(all.flatMap((host) => (host.protected && host !== home ? host.name : [])));
   const { unprotected, hosts } = placesOf(vm, home, all);
-  const tie = group.size === 0 ? words.alone : unprotected;
-  if (tie !== undefined) return { hosts: [], reasons: [words.because(tie)] };
+  const tie = group.size === 0 ? 'no other host is protected' : unprotected;
+  if (tie !== undefined) return { hosts: [], reasons: [`Because ${asClause(tie)}.`] };
   const byReason = new Map<string | undefined, string[]>();
   for (const { host, whyNot } of hosts)
     if (group.has(host)) byReason.set(whyNot, [...(byReason.get(whyNot) ?? []), host]);
   return {
     hosts: byReason.get(undefined) ?? [],
     reasons: [...byReason].flatMap(([whyNot, names]) =>
-      whyNot === undefined ? [] : words.notOn(names, whyNot),
+      whyNot === undefined ? [] : `Not on ${firstOf(names, 4)}: ${whyNot}.`,
     ),
   };
 }
