@@ -1,8 +1,10 @@
 import { format } from 'date-fns';
 import type { ReactNode } from 'react';
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
+import { durationOf } from '../../../contract/cluster/failover.ts';
 import type { Checks, VmMonth } from '../../../health/logbook/month.ts';
 import type { Failover } from '../../../health/site/failovers.ts';
+import { formatDuration } from '../../components/format.ts';
 import { NightStrip } from '../../components/nights/NightStrip.tsx';
 import { dayWord } from '../../components/nights/texts.ts';
 import { Status } from '../../components/status/Status.tsx';
@@ -97,6 +99,11 @@ function resultCell(failover: Failover): ReactNode {
   return <Status tone={tone}>{word}</Status>;
 }
 
+function tookCell(failover: Failover): string {
+  const took = durationOf(failover);
+  return took === null ? '–' : formatDuration(took);
+}
+
 export const FailoversTable = ({
   failovers,
   ...words
@@ -106,7 +113,13 @@ export const FailoversTable = ({
     columns={texts.failoverColumns}
     rows={failovers.map((failover) => ({
       key: failover.id,
-      cells: [moment(failover.begun), titleOf(failover), resultCell(failover), countsText(failover.counts)],
+      cells: [
+        moment(failover.begun),
+        titleOf(failover),
+        resultCell(failover),
+        countsText(failover.counts),
+        tookCell(failover),
+      ],
     }))}
   />
 );

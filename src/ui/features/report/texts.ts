@@ -67,7 +67,7 @@ export const texts = {
   noFailovers: 'No host has failed over.',
   drills: 'Fire drills',
   noDrills: 'No drill has restarted any VMs.',
-  failoverColumns: ['When', 'What', 'Result', 'VMs'] as const,
+  failoverColumns: ['When', 'What', 'Result', 'VMs', 'Took'] as const,
   updates: 'Updates',
   noUpdates: 'No update is recorded.',
   updateColumns: ['When', 'What', 'By'] as const,

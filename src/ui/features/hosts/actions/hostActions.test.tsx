@@ -65,7 +65,7 @@ it('says what happens to the VMs before a reboot, and shuts them down only if to
   await press('Actions for kvm2');
   await press('Reboot', 'menuitem');
   const { textContent } = screen.getByRole('dialog');
-  expect(textContent).toContain('4 running VMs are migrated');
+  expect(textContent).toContain('4 running VMs. Each one that can move is migrated');
   expect(textContent).toMatch(/in Workstation yourself: .*crm/);
   expect(textContent).toContain('1 VM cannot be migrated: gpu-render');
   expect(screen.getByRole<HTMLButtonElement>('button', { name: 'Reboot kvm2' }).disabled).toBe(true);

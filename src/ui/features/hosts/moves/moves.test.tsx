@@ -52,7 +52,7 @@ describe('maintenance', () => {
     const { bridge } = await open('kvm2', healthy(), { 'maintenance.enter': () => ({}) });
     await press(screen.getByRole('button', { name: 'Enter maintenance' }));
     const dialog = screen.getByRole('dialog');
-    expect(within(dialog).getByText(/its 4 running VMs are migrated/)).toBeTruthy();
+    expect(within(dialog).getByText(/4 running VMs. Each one that can move is migrated/)).toBeTruthy();
     expect(within(dialog).getByText('1 VM cannot be migrated: gpu-render.')).toBeTruthy();
     await press(within(dialog).getByRole('button', { name: 'Enter maintenance' }));
     expect(bridge.calls.at(-1)).toEqual({

@@ -28,7 +28,7 @@ export const maintenance = {
   entering: (host: string, vms: number) =>
     vms === 0
       ? `${host} will accept no new VMs. No VMs run on it.`
-      : `${host} will accept no new VMs, and its ${count(vms, 'running VM')} ${vms === 1 ? 'is' : 'are'} migrated to other hosts live, without downtime, wherever there is room.`,
+      : `${host} will accept no new VMs. It has ${count(vms, 'running VM')}. Each one that can move is migrated to another host live, without downtime.`,
   stuckStay: (host: string, vms: number) =>
     vms === 1
       ? `It keeps running on ${host}. Shut it down before you switch ${host} off.`
@@ -68,7 +68,7 @@ export const power = {
   migration: (vms: number) =>
     vms === 0
       ? 'No VM runs on it, so nothing is migrated.'
-      : `Its ${count(vms, 'running VM')} ${vms === 1 ? 'is' : 'are'} migrated live to other hosts, wherever there is room.`,
+      : `It has ${count(vms, 'running VM')}. Each one that can move is migrated to another host live.`,
   stopping: (vms: number) =>
     `Minime shuts down ${count(vms, 'running VM')}. While the host is down, it backs up and watches nothing.`,
   stuck: (vms: readonly string[]) =>
