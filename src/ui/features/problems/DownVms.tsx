@@ -54,26 +54,28 @@ function Decisions({ clusterId, clusterKey, vms, leaveOff }: DecisionsProps) {
     setRequested(true);
   });
   return (
-    <>
-      <Button
-        variant="primary"
-        size="sm"
-        isDisabled={start.pending}
-        isLoading={start.pending}
-        onClick={() => void start.run()}
-      >
-        {words.start(vms.length)}
-      </Button>
-      <Button variant="secondary" size="sm" onClick={leaveOff}>
-        {words.leaveOff}
-      </Button>
-      <StartFromReplica clusterId={clusterId} clusterKey={clusterKey} uuids={uuids} />
-      <RestoreLinks clusterKey={clusterKey} vms={vms} />
+    <div className="mm-finding-action">
+      <div className="mm-finding-buttons">
+        <Button
+          variant="primary"
+          size="sm"
+          isDisabled={start.pending}
+          isLoading={start.pending}
+          onClick={() => void start.run()}
+        >
+          {words.start(vms.length)}
+        </Button>
+        <Button variant="secondary" size="sm" onClick={leaveOff}>
+          {words.leaveOff}
+        </Button>
+        <StartFromReplica clusterId={clusterId} clusterKey={clusterKey} uuids={uuids} />
+        <RestoreLinks clusterKey={clusterKey} vms={vms} />
+      </div>
       <p role="status" className="mm-dim">
         {isRequested && !start.pending && start.error === null ? words.requested : null}
       </p>
       {start.error === null ? null : <ErrorNotice error={start.error} />}
-    </>
+    </div>
   );
 }
 
