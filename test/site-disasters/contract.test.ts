@@ -5,7 +5,7 @@ import { actions } from './actions/all.ts';
 
 /** Why calls of hosts are not drawn. */
 const exemptOnHosts = {
-  'it changes nothing': `hello member.prove member.check status subscribe load.history fence.devices manifest.verify
+  'it changes nothing': `hello member.prove member.check status subscribe load.history logbook.read fence.devices manifest.verify
     failover.get drill.rehearse vm.lastScreen vm.needs vm.snapshots vm.targets vm.startTargets backupDisk.list backup.survey
     backup.sshKey backup.points backup.changes backup.screen backup.previewRestore backup.previewImport backup.pools vmware.key
     vmware.testBoard vmware.rehearse copies.preview vm.states`,
@@ -40,7 +40,7 @@ const exemptInConsole = {
     support.save hosts.add hosts.remove hosts.connect hosts.disconnect hosts.loadHistory
     hosts.confirmMembers prompts.answer policy.forecast history.get deploy.facts deploy.fenceAgent deploy.findCables
     deploy.preflight deploy.plan deploy.verify deploy.reviewUpdate deploy.reviewAlone deploy.choices deploy.previewChange
-    hosts.glance hosts.places vm.startChoices backups.disks backups.stored
+    hosts.glance hosts.places vm.startChoices backups.disks backups.stored backups.logbook
     backups.restoreHost files.open files.list files.download files.close vmware.findWorkstation vmware.dismiss
     vmware.previewImport vault.newSheet vault.watch vault.unwatch`,
   'it makes a call of hosts that has another name':
