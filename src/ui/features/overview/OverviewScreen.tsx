@@ -56,11 +56,11 @@ export function OverviewScreen({ cluster }: { cluster: Cluster }) {
       actions={<ClusterActions cluster={cluster} />}
     >
       <ClusterFacts cluster={cluster} />
-      <SitePicture cluster={cluster} />
       {failed.map((shown) => (
         <IncidentCard key={shown.incident.key} cluster={cluster} shown={shown} isHidden={!isLive} />
       ))}
       <MembershipBanner cluster={cluster} />
+      <SitePicture cluster={cluster} />
       <ProblemsPanel cluster={cluster} />
       <AllLosses cluster={cluster} />
       <div className="mm-halves">
