@@ -20,7 +20,7 @@ it('has the backups and checks of a host on the others, after its death and the 
     for (const host of ['n2', 'n3']) {
       const logbook = await site.order(host, 'logbook.read', { from: '1970-01-01', to: '2100-01-01' });
       const lines = linesByVm(logbook).get(of.vm.uuid) ?? [];
-      expect([...pointsOf(lines).keys()].sort()).toEqual([first, second].sort());
+      expect(new Set(pointsOf(lines).keys())).toEqual(new Set([first, second]));
       expect(lines.slice(1)).toMatchObject([
         { kind: 'verify', passed: 1 },
         { kind: 'test-boot', unclear: 1, failed: 1 },

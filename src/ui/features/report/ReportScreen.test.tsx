@@ -29,7 +29,7 @@ it('prints the month that was chosen, and shows no other while that is read', as
     .closest('tr');
   expect(row.cells[2].textContent).toBe(end.slice(8));
   expect(row.textContent).toMatch(/passed, last on .* the longest until/);
-  window.print = vi.fn();
+  window.print = vi.fn<() => void>();
   fireEvent.click(screen.getByRole('button', { name: /^Print/ }));
   expect(window.print).toHaveBeenCalledOnce();
 });
