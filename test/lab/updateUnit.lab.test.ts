@@ -63,10 +63,11 @@ test('the update waits for a restore that an admin has typed in a shell', async 
   await lab.addVm('n1', { name: 'web' });
   await sh(`vmcl backup run web -r ${repository}`);
   const inside = await become('fedora');
-  // A stopped process stands for a restore that takes hours.
+  // A stopped process stands for a restore that takes hours. The pattern must not match this script,
+  // which is the command line of the process until it has become Node.
   const pid = await sh(`mkdir /var/tmp/restored
     setsid vmcl backup restore web -r ${repository} --into /var/tmp/restored </dev/null >/run/restore.log 2>&1 &
-    until grep -q vmcl.cjs /proc/$!/cmdline; do :; done; kill -STOP $!; echo $!`);
+    until grep -q 'vmcl[.]cjs' /proc/$!/cmdline; do :; done; kill -STOP $!; echo $!`);
   await sh('vmcl update begin --yes');
   const waitsFor = async () => {
     const run = await runNow();
