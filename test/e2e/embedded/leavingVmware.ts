@@ -156,10 +156,8 @@ export function leavingVmware(): void {
       await page.getByRole('menuitem', { name: 'Failover to KVM…' }).click();
       await page.getByText(/it would lose what it wrote in the last/).waitFor();
       await confirm('Save');
-      await page
-        .getByText(/^Otherwise on embedded/)
-        .first()
-        .waitFor();
+      // The drill has left esxi-2 off, so KVM is the place where the VM would start now.
+      await listed('crm', /can start on embedded-\d \(KVM\), once you confirm/);
       await openTab(page, 'Overview');
       await breakIt(page, 'Kill esxi-1');
       const card = page.getByRole('region', { name: /^esxi-1 failed/ });
