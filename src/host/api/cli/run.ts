@@ -37,6 +37,7 @@ const ofClusters = [
   'autostart',
   'disk',
   'fence',
+  'ha',
   'maintenance',
   'migrate',
   'test-watchdog',

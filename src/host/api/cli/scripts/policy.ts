@@ -26,7 +26,7 @@ export function addPolicyCommands(program: Command, context: HostContext): void 
   const { host, terminal } = context;
   const policy = program
     .command('policy')
-    .description('the restart order, thresholds, rules and failover settings');
+    .description('the restart order, thresholds, rules and other settings of restarts');
   policy
     .command('show')
     .description('print the policy, as JSON that can be edited')
