@@ -65,7 +65,7 @@ export const verification: Mutation[] = [
     to: 'false',
     caughtBy: {
       file: 'src/host/backup/targets/vault/vault.test.ts',
-      name: 'the weekly sample finds rot, and the next copy of any host is a full one',
+      name: 'the weekly samples find rot in the data, and the next copy mends it',
     },
   },
   {

@@ -107,7 +107,9 @@ describe('an upload', () => {
     site.disks.vda = randomBytes(21 * MiB + 512);
     site.backUp();
     expect(await mostAtOnce(site.store, 'put', () => site.copy({ partBytes: 6 * MiB }))).toBeGreaterThan(1);
-    expect(objectsLike(site, /whole\.\d/).map(({ bytes }) => bytes > 4 * MiB && bytes <= 6 * MiB)).toEqual([
+    // The store lists the parts in the order in which their uploads have ended.
+    const parts = objectsLike(site, /whole\.\d/).sort((one, other) => one.key.localeCompare(other.key));
+    expect(parts.map(({ bytes }) => bytes > 4 * MiB && bytes <= 6 * MiB)).toEqual([
       ...[true, true, true, true, false],
     ]);
     expect((await readdir(site.vault.notes)).filter((name) => name.includes('part'))).toEqual([]);

@@ -266,14 +266,21 @@ test.each([
   expect(await probeLock(Object.assign(store, pretence(store)))).toContain(flaw);
 });
 
-test('the weekly sample finds rot, and the next copy of any host is a full one', async () => {
+test.each([
+  ['data', /\.whole\.\d/, 2 * MiB],
+  ['hashes', /\.whole\.hashes\./, 1024],
+])('the weekly samples find rot in the %s, and the next copy mends it', async (_what, rotten, leastSent) => {
   const site = await afterFirstCopy();
   const sample = () => sampleParts(site.vault, vm.uuid, () => undefined);
   expect(await sample()).toEqual({ points: 1, sampled: 1, problems: [] });
-  for (const { key, content } of site.store.objects) if (/^data\/.*\.whole\./.test(key)) content[400] ^= 1;
-  expect((await sample()).problems).toHaveLength(1);
+  objectLike(site, rotten).content[400] ^= 1;
+  // A sample is one of the two parts, chosen at random, so a year of them cannot miss the rotten one.
+  let found = [];
+  for (let week = 0; week < 52 && found.length === 0; week++) found = (await sample()).problems;
+  expect(found).toHaveLength(1);
   expect(await problems(site)).toContain('damaged: 1');
-  expect((await site.copy()).sent).toBeGreaterThan(2 * MiB);
+  expect((await site.copy()).sent).toBeGreaterThan(leastSent);
+  expect(await latest(site)).toEqual(sumsOf(site.disks));
 });
 
 test('a watcher without keys sees copies stop, locks end, and objects being touched', async () => {
