@@ -13,6 +13,7 @@ export function cutPower(judge: Judge, host: string): void {
     history.losesHost();
     if (isEsxi(host) && judge.isReturningAutostart) history.mayLackAutostart = true;
   }
+  for (const { history } of judge.vms) history.losesHostInStart(host);
   // Without a shared disk, fencing proves nothing about a boot whose pledge no other host has heard yet.
   const joinedAt = isEsxi(host) ? undefined : scene.site.cluster.host(host).boot?.engineSince;
   if (scene.traits.has('shares-nothing') && joinedAt !== undefined && scene.now - joinedAt < 2000)

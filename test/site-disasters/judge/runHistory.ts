@@ -4,6 +4,9 @@ import { isEsxi, type Scene } from './scene.ts';
 /** How often the default policy restarts a VM that crashes, within an hour. */
 export const mostRestarts = 3;
 
+/** An embedded guest runs one second after its start has begun. A start that is older has failed. */
+const startMs = 2000;
+
 /** How the runs of one VM began and ended, as far as that decides whether Minime must start it again. */
 export class RunHistory {
   /** When it went down where Minime need not restart it. Its next start ends that excuse. */
@@ -38,6 +41,7 @@ export class RunHistory {
   readonly #scene: Scene;
   #crashedAt: number[] = [];
   #hostsLostAfterStart = 0;
+  #triedAt = Number.NEGATIVE_INFINITY;
   /** The host that it last ran on, and since when. A migration changes these without a start. */
   #stay = { host: '', since: Number.NEGATIVE_INFINITY };
 
@@ -54,6 +58,18 @@ export class RunHistory {
   forgive(): void {
     this.#crashedAt = [];
     this.#hostsLostAfterStart = 0;
+  }
+
+  beginsStart(host: string): void {
+    this.triedOn = host;
+    this.#triedAt = this.#scene.now;
+  }
+
+  /** A host that dies in the middle of a start counts against the VM, as it does just after one. */
+  losesHostInStart(host: string): void {
+    if (this.triedOn !== host || this.#scene.now - this.#triedAt > startMs) return;
+    this.#triedAt = Number.NEGATIVE_INFINITY;
+    this.#hostsLostAfterStart++;
   }
 
   starts(host: string, wasWanted: boolean): void {

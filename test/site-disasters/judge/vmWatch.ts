@@ -158,7 +158,7 @@ export class VmWatch {
       this.#verdict.fail('forbidden-start', 'in maintenance', `${this.name} starts on ${host}.`);
     // If the host fails during this start, a failover may complete it.
     if (host === this.last.host && this.#isDueAtBoot(host)) this.history.isLeftOff = false;
-    this.history.triedOn = host;
+    this.history.beginsStart(host);
     this.replica?.beginsStart();
   }
 
