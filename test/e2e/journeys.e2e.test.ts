@@ -141,6 +141,7 @@ test('restore after the loss of that host', async () => {
   await logIn(lab.host('n2'));
   await chooseFolder('repository');
   await page.getByLabel('Trust them').waitFor();
+  await pressOn(page.getByLabel('Trust them'), 'Space');
   await submit();
   await press('Restore all…');
   await look('restore-all');

@@ -100,6 +100,42 @@ it('keeps what was entered to set up backups if another admin does the same mean
   });
 });
 
+it('trusts the restore points of a lost site only once the admin has ticked that, for that very folder', async () => {
+  const vms = { rows: [], byUuid: new Map(), nameOf: (uuid: string) => uuid };
+  const cluster = { id: CLUSTER_ID, viewFrom: { embedded: false }, view: { members: [] } };
+  const dialog = (backups: ClusterBackups) => (
+    <RepositoryDialog backups={backups} vms={vms} cluster={cluster} isRecovery close={() => undefined} />
+  );
+  const place = { ...slowPlace, rate: 2 ** 30, foreignVms: 2 };
+  const { bridge } = await act(() =>
+    renderConsole(<WithBackups show={dialog} />, backedUp(), {
+      'backups.look': () => ({ hosts: [{ host: 'kvm1', place }] }),
+      'backups.trust': () => ({ trusted: 5, after: null }),
+      'backups.set': () => ({ revision: 0 }),
+    }),
+  );
+  const type = (name: RegExp, value: string) =>
+    fireEvent.change(screen.getByRole('textbox', { name }), { target: { value } });
+  const submit = () =>
+    act(async () => fireEvent.click(screen.getByRole('button', { name: /^Restore from/ })));
+  const changes = () => bridge.calls.filter(({ name }) => /^backups\.(trust|set)$/.test(name));
+  type(/Name/, 'Old');
+  type(/Folder/, '/mnt/one');
+  await submit();
+  fireEvent.click(screen.getByLabelText('Trust them'));
+  type(/Folder/, '/mnt/other');
+  await submit();
+  await submit();
+  screen.getByText(/restores no VM from restore points that you do not trust/);
+  expect(changes()).toEqual([]);
+  fireEvent.click(screen.getByLabelText('Trust them'));
+  await submit();
+  expect(changes()).toMatchObject([
+    { name: 'backups.trust', input: { folder: '/mnt/other' } },
+    { name: 'backups.set' },
+  ]);
+});
+
 const slowPlace = {
   ...{ holds: 'repository' as const, id: 'c0ffee01', onSystemDisk: false },
   ...{ size: 2 ** 42, free: 2 ** 41, clones: true, rate: 2 ** 20 },

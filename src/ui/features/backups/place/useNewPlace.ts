@@ -29,7 +29,8 @@ export function useNewPlace(members: readonly string[], isEmbedded: boolean, isR
   });
   /** The folder, and what the hosts see in it, while the admin still has to decide about it. */
   const [undecided, setUndecided] = useState<{ folder: string; seen: readonly SeenPlace[] }>();
-  const [trusts, setTrusts] = useState(isRecovery);
+  // A forged restore point can give root on the host, so trust is never the default, not even in a recovery.
+  const [trusts, setTrusts] = useState(false);
   /** Returns the repository's folder. If the hosts have mounted that, `look` creates the repository later. */
   const prepare = async (clusterId: string, place: NewPlace, name: string): Promise<string> => {
     if (place.kind === 'folder') return place.folder;
@@ -55,6 +56,8 @@ export function useNewPlace(members: readonly string[], isEmbedded: boolean, isR
   const setUp = async (clusterId: string, place: NewPlace, name: string): Promise<string | undefined> => {
     if (undecided !== undefined) {
       if (trusts) await trust(clusterId, undecided.folder);
+      else if (isRecovery && reviewPlace(undecided.seen, members, isEmbedded).foreignVms > 0)
+        throw new MinimeError({ kind: 'not-permitted', ...texts.foreign.untrusted });
       return undecided.folder;
     }
     const folder = await prepare(clusterId, place, name);
@@ -67,6 +70,7 @@ export function useNewPlace(members: readonly string[], isEmbedded: boolean, isR
   const change = (part: Partial<PlaceForm>) => {
     setForm((now) => ({ ...now, ...part }));
     setUndecided(undefined);
+    setTrusts(false);
   };
   const review = undecided && reviewPlace(undecided.seen, members, isEmbedded);
   return { form, change, review, trusts, setTrusts, setUp };

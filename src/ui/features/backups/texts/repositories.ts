@@ -170,7 +170,12 @@ export const foreign = {
   why: 'They are probably from another installation of Minime, or from an earlier one. Minime signs restore points so that no one can tamper with them unnoticed.',
   trust: 'Trust them',
   trustMeaning:
-    'You can then restore them, and new backups continue from them. No job deletes one before it has asked you. Do this only if no one else can write to this storage.',
+    'You can then restore them, and new backups continue from them. No job deletes one before it has asked you. Do this only if no one else could write to this storage, and no intruder was on the hosts that did.',
+  untrusted: {
+    message: 'Minime restores no VM from restore points that you do not trust.',
+    cause: 'A forged one could give an intruder root on the host.',
+    remedy: 'Tick "Trust them" if they are safe. After an intrusion, open a vault instead.',
+  },
 };
 
 export const removal = {
