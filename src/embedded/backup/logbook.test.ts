@@ -4,6 +4,7 @@ import { uuidOf } from '../description.ts';
 import { repository, VmwareSite } from '../testing/vmwareSite.ts';
 
 const of = { vm: { uuid: uuidOf('web'), name: 'web' }, repository: 'Main' };
+const always = { from: '1970-01-01', to: '2100-01-01' };
 
 it('has the backups and checks of a host on the others, after its death and the deletion of a point', async () => {
   await VmwareSite.run({ hosts: [], linux: { vms: [{ name: 'web', host: 'n1' }] } }, async (site) => {
@@ -18,7 +19,7 @@ it('has the backups and checks of a host on the others, after its death and the 
     await site.wait(5);
     site.cluster.kill('n1');
     for (const host of ['n2', 'n3']) {
-      const logbook = await site.order(host, 'logbook.read', { from: '1970-01-01', to: '2100-01-01' });
+      const logbook = await site.order(host, 'logbook.read', always);
       const lines = linesByVm(logbook).get(of.vm.uuid) ?? [];
       expect(new Set(pointsOf(lines).keys())).toEqual(new Set([first, second]));
       expect(lines.slice(1)).toMatchObject([
@@ -28,3 +29,35 @@ it('has the backups and checks of a host on the others, after its death and the 
     }
   });
 });
+
+async function backUpOn(site, host) {
+  site.write('web');
+  expect((await site.task(host, await site.ask(host, { ...of, kind: 'back-up' }))).state).toBe('done');
+  await site.wait(5);
+}
+
+async function expectAllPointsOn(site, host, count) {
+  const lines = linesByVm(await site.order(host, 'logbook.read', always)).get(of.vm.uuid) ?? [];
+  const names = site.points('web').map(({ name }) => name);
+  expect(names).toHaveLength(count);
+  expect(new Set(pointsOf(lines).keys())).toEqual(new Set(names));
+}
+
+it.each([
+  ['on a single host', { hosts: [], linux: { single: true, vms: [{ name: 'web', host: 'n1' }] } }],
+  ['on ESXi', { linux: { hosts: ['n1'], single: true }, vms: [{ name: 'web', host: 'e1' }] }],
+])('has the backups of a VM %s', (_where, description) =>
+  VmwareSite.run(description, async (site) => {
+    await backUpOn(site, 'n1');
+    await expectAllPointsOn(site, 'n1', 1);
+  }),
+);
+
+it('has the backups of a VM from before and after its migration, each once', () =>
+  VmwareSite.run({ hosts: [], linux: { vms: [{ name: 'web', host: 'n1' }] } }, async (site) => {
+    await backUpOn(site, 'n1');
+    await site.order('n1', 'vm.migrate', { uuid: of.vm.uuid, to: 'n2' });
+    await site.wait(10);
+    await backUpOn(site, 'n2');
+    await expectAllPointsOn(site, 'n3', 2);
+  }));

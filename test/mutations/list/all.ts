@@ -9,6 +9,7 @@ import { judgedToo } from './judge.ts';
 import { judgedOrders } from './judgedOrders.ts';
 import { kvmFailover } from './kvmFailover.ts';
 import { locks } from './locks.ts';
+import { logbook } from './logbook.ts';
 import { onlyJudged } from './onlyJudged.ts';
 import { placement } from './placement.ts';
 import { pointDeletions } from './pointDeletions.ts';
@@ -53,6 +54,7 @@ const changes: Mutation[] = [
   ...vaultLogins,
   ...witnessUpdate,
   ...allIsWell,
+  ...logbook,
   ...deadGuests,
   ...routine,
   ...updates,
