@@ -194,6 +194,23 @@ describe('the deployment page', () => {
     expect(button('Deploy now').disabled).toBe(false);
   });
 
+  it('names the line that holds it back, and how test machines go on without a watchdog', async () => {
+    const hosts = threeFacts().map((facts) => ({
+      ...facts,
+      watchdogs: [],
+      watchdogDriver: undefined,
+      blockDevices: [],
+    }));
+    await open({ 'deploy.facts': () => ({ hosts, sharedFolders: [], errors: [] }) });
+    screen.getByText('First fix what is marked in red: Watchdog.');
+    expect(line('Watchdog').queryByText('none')).toBeNull();
+    await act(async () => fireEvent.click(line('Watchdog').getByRole('button', { name: /^Change/ })));
+    screen.getByText(/On test machines only, you can enter "none"/);
+    fireEvent.change(screen.getByPlaceholderText('/dev/watchdog'), { target: { value: 'none' } });
+    await click('Done');
+    expect(button('Check only').disabled).toBe(false);
+  });
+
   it('does not leave a part that has a problem, and can discard the changes to it', async () => {
     await open();
     await click(/^Change cluster name/);

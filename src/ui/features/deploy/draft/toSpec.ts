@@ -114,7 +114,7 @@ function fencingOf(
       return {
         method: 'sbd-disk',
         devices: draft.poisonPillDisks.map((path) => path.trim()),
-        watchdog: device === '' ? 'none' : { device },
+        watchdog: device === '' || device === 'none' ? 'none' : { device },
         ...times,
       };
     case 'sbd-watchdog':

@@ -129,8 +129,10 @@ function fencingValues(draft: DeployDraft): string[] {
   }
 }
 
-function watchdogValues({ watchdog, watchdogS }: DeployDraft): string[] {
-  return [watchdog || words.noWatchdog, watchdogS === '' ? '' : words.watchdogTimeout(watchdogS)];
+function watchdogValues({ fencing, watchdog, watchdogS }: DeployDraft): string[] {
+  // Without a disk, an empty field is a gap and no choice.
+  const empty = fencing === 'sbd-disk' ? words.noWatchdog : '';
+  return [watchdog || empty, watchdogS === '' ? '' : words.watchdogTimeout(watchdogS)];
 }
 
 function watchdogReason(draft: DeployDraft, facts: HostFacts[]): string {

@@ -11,6 +11,7 @@ import { useErased, useSpec } from '../defaults/useSpec.ts';
 import { type DeployStep, specKey } from '../draft/deployStore.ts';
 import { refusal } from '../draft/eligibility.ts';
 import { inputSteps, type Problems } from '../draft/toSpec.ts';
+import { lineOfField } from '../proposal/placeOf.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.deploy;
@@ -51,8 +52,10 @@ export function useDeployment(isAsking: boolean): Deployment {
     store.setState({ runId: operationId, check: { operationId, spec: specKey(spec) }, step: 'run' });
   });
 
-  const isWrong = inputSteps.some((one) => Object.keys(all[one]).length > 0);
-  const gap = isAsking ? words.asking : isWrong ? words.fixFirst : null;
+  const wrong = inputSteps.flatMap((one) =>
+    Object.keys(all[one]).map((field) => texts.lines.titles[lineOfField(one, field)]),
+  );
+  const gap = isAsking ? words.asking : wrong.length > 0 ? words.fixFirst([...new Set(wrong)]) : null;
   const missingConsent = (): string | null => {
     const isRisky = spec !== null && choiceWarnings(spec).some(({ severity }) => severity === 'error');
     if (isRisky && !acceptsRisk) return words.acceptFirst;

@@ -7,7 +7,7 @@ export const problems = {
   port: 'Enter a port from 1 to 65535.',
   imageSize: 'Enter a number from 32 to 4096.',
   sharedFolders: 'Enter at least one folder, or keep the quorum disks on the hosts themselves.',
-  watchdog: 'Enter a device under /dev.',
+  watchdog: 'Enter a watchdog device under /dev, or choose another fence method.',
   watchdogTimeout: 'Enter a number from 3 to 60, or leave this empty.',
   noAgent: 'Choose a fence agent.',
   agentMissing: 'This agent is not installed yet.',

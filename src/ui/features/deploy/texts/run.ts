@@ -11,7 +11,8 @@ export const deploy = {
   done: 'Done',
   cancel: 'Cancel',
   asking: 'Checking what the hosts have',
-  fixFirst: 'Fix what is marked in red first.',
+  /** The lines may lie below the edge of the window. */
+  fixFirst: (lines: readonly string[]) => `First fix what is marked in red: ${lines.join(', ')}.`,
   acceptFirst: 'Accept the risk first.',
   confirmFirst: 'First confirm above what will be erased.',
   hostGone: 'A selected host is no longer in Minime. Deselect it.',

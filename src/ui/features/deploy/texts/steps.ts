@@ -152,7 +152,8 @@ export const fencing = {
   noneEverywhere: 'No watchdog device was found that all hosts have.',
   watchdogOptional:
     'Without one, a host that hangs does not reset itself: leave this empty on test machines only.',
-  watchdogNeeded: 'It resets a host that hangs or has lost quorum.',
+  watchdogNeeded:
+    'It resets a host that hangs or has lost quorum. On test machines only, you can enter "none".',
   watchdogTimeout: 'Watchdog timeout (s)',
   watchdogTimeoutHelp:
     'A failed host counts as off after twice this time. Leave empty for 5 s, or 15 s if the poison-pill disk has several paths. The check measures the disk and proposes a time.',
