@@ -1,5 +1,5 @@
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
-import type { EngineEvent } from '../../ports/clusterEngine.ts';
+import type { EngineEvent, EngineState } from '../../ports/clusterEngine.ts';
 import { type NewEvent, newEvent, withOutage, withOutageEnded } from './outages.ts';
 
 /**
@@ -48,6 +48,19 @@ export function digest(
         : add(events, one, options),
     [...known],
   );
+}
+
+/** Ends the outages of this host's links that are up. Corosync does not log every return, and logs none across a boot. */
+export function withLinksBack(
+  known: readonly ClusterEvent[],
+  links: EngineState['links'],
+  { self, now }: Omit<DigestOptions, 'newId'>,
+): ClusterEvent[] {
+  return links
+    .flatMap(({ link, peers }) =>
+      peers.flatMap(({ peer, connected }) => (connected ? lostLink(self, link, peer) : [])),
+    )
+    .reduce((events, topic) => withOutageEnded(events, topic, now), [...known]);
 }
 
 /** After the clock was set back, the same time passes twice, and what was noted the first time is still there. */

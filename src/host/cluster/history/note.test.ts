@@ -101,6 +101,21 @@ describe('what the cluster engine noticed', () => {
     expect(await texts()).toEqual(['n2 is no longer a member of the cluster.']);
   });
 
+  it('ends the outage of a link that is up again, although its return was never logged', async () => {
+    const ends = async () => (await readJournal(fake.host)).events.map(({ until }) => until);
+    const look = async (connected: boolean) => {
+      fake.engine = { ...fake.engine, links: [{ link: 0, peers: [{ peer: 'n2', connected }] }] };
+      fake.now += 120_000;
+      await collectEvents(fake.host);
+    };
+    await look(true);
+    fake.happenings = [{ kind: 'link-lost', link: 0, peer: 'n2', at: fake.now + 1000 }];
+    for (const connected of [false, false]) await look(connected);
+    expect(await ends()).toEqual([undefined]);
+    await look(true);
+    expect(await ends()).toEqual([fake.now]);
+  });
+
   it('is noted after the clock was set back, too', async () => {
     const hour = 3_600_000;
     fake.now += hour;

@@ -1,5 +1,5 @@
 import type { ClusterEvent } from '../../../contract/cluster/events.ts';
-import { contextMs, digest, settleMs } from '../../cluster/history/digest.ts';
+import { contextMs, digest, settleMs, withLinksBack } from '../../cluster/history/digest.ts';
 import { changeJournal, newEventId } from '../../cluster/history/journal.ts';
 import { fencingFailedMessage, withMissingVms } from '../../cluster/notify/message.ts';
 import { notifyInBackground } from '../../cluster/notify/send.ts';
@@ -37,7 +37,8 @@ export async function collectEvents(host: Host): Promise<void> {
       // `digest` turns what the engine has seen into events. What came before `since` serves only as context.
       const happenings = await host.engine.happened(since - contextMs);
       // If nothing has happened, the history stays as it is. The next call then covers this time again.
-      if (happenings.length === 0) return { events, lookedUntil };
+      if (happenings.every(({ at }) => at <= since))
+        return { events: await withoutStaleOutages(host, self, events), lookedUntil };
       const updated = digest(events, happenings, since, { self, now, newId: newEventId });
       const oldIds = new Set(events.map(({ id }) => id));
       const failedFencings = updated.filter(({ id, kind }) => kind === 'fencing-failed' && !oldIds.has(id));
@@ -54,6 +55,16 @@ export async function collectEvents(host: Host): Promise<void> {
   } catch (error) {
     host.log.warn({ error }, 'cannot save Pacemaker events to the history');
   }
+}
+
+/** This is for times in which Corosync has logged nothing new. Its log has the exact time of a link's return. */
+async function withoutStaleOutages(
+  host: Host,
+  self: string,
+  events: ClusterEvent[],
+): Promise<ClusterEvent[]> {
+  if (!events.some(({ kind, until }) => kind === 'link-lost' && until === undefined)) return events;
+  return withLinksBack(events, (await host.engine.state()).links, { self, now: host.clock.now() });
 }
 
 /**

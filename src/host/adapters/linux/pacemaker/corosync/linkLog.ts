@@ -2,9 +2,12 @@ import type { EngineEvent } from '../../../../ports/clusterEngine.ts';
 
 /**
  * Corosync immediately logs a link that goes down or comes up: `[KNET  ] link: host: 2 link: 0 is down`
- * (3.1.7).
+ * (3.1.7). The first link of a host that returns gets no "is up", only `Resetting MTU for link 0 because host 2 joined`.
  */
-const pattern = /^(\d+)\.(\d+) .*\[KNET *\].*host: (\d+) link: (\d+) is (down|up)$/;
+const patterns = [
+  /^(?<time>\d+\.\d+) .*\[KNET *\].*host: (?<node>\d+) link: (?<link>\d+) is (?<state>down|up)$/,
+  /^(?<time>\d+\.\d+) .*\[KNET *\].*MTU for link (?<link>\d+) because host (?<node>\d+) joined$/,
+];
 
 /**
  * Parses `journalctl --output=short-unix --identifier=corosync`. `nameOf` returns the name of a node. Lines
@@ -12,7 +15,9 @@ const pattern = /^(\d+)\.(\d+) .*\[KNET *\].*host: (\d+) link: (\d+) is (down|up
  */
 export function parseLinkLog(text: string, nameOf: (nodeId: number) => string | undefined): EngineEvent[] {
   return text.split('\n').flatMap((line): EngineEvent[] => {
-    const [, seconds, fraction = '', node, link, state] = pattern.exec(line.trim()) ?? [];
+    const [found] = patterns.flatMap((pattern) => pattern.exec(line.trim())?.groups ?? []);
+    const { time = '', node, link, state } = found ?? {};
+    const [seconds, fraction = ''] = time.split('.');
     const peer = node === undefined ? undefined : nameOf(Number(node));
     if (peer === undefined) return [];
     const at = Number(seconds) * 1000 + Number(fraction.slice(0, 3).padEnd(3, '0'));
