@@ -71,6 +71,13 @@ it('notes a night whose backup cannot even begin, but not one whose backup is st
   ]);
 });
 
+it('owes no night to a VM that has just been created, until its first backup cannot be made', async () => {
+  await observe(at(8, 18), { dueSince: at(7, 23) });
+  expect(await linesOn(fake)).toEqual([]);
+  await observe(at(9, 1), { dueSince: at(8, 23), error: { message: 'It is not mounted.' } });
+  expect(await linesOn(fake)).toMatchObject([{ day: '12-08', error: 'It is not mounted.' }]);
+});
+
 it('notes the days on which a copy is late, since none can fail while its vault is away', async () => {
   const row = { repository: 'Vault', from: 'Main', dueSince: at(7, 23) };
   await observe(at(8, 14), { ...row, late: false });

@@ -74,7 +74,9 @@ export class LogbookWriter {
       };
       const isBypassed = repositories.find((each) => each.name === repository)?.vault?.isBypassed;
       // A copy may wait for its window, or take days, so it is owed only once it is late.
-      const isOwed = from === undefined ? dueSince !== undefined && !isUnderWay(subject) : late;
+      // A VM without a point is due at once, although it may not have existed at the scheduled time.
+      const isDue = dueSince !== undefined && (last !== undefined || error !== undefined);
+      const isOwed = from === undefined ? isDue && !isUnderWay(subject) : late;
       const point = JSON.stringify([last?.name, last?.seal?.until, isBypassed]);
       const owed = isOwed ? `${this.#nightOf(subject.vm, now)} ${error?.message}` : undefined;
       const before = this.#seen.get(`${job}/${uuid}`);
