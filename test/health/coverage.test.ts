@@ -87,3 +87,7 @@ it.each([
     isLost ? ['warning: Some VMs are backed up only to the machine that holds their disks'] : [],
   );
 });
+
+it('raises no alarm about a VM whose host has just booted, and has not looked at its backups yet', () => {
+  expect(problemsWith(({ backups }) => Object.assign(backups, { repositories: [], vms: [] }))).toEqual([]);
+});

@@ -26,7 +26,7 @@ import { selectVmRows, type VmRow, vmRowsOf } from '../site/vms.ts';
  * | `passed-over` | a job has chosen it, and no host can take it |
  * | `no-job` | no job has chosen it |
  * | `excluded` | a job for all VMs leaves it out |
- * | `unknown` | its host does not report, which is a problem itself |
+ * | `unknown` | its host does not report, which is a problem itself; or it has just booted, and not looked yet |
  */
 export type Coverage =
   'backed-up' | 'failing' | 'waiting' | 'passed-over' | 'no-job' | 'excluded' | 'unknown';
@@ -87,8 +87,7 @@ function vmsOfCluster(
 function coverageBy(backups: ClusterBackups | undefined, sections: Record<string, BackupsSection>) {
   const jobs = (backups?.settings.jobs ?? []).filter(({ from }) => from === undefined);
   const rows = new Map<string, BackupRow[]>();
-  for (const row of backups?.rows ?? [])
-    if (row.host.freshness === 'live') rows.set(row.uuid, [...(rows.get(row.uuid) ?? []), row]);
+  for (const row of backups?.rows ?? []) rows.set(row.uuid, [...(rows.get(row.uuid) ?? []), row]);
   return (
     vm: Pick<SiteVm, 'uuid' | 'name'>,
     on: readonly HostIdentity[],
@@ -96,12 +95,16 @@ function coverageBy(backups: ClusterBackups | undefined, sections: Record<string
     if (backups === undefined || on.length === 0) return { coverage: 'unknown' };
     if (!jobs.some(({ vms }) => isChosen(vms, vm)))
       return { coverage: jobs.some(({ vms }) => vms.kind === 'all') ? 'excluded' : 'no-job' };
-    const own = rows.get(vm.uuid) ?? [];
+    const reported = rows.get(vm.uuid) ?? [];
+    const own = reported.filter(({ host }) => host.freshness === 'live');
     if (own.some(isUpToDate)) return { coverage: 'backed-up' };
     if (own.some((row) => isMissing(row) || row.damage !== undefined)) return { coverage: 'failing' };
     const reasons = on.map(({ id }) => sections[id]?.passedOver?.[vm.uuid]);
-    return own.length > 0 || reasons.includes(undefined)
-      ? { coverage: 'waiting' }
-      : { coverage: 'passed-over', why: reasons[0] };
+    if (own.length > 0) return { coverage: 'waiting' };
+    if (!reasons.includes(undefined)) return { coverage: 'passed-over', why: reasons[0] };
+    // Hosts look once a minute. Until then, what the VM's failed host has last said is all that is known.
+    if (reported.some(isUpToDate)) return { coverage: 'backed-up' };
+    const hasLooked = on.some(({ id }) => sections[id]?.repositories.length !== 0);
+    return { coverage: hasLooked ? 'waiting' : 'unknown' };
   };
 }

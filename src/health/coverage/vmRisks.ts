@@ -52,7 +52,7 @@ const stillWaiting = (vms: readonly SiteVm[]): Finding => ({
   severity: 'warning',
   title: `${namesOf(vms)}: no restore point is known yet`,
   cause:
-    'The first backup has not ended, the host has not read the repository yet, or the points were deleted.',
+    'A host finds the restore points of a VM that has moved to it within a minute or two. Otherwise the first backup has not ended, or the points were deleted.',
   remedy: 'If this lasts, see the tasks under Backups, and the History.',
 });
 
