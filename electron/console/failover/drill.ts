@@ -198,6 +198,7 @@ const returnedFirst = (target: string): Finding => ({
   host: target,
   title: `${target} was back before the others could take over, and started its VMs itself.`,
   cause: 'It booted before the others could be sure that it had been reset.',
+  remedy: `This has proved the fencing, but no failover. Repeat the drill, and keep ${target} from booting until its VMs run elsewhere.`,
 });
 
 const place = (host: string | null): string => (host === null ? 'down' : `on ${host}`);

@@ -43,7 +43,7 @@ export function vmProblems(rows: VmRow[], storage: readonly VmStorageRow[] = [])
       unprotected.filter(({ shown }) => !shown.vm.protection.alone),
       'vms-unprotected',
       (count) => `${count} could not start on another host`,
-      'VMs that can run on only one host stay down when that host fails.',
+      'VMs that can run on only one host stay down when that host fails. Others may be unprotected too, for lack of quorum, fencing or room.',
       'Virtual machines shows why, and what to do.',
     ),
     ...summary(

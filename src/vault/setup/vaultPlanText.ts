@@ -51,7 +51,7 @@ function consequences({
   const monthly =
     monthlyUntil === until ? ', with no monthly ones' : `, the first of a month until ${dayOf(monthlyUntil)}`;
   return [
-    `A copy of today stays until ${dayOf(until)}${monthly}. Its data stays as long as later copies need it.`,
+    `A copy of today stays until ${dayOf(until)}${monthly}. Minime rounds such dates up by up to ten days. The data of a copy stays as long as later copies need it.`,
     ...(mode === 'locked'
       ? ['A lock cannot be undone: its space stays taken until then, and a provider bills for it.']
       : []),

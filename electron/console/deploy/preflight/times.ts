@@ -100,7 +100,7 @@ export function judgeDisks(seen: Slowest | undefined, watchdogS: number, isMulti
       severity: 'info',
       title: `${answers}: a watchdog timeout of ${neededS} s would do.`,
       cause: `A failed host would count as off after ${2 * neededS} s instead of ${2 * watchdogS} s, but a host that hangs for ${neededS} s would be reset.`,
-      remedy: 'To have failovers begin earlier, use the shortest safe timeouts.',
+      remedy: 'To have failovers begin earlier, deploy the cluster with the shortest safe timeouts.',
       offers: { watchdogS: neededS },
     },
   ];
@@ -126,7 +126,7 @@ export function judgeNetwork(seen: Slowest | undefined, tokenMs: number): Findin
       severity: 'info',
       title: `${answers}: a token timeout of ${neededMs} ms would do.`,
       cause: `A failed host would be noticed ${(tokenMs - neededMs) / 1000} s earlier, but a host that hangs for ${neededMs / 1000} s would be fenced.`,
-      remedy: 'To have failovers begin earlier, use the shortest safe timeouts.',
+      remedy: 'To have failovers begin earlier, deploy the cluster with the shortest safe timeouts.',
       offers: { tokenMs: neededMs },
     },
   ];

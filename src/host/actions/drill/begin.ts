@@ -21,7 +21,7 @@ export async function beginDrill(
     severity: 'warning',
     host: target,
     by,
-    text: `A fire drill began: ${target} was fenced, and its VMs restart on the other hosts.`,
+    text: `A fire drill began: ${target} is fenced, so that its VMs have to restart on the other hosts.`,
   });
   try {
     const result = await fenceTest(host, target, { ...options, by });

@@ -163,7 +163,7 @@ export function backMessage(host: string, hasRunRecord: boolean, wasUp: boolean)
 }
 
 const fencingLines = ({ fencing, seen }: FailoverRecord): string[] =>
-  Object.entries(fencing).map(([host, how]) => `${host}: ${how}. ${seen?.[host] ?? ''}`.trim());
+  Object.entries(fencing).map(([host, how]) => `Fencing of ${host}: ${how}. ${seen?.[host] ?? ''}`.trim());
 
 export const waitsMessage = (
   title: string,

@@ -89,7 +89,7 @@ const next = {
   noQuorum: 'This part of the cluster has no quorum, so nothing restarts. Bring hosts back.',
   afterDrill: (who: string) => `Next: switch ${who} on, unless it is already booting.`,
   findOut: (who: string, hosts: number) =>
-    `Next: find out why ${who} failed, then start ${hosts === 1 ? 'it' : 'them'}.`,
+    `Next: find out why ${who} failed, then start or replace ${hosts === 1 ? 'it' : 'them'}.`,
   back: (who: string, hosts: number) => `${who} ${hosts === 1 ? 'is' : 'are'} back.`,
   homeAutomatically: 'VMs that moved return home automatically.',
   homeByYou: 'VMs that moved stay where they are until you move them home.',

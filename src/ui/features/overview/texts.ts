@@ -239,7 +239,8 @@ const fencing = {
   unreadable: 'cannot be read',
   slots: (disk: string) => `Slots of ${disk}`,
   history: 'Fencing history',
-  neverFenced: 'No host has been fenced.',
+  neverFenced:
+    'No host has been fenced since the cluster engine was started. The History also has earlier fencings.',
   event: (host: string, action: string, outcome: keyof typeof fencingOutcomes) =>
     `${host} ${action}: ${fencingOutcomes[outcome]}`,
   by: (client: string) => `by ${client}`,

@@ -48,7 +48,8 @@ export const vms = {
 /** VMs that exist only in the repositories. */
 export const lostVms = {
   title: 'Only in backups',
-  unread: (names: string[]) => `Deleted VMs may be in what cannot be read now: ${names.join(', ')}`,
+  unread: (names: string[]) =>
+    `Minime cannot read ${names.join(', ')} now, so deleted VMs that have restore points there are not listed.`,
   unknown: 'Some VMs are in backups and on no host that answers. They are listed once all hosts do.',
   strandedTitle: 'On hosts that are down',
   stranded: (vms: number, cluster: string) => `${count(vms, 'VM')} on no running host of ${cluster}`,
@@ -159,10 +160,10 @@ export const recovery = {
   sheetVault:
     'This sheet does not open a vault. Each vault has a recovery sheet of its own, with its key.\nAfter an intrusion, restore only from a vault: root on a host can change every other repository.',
   sheetSteps: [
-    'If the host is lost:',
-    '  1. Install Linux and libvirt on a new one, with the same names of bridges. Its virtual networks come from the backup.',
+    'If the site is lost:',
+    '  1. Install Linux and libvirt on a new host, with the same names of bridges. Its virtual networks come from the backup.',
     '     VMs with encrypted disks also need their libvirt secrets, which are in no backup.',
-    '  2. Mount the storage of a repository there.',
+    '  2. Mount the storage of a repository there. One on a machine over SSH needs no mount.',
     '  3. In Minime, add the host, and choose "Restore from an existing repository".',
     '  4. Trust the restore points, then choose "Restore all".',
     '     It asks for the mail password and the addresses of webhook and ping, which are in no backup either.',

@@ -13,7 +13,7 @@ export const vaults = {
     name: 'Name',
     state: 'State',
     keeps: 'Set to keep',
-    stored: 'In its points',
+    stored: 'Stored',
     actions: 'Actions',
   },
   modes: { locked: 'Locked', unlocked: 'Can be deleted from the hosts', 'read-only': 'Only for reading' },

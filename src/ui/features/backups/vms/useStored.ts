@@ -14,5 +14,8 @@ export function useStored(clusterId: string, all: readonly Repository[]): [Store
     places.map((at) => read(at).catch((why) => `${at.name} (${toErrorInfo(why).message})`));
   const found =
     useAnswer(() => Promise.all(readAll()), JSON.stringify([clusterId, places])).answer?.flat() ?? [];
-  return [found.filter((vm) => typeof vm !== 'string'), found.filter((name) => typeof name === 'string')];
+  // The last answer stays while the next is awaited, and a repository may have become available since.
+  const isBack = (text: string) => places.some(({ name, node }) => name === text && node !== undefined);
+  const unread = found.filter((text) => typeof text === 'string').filter((text) => !isBack(text));
+  return [found.filter((vm) => typeof vm !== 'string'), unread];
 }

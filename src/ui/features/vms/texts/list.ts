@@ -45,7 +45,7 @@ const row = {
   choose: (vm: string) => `Select ${vm}`,
   because: (reason: string) => `because ${asClause(reason)}`,
   noReason: 'its host gives no reason',
-  andMore: (reason: string, more: number) => `${reason} (and ${more} more)`,
+  andMore: (reason: string, more: number) => `${reason.replace(/\.$/, '')} (and ${more} more)`,
   movedFrom: (host: string, when: string) => `moved from ${host}, ${when}`,
   away: '(away)',
   noJob: 'In no job',
