@@ -19,9 +19,13 @@ interface EnterMaintenanceDialogProps {
 export function EnterMaintenanceDialog({ host, clusterKey, clusterId, close }: EnterMaintenanceDialogProps) {
   const call = useCall();
   const { name } = host;
-  const here = vmRowsOf(useConsole(selectVmRows), clusterKey).filter(
-    (row) => isActive(row.state) && row.runningOn.some(({ id }) => id === host.id),
-  );
+  const active = vmRowsOf(useConsole(selectVmRows), clusterKey).filter((row) => isActive(row.state));
+  const here = active.filter((row) => row.runningOn.some(({ id }) => id === host.id));
+  // A VM with a replica changes places with it when it migrates, so its replica ends up on this host too.
+  const exposed = active.filter((row) => {
+    const { replicaOn } = row.shown.vm.protection;
+    return replicaOn === name || (replicaOn !== undefined && here.includes(row));
+  });
   const outdated = useOutdatedCopies(clusterKey).filter((copy) => copy.host === name && copy.isOn);
   const stuck = [...here.filter((row) => isTied(row.shown.vm.protection)), ...outdated].map(
     (row) => row.name,
@@ -37,6 +41,14 @@ export function EnterMaintenanceDialog({ host, clusterKey, clusterId, close }: E
       {stuck.length === 0 ? null : (
         <p>
           <strong>{texts.actions.stuck(stuck)}</strong> {words.stuckStay(name, stuck.length)}
+        </p>
+      )}
+      {exposed.length === 0 ? null : (
+        <p>
+          {words.exposed(
+            name,
+            exposed.map((row) => row.name),
+          )}
         </p>
       )}
       <p className="mm-dim">{words.noFailover}</p>

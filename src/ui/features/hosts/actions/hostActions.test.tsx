@@ -92,6 +92,24 @@ it('does not turn an open dialog into its opposite if another admin is faster', 
   expect(screen.getByRole('dialog').textContent).not.toContain('Leave maintenance');
 });
 
+it('names the VMs that a maintenance leaves unprotected, because their replicas are on that host', async () => {
+  const snapshot = healthy();
+  const [one, other] = snapshot.hosts[0].sections.vms.vms;
+  const [own] = snapshot.hosts[1].sections.vms.vms;
+  for (const [vm, replicaOn] of [
+    [one, 'kvm2'],
+    [other, 'kvm3'],
+    [own, 'kvm1'],
+  ])
+    vm.protection = { ...vm.protection, replicated: true, replicaOn };
+  await act(async () => await renderConsole(<Shown as={HostButtons} />, snapshot));
+  await press('Enter maintenance');
+  const [, names] = /unprotected until the maintenance ends. That applies to (.*?)\.No/.exec(
+    screen.getByRole('dialog').textContent,
+  );
+  expect([one, other, own].map(({ name }) => names.includes(name))).toEqual([true, false, true]);
+});
+
 it('keeps an open dialog while the link to the host drops', async () => {
   const { bridge } = await act(async () => await renderConsole(<Shown as={HostButtons} />, healthy()));
   await press('Enter maintenance');

@@ -1,5 +1,5 @@
 import type { FailoverSection } from '../../../../contract/host-api/hostState.ts';
-import { count } from '../../../../util/words.ts';
+import { count, firstOf } from '../../../../util/words.ts';
 
 /** The menu of a host, and the dialogs that it opens. */
 export const actions = {
@@ -33,6 +33,8 @@ export const maintenance = {
     vms === 1
       ? `It keeps running on ${host}. Shut it down before you switch ${host} off.`
       : `They keep running on ${host}. Shut them down before you switch ${host} off.`,
+  exposed: (host: string, vms: readonly string[]) =>
+    `A VM whose replica is on ${host} is unprotected until the maintenance ends. That applies to ${firstOf(vms, 10)}.`,
   noFailover: 'No failover starts VMs on it until it leaves maintenance.',
   leave: 'Leave maintenance',
   leaveTitle: (host: string) => `Put ${host} back into service?`,
