@@ -447,9 +447,8 @@ describe('the backup scheduler', () => {
     unmounted = new MinimeError({ kind: 'not-found', message: 'Nothing is mounted in /srv/backup.' });
     fails = unmounted;
     await askForBackup(fake.host, { kind: 'back-up', vm: { uuid, name: 'web' }, repository: 'Main' }, 'anna');
-    await look();
-    await look();
-    expect((await shown()).repositories[0].error).toMatchObject({ kind: 'not-found' });
+    await scheduler.takeRequests();
+    await expect.poll(async () => (await shown()).repositories[0].error).toMatchObject({ kind: 'not-found' });
     unmounted = undefined;
     pass(61_000);
     await look();

@@ -322,6 +322,9 @@ export class BackupScheduler {
           if (this.#stopped) return;
         }
         await this.#afterBackup();
+        // An admin who sees the task fail must not find its repository shown as available.
+        if (hasFailed && !this.#stopped) await this.#survey(this.#settings.repositories);
+        if (hasFailed && !this.#stopped) await this.#show();
       });
     }
     // From then on, the next agent knows these tasks. It must not begin a restore again.
