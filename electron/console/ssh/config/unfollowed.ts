@@ -44,8 +44,8 @@ const sentences = (lines: readonly Unfollowed[]): string =>
 export function withUnfollowed(error: unknown, target: SshTarget): unknown {
   const lines = unfollowedOnTheWay(target);
   if (!(error instanceof MinimeError) || error.kind === 'cancelled' || lines.length === 0) return error;
-  // A host that is off is the usual reason for no answer, and these lines would distract from it.
-  const isAside = ['unreachable', 'timeout'].includes(error.kind) && lines.every(isQuiet);
+  // These lines would distract from the usual reason: a host that is off, or that was installed anew.
+  const isAside = ['unreachable', 'timeout', 'host-key-changed'].includes(error.kind) && lines.every(isQuiet);
   const field = isAside ? 'details' : 'cause';
   const text = [error.info[field], sentences(lines)].filter((each) => each !== undefined).join(' ');
   return new MinimeError({ ...error.info, [field]: text }, { cause: error });

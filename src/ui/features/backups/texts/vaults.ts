@@ -97,7 +97,8 @@ export const vaultDialog = {
   proxy: 'Proxy',
   proxyHelp: 'Optional: http://USER:PASSWORD@SERVER:PORT',
   certificate: 'Certificate',
-  certificateHelp: 'Optional: that of the server or of your CA, in PEM.',
+  certificateHelp:
+    'Needed only if no public CA has signed it: the certificate of the server or of your CA, in PEM.',
   clearNetwork: 'Forget the stored proxy and certificate',
   disks: 'Disks',
   disksHelp: 'Plug in disks that have a file system. Nothing is formatted. Others can be added later.',

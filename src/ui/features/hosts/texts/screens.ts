@@ -16,7 +16,8 @@ export const list = {
   },
   witness: (cluster: string) => `Witness of ${cluster}`,
   coordinator: 'DC',
-  notInConsole: 'A member of the cluster that is not in this console.',
+  notInConsole:
+    'A member of the cluster that is not in this console. If it was installed anew, choose Replace a host.',
   ofAll: (all: number) => `of ${all}`,
   filter: 'Name, address or platform',
   add: 'Add host',
