@@ -4,6 +4,7 @@ import type { ClusterReadiness } from '../../contract/console-api/consoleApi.ts'
 import type { Finding } from '../../contract/finding.ts';
 import { listed } from '../../contract/listed.ts';
 import { firstOf } from '../../util/words.ts';
+import { unseenHosts } from '../restart/site.ts';
 import { type Cluster, isPaused } from '../site/clusters.ts';
 
 /** Number of VMs that a sentence names before "and n more". */
@@ -14,14 +15,14 @@ export function readinessProblems(cluster: Cluster, readiness: Record<string, Cl
   const now = readiness[cluster.id ?? ''];
   return now === undefined || cluster.viewFrom.freshness !== 'live' || isPaused(cluster)
     ? []
-    : outOfRoom(now);
+    : outOfRoom(now, unseenHosts(cluster));
 }
 
 /**
  * VMs that would stay down because no host has room. Leaves out VMs that rules keep down on purpose, those that
  * start on KVM, and unprotected VMs, which have their own finding.
  */
-function outOfRoom({ hosts, toKvm = [] }: ClusterReadiness): Finding[] {
+function outOfRoom({ hosts, toKvm = [] }: ClusterReadiness, unseen: readonly string[]): Finding[] {
   const isLost = (vm: Plan['vms'][number]) => isOutOfRoom(vm) && !toKvm.includes(vm.uuid);
   const short = hosts
     .map(({ host, plan }) => ({ host, down: plan.vms.filter(isLost).map(({ name }) => name) }))
@@ -29,6 +30,16 @@ function outOfRoom({ hosts, toKvm = [] }: ClusterReadiness): Finding[] {
   if (short.length === 0) return [];
   const names = [...new Set(short.flatMap(({ down }) => down))];
   const hostNames = short.map(({ host }) => host).sort();
+  if (unseen.length > 0)
+    return [
+      {
+        id: 'readiness-no-room',
+        severity: 'warning',
+        title: `It is not known whether every VM could be restarted if ${orOf(hostNames)} failed now`,
+        cause: `There is no current report from ${firstOf(unseen, NAMED)}, and no other host could take ${firstOf(names, NAMED)}.`,
+        remedy: 'Restore the connection to every host that is online.',
+      },
+    ];
   const advice = overcommitAdvice(hosts.flatMap(({ plan }) => plan.vms.filter(isLost)));
   return [
     {

@@ -70,10 +70,16 @@ function siteOf(
     offline: hosts.flatMap(({ name, member }) => (member?.online === false ? name : [])),
     inMaintenance,
     machines: hosts.map(({ name, host }) => `${name} ${host?.address}`),
-    seesAllHosts: online.every(({ host }) => host?.freshness === 'live'),
+    seesAllHosts: unseenHosts(cluster).length === 0,
     plans: hasFailed ? null : readiness === undefined ? noPlans : plansOf(readiness),
   };
 }
+
+/** The hosts that are online, but from which there is no current report. Plans give them no VMs. */
+export const unseenHosts = ({ hosts }: Cluster): string[] =>
+  hosts.flatMap(({ name, member, host }) =>
+    member?.online === true && host?.freshness !== 'live' ? name : [],
+  );
 
 function obstacleOf(cluster: Cluster): RestartSite['obstacle'] {
   if (isPaused(cluster)) return 'paused';

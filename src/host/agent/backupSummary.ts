@@ -82,7 +82,8 @@ function troublesOfVm(vm: VmBackup): string[] {
 function vmLine(vm: VmBackup, now: number): string {
   const { name, job, last, error } = vm;
   const hours = Math.max(0, Math.round((now - (last?.at ?? now)) / hourMs));
-  const age = hours < 48 ? count(hours, 'hour') : count(Math.round(hours / 24), 'day');
+  const inHours = hours === 0 ? 'less than an hour' : count(hours, 'hour');
+  const age = hours < 48 ? inHours : count(Math.round(hours / 24), 'day');
   return [
     `${name} (job ${job}) ${troublesOfVm(vm).join(', and ')}.`,
     ...(last === undefined ? [] : [`The latest is ${age} old.`]),
