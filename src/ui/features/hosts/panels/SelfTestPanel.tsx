@@ -1,4 +1,5 @@
 import { Button } from '@patternfly/react-core';
+import type { Finding } from '../../../../contract/finding.ts';
 import {
   reportText,
   type SelfTestReport,
@@ -22,6 +23,7 @@ const tones = { passed: 'ok', failed: 'error', skipped: 'off' } as const;
 export function SelfTestPanel({ host }: { host: HostIdentity }) {
   const call = useCall();
   const state = useConsole((all) => all.sections.system[host.id]?.selfTest);
+  const problems = useConsole((all) => all.sections.system[host.id]?.problems);
   const isLive = host.freshness === 'live';
   const step = isLive ? state?.step : undefined;
   const action = step === undefined ? 'start' : 'cancel';
@@ -49,7 +51,7 @@ export function SelfTestPanel({ host }: { host: HostIdentity }) {
         <p className="mm-dim">{words.purpose}</p>
         {interrupted === undefined ? null : <Status tone="info">{interrupted}</Status>}
         {step === undefined ? (
-          report && <Report report={report} />
+          report && <Report report={report} problems={problems ?? []} />
         ) : (
           <Status tone="working">{words.running(stepTitle(step))}</Status>
         )}
@@ -58,15 +60,21 @@ export function SelfTestPanel({ host }: { host: HostIdentity }) {
   );
 }
 
-/** Why a step has failed is among the host's problems, with the names that the report leaves out. */
-function Report({ report }: { report: SelfTestReport }) {
+/** The report leaves out names and addresses, so the cause of a failed step comes from the host's problem about it. */
+function Report({ report, problems }: { report: SelfTestReport; problems: readonly Finding[] }) {
+  const namedCause = (step: string) =>
+    problems.find(({ id, subject }) => id === 'self-test-failed' && subject === step)?.cause;
   return (
     <>
       <ul>
         {report.steps.map(({ step, outcome, cause }) => (
           <li key={step}>
             <Status tone={tones[outcome]}>{`${stepTitle(step)}: ${words[outcome]}`}</Status>
-            {outcome === 'skipped' ? <div className="mm-dim">{cause}</div> : null}
+            {outcome === 'passed' ? null : (
+              <div className="mm-indent">
+                {(outcome === 'failed' ? namedCause(step) : undefined) ?? cause}
+              </div>
+            )}
           </li>
         ))}
       </ul>

@@ -25,6 +25,13 @@ it.each([
   expect(bridge.calls.at(-1)).toMatchObject({ name: 'hosts.selfTest', input: { hostId, action } });
 });
 
+it('says below a step why it has failed or was skipped, with the names of the hosts', async () => {
+  await open('kvm2');
+  const shown = (step) => screen.getByText(step).closest('li').textContent;
+  expect(shown('Live migration: failed')).toContain('kvm3 does not accept the migration at 10.0.1.13:49152.');
+  expect(shown('Test boot: skipped')).toContain('900 MiB of memory free');
+});
+
 it('offers none on a host whose program has no self-test', async () => {
   await open('kvm3');
   expect(screen.queryByRole('region', { name: 'Self-test' })).toBeNull();
