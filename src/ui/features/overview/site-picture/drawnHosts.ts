@@ -86,7 +86,7 @@ const placeOf = (host: string, vmware: object | undefined): string => (vmware ? 
 function vmsByHost(vms: readonly ShownVm[]): Map<string, ShownVm[]> {
   const byHost = new Map<string, ShownVm[]>();
   for (const vm of vms) {
-    const resting = vm.kvm?.left === null ? vm.reporter : vm.home;
+    const resting = vm.kvm?.left === null ? vm.reporter : (restartedOn(vm) ?? vm.home);
     for (const name of vm.runningOn.length > 0 ? new Set(vm.runningOn.map((on) => on.name)) : [resting]) {
       const place = placeOf(name, vm.vmware);
       const there = byHost.get(place);
@@ -95,6 +95,14 @@ function vmsByHost(vms: readonly ShownVm[]): Map<string, ShownVm[]> {
     }
   }
   return byHost;
+}
+
+/** The record of a failover may name the new host of a VM before that host reports the VM. */
+function restartedOn({ kvm }: ShownVm): string | undefined {
+  const told = kvm?.left?.told;
+  return told?.outcome === 'running' || told?.outcome === 'running-elsewhere'
+    ? (told.host ?? undefined)
+    : undefined;
 }
 
 function drawnHost(host: InventoryHost, vms: readonly ShownVm[], parts: SiteParts): DrawnHost {

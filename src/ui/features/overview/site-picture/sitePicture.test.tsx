@@ -3,7 +3,7 @@ import { act, cleanup, screen, within } from '@testing-library/react';
 import { Profiler } from 'react';
 import { afterEach, expect, it, vi } from 'vitest';
 import { clusterHost } from '../../../testing/fixtures/cluster.ts';
-import { failedOver } from '../../../testing/fixtures/failovers.ts';
+import { failedOver, takingOver } from '../../../testing/fixtures/failovers.ts';
 import { vm } from '../../../testing/fixtures/hosts.ts';
 import { healthy, snapshot } from '../../../testing/fixtures/scenarios.ts';
 import { vmware } from '../../../testing/fixtures/vmware.ts';
@@ -111,4 +111,10 @@ it('gives details only to the one of 72 hosts that has a fault, and is not drawn
   const data = { ...state.hosts[0].sections.load, cpuPercent: 99 };
   await act(async () => bridge.emit('host.section', { hostId: 'n1', section: 'load', at: Date.now(), data }));
   expect(onRender).not.toHaveBeenCalled();
+});
+
+it('draws a restarted VM on its new host, although only the record of the failover says so yet', async () => {
+  await open(takingOver());
+  expect(within(box('kvm1')).getByText('files')).toBeTruthy();
+  expect(within(box('kvm3')).queryByText('files')).toBeNull();
 });
