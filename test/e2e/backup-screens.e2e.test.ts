@@ -107,6 +107,16 @@ test.each(['folder', 'disk', 'machine'])('setting up backups to a %s needs no sc
 test('a number with a comma stays as it was typed, and its dialog stays open', async () => {
   const page = await open('backups-first-wrong', 1280, 720);
   expect(await page.getByLabel('Keep, Days', { exact: true }).inputValue()).toBe('1,5');
-  await page.getByText('Enter a whole number from 0 to 1000.').waitFor();
+  const reason = await page.getByText('Enter a whole number from 0 to 1000.').boundingBox();
+  const body = await page.locator('.pf-v6-c-modal-box__body').boundingBox();
+  expect(reason.y + reason.height).toBeLessThan(body.y + body.height);
+  await page.close();
+});
+
+test('the table of VMs stays inside its panel when backups are overdue', async () => {
+  const page = await open('backups-fail', 1280, 720);
+  const panel = page.getByRole('region', { name: 'Virtual machines', exact: true });
+  await panel.getByRole('img', { name: /night/ }).first().waitFor();
+  expect(await panel.evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
   await page.close();
 });

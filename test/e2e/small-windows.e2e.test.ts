@@ -41,3 +41,20 @@ describe('in small windows', () => {
     await page.close();
   });
 });
+
+test('a dialog says that it scrolls for as long as more lies below its edge', async () => {
+  const page = await openPage(browser, { viewport: zoomedWindow, reducedMotion: 'reduce' });
+  await harness.open(page, { scenario: 'bare', hash: '#/hosts' });
+  await page.getByRole('button', { name: 'Add host' }).click();
+  const cue = page.getByRole('dialog').getByText('Scroll down for more');
+  await cue.waitFor();
+  expect(await axeFindings(page)).toEqual([]);
+  await cue.hover({ force: true, position: { x: 0, y: 0 } });
+  await page.mouse.wheel(0, 2000);
+  await cue.waitFor({ state: 'detached' });
+  await page.mouse.wheel(0, -2000);
+  await cue.waitFor();
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await cue.waitFor({ state: 'detached' });
+  await page.close();
+});

@@ -47,6 +47,7 @@ export const texts = {
   windowTitle: (screen: string) => `${screen} – Minime`,
   cancel: 'Cancel',
   close: 'Close',
+  moreBelow: 'Scroll down for more',
   wholeNumber: (least: number, most: number) => `Enter a whole number from ${least} to ${most}.`,
   decimalNumber: (least: number, most: number) =>
     `Enter a number from ${least} to ${most}, with at most two decimals, e.g. 1.5.`,

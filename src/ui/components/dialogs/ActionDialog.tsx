@@ -1,8 +1,9 @@
-import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { type ReactNode, useId } from 'react';
 import { ErrorNotice } from '../findings/ErrorNotice.tsx';
 import { texts } from '../texts.ts';
 import { useAction } from '../useAction.ts';
+import { DialogBody } from './DialogBody.tsx';
 import { Modal } from './Modal.ts';
 
 interface ActionDialogProps {
@@ -38,12 +39,12 @@ export function ActionDialog({
   return (
     <Modal isOpen variant="small" onClose={close} aria-labelledby={titleId}>
       <ModalHeader title={title} labelId={titleId} />
-      <ModalBody>
+      <DialogBody>
         <div className="mm-stack">
           {children}
           {error === null ? null : <ErrorNotice error={error} />}
         </div>
-      </ModalBody>
+      </DialogBody>
       <ModalFooter>
         <Button
           variant={isDanger ? 'danger' : 'primary'}

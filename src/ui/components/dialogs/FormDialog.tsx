@@ -1,9 +1,10 @@
-import { Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, Form, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { type ReactNode, useEffect, useId } from 'react';
 import { focusWrongNumber } from '../fields/wrongNumber.ts';
 import { ErrorNotice } from '../findings/ErrorNotice.tsx';
 import { texts } from '../texts.ts';
 import { useAction } from '../useAction.ts';
+import { DialogBody } from './DialogBody.tsx';
 import { Modal } from './Modal.ts';
 
 interface FormDialogProps {
@@ -53,7 +54,7 @@ export function FormDialog(props: FormDialogProps) {
         description={description}
         {...(isDanger && { titleIconVariant: 'warning' })}
       />
-      <ModalBody>
+      <DialogBody>
         <Form
           id={formId}
           onSubmit={(event) => {
@@ -64,7 +65,7 @@ export function FormDialog(props: FormDialogProps) {
           {children}
           {error === null ? null : <ErrorNotice error={error} />}
         </Form>
-      </ModalBody>
+      </DialogBody>
       {props.notice === undefined ? null : (
         <section className="mm-stack mm-dialog-notice" tabIndex={0} aria-label={props.notice.label}>
           {props.notice.content}

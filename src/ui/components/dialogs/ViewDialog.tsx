@@ -1,6 +1,7 @@
-import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { type ReactNode, useId } from 'react';
 import { texts } from '../texts.ts';
+import { DialogBody } from './DialogBody.tsx';
 import { Modal } from './Modal.ts';
 
 interface ViewDialogProps {
@@ -16,7 +17,7 @@ export function ViewDialog({ title, description, close, children }: ViewDialogPr
   return (
     <Modal isOpen variant="large" aria-labelledby={titleId} onClose={close}>
       <ModalHeader title={title} labelId={titleId} description={description} />
-      <ModalBody>{children}</ModalBody>
+      <DialogBody>{children}</DialogBody>
       <ModalFooter>
         <Button variant="secondary" onClick={close}>
           {texts.close}

@@ -1,7 +1,8 @@
-import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId } from 'react';
 import type { Prompt } from '../../../contract/console-api/inventory.ts';
 import { CopyButton } from '../../components/CopyButton.tsx';
+import { DialogBody } from '../../components/dialogs/DialogBody.tsx';
 import { Modal } from '../../components/dialogs/Modal.ts';
 import { ErrorNotice } from '../../components/findings/ErrorNotice.tsx';
 import { Pair } from '../../components/layout/Pair.tsx';
@@ -28,7 +29,7 @@ export function HostKeyPrompt({ prompt, waiting, isSettled }: HostKeyPromptProps
   return (
     <Modal isOpen variant="medium" onClose={refuse} aria-labelledby={titleId}>
       <ModalHeader title={words.title(prompt.host)} titleIconVariant="info" labelId={titleId} />
-      <ModalBody>
+      <DialogBody>
         <div className="mm-stack">
           <p>{words.meaning}</p>
           {prompt.note === undefined ? null : <p>{prompt.note}</p>}
@@ -44,7 +45,7 @@ export function HostKeyPrompt({ prompt, waiting, isSettled }: HostKeyPromptProps
           {error === null ? null : <ErrorNotice error={error} />}
           <Waiting number={waiting} />
         </div>
-      </ModalBody>
+      </DialogBody>
       <ModalFooter>
         <Button
           variant="primary"

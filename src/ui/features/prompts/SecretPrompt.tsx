@@ -1,6 +1,7 @@
-import { Alert, Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Alert, Button, Form, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId, useState } from 'react';
 import type { Prompt } from '../../../contract/console-api/inventory.ts';
+import { DialogBody } from '../../components/dialogs/DialogBody.tsx';
 import { Modal } from '../../components/dialogs/Modal.ts';
 import { Checkbox } from '../../components/fields/Checkbox.tsx';
 import { TextField } from '../../components/fields/TextField.tsx';
@@ -39,7 +40,7 @@ export function SecretPrompt({ prompt, waiting }: { prompt: Secret; waiting: num
         labelId={titleId}
         description={words.purposes[prompt.purpose](prompt)}
       />
-      <ModalBody>
+      <DialogBody>
         <Form
           id={formId}
           onSubmit={(event) => {
@@ -71,7 +72,7 @@ export function SecretPrompt({ prompt, waiting }: { prompt: Secret; waiting: num
           {error === null ? null : <ErrorNotice error={error} />}
           <Waiting number={waiting} />
         </Form>
-      </ModalBody>
+      </DialogBody>
       <ModalFooter>
         <Button variant="primary" type="submit" form={formId} isDisabled={pending} isLoading={pending}>
           {words.continue}

@@ -35,7 +35,7 @@ export const texts = {
     peer: 'Host for the replica',
     anyPeer: 'Minime chooses one with room',
     limit: 'Rate limit of each host, in MiB/s',
-    limitHelp: 'For all its replicas together. 0 means none.',
+    limitHelp: 'For all its replicas together. 0 means no limit.',
   },
   end: {
     button: 'Delete replica…',

@@ -1,16 +1,9 @@
-import {
-  Breadcrumb,
-  BreadcrumbItem,
-  Bullseye,
-  Button,
-  ModalBody,
-  ModalFooter,
-  Spinner,
-} from '@patternfly/react-core';
+import { Breadcrumb, BreadcrumbItem, Bullseye, Button, ModalFooter, Spinner } from '@patternfly/react-core';
 import { Td, Tr } from '@patternfly/react-table';
 import { useState } from 'react';
 import type { FilePlace, Volume } from '../../../../contract/backups/pointFiles.ts';
 import { formatBytes } from '../../../../util/words.ts';
+import { DialogBody } from '../../../components/dialogs/DialogBody.tsx';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { Nothing } from '../../../components/layout/Nothing.tsx';
 import { DataTable } from '../../../components/lists/DataTable.tsx';
@@ -61,7 +54,7 @@ export function FileBrowser({ id, volumes, again, restore, close }: FileBrowserP
   });
   return (
     <>
-      <ModalBody>
+      <DialogBody>
         <div className="mm-stack">
           {place === null ? (
             <VolumesTable volumes={volumes} open={(volume) => go({ volume, folders: [] })} />
@@ -82,7 +75,7 @@ export function FileBrowser({ id, volumes, again, restore, close }: FileBrowserP
             </>
           )}
         </div>
-      </ModalBody>
+      </DialogBody>
       <ModalFooter className="mm-files-footer">
         {download.error === null ? null : <ErrorNotice error={download.error} />}
         {operation === undefined ? null : <DownloadState operation={operation} />}

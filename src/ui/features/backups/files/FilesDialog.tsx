@@ -1,6 +1,7 @@
-import { Bullseye, Button, ModalBody, ModalFooter, ModalHeader, Spinner } from '@patternfly/react-core';
+import { Bullseye, Button, ModalFooter, ModalHeader, Spinner } from '@patternfly/react-core';
 import { useId } from 'react';
 import { noLibguestfs } from '../../../../contract/backups/pointFiles.ts';
+import { DialogBody } from '../../../components/dialogs/DialogBody.tsx';
 import { Modal } from '../../../components/dialogs/Modal.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { useNow } from '../../../components/time/clock.ts';
@@ -38,7 +39,7 @@ export function FilesDialog({ vm, point, of, restore, close }: FilesDialogProps)
       <ModalHeader title={words.title(vm.name, momentWord(point.at, now))} labelId={titleId} />
       {value === null ? (
         <>
-          <ModalBody>
+          <DialogBody>
             {error === null || install.pending ? (
               <Bullseye className="mm-files-opening">
                 <Spinner aria-label={words.opening} />
@@ -54,7 +55,7 @@ export function FilesDialog({ vm, point, of, restore, close }: FilesDialogProps)
                 }
               />
             )}
-          </ModalBody>
+          </DialogBody>
           <ModalFooter>
             <Button variant="link" onClick={close}>
               {words.close}

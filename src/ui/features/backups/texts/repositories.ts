@@ -30,14 +30,14 @@ export const repositories = {
   free: (part: string) => `${part} free`,
   /** `days` is undefined if the repository will not be full for years. */
   growth: (perDay: string, days: number | undefined, now: number) => {
-    const grows = `It grows by ${perDay} a day`;
+    const grows = `The repository grows by ${perDay} a day`;
     if (days === undefined) return `${grows}.`;
     const left = days === 0 ? 'less than a day' : `about ${count(days, 'day')}, on ${dateIn(days, now)}`;
     return `${grows}, and will be full in ${left}.`;
   },
   toCome: (size: string, fits: boolean) =>
     `The retention will keep up to ${size} more${fits ? '' : ', which may not fit'}.`,
-  stable: 'Does not grow: as much is deleted as backups add.',
+  stable: 'The repository does not grow: as much is deleted as backups add.',
   useOverTime: (repository: string, first: string) =>
     `Use of ${repository} over time, from ${first} on, with a forecast`,
   fullOn: (days: number, now: number) => `full on ${dateIn(days, now)}`,

@@ -63,7 +63,7 @@ export function BackupLine(props: BackupLineProps) {
         <a href={href}>{name}</a>
         {isOneOfSeveral ? <div className="mm-dim">{job}</div> : null}
       </Td>
-      <Td dataLabel={columns.backup}>
+      <Td dataLabel={columns.backup} className="mm-backup-state">
         <Status tone={tone}>{word}</Status>
         {reason === undefined ? null : <div className="mm-because">{reason}</div>}
         {copies.map((copy) => (

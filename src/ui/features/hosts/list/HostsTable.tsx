@@ -100,7 +100,7 @@ function HostRow({
             </Label>
           ))}{' '}
         {linux?.embedded && !isBrief ? <EmbeddedLabel /> : null}
-        {isBrief || address === name ? null : <div className="mm-dim">{address}</div>}
+        {isBrief || address === name ? null : <div className="mm-dim mm-address">{address}</div>}
       </Td>
       <Td dataLabel={columns.state}>
         <Status tone={status.tone}>{status.word}</Status>

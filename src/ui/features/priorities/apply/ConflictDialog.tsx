@@ -1,5 +1,6 @@
-import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Alert, Button, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId, useMemo } from 'react';
+import { DialogBody } from '../../../components/dialogs/DialogBody.tsx';
 import { Modal } from '../../../components/dialogs/Modal.ts';
 
 import { changeText } from '../model/changeText.ts';
@@ -42,7 +43,7 @@ export function ConflictDialog({ priorities, nameOf, takeTheirs, rebase, close }
         labelId={titleId}
         description={words.meaning(base.revision)}
       />
-      <ModalBody>
+      <DialogBody>
         <div className="mm-stack">
           <div className="mm-prio-sides">
             <section>
@@ -66,7 +67,7 @@ export function ConflictDialog({ priorities, nameOf, takeTheirs, rebase, close }
             </Alert>
           )}
         </div>
-      </ModalBody>
+      </DialogBody>
       <ModalFooter>
         <Button variant="primary" onClick={() => rebase(again.draft)}>
           {words.reapply}

@@ -1,6 +1,7 @@
-import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core';
+import { Button, ModalFooter, ModalHeader } from '@patternfly/react-core';
 import { useId, useMemo } from 'react';
 import { policyProblems } from '../../../../planner/rules/policyProblems.ts';
+import { DialogBody } from '../../../components/dialogs/DialogBody.tsx';
 import { Modal } from '../../../components/dialogs/Modal.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
@@ -33,7 +34,7 @@ export function ReviewDialog({ clusterName, priorities, lines, nameOf, apply, cl
         labelId={titleId}
         description={words.meaning}
       />
-      <ModalBody>
+      <DialogBody>
         <div className="mm-stack">
           {state.apply.state === 'failed' ? <ErrorNotice error={state.apply.error} /> : null}
           {problems.length === 0 ? null : (
@@ -44,7 +45,7 @@ export function ReviewDialog({ clusterName, priorities, lines, nameOf, apply, cl
           )}
           <DiffList lines={lines} label={words.changes} headingLevel="h2" />
         </div>
-      </ModalBody>
+      </DialogBody>
       <ModalFooter>
         <Button
           variant="primary"
