@@ -15,8 +15,8 @@ const patterns = [
  */
 export function parseLinkLog(text: string, nameOf: (nodeId: number) => string | undefined): EngineEvent[] {
   return text.split('\n').flatMap((line): EngineEvent[] => {
-    const [found] = patterns.flatMap((pattern) => pattern.exec(line.trim())?.groups ?? []);
-    const { time = '', node, link, state } = found ?? {};
+    const found = patterns.map((pattern) => pattern.exec(line.trim())).find((match) => match !== null);
+    const { time = '', node, link, state } = found?.groups ?? {};
     const [seconds, fraction = ''] = time.split('.');
     const peer = node === undefined ? undefined : nameOf(Number(node));
     if (peer === undefined) return [];
