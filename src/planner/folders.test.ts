@@ -23,7 +23,7 @@ it.each([
   expect(foldersFor(use, [...unfit, ...more], 100).best).toBe(best),
 );
 
-it('offers several hosts no system disk for their backups', () => {
-  const { offered } = foldersFor('shared-backups', [mount('/', 900, 'vms'), mount('/nas', 900)], 1);
+it('offers no system disk for backups, since the host would refuse it', () => {
+  const { offered } = foldersFor('backups', [mount('/', 900, 'vms'), mount('/nas', 900)], 1);
   expect(offered.map(({ path }) => path)).toEqual(['/nas/minime-backups']);
 });

@@ -1,7 +1,6 @@
 import { type HostPlaces } from '../contract/console-api/hostGlance.ts';
 
-/** `shared-backups`: of several hosts, for which a system disk is refused. */
-export type FolderUse = 'disks' | 'backups' | 'shared-backups' | 'vault' | 'restore' | 'import';
+export type FolderUse = 'disks' | 'backups' | 'vault' | 'restore' | 'import';
 type Folder = HostPlaces['folders'][number];
 
 /** The folders of a host that suit a use, and the one to propose, if nothing speaks against it. `needed`: bytes. */
@@ -10,12 +9,6 @@ export function foldersFor(
   all: readonly Folder[],
   needed: number,
 ): { offered: Folder[]; best: string | undefined } {
-  if (use === 'shared-backups')
-    return foldersFor(
-      'backups',
-      all.filter(({ path }) => path !== '/'),
-      needed,
-    );
   const those = (kind: Folder['kind']): Folder[] =>
     all.filter((each) => each.kind === kind).sort((one, other) => (other.free ?? -1) - (one.free ?? -1));
   const fits = ({ free, isFat }: Folder): boolean => !isFat && free !== null && free > needed;
@@ -35,7 +28,9 @@ export function foldersFor(
       ]),
       best: those('disks').find(fits)?.path,
     };
-  const fresh = those('mount').map((mount) => ({
+  // A host refuses to make a repository on its system disk.
+  const mounts = those('mount').filter(({ path }) => use === 'vault' || path !== '/');
+  const fresh = mounts.map((mount) => ({
     ...mount,
     path: `${mount.path === '/' ? '/srv' : mount.path}/minime-${use}`,
   }));

@@ -35,8 +35,8 @@ interface FolderFieldProps extends ComponentProps<typeof TextField> {
 export function FolderField({ on, use = 'disks', needed: given, proposes, ...field }: FolderFieldProps) {
   const id = useId();
   const { places, error } = usePlaces(on);
-  const disks = given ?? (use.endsWith('backups') ? places?.vmBytes : undefined) ?? 0;
-  const needed = use.endsWith('backups') ? keptBytes(disks, backupDefaults.retention) : disks;
+  const disks = given ?? (use === 'backups' ? places?.vmBytes : undefined) ?? 0;
+  const needed = use === 'backups' ? keptBytes(disks, backupDefaults.retention) : disks;
   const { offered, best } = foldersFor(use, places?.folders ?? [], needed);
   const box = useRef<HTMLDivElement>(null);
   const propose = useEffectEvent((path: string) => {
@@ -60,6 +60,9 @@ export function FolderField({ on, use = 'disks', needed: given, proposes, ...fie
               ? words.needed(formatBytes(disks))
               : words.kept(formatBytes(disks), formatBytes(needed)))}
       </p>
+      {use === 'backups' && places !== null && offered.length === 0 ? (
+        <p className="mm-because">{words.onlySystemDisk}</p>
+      ) : null}
       <Bounded rows={offered.length} label={words.title}>
         {offered.map(({ path, free, beside, kind }, index) => {
           const notes = [

@@ -18,6 +18,8 @@ export const folders = {
   needed: (size: string) => `The disks take ${size}.`,
   kept: (disks: string, size: string) =>
     `The disks take ${disks}. If 1 % changes a day, the default retention keeps about ${size}, and less if the data compresses.`,
+  onlySystemDisk:
+    'Only the system disk is mounted, and Minime puts no backups there. Mount other storage first.',
   silent: 'does not answer',
   free: (size: string, isTooLittle: boolean) => `${isTooLittle ? 'only ' : ''}${size} free`,
   beside: { vms: 'on the same storage as VMs', system: 'on the system disk' },

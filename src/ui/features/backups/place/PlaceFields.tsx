@@ -97,7 +97,7 @@ export function PlaceFields(props: PlaceFieldsProps) {
         <FolderField
           {...folder}
           on={{ hostId }}
-          use={isRecovery ? 'restore' : isShared ? 'shared-backups' : 'backups'}
+          use={isRecovery ? 'restore' : 'backups'}
           proposes={!isShared || isRecovery}
           help={isEmbedded ? words.folderEmbedded : here}
         />
