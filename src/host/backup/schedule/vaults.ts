@@ -44,8 +44,11 @@ export class Vaults {
     }
     this.#known = now;
     const changed = [...now.keys()].filter((name) => !isDeepStrictEqual(now.get(name), before.get(name)));
-    for (const name of changed.filter((each) => before.has(each)))
+    for (const name of changed.filter((each) => before.has(each))) {
       await this.#memory.noteVault(name, { tendedAt: undefined, confirmedAt: undefined });
+      // Until the next probe, the console cannot call the vault locked, so that need not wait its turn.
+      if (this.#runs.get(name)?.stop === undefined) this.#runs.delete(name);
+    }
     return changed;
   }
 
