@@ -2,6 +2,7 @@ import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { fingerprintsIn } from '../../src/contract/backups/vault.ts';
 import { embeddedBucket } from '../../src/contract/console-api/embedded.ts';
 import { deleteAllBackups } from '../../src/embedded/backup/embeddedVault.ts';
 import { uuidOf } from '../../src/embedded/description.ts';
@@ -91,6 +92,32 @@ it('a job fills the vault from KVM and VMware, and the sheet brings the site bac
     );
     await site.wait(120);
     expect(site.runsOn('db')).toEqual(['n3']);
+  });
+});
+
+it('names the VMs of a vault whose copies may all be an intruder’s, and the fingerprints that bring them back', async () => {
+  const copy = await mkdtemp(join(tmpdir(), 'minime-lost-'));
+  onTestFinished(() => rm(copy, { recursive: true }));
+  await VmwareSite.run(design, async (site) => {
+    await fill(site);
+    await cp(site.cluster.at('/shared/.bucket'), copy, { recursive: true, preserveTimestamps: true });
+  });
+  await VmwareSite.run({ hosts: [], vms: [], linux: { name: 'new' } }, async (site) => {
+    await site.wait(900);
+    await cp(copy, site.cluster.at('/shared/.bucket'), { recursive: true, preserveTimestamps: true });
+    expect(await setVault(site, { intruder: 1 })).toMatchObject({ points: 2, unproven: 2 });
+    const surveyed = async () => (await site.order('n1', 'backup.survey', { folder, recent: 1 })).vms;
+    const marked = (await surveyed()).map(({ unusable }) => unusable);
+    expect(new Set(marked.map(({ claimedName }) => claimedName))).toEqual(new Set(['db', 'web']));
+    await site.wait(150);
+    const changedAt = site.clock.now();
+    await setVault(site, {
+      keys: undefined,
+      proofs: marked.flatMap(({ problem }) => fingerprintsIn(problem)),
+    });
+    expect(new Set((await surveyed()).map(({ name }) => name))).toEqual(new Set(['db', 'web']));
+    await site.wait(150);
+    expect((await backupsOn(site, 'n1')).repositories.at(-1).vault.probedAt).toBeGreaterThan(changedAt);
   });
 });
 

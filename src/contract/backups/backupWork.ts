@@ -86,6 +86,11 @@ const storedVmSchema = z.object({
   /** When its oldest point was taken. Absent up to 0.4.0. */
   oldestAt: z.number().optional(),
   last: pointSummarySchema.optional(),
+  /**
+   * If none of its points can be used: what is wrong with the latest, and the name that this claims for the VM, which
+   * may be forged. Present only with `recent`.
+   */
+  unusable: z.object({ problem: z.string(), claimedName: z.string().optional() }).optional(),
   /** What its latest points stored, oldest first. Present only if requested. */
   recent: z.array(bytes).optional(),
 });

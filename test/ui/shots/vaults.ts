@@ -40,6 +40,7 @@ const actsOnPoints: typeof acts = {
 
 export const vaultShots: Shot[] = [
   ...ofOverview,
+  { name: 'backups-vault-marked', scenario: 'afterIntrusion', hash: `#/clusters/${CLUSTER}/backups` },
   ...Object.entries(actsOnPoints).map(
     ([name, act]): Shot => ({
       name: `backups-vault-${name}`,

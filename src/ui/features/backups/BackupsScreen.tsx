@@ -23,6 +23,7 @@ import { VaultsPanel } from './vaults/VaultsPanel.tsx';
 import { type Purpose } from './vaults/vaultForm.ts';
 import { LostVmsPanel } from './vms/LostVmsPanel.tsx';
 import { recoverySheet } from './vms/recovery.ts';
+import { UnusableVmsPanel } from './vms/UnusableVmsPanel.tsx';
 import { useStored } from './vms/useStored.ts';
 import { VmBackupsPanel } from './vms/VmBackupsPanel.tsx';
 
@@ -55,7 +56,7 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
   const [dialog, setDialog] = useState<'set-up' | 'recovery' | null>(null);
   const [vault, setVault] = useState<{ purpose: Purpose; repository?: Repository | undefined } | null>(null);
   const { id } = cluster;
-  const [stored, unread] = useStored(id ?? '', backups?.repositories ?? []);
+  const [stored, unread, readAgain] = useStored(id ?? '', backups?.repositories ?? []);
   if (id === null) {
     return <Nothing title={words.notManaged}>{words.notManagedWhy}</Nothing>;
   }
@@ -99,6 +100,7 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
           <VmBackupsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
           {unread.length > 0 && <Status tone="unknown">{texts.lostVms.unread(unread)}</Status>}
           <LostVmsPanel cluster={cluster} clusterId={id} backups={backups} vms={vms} stored={stored} />
+          <UnusableVmsPanel cluster={cluster} backups={backups} vms={vms} stored={stored} />
           {vms.rows.length === 0 ? null : (
             <LostSettingsPanel cluster={cluster} clusterId={id} backups={backups} stored={stored} />
           )}
@@ -120,7 +122,11 @@ function Body({ cluster, backups }: { cluster: Cluster; backups: ClusterBackups 
           clusterId={id}
           settings={backups.settings}
           isEmbedded={cluster.viewFrom.embedded}
-          close={() => setVault(null)}
+          close={() => {
+            setVault(null);
+            // Fingerprints, or the day of an intrusion, change which copies can be restored.
+            readAgain();
+          }}
         />
       )}
       {/* Stays open if another admin creates the first repository meanwhile. */}

@@ -1,6 +1,6 @@
 import { reported } from '../fixtures/logbook.ts';
 import * as power from '../fixtures/power.ts';
-import { withVaults } from '../fixtures/vaults.ts';
+import { afterIntrusion, withVaults } from '../fixtures/vaults.ts';
 import '@patternfly/react-core/dist/styles/base.css';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
@@ -64,6 +64,7 @@ const known: Record<string, () => Snapshot> = {
   backedUpToDisk: backups.backedUpToDisk,
   backupsFail: backups.backupsFail,
   withVaults,
+  afterIntrusion,
   troubled: scenarios.troubled,
   withRisks: scenarios.withRisks,
   bare: scenarios.bare,

@@ -8,7 +8,7 @@ import { limits } from '../../../../contract/limits.ts';
 import { dayMs, hourMs } from '../../../../util/units.ts';
 import { offered } from '../../../adapters/linux/libvirt/objects/harmless.ts';
 import type { SigningKeys } from './key.ts';
-import { type Point, parentsOf, readLeaving, readPoint } from './points/points.ts';
+import { type Point, parentsOf, readLeaving, readPoint, reasonOf } from './points/points.ts';
 import { objectsOf, sitesOf } from './points/siteFiles.ts';
 import type { Repository } from './repository.ts';
 import { type ReadableRepository, usesIn } from './repository.ts';
@@ -16,6 +16,8 @@ import { isLost, withExplainedErrors } from './trouble.ts';
 
 /** Growth is estimated from this many of the latest points of each VM. */
 const sampledPoints = 4;
+/** Nobody vouches for the manifest that has this name. */
+const longestClaimedName = 255;
 
 export function summaryOf({
   manifest: { name, number, consistency, disks, takes, slots, leftOut = [] },
@@ -83,6 +85,9 @@ export async function survey(
           : {
               recent: last.slice(0, recent).map(storedOf).reverse(),
               recovery: found.find(({ manifest }) => manifest.recovery)?.manifest.recovery,
+              unusable: newest
+                ? undefined
+                : await whyUnusable(repository, { uuid, name: points.at(-1) }, keys),
               origin: newest && { host: newest.manifest.host, site: owners[0] },
               uses: newest && (await objectsOf(newest)).filter(({ isIndirect }) => !isIndirect).map(offered),
             }),
@@ -123,6 +128,21 @@ function toComeOf(latestFirst: readonly Point[], oldest = ''): number {
     coveredMs: timeOf(newest.name) - timeOf(oldest),
     size: newest.disks.reduce((sum, { size }) => sum + size, 0),
   });
+}
+
+/** Explains a point that `lastGood` has passed over. Undefined without a `name`. */
+async function whyUnusable(
+  repository: ReadableRepository,
+  { uuid, name }: { uuid: string; name: string | undefined },
+  keys: SigningKeys,
+): Promise<RepositorySurvey['vms'][number]['unusable']> {
+  if (name === undefined) return undefined;
+  const problem = await readPoint(repository, { uuid, name }, keys).then(
+    () => `The restore point ${name} builds on one that is gone.`,
+    reasonOf,
+  );
+  const claimed = await readPoint(repository, { uuid, name }, undefined).catch(() => undefined);
+  return { problem, claimedName: claimed?.manifest.vm.name.slice(0, longestClaimedName) };
 }
 
 const storedOf = ({ stored }: PointSummary): number => stored;

@@ -48,7 +48,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
   const [found] = useState({ ...props.found, now });
   const [siteId, setSiteId] = useState<string>();
   const proposal = useMemo(() => propose({ ...found, siteId }), [found, siteId]);
-  const { site, sites, vms, withoutBackup } = proposal;
+  const { site, sites, vms, withoutBackup, unusable } = proposal;
   const isDrill = backups.repositories.some(
     ({ name, vault }) => vault?.mode === 'read-only' && vms.some(({ repository }) => repository === name),
   );
@@ -158,6 +158,7 @@ export function RestoreAllDialog(props: RestoreAllDialogProps) {
         {withoutBackup.length === 0 ? null : (
           <Status tone="warning">{words.withoutBackup(withoutBackup)}</Status>
         )}
+        {unusable.length === 0 ? null : <Status tone="warning">{words.unusable(unusable)}</Status>}
       </TickGroup>
       {field}
       <FolderField

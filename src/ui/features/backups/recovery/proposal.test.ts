@@ -170,6 +170,29 @@ describe('with a record', () => {
   });
 });
 
+it('gives the jobs of a site that comes from a vault the one repository that the admin has added', () => {
+  const vault = { name: 'far', folder: 'vault://far' };
+  const backups = {
+    repositories: [{ name: 'Backups', folder: 'ssh://root@nas/old' }, vault],
+    jobs: [job('nightly'), job('copies', { from: 'Backups', repository: 'far' })],
+  };
+  const found = proposal([vm('web', 0, { repository: 'far' })], [site(['web'], { backups })]);
+  const settings = { repositories: [vault, { name: 'New', folder: '/mnt/new' }], jobs: [] };
+  expect(recoveredJobs(found, settings)).toMatchObject([
+    { job: { repository: 'New' }, adds: [] },
+    { job: { from: 'New', repository: 'far' }, adds: [] },
+  ]);
+});
+
+it('does not say of a VM whose restore points are all distrusted that it has no backup', () => {
+  const found = proposal([vm('web')], [site(['web', 'db', 'scratch'])]);
+  const stored = [...found.vms, vm('db', 0, { last: undefined, points: 3 })];
+  expect(propose({ stored, lost: found.vms, present: [], now })).toMatchObject({
+    withoutBackup: ['scratch'],
+    unusable: ['db'],
+  });
+});
+
 it('ties no VM to a host that is gone', () => {
   const vms = { web: { allowedHosts: ['gone'], preferredHosts: ['gone', 'n1'] } };
   expect(recoveredPolicy({ ...initialPolicy, rules: { vms, groups: [] } }, ['n1'], 0).rules.vms).toEqual({

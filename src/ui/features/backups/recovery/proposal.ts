@@ -40,6 +40,8 @@ export interface Proposal {
   vms: ProposedVm[];
   /** Names of VMs that the site had, and that neither a host nor a repository has. */
   withoutBackup: string[];
+  /** Names of those whose restore points are all damaged or distrusted. */
+  unusable: string[];
 }
 
 interface Situation {
@@ -112,8 +114,11 @@ export function propose({ stored, lost, present, now, siteId }: Situation): Prop
   const known = new Set(
     [...stored.filter(({ last }) => last !== undefined), ...present].map(({ uuid }) => uuid),
   );
-  const withoutBackup = [...listed.values()].flatMap(({ uuid, name }) => (known.has(uuid) ? [] : name));
-  return { sites, site, policy, notifications, vms: proposed, withoutBackup };
+  const missing = [...listed.values()].filter(({ uuid }) => !known.has(uuid));
+  const withPoints = new Set(stored.flatMap(({ uuid, points }) => (points > 0 ? uuid : [])));
+  const withoutBackup = missing.flatMap(({ uuid, name }) => (withPoints.has(uuid) ? [] : name));
+  const unusable = missing.flatMap(({ uuid, name }) => (withPoints.has(uuid) ? name : []));
+  return { sites, site, policy, notifications, vms: proposed, withoutBackup, unusable };
 }
 
 /**

@@ -67,6 +67,13 @@ function namesNow(site: SiteRecord, vms: readonly StoredVm[], now: BackupSetting
     jobs.flatMap(({ from, repository }) => (from === undefined ? [] : repository)),
   );
   if (another === undefined) match(copy, vms.find(({ sites }) => sites?.includes(site))?.repository);
+  // After a restore from a vault, the admin has added new storage, and may not know where the old one was.
+  const plainOf = (all: readonly RepositorySettings[]): string[] =>
+    all.flatMap(({ name, folder }) => (isVaultPlace(folder) ? [] : name));
+  const lost = plainOf(repositories).filter((name) => !names.has(name));
+  const added = plainOf(now.repositories).filter((name) => ![...names.values()].includes(name));
+  const isFromVault = vms.some((vm) => isVaultJob(now, vm));
+  if (isFromVault && lost.length === 1 && added.length === 1) match(lost[0], added[0]);
   return names;
 }
 

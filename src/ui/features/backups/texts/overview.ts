@@ -64,6 +64,19 @@ export const lostVms = {
   },
 };
 
+/** VMs that no host has, and of which no restore point can be used. */
+export const unusableVms = {
+  title: 'No usable restore point',
+  summary: (vms: number) => `${count(vms, 'VM')} cannot be restored now`,
+  inVault:
+    "Minime restores no copy that may be an intruder's. To prove a copy, choose Change beside the vault, and paste a daily summary from before the intrusion into Fingerprints. If you are sure that a copy is older than the intrusion, paste its own fingerprint there.",
+  inRepository:
+    'If another installation of Minime has signed these restore points, and no intruder could write there, remove the repository, add it again, and tick "Trust them".',
+  columns: { name: 'Claimed name', problem: 'Latest restore point', actions: 'Actions' },
+  show: 'Show all',
+  showOf: (vm: string) => `Show all restore points of ${vm}`,
+};
+
 export const singleHost = {
   backUp: 'Back up this host',
   restore: 'Restore from an existing repository',
@@ -116,6 +129,8 @@ export const recovery = {
   withCopy: (names: string[]) =>
     `Left out, since a replica or other copy may be newer: ${firstOf(names, 8)}.`,
   withoutBackup: (names: readonly string[]) => `These repositories have no backup of ${firstOf(names, 20)}.`,
+  unusable: (names: readonly string[]) =>
+    `There are backups of ${firstOf(names, 20)}, but none can be used now. The panel "${unusableVms.title}" says why.`,
   autostart: (names: readonly string[]) => `Start with the host, as before: ${firstOf(names, 8)}`,
   checked: (hosts: readonly string[], done: number, all: number, refused: readonly string[]) =>
     `Checked ${done} of ${count(all, 'VM')} on ${firstOf(hosts, 5)}.${refused.length === 0 ? '' : ` See the problem of ${firstOf(refused, 5)} above.`}`,

@@ -121,7 +121,8 @@ export const vaultDialog = {
   sheetKeyHelp: 'It begins with AGE-SECRET-KEY-1. It reaches no host.',
   intruder: 'Since when may an intruder have been on a host?',
   intruderHelp:
-    'A date such as 2026-12-17, or "none". Later points are marked, since he could have made them.',
+    'A date such as 2026-12-17, or "none". Later points are marked, since an intruder could have made them.',
+  noIntruderDay: 'Enter a day that the calendar has, such as 2026-12-17, or "none".',
   proofs: 'Fingerprints',
   proofsHelp: 'Optional: paste a backup summary from before the intrusion. Its points then count as genuine.',
   noProofs: 'This text has no fingerprint.',

@@ -110,7 +110,7 @@ export function readVaultForm(
     delete problems.address;
   if (nameProblem !== undefined) problems.name = nameProblem;
   if (usesSheet && form.sheetKey.trim() === '') problems.sheetKey = words.missing;
-  if (usesSheet && intruder === undefined) problems.intruder = words.intruderHelp;
+  if (usesSheet && intruder === undefined) problems.intruder = words.noIntruderDay;
   if (form.proofs.trim() !== '' && proofs.length === 0) problems.proofs = words.noProofs;
   if (Object.keys(problems).length > 0) return { problems };
   const store = {
