@@ -16,7 +16,7 @@ export async function acceptProposal(page: Page, look: Look): Promise<void> {
   await look('deploy-network');
   await page.getByRole('button', { name: 'Done', exact: true }).click();
   await page.getByLabel(/^Erase th/).check();
-  await look('deploy-proposal');
+  await look('deploy-proposed');
 }
 
 /** Starts the deployment with one click. It checks the hosts first. */

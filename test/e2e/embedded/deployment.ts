@@ -23,7 +23,7 @@ export function theDeployment(): void {
     const findings: string[] = [];
 
     const look = async (step: string): Promise<void> => {
-      // The other screenshots of the deployment come from the test on real hosts, where no host dies.
+      // The other screenshots of the deployment are scripted.
       const isPictured = step.startsWith('embedded-') || step === 'deploy-failed';
       const find = isPictured ? examine : findingsInBothThemes;
       findings.push(...(await find(consoles.page, step)));

@@ -222,6 +222,7 @@ export const backupsShots: readonly Shot[] = [
   },
   {
     name: 'backups-point-booted',
+    picture: 'restore-points-light.png',
     scenario: 'backedUp',
     hash: `#/clusters/${CLUSTER}/backups/Backups/uuid-erp-db`,
     act: async (page) => {

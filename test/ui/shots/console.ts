@@ -29,7 +29,7 @@ export const consoleShots: readonly Shot[] = [
   },
   { name: 'embedded-starting', scenario: 'embeddedStarting', hash: '#/embedded' },
   { name: 'embedded-failed', scenario: 'embeddedFailed', hash: '#/embedded' },
-  { name: 'embedded-overview', scenario: 'embedded', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'embedded-cluster', scenario: 'embedded', hash: `#/clusters/${CLUSTER}/overview` },
   {
     name: 'embedded-break',
     scenario: 'embedded',

@@ -8,6 +8,12 @@ const shot = (name: string, place: string): Shot => ({
 
 export const copiesShots: readonly Shot[] = [
   shot('overview', 'overview'),
+  {
+    ...shot('replicate', 'vms'),
+    scenario: 'onLocalDisks',
+    picture: 'replicate-light.png',
+    act: (page) => press(page, 'Replicate…'),
+  },
   { ...shot('dead-disk', 'overview'), scenario: 'deadDisk' },
   {
     ...shot('start-states', 'overview'),

@@ -24,6 +24,7 @@ async function chooseWitness(page: Page): Promise<void> {
 export const deployShots: readonly Shot[] = [
   {
     name: 'deploy-1-proposal',
+    picture: 'deploy-proposal-light.png',
     scenario: 'bare',
     hash: '#/deploy',
     act: (page) => page.getByText('have their disks there').waitFor(),

@@ -2,7 +2,7 @@ import { RECORD_ID } from '../../../src/ui/testing/fixtures/failoverRecords.ts';
 import { CLUSTER, type Shot } from './shot.ts';
 
 export const failoversShots: readonly Shot[] = [
-  { name: 'history', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/history` },
+  { name: 'history', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/history`, height: 672 },
   { name: 'history-running', scenario: 'takingOver', hash: `#/clusters/${CLUSTER}/history` },
   {
     name: 'drill-rehearsed',
@@ -19,7 +19,7 @@ export const failoversShots: readonly Shot[] = [
     hash: `#/clusters/${CLUSTER}/drill`,
     act: (page) => page.getByRole('button', { name: 'Real drill…' }).click(),
   },
-  { name: 'notifications', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/notifications` },
+  { name: 'notifications', scenario: 'recovered', hash: `#/clusters/${CLUSTER}/notifications`, height: 1400 },
   {
     name: 'notifications-sent',
     scenario: 'recovered',

@@ -46,6 +46,17 @@ export const hostsShots: readonly Shot[] = [
     scenario: 'bare',
     hash: '#/hosts',
     act: async (page) => {
+      await press(page, 'Add host');
+      await page.getByRole('textbox', { name: 'Address' }).fill('kvm4.example.net');
+      await page.getByRole('textbox', { name: 'User' }).fill('anna');
+      await page.getByRole('checkbox', { name: 'Read-only' }).check();
+    },
+  },
+  {
+    name: 'add-host-wrong',
+    scenario: 'bare',
+    hash: '#/hosts',
+    act: async (page) => {
       await page.getByRole('button', { name: 'Add host' }).click();
       await page.getByLabel('Port').fill('99999');
       await page.getByRole('dialog').getByRole('button', { name: 'Add host' }).click();

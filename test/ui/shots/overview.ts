@@ -15,6 +15,9 @@ export const overviewShots: readonly Shot[] = [
     height: 748,
   },
   { name: 'overview-healthy', scenario: 'healthy', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'overview-one-host', scenario: 'singleHost', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'overview-two-hosts', scenario: 'twoLeft', hash: `#/clusters/${CLUSTER}/overview` },
+  { name: 'overview-witness', scenario: 'withWitness', hash: `#/clusters/${CLUSTER}/overview` },
   {
     name: 'overview-confirm-hosts',
     scenario: 'unconfirmed',

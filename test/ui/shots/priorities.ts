@@ -14,7 +14,7 @@ export const prioritiesShots: readonly Shot[] = [
     name: `priorities-${scenario}`,
     scenario,
     hash: `#/clusters/${CLUSTER}/priorities`,
-    act: async (page: Page) => page.getByText(/would start/).waitFor(),
+    act: async (page: Page) => page.getByText(/would start|^No VM would restart/).waitFor(),
   })),
   {
     name: 'priorities-dragging',

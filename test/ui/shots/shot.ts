@@ -10,7 +10,7 @@ export interface Shot {
   hash: string;
   /** Its file in `docs/screenshots`, if that is not `NAME-light.png`. */
   picture?: string;
-  /** Height of the window, if the picture should end earlier than usual. */
+  /** Height of the window, if the picture should end earlier or later than usual. */
   height?: number;
   /** The step at which the scripted core fails. */
   fail?: string;

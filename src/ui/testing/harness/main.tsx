@@ -16,7 +16,7 @@ import * as failovers from '../fixtures/failovers.ts';
 import { deadGuests } from '../fixtures/guests.ts';
 import * as largeClusters from '../fixtures/largeClusters.ts';
 import { editedElsewhere, policySection } from '../fixtures/policy.ts';
-import { deadDisk } from '../fixtures/replicas.ts';
+import { deadDisk, onLocalDisks } from '../fixtures/replicas.ts';
 import * as scenarios from '../fixtures/scenarios.ts';
 import { selfTested } from '../fixtures/selfTests.ts';
 import * as updates from '../fixtures/updates.ts';
@@ -46,6 +46,7 @@ const known: Record<string, () => Snapshot> = {
   restarted,
   outdatedCopies,
   deadDisk,
+  onLocalDisks,
   deadGuests,
   backedUpHostDown,
   hostDown: scenarios.hostDown,
