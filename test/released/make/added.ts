@@ -7,7 +7,6 @@ export const addedCommands = [
   'vault-list\ttypes\t0\tbackup vault list --json',
   'hooks-list\ttypes\t0\tbackup hooks list --json',
   'policy-show\ttypes\t0\tpolicy show --json',
-  'site-estimate\ttypes\t0\tsite estimate --json',
   'vm-list\ttypes\t0\tvm list --json',
 ];
 
