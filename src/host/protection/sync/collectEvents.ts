@@ -36,7 +36,7 @@ export async function collectEvents(host: Host): Promise<void> {
       const since = wasSetBack ? now - sinceSetBackMs : Math.max(lookedUntil, now - oldestMs);
       // `digest` turns what the engine has seen into events. What came before `since` serves only as context.
       const happenings = await host.engine.happened(since - contextMs);
-      // If nothing has happened, the history stays as it is. The next call then covers this time again.
+      // If nothing has happened, the next call covers this time again.
       if (happenings.every(({ at }) => at <= since))
         return { events: await withoutStaleOutages(host, self, events), lookedUntil };
       const updated = digest(events, happenings, since, { self, now, newId: newEventId });
@@ -57,7 +57,7 @@ export async function collectEvents(host: Host): Promise<void> {
   }
 }
 
-/** This is for times in which Corosync has logged nothing new. Its log has the exact time of a link's return. */
+/** Call this only if Corosync has logged nothing new, since its log has the exact time of a return. */
 async function withoutStaleOutages(
   host: Host,
   self: string,

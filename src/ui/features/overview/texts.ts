@@ -56,7 +56,8 @@ const facts = {
   paused: (vms: number) => `${vms} paused`,
   down: (vms: number) => `${vms} down`,
   waiting: (vms: number) => `${vms} waiting to restart`,
-  unprotected: (vms: number) => `${vms} unprotected`,
+  /** The list of VMs also counts those that are off. */
+  unprotected: (vms: number) => `${vms} running unprotected`,
   byRule: (vms: number) => `${vms} excluded from failover`,
   onlyOutdated: (vms: number) => `${vms} with only an outdated copy`,
   untried: (vms: number) => `${vms} not tried elsewhere yet`,

@@ -3,19 +3,19 @@ import { choiceWarnings } from '../../../../contract/deployment/choiceWarnings.t
 import type { Finding } from '../../../../contract/finding.ts';
 import { ErrorNotice } from '../../../components/findings/ErrorNotice.tsx';
 import { FindingList } from '../../../components/findings/FindingLine.tsx';
-
 import { mergeHosts } from '../../../components/findings/mergeHosts.ts';
 import { Status } from '../../../components/status/Status.tsx';
 import type { Action } from '../../../components/useAction.ts';
 import { useDeploy, useDeployStore, useEditDraft } from '../DeployContext.tsx';
 import { useSpec } from '../defaults/useSpec.ts';
 import { touch } from '../draft/draft.ts';
+import { type LineId, lineOfField } from '../draft/lineOfField.ts';
 import { inputSteps, type Problems } from '../draft/toSpec.ts';
 import type { Check } from '../run/useCheck.ts';
 import { StepFrame } from '../steps/StepFrame.tsx';
 import { texts } from '../texts/index.ts';
-import { type Line, type LineId, proposalLines } from './lines.ts';
-import { lineOfField, lineOfFinding } from './placeOf.ts';
+import { type Line, proposalLines } from './lines.ts';
+import { lineOfFinding } from './placeOf.ts';
 
 const words = texts.proposal;
 

@@ -2,12 +2,11 @@ import type { HostFacts, SharedFolder } from '../../../../contract/deployment/de
 import { commonNetworks } from '../defaults/networks.ts';
 import { cableText } from '../draft/cableText.ts';
 import { chosenCables, type DeployDraft, type DraftPart, emptyDraft } from '../draft/draft.ts';
+import type { LineId } from '../draft/lineOfField.ts';
 import type { InputStep } from '../draft/toSpec.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.lines;
-
-export type LineId = keyof typeof words.titles;
 
 /** One proposed setting. */
 export interface Line {

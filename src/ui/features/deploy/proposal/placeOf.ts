@@ -1,7 +1,6 @@
 import type { Finding } from '../../../../contract/finding.ts';
 import { isOfFamily } from '../../../../contract/findingIds.ts';
-import type { InputStep } from '../draft/toSpec.ts';
-import type { LineId } from './lines.ts';
+import type { LineId } from '../draft/lineOfField.ts';
 
 const aboutLinks = [
   'heartbeat',
@@ -27,19 +26,4 @@ export function lineOfFinding({ id, subject }: Finding, poisonPillDisks: readonl
   if (isOfFamily(id, 'watchdog', 'no-watchdog', 'software-watchdog', 'shorter-watchdog')) return 'watchdog';
   if (!isOfFamily(id, 'device', 'devices', 'image', 'no-quorum')) return 'hosts';
   return subject !== undefined && poisonPillDisks.includes(subject) ? 'fencing' : 'quorumDisks';
-}
-
-/** The line that a field belongs to. The names of the fields are those of `fieldNames`. */
-export function lineOfField(step: InputStep, field: string): LineId {
-  switch (step) {
-    case 'hosts':
-      return 'hosts';
-    case 'network':
-      return field === 'clusterName' || field.startsWith('nodeName') ? 'name' : 'links';
-    case 'storage':
-      return field.startsWith('sharedFolder') ? 'folder' : 'quorumDisks';
-    case 'fencing':
-      if (field === 'witness') return field;
-      return field.startsWith('watchdog') ? 'watchdog' : 'fencing';
-  }
 }

@@ -10,8 +10,8 @@ import { useDeploy, useDeployStore } from '../DeployContext.tsx';
 import { useErased, useSpec } from '../defaults/useSpec.ts';
 import { type DeployStep, specKey } from '../draft/deployStore.ts';
 import { refusal } from '../draft/eligibility.ts';
+import { lineOfField } from '../draft/lineOfField.ts';
 import { inputSteps, type Problems } from '../draft/toSpec.ts';
-import { lineOfField } from '../proposal/placeOf.ts';
 import { texts } from '../texts/index.ts';
 
 const words = texts.deploy;
