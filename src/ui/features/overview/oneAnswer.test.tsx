@@ -72,7 +72,7 @@ async function answers(snapshot, name) {
     restarting: number('A host dies', /(\d+) of \d+ running/),
     running: number('A host dies', /\d+ of (\d+) running/),
     notRestarting:
-      number('Virtual machines', /(\d+) unprotected/) + number('Virtual machines', /(\d+) excluded/),
+      number('Virtual machines', /(\d+) running unprotected/) + number('Virtual machines', /(\d+) excluded/),
   };
 }
 
