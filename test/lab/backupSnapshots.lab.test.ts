@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { initialPolicy } from '../../src/contract/cluster/policy.ts';
 import { LabConsole } from '../support/labConsole.ts';
 import { PausedVm } from './backup/pausedVm.ts';
 import { BackupSite } from './backup/site.ts';
@@ -94,6 +95,10 @@ const bitmapsIn = (vm: PausedVm, target: string): Promise<string> =>
   site.shell(`qemu-img info -U ${vm.pathOf(target)} | grep 'name: minime-' || true`);
 
 test('after a crash a disk is resized without a backup, and a clean restart keeps the tracking', async () => {
+  // A single host would otherwise start a VM again that it has seen running before its crash.
+  await site.shell(
+    `echo '${JSON.stringify({ failover: { ...initialPolicy.failover, restartsPerHour: 0 } })}' | vmcl policy set`,
+  );
   const [crashed, off, clean] = [await backedUp('crashed'), await backedUp('down'), await backedUp('clean')];
   for (const vm of [clean, off, crashed]) {
     await vm.stop();
@@ -104,6 +109,7 @@ test('after a crash a disk is resized without a backup, and a clean restart keep
   await expect.poll(() => bitmapsIn(crashed, 'vdb')).toBe('');
   await crashed.grow('vdb');
   await expect.poll(() => bitmapsIn(off, 'vdb')).toBe('');
+  expect(await off.virsh('domstate')).toContain('shut off');
   // The agent may still have the image open.
   await expect.poll(() => site.shell(`qemu-img resize ${off.pathOf('vdb')} +1M`)).toContain('resized');
   expect(await backUp(clean)).toBe('changes');
