@@ -33,6 +33,8 @@ const isStill = (judge: Judge): boolean =>
 /** Notes which hosts still show a pause. One that is off may do so at its next boot. */
 async function lookForPause(judge: Judge): Promise<void> {
   const { admin, scene, routine } = judge;
+  // A host that was removed during the pause is never asked again.
+  for (const host of routine.mayBePaused) if (!scene.members.includes(host)) routine.mayBePaused.delete(host);
   for (const host of scene.online) {
     const { cluster } = (await admin.call(host, 'status', {}).catch(() => undefined))?.sections ?? {};
     if (inFlight(judge) > 1) return;
