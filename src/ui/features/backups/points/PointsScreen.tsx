@@ -92,7 +92,9 @@ export function PointsScreen({ cluster, uuid, repository }: PointsScreenProps) {
           <>
             <Status tone={status.tone}>{status.word}</Status>
             {row?.next === undefined ? null : (
-              <span className="mm-dim">{texts.vms.next(momentWord(row.next, now))}</span>
+              <span className="mm-dim">
+                {(row.from === undefined ? texts.vms.next : texts.vms.nextCopy)(momentWord(row.next, now))}
+              </span>
             )}
           </>
         )

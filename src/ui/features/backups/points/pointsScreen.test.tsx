@@ -120,3 +120,12 @@ it.each([
     request: { to: { kind: 'in-place' } },
   });
 });
+
+it.each([
+  ['Backups', /^Next backup /],
+  ['off-site', /^Next copy /],
+])('says what comes next in %s', async (repository, next) => {
+  const handlers = { 'backups.points': () => restorePoints() };
+  await act(() => renderConsole(<Shown repository={repository} />, withVaults(), handlers));
+  expect(screen.getByText(next)).toBeTruthy();
+});

@@ -30,6 +30,7 @@ export const vms = {
   },
   due: 'The next backup is due now',
   next: (moment: string) => `Next backup ${moment}`,
+  nextCopy: (moment: string) => `Next copy ${moment}`,
   ageOf: (vm: string) => `Age of the last restore point of ${vm}`,
   /** `most`: the age that the schedule allows. */
   age: (age: string, most: string) => `${age} of ${most}`,
