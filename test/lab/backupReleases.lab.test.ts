@@ -1,6 +1,7 @@
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { buildHostProgram } from '../../scripts/build/hostProgram.ts';
 import { BackupSite } from './backup/site.ts';
 import { Chain, today } from './chains/chain.ts';
 import { ChangingVm, changedBytes } from './chains/changingVm.ts';
@@ -11,10 +12,21 @@ import { buildEarlierRelease, earlierReleases, programOf } from './update/earlie
 
 /** During an update, hosts and backup machines of two releases work on the same restore points. */
 
+/** Today's program in a cluster that still has a host of an earlier release. This lab has only one host to ask. */
+const mixed = `${sharedMountPoint}/mixed.cjs`;
+const withEarlierHost = {
+  name: 'earlier-host',
+  setup: (plugin) =>
+    plugin.onLoad({ filter: /hostsFormats\.ts$/ }, () => ({
+      contents: 'export const allHostsKnowFormat2 = async () => false;',
+    })),
+};
+
 let site: BackupSite;
 beforeAll(async () => {
   console.log(`To repeat these changes: TEST_SEED=${seed}`);
   site = await BackupSite.open(process.env.MINIME_LAB ?? 'breleases');
+  await buildHostProgram(join(site.lab.sharedDirectory, 'mixed.cjs'), { plugins: [withEarlierHost] });
   for (const release of earlierReleases) {
     await buildEarlierRelease(release);
     await copyFile(programOf(release), join(site.lab.sharedDirectory, `${release.commit}.cjs`));
@@ -46,24 +58,27 @@ describe.each(earlierReleases)('a chain of commit $commit', ({ commit, version }
   test.each(fileSystems)('on %s is continued in turns, and both programs restore all of it', async (type) => {
     const { vm, chain } = await begin(type, old);
     await chain.backUp(old);
-    for (const program of [today, old, today, today]) await expectIncrement(vm, chain, program);
+    for (const program of [mixed, old, mixed, mixed]) await expectIncrement(vm, chain, program);
     // The old program also builds on an image that is all today's.
-    await chain.backUp(today, '--full');
+    await chain.backUp(mixed, '--full');
     await expectIncrement(vm, chain, old);
     await chain.expectImages();
     for (const program of [old, today]) await chain.expectRestores(program);
 
     // It knows nothing of the cache, which then describes a point that is gone.
     await vm.change();
-    await chain.delete((await chain.backUp()).name, old);
-    expect((await chain.backUp()).stored).toBeGreaterThan(changedBytes / 2);
+    await chain.delete((await chain.backUp(mixed)).name, old);
+    expect((await chain.backUp(mixed)).stored).toBeGreaterThan(changedBytes / 2);
+
+    // The last host is updated, so the chain goes on in format 2.
+    await expectIncrement(vm, chain, today);
     await chain.expectImages();
   });
 
   test('is continued by both programs after its image was cloned ahead', async () => {
     const { vm, chain } = await begin('xfs', old);
     await chain.backUp(old);
-    for (const program of [today, old]) {
+    for (const program of [mixed, old]) {
       await chain.cloneAhead();
       expect(await chain.drafts()).toHaveLength(1);
       await expectIncrement(vm, chain, program);
@@ -81,9 +96,9 @@ describe.each(earlierReleases)('a chain of commit $commit', ({ commit, version }
     const { vm, chain, storage } = await begin('xfs', old);
     await chain.backUp(old);
     const detour = await storage.copiedTo('ext4');
-    await expectIncrement(vm, chain, today);
+    await expectIncrement(vm, chain, mixed);
     await detour.copiedTo('xfs');
-    for (const program of [old, today]) await expectIncrement(vm, chain, program);
+    for (const program of [old, mixed]) await expectIncrement(vm, chain, program);
     await chain.expectImages();
     await chain.expectRestores(old);
   });
@@ -94,7 +109,7 @@ describe.each(earlierReleases)('a chain of commit $commit', ({ commit, version }
     await chain.backUp(old);
     await expectIncrement(vm, chain, today);
     await chain.serveWith(today);
-    for (const program of [today, old, today]) await expectIncrement(vm, chain, program);
+    for (const program of [mixed, old, mixed]) await expectIncrement(vm, chain, program);
     await chain.expectRestores(old);
     await chain.serveWith(old);
     await chain.backUp(today, '--full');
