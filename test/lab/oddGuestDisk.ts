@@ -5,12 +5,15 @@ import { must } from './command.ts';
 const reparsePoint = (path: string, tag: string): string =>
   `setfattr -n system.ntfs_reparse_data -v 0x${tag}04000000deadbeef ${path}`;
 
+/** The appliance's kernel finds this disk and its own in any order, and libguestfs corrects no names inside a script. */
+const findDisk = 'disk=$(readlink -e /dev/disk/by-path/*-scsi-0:0:0:0)';
+
 /** All that blkid looks for. */
 const bitLocker = String.raw`
-  printf '\353\130\220-FVE-FS-' | dd of=/dev/sda2
-  printf '\0\0\1' | dd of=/dev/sda2 bs=1 seek=176
-  printf -- '-FVE-FS-\0\0\2' | dd of=/dev/sda2 bs=1 seek=65536
-  printf '\0\0\0ReFS\0' | dd of=/dev/sda5`;
+  printf '\353\130\220-FVE-FS-' | dd of="$disk"2
+  printf '\0\0\1' | dd of="$disk"2 bs=1 seek=176
+  printf -- '-FVE-FS-\0\0\2' | dd of="$disk"2 bs=1 seek=65536
+  printf '\0\0\0ReFS\0' | dd of="$disk"5`;
 
 const windows = `
   mkdir -p Projects User/OneDrive
@@ -46,7 +49,11 @@ export async function makeOddGuestDisk(path: string): Promise<void> {
   await must(['truncate', '--size', '80M', path]);
   const table = ['label: gpt', ...sizesMib.map((size) => `,${size}M`)].join('\n');
   await must(['sh', '-c', 'echo "$2" | sfdisk --quiet "$1"', 'sh', path, table]);
-  const shell = (script: string): string[] => ['debug', 'sh', wordList([`set -e; cd /sysroot; ${script}`])];
+  const shell = (script: string): string[] => [
+    'debug',
+    'sh',
+    wordList([`set -e; ${findDisk}; cd /sysroot; ${script}`]),
+  ];
   const filled = (device: string, script: string): string[][] => [
     ['mount', device, '/'],
     shell(script),
@@ -59,9 +66,9 @@ export async function makeOddGuestDisk(path: string): Promise<void> {
     ['mkfs', 'ntfs', '/dev/sda1'],
     ...filled('/dev/sda1', windows),
     shell(bitLocker),
-    shell('echo key | cryptsetup -q luksFormat --type luks1 --pbkdf-force-iterations 1000 /dev/sda3'),
+    shell('echo key | cryptsetup -q luksFormat --type luks1 --pbkdf-force-iterations 1000 "$disk"3'),
     ['mkswap', '/dev/sda4'],
-    shell('mkfs.btrfs --mixed /dev/sda6'),
+    shell('mkfs.btrfs --mixed "$disk"6'),
     ...filled('/dev/sda6', btrfs),
     ['pvcreate', '/dev/sda7'],
     ['vgcreate', 'vg', '/dev/sda7'],

@@ -3,10 +3,12 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { inlineZstd } from '../../scripts/build/hostProgram.ts';
 import { openGuestFiles } from '../../src/host/backup/restore/files/openGuestFiles.ts';
 import type { Content, PointFiles } from '../../src/host/backup/restore/files/pointFiles.ts';
 import type { Source } from '../../src/host/backup/targets/repository/images/readChecked.ts';
 import { pointsOf } from '../../src/host/backup/targets/repository/points/points.ts';
+import type { DiskReader, StoredDisk } from '../../src/host/backup/targets/repository/repository.ts';
 import { SampleVault } from '../../src/host/backup/targets/vault/testing/sampleVault.ts';
 import {
   images,
@@ -128,7 +130,7 @@ test('an appliance that does not start is reported with its console', async () =
 
 test('files can also come from a repository on another machine', async () => {
   const program = new ServingProgram();
-  await program.build(folder);
+  await program.build(folder, [inlineZstd]);
   const repository = await program.open(join(folder, 'repository'));
   const { good: points } = await pointsOf(repository, uuid, undefined);
   const [point] = points;
@@ -143,7 +145,23 @@ test('files can also come from a repository on another machine', async () => {
   }
 });
 
-test('and from a vault', async () => {
+test('a repository whose reads fail is not shown as a disk without file systems', async () => {
+  const { point } = source;
+  const openDisk = async (disk: StoredDisk): Promise<DiskReader> => {
+    const reader = await point.repository.openDisk(disk);
+    const read = () => Promise.reject(new Error('the line is down'));
+    return {
+      size: reader.size,
+      read,
+      hashes: (...range) => reader.hashes(...range),
+      close: () => reader.close(),
+    };
+  };
+  const repository = { ...point.repository, openDisk };
+  await expect(open({ ...source, point: { ...point, repository } })).rejects.toThrow('the line is down');
+});
+
+test('files can come from a vault', async () => {
   const site = await new SampleVault().open();
   for (const point of source.points) {
     site.points.push(point);

@@ -41,6 +41,7 @@ export class Guestfish {
   #errorsRead = 0;
   /** Why a disk could not be read since the last command began. */
   #diskError: unknown;
+  #firstDiskError: unknown;
 
   private constructor(runner: Runner, folder: string, pid: string) {
     this.#runner = runner;
@@ -76,6 +77,12 @@ export class Guestfish {
   /** Lets the failing command report this reason: libguestfs itself sees only an "Input/output error". */
   noteDiskError(error: unknown): void {
     this.#diskError = error;
+    this.#firstDiskError ??= error;
+  }
+
+  /** Also of commands that have succeeded: Linux and blkid take what they cannot read for empty, and go on. */
+  get firstDiskError(): unknown {
+    return this.#firstDiskError;
   }
 
   /** True if a disk could not be read during the last command. */

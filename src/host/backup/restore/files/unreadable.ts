@@ -1,4 +1,5 @@
 import type { Unreadable } from '../../../../contract/backups/pointFiles.ts';
+import type { ErrorInfo } from '../../../../contract/errors.ts';
 import { printableLine } from '../../../../contract/printable.ts';
 
 /* Why something of a guest cannot be shown or downloaded, and how the admin gets at it. Pure. */
@@ -51,10 +52,22 @@ const byType: readonly (readonly [type: RegExp, why: (type: string) => Unreadabl
 /** Linux gives this size to the partition of an MBR that holds further ones. */
 const extendedBytes = 1024;
 
-/** Undefined if it is worth a try. A type that then cannot be mounted says so itself. */
-export function whyClosed(type: string, size: number | undefined): Unreadable | undefined {
+/**
+ * Undefined if it is worth a try. A type that then cannot be mounted says so itself. `unread`: why a read failed while
+ * the file systems were looked for.
+ */
+export function whyClosed(
+  type: string,
+  size: number | undefined,
+  unread?: ErrorInfo,
+): Unreadable | undefined {
   if (type === 'unknown' && size === extendedBytes)
     return { cause: 'It only holds the partitions from number 5 on.' };
+  if (type === 'unknown' && unread !== undefined)
+    return {
+      cause: `No file system is recognised on it, perhaps because a read failed. ${unread.message}`,
+      remedy: unread.remedy ?? 'Open the restore point again, or verify it.',
+    };
   return byType.find(([pattern]) => pattern.test(type))?.[1](type);
 }
 

@@ -11,12 +11,17 @@ const answers: Record<string, string> = {
   'vfs-type /dev/sdb': 'zfs_member\n',
 };
 
-async function listed(failing = '', hasDiskError = false): Promise<string[]> {
+async function listed(
+  failing = '',
+  hasDiskError = false,
+  firstDiskError?: unknown,
+  said = answers,
+): Promise<string[]> {
   const run = async (command: readonly string[]): Promise<string> => {
     if (command[0] === failing) throw failed('Input/output error');
-    return answers[command.join(' ')] ?? '';
+    return said[command.join(' ')] ?? '';
   };
-  const { volumes } = await findVolumes({ run, hasDiskError }, ['vda', 'vdb']);
+  const { volumes } = await findVolumes({ run, hasDiskError, firstDiskError }, ['vda', 'vdb']);
   return volumes.map(({ name, type, unreadable }) => `${name} ${unreadable?.cause ?? type}`);
 }
 
@@ -33,4 +38,26 @@ it('lists what list-filesystems leaves out, with the reason', async () => {
 it('lists the partitions if a damaged file system makes list-filesystems fail, but not if the repository does', async () => {
   expect(await listed('list-filesystems')).toContain('/dev/vda1 vfat');
   await expect(listed('vfs-type', true)).rejects.toThrow('could not read');
+});
+
+it('does not take a disk that could not be read for an empty one', async () => {
+  const withoutTable = { 'list-devices': '/dev/sda\n' };
+  expect(await listed('', false, undefined, withoutTable)).toEqual([
+    expect.stringContaining('may be unused'),
+  ]);
+  await expect(listed('', false, new Error('the line is down'), withoutTable)).rejects.toThrow(
+    'The restore point cannot be read: the line is down.',
+  );
+});
+
+it('opens the other file systems if the start of one could not be read, and says so of that one', async () => {
+  const volumes = await listed('', false, new Error('block 7 is damaged'), {
+    ...answers,
+    'vfs-type /dev/sda3': '',
+  });
+  expect(volumes.slice(0, 3)).toEqual([
+    '/dev/vda1 vfat',
+    '/dev/vda2 ntfs',
+    expect.stringMatching(/^\/dev\/vda3 .*cannot be read: block 7 is damaged/),
+  ]);
 });

@@ -3,10 +3,11 @@ import type { Unreadable, Volume } from '../../../../contract/backups/pointFiles
 import { toErrorInfo } from '../../../../contract/errors.ts';
 import { compareNames } from '../../../../util/words.ts';
 import type { Guestfish } from './guestfish.ts';
+import { failed } from './guestfishWords.ts';
 import { whyClosed } from './unreadable.ts';
 import { type Mountable, nameOf, readMountables } from './volumeNames.ts';
 
-type Asked = Pick<Guestfish, 'run' | 'hasDiskError'>;
+type Asked = Pick<Guestfish, 'run' | 'hasDiskError' | 'firstDiskError'>;
 
 /** Empty if libguestfs cannot say it of this guest. A restore point that cannot be read is an error. */
 const ask = (guestfish: Asked, ...command: string[]): Promise<string> =>
@@ -35,7 +36,8 @@ async function describe(guestfish: Asked, { device, type, name }: Mountable): Pr
   const size = device.startsWith('/')
     ? Number(await ask(guestfish, 'blockdev-getsize64', device))
     : undefined;
-  const unreadable = whyClosed(type, size);
+  const unread = guestfish.firstDiskError;
+  const unreadable = whyClosed(type, size, unread === undefined ? undefined : failed('', unread).info);
   return {
     ...{ name, type, label, canOpen: unreadable === undefined },
     ...(size === undefined ? {} : { size }),
@@ -66,6 +68,8 @@ export async function findVolumes(
   }
   const volumes = leftOut.filter((one) => one.kind !== 'medium' && !isOtherStorage(one.target)).map(absent);
   for (const each of mountables) volumes.push(await describe(guestfish, each));
+  if (guestfish.firstDiskError !== undefined && !volumes.some(({ canOpen }) => canOpen))
+    throw failed('', guestfish.firstDiskError);
   // Scripts take the first of the list for one that has files.
   volumes.sort(
     (a, b) => Number(b.canOpen) - Number(a.canOpen) || (a.canOpen ? 0 : compareNames(a.name, b.name)),
