@@ -100,8 +100,11 @@ async function resume(judge: Judge, host: string, without: string[]): Promise<vo
       routine.orders === orders &&
       toErrorInfo(error).message.includes('stays paused')
     ) {
+      // It is still the same pause, so what the admin has ordered in it remains the admin's doing.
+      const touched = [...routine.touched];
       routine.begin('in a pause', routine.isUndisturbed);
       routine.shelter();
+      for (const vm of touched) routine.touched.add(vm);
     }
     throw error;
   } finally {
