@@ -129,7 +129,7 @@ function fencingValues(draft: DeployDraft): string[] {
 }
 
 function watchdogValues({ fencing, watchdog, watchdogS }: DeployDraft): string[] {
-  // Without a disk, an empty field is a gap and no choice.
+  // An empty field means "no watchdog" only if SBD has a poison-pill disk. Otherwise the admin has yet to fill it in.
   const empty = fencing === 'sbd-disk' ? words.noWatchdog : '';
   return [watchdog || empty, watchdogS === '' ? '' : words.watchdogTimeout(watchdogS)];
 }
