@@ -18,9 +18,9 @@ export const backupSuites: readonly LongSuite[] = [
   },
   {
     name: 'recovery',
-    needs: ['lab', 'chromium'],
-    runs: [lab('otherHost'), e2e('recovery'), { argv: ['npm', 'run', 'demo:recovery'] }],
-    minutes: 7,
+    needs: ['lab', 'chromium', 's3'],
+    runs: [lab('otherHost'), e2e('recovery', 'vault-recovery'), { argv: ['npm', 'run', 'demo:recovery'] }],
+    minutes: 9,
     guards: [
       'src/host/adapters/linux/libvirt/fit',
       'src/host/adapters/linux/libvirt/objects',
