@@ -1,4 +1,4 @@
-import { FormGroup } from '@patternfly/react-core';
+import { Alert, FormGroup } from '@patternfly/react-core';
 import { useId } from 'react';
 import type { Retention } from '../../../../contract/backups/backup.ts';
 import { isChosen } from '../../../../contract/backups/chosenVms.ts';
@@ -216,6 +216,9 @@ function RetentionFields({ value, onChange }: { value: Retention; onChange: (val
         ))}
       </div>
       <p className="mm-dim">{words.keepHelp}</p>
+      {kept.every(({ part }) => value[part] <= 1) ? (
+        <Alert variant="warning" isInline isPlain component="p" role="status" title={words.keepsOne} />
+      ) : null}
     </FormGroup>
   );
 }

@@ -47,3 +47,13 @@ it('sets how many VMs each host backs up at a time', async () => {
   await act(async () => fireEvent.click(dialog.getByRole('button', { name: 'Save' })));
   expect(bridge.calls.at(-1)).toMatchObject({ name: 'backups.set', input: { settings: { perHost: 1 } } });
 });
+
+it('says so if a retention keeps only one restore point', async () => {
+  await act(() => renderConsole(<Shown />, backedUp()));
+  fireEvent.click(screen.getByRole('button', { name: 'Edit Databases' }));
+  const dialog = within(screen.getByRole('dialog'));
+  expect(dialog.queryByText(/keeps only the latest/)).toBeNull();
+  for (const field of dialog.getAllByLabelText(/^Keep, /))
+    fireEvent.change(field, { target: { value: '0' } });
+  expect(dialog.getByRole('status').textContent).toContain('keeps only the latest');
+});

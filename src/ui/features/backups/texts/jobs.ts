@@ -90,6 +90,8 @@ export const job = {
   keepPart: (part: string) => `Keep, ${part}`,
   keepHelp:
     'The most recent restore points, plus the last one of each day, week, month and year, for as many as you enter. Nothing is deleted while backups fail.',
+  keepsOne:
+    'This keeps only the latest restore point. If damage in a VM is noticed after its next backup, there is no earlier state to go back to.',
   speed: 'Speed',
   limit: 'Maximum MiB that a backup reads per second; 0 for no limit',
   limitUnit: 'MiB per second at most on each host, to spare the VMs; 0 for no limit',
