@@ -1,4 +1,5 @@
 import { Bullseye, Button, FormSelect, FormSelectOption, Spinner } from '@patternfly/react-core';
+import { format } from 'date-fns';
 import { useState } from 'react';
 import { type Logbook, localDay } from '../../../contract/backups/logbook.ts';
 import { addDays, rangeOfMonth } from '../../../health/logbook/days.ts';
@@ -15,7 +16,6 @@ import { Screen } from '../../components/layout/Screen.tsx';
 import { NightLegend } from '../../components/nights/NightStrip.tsx';
 import { Status } from '../../components/status/Status.tsx';
 import { useNow } from '../../components/time/clock.ts';
-import { fullTime } from '../../components/time/moment.ts';
 import { useConsole } from '../../store/ConsoleContext.tsx';
 import { useBackupVms } from '../../store/useBackupVms.ts';
 import { useLogbook } from '../../store/useLogbook.ts';
@@ -64,7 +64,7 @@ export function ReportScreen({ cluster }: { cluster: Cluster }) {
           <>
             <Month cluster={cluster} month={month} logbook={logbook} />
             <p className="mm-dim">
-              {texts.made(fullTime(now))} {texts.scope}
+              {texts.made(format(now, 'd MMM yyyy, HH:mm'))} {texts.scope}
             </p>
           </>
         )}

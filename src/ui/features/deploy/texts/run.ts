@@ -16,7 +16,7 @@ export const deploy = {
   acceptFirst: 'Accept the risk first.',
   confirmFirst: 'First confirm above what will be erased.',
   hostGone: 'A selected host is no longer in Minime. Deselect it.',
-  hostRefused: (host: string, reason: string) => `${host} cannot be selected: ${reason}.`,
+  hostRefused: (host: string, reason: string) => `${host} cannot take part: ${reason}.`,
   erase: (devices: number) => (devices === 1 ? 'Erase this device' : `Erase these ${devices} devices`),
   acceptRisk: 'I accept that anyone on the heartbeat network can take over the hosts',
 };

@@ -12,7 +12,7 @@ export const hosts = {
   eligible: 'yes',
   eligibleAgain: (cluster: string) => `yes, to finish or repair ${cluster}`,
   notEligible: (reason: string) => `No, ${reason}`,
-  /** Why a host cannot be selected, after "No, " or "n1 cannot be selected: ". */
+  /** Why a host cannot be selected, after "No, " or "n1 cannot take part: ". */
   reasons: {
     embedded: 'embedded hosts already have high availability',
     notConnected: 'it is not connected',
