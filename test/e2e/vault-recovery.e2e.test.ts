@@ -60,9 +60,9 @@ beforeAll(async () => {
   });
   await pointIn('Backups');
   ({ key: sheetKey } = await console_.call('vault.newSheet', store));
-  const job = { ...nightly, name: 'Copy', repository: 'Vault', from: 'Backups', schedule: overdueOnce() };
-  await console_.call('vault.set', { clusterId, name: 'Vault', store, sheetKey, job, save: true });
-  ({ fingerprint } = (await pointIn('Vault')).seal);
+  const job = { ...nightly, name: 'Copy', repository: 'vault', from: 'Backups', schedule: overdueOnce() };
+  await console_.call('vault.set', { clusterId, name: 'vault', store, sheetKey, job, save: true });
+  ({ fingerprint } = (await pointIn('vault')).seal);
   await console_.close();
   await lab.kill('n1');
   browser = await openBrowser(headlessPath);
@@ -103,7 +103,7 @@ test('copies that are all marked are listed, and a summary brings their VM and i
   expect(await page.getByRole('button', { name: 'Restore all…' }).count()).toBe(0);
 
   await click(/^Change: the vault/);
-  await page.getByLabel('Fingerprints').fill(`ledger in Vault: locked, ${fingerprint}`);
+  await page.getByLabel('Fingerprints').fill(`ledger in vault: locked, ${fingerprint}`);
   await click('Check the store');
   await click(/^Save/);
   await page.getByText('No usable restore point').waitFor({ state: 'detached' });
@@ -126,7 +126,7 @@ test('copies that are all marked are listed, and a summary brings their VM and i
   await expect
     .poll(async () => (await jobs()).sort())
     .toEqual([
-      ['Copy', 'New', 'Vault'],
+      ['Copy', 'New', 'vault'],
       ['Nightly', undefined, 'New'],
     ]);
 });
