@@ -7,6 +7,7 @@ import { nightly } from '../lab/recovery/site.ts';
 import { openGateway } from '../lab/s3/gateway.ts';
 import { S3Server } from '../lab/s3/server.ts';
 import { dummyKeys } from '../lab/s3/starters.ts';
+import { runBackupTask } from '../support/backupTasks.ts';
 import { openBrowser, openPage } from '../support/browser.ts';
 import { LabConsole } from '../support/labConsole.ts';
 import { buildProduct } from '../support/openLab.ts';
@@ -43,14 +44,13 @@ beforeAll(async () => {
   await Recorder.start(lab, 'n1', 'ledger', '', '/var/lib/libvirt/images');
   const console_ = await LabConsole.open(lab);
   const clusterId = await setUpAlone(console_, { make: true });
-  const pointIn = async (repository) => {
+  const pointIn = async (repository, after = '') => {
     let last;
-    await console_.until(
-      `${repository} has a point`,
-      ({ hosts: [host] }) =>
-        (last = host?.sections.backups?.vms.find((vm) => vm.repository === repository)?.last) !== undefined,
-      240_000,
-    );
+    const isThere = ({ hosts: [host] }) => {
+      last = host?.sections.backups?.vms.find((vm) => vm.repository === repository)?.last;
+      return last !== undefined && last.name > after;
+    };
+    await console_.until(`${repository} has a new point`, isThere, 240_000);
     return last;
   };
   await console_.call('backups.set', {
@@ -62,7 +62,12 @@ beforeAll(async () => {
   ({ key: sheetKey } = await console_.call('vault.newSheet', store));
   const job = { ...nightly, name: 'Copy', repository: 'vault', from: 'Backups', schedule: overdueOnce() };
   await console_.call('vault.set', { clusterId, name: 'vault', store, sheetKey, job, save: true });
-  ({ fingerprint } = (await pointIn('vault')).seal);
+  const first = await pointIn('vault');
+  // A point records the jobs of its time, so only the second knows of the vault.
+  const vm = { name: 'ledger', uuid: await shell(lab, 'virsh domuuid ledger') };
+  await runBackupTask(console_, 'n1', { kind: 'back-up', vm, repository: 'Backups' });
+  await runBackupTask(console_, 'n1', { kind: 'copy', vm, repository: 'vault' });
+  ({ fingerprint } = (await pointIn('vault', first.name)).seal);
   await console_.close();
   await lab.kill('n1');
   browser = await openBrowser(headlessPath);
