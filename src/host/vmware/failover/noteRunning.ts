@@ -69,7 +69,7 @@ function rewriteWanted(failover: FailoverState, observation: Observation, report
   for (const vm of state.vms) {
     // This is asked before the shutdown is forgotten, so that a VM which Minime has stopped counts as no crash.
     const isOurs = !isProbeVm(vm) && isFree(failover, observation, before.get(vm.vmx) ?? vm);
-    if (vm.valid && vm.power === 'off')
+    if (vm.valid && vm.power === 'off' && standsForItsVm(failover, observation, entry, vm))
       failover.stopping = failover.stopping.filter((each) => !isMeant(each, vm));
     if (!isOurs) continue;
     const verdict = verdictOn(failover, observation, report, vm);
@@ -88,15 +88,17 @@ function forgetShutdowns(
   { entry, state }: HostReport,
 ): void {
   failover.stopping = failover.stopping.filter(
-    (each) =>
-      !state.vms.some(
-        (vm) =>
-          isMeant(each, vm) &&
-          !isStale(failover, entry.name, vm.vmx) &&
-          !isOutdatedOnVmware(observation.copies, vm),
-      ),
+    (each) => !state.vms.some((vm) => isMeant(each, vm) && standsForItsVm(failover, observation, entry, vm)),
   );
 }
+
+/** A shutdown is noted by UUID. What a failover has left behind has that UUID too, and says nothing about the shutdown. */
+const standsForItsVm = (
+  failover: FailoverState,
+  { copies }: Observation,
+  host: HostEntry,
+  vm: VmwareVm,
+): boolean => !isStale(failover, host.name, vm.vmx) && !isOutdatedOnVmware(copies, vm);
 
 /** Adds the VMs whose autostart is due to `lost`, unless they run or are already known to be down. */
 function addAutostarts(
