@@ -62,6 +62,10 @@ async function revert({ admin, scene }: Judge, vm: VmWatch, guest: Guest, host: 
     vm.carriedOut(consent);
   };
   cluster.host(host).reverts = new Map([[vm.uuid, goBack]]);
+  // Minime rightly refuses a revert during a backup, which a job may have begun by itself. The admin sees that, and waits.
+  const isBackingUp = async (): Promise<boolean> =>
+    ((await admin.tasksOn(host)) ?? []).some((task) => task.vm.uuid === vm.uuid && task.state === 'running');
+  if (scene.traits.has('job')) while (await isBackingUp()) await admin.nextLook();
   await admin.call(host, 'vm.changeSnapshot', { uuid: vm.uuid, change: { what: 'revert', name: 'before' } });
   if (!wasAsked) throw refusal('The order has ended, but libvirt has reverted nothing.');
 }
