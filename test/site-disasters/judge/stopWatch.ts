@@ -27,6 +27,8 @@ export class StopWatch {
   readonly #routine: Routine;
   /** The hosts that are stopping. */
   readonly #boots = new Set<Boot>();
+  /** The Linux hosts that were switched on after a stop, and have not begun to start their VMs. True if one has died meanwhile. */
+  readonly #returning = new Map<string, boolean>();
   #deadlines: Deadlines | undefined;
   #usualGuestMs = 0;
   #awaitsPower = false;
@@ -42,6 +44,11 @@ export class StopWatch {
 
   get isUnderWay(): boolean {
     return this.#boots.size > 0;
+  }
+
+  /** True if a host is not back from a stop: it is still off, or has died in its boot, which the others cannot tell apart. */
+  get awaitsHost(): boolean {
+    return this.offWithSite.size > 0 || [...this.#returning.values()].includes(true);
   }
 
   isStopping(boot: Boot): boolean {
@@ -82,6 +89,8 @@ export class StopWatch {
   notice(host: string, text: string): void {
     if (text === 'is switched on') this.#noticePower(host);
     if (isEsxi(host)) return this.#noticeOnEsxi(host, text);
+    if (text === 'rejoin begins') this.#returning.delete(host);
+    if (text === 'loses its power' && this.#returning.has(host)) this.#returning.set(host, true);
     const vm = /^(\w+) is off$/.exec(text)?.[1];
     const deadlines = this.#deadlines;
     if (vm === undefined || deadlines === undefined || !this.#routine.isUndisturbed) return;
@@ -158,7 +167,7 @@ export class StopWatch {
 
   #noticePower(host: string): void {
     const scene = this.#scene;
-    this.offWithSite.delete(host);
+    if (this.offWithSite.delete(host) && !isEsxi(host)) this.#returning.set(host, false);
     if (!this.#awaitsPower) return;
     this.#awaitsPower = false;
     // A host that boots while the others still stop is told to stop too, or sees them leave.

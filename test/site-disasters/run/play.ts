@@ -34,7 +34,7 @@ function patienceOf({ scene: { traits, site }, stop }: Judge): number {
   // No VM can run while such storage still holds the lock of its .vmx, and then those of its disks.
   const locksS =
     traits.has('nfs') && traits.has('flip-slowNfsLocks') ? site.esxi.timing.slowNfsLocksMs / 1000 : 0;
-  return (traits.has('esxi') ? 17 : 7) * 60 + locksS + (stop.offWithSite.size > 0 ? awaitedS : 0);
+  return (traits.has('esxi') ? 17 : 7) * 60 + locksS + (stop.awaitsHost ? awaitedS : 0);
 }
 
 /** `isVerbose`: the log also has what the host programs log. */
