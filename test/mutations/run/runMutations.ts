@@ -51,14 +51,21 @@ async function checkUnchanged(
 ): Promise<Map<string, Outcome | undefined>> {
   const outcomes = new Map<string, Outcome | undefined>();
   const checks = mutations.map(({ caughtBy }) => caughtBy);
-  for (const check of checks)
-    if ('sequence' in check) outcomes.set(keyOf(check), await playSequence(vitest.config.root, check));
+  // This takes many minutes, and `npm run test:full` ends a command that prints nothing for ten.
+  const showProgress = (): void =>
+    console.error(`${outcomes.size} of ${new Set(checks.map(keyOf)).size} checks have run without a change.`);
+  for (const check of checks) {
+    if (!('sequence' in check)) continue;
+    outcomes.set(keyOf(check), await playSequence(vitest.config.root, check));
+    showProgress();
+  }
   let left = checks.filter((check) => 'file' in check);
   while (left.length > 0) {
     const tests = [...new Map(left.map((test) => [test.file, test])).values()];
     const results = await runTests(vitest, tests);
     for (const [index, test] of tests.entries()) outcomes.set(keyOf(test), results[index]);
     left = left.filter((test) => !outcomes.has(keyOf(test)));
+    showProgress();
   }
   return outcomes;
 }
