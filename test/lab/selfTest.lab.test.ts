@@ -159,11 +159,9 @@ test('a socket that is not served, a firewall and a stopped heartbeat each fail 
   );
   await breaking('n2', 'systemctl stop minime-heartbeat', 'systemctl start minime-heartbeat');
   const rule = 'ipproto tcp dport 49152-49215 prohibit';
-  await breaking(
-    'n1',
-    `ip rule add to ${site.lab.host('n2').heartbeatAddresses[0]} ${rule}`,
-    `ip rule del ${rule}`,
-  );
+  // A migration takes any link on which its ports are open.
+  for (const address of site.lab.host('n2').heartbeatAddresses)
+    await breaking('n1', `ip rule add to ${address} ${rule}`, `ip rule del to ${address} ${rule}`);
   expect(await failures()).toEqual({
     'test-boot': expect.stringContaining('could not read that restore point'),
     'run-from-backup': expect.stringContaining('minime-restore-points'),
