@@ -10,7 +10,7 @@ export const verification: Mutation[] = [
     to: 'false',
     caughtBy: {
       file: 'src/host/backup/targets/repository/repository.system.test.ts',
-      name: "a repository with 'overlays', 'here' > does not build on a disk that a verification found damaged",
+      name: 'a repository with overlays, here > does not build on a disk that a verification found damaged',
     },
   },
   {
@@ -32,7 +32,7 @@ export const verification: Mutation[] = [
     to: 'if (false) throw wrongBlock(disk, job',
     caughtBy: {
       file: 'src/host/backup/targets/repository/repository.system.test.ts',
-      name: "a repository with 'overlays', 'here' > does not build on a disk that a verification found damaged",
+      name: 'a repository with overlays, here > does not build on a disk that a verification found damaged',
     },
   },
   {
