@@ -24,10 +24,11 @@ export const linuxHooks = (folder: string): BackupHooks => ({
 async function runHook(path: string, { phase, variables, limitMs, signal }: HookCall): Promise<HookExit> {
   const cancelled = new MinimeError({ kind: 'cancelled', message: `The hook ${path} was cancelled.` });
   if (signal.aborted) throw cancelled;
-  // The agent has a higher priority than VMs. `timeout` keeps the limit if the agent dies meanwhile.
+  // The agent has a higher priority than VMs, which a hook must not inherit. A lower one stays: only root could raise it.
+  // `timeout` keeps the limit if the agent dies meanwhile.
   const wrappers = [
     '-n',
-    String(-getPriority()),
+    String(Math.max(0, -getPriority())),
     'timeout',
     '-s',
     'KILL',
