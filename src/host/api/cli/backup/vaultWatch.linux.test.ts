@@ -15,7 +15,7 @@ async function watched(address: string, json = false): Promise<string> {
   const input = Readable.from(['{"accessKey": "test", "secretKey": "test"}']);
   const { host } = new FakeHost(tmpdir());
   const context = { host, terminal: { input, output, error: output }, finish: () => void output.end() };
-  await watch(context, address, { hours: 54, days: 7, json });
+  await watch(context, address, { hours: 54, days: 7, timeout: 50, json });
   return await text(output);
 }
 
