@@ -38,7 +38,7 @@ export async function connectTo(from: NbdExport): Promise<Connection> {
   const incoming = new Incoming();
   const head = Buffer.allocUnsafe(headBytes);
   // The kernel puts the data of a disk straight where it is wanted.
-  const buffer = (): Buffer => incoming.place(headBytes) ?? head;
+  const buffer = (): Buffer => forSocket(incoming.place(headBytes)) ?? head;
   const callback = (length: number, into: Uint8Array): boolean => {
     if (into === head) incoming.push(head.subarray(0, length));
     else incoming.filled(length);
@@ -61,6 +61,17 @@ export async function connectTo(from: NbdExport): Promise<Connection> {
     throw error;
   }
 }
+
+const neverDetached = new ArrayBuffer(0);
+
+/**
+ * After each read, Node 26.15 asks the `buffer` of the next view whether it is detached. For memory that threads share, that
+ * throws, and ends the process. So such a view names another one. The read itself does not use this property.
+ */
+const forSocket = (view: Buffer | undefined): Buffer | undefined =>
+  view?.buffer instanceof SharedArrayBuffer
+    ? Object.defineProperty(view, 'buffer', { value: neverDetached })
+    : view;
 
 async function negotiate(
   { socket, incoming, errors }: Pick<Connection, 'socket' | 'incoming' | 'errors'>,

@@ -31,6 +31,14 @@ describe('a disk served over NBD', () => {
   });
   afterEach(() => shown.close());
 
+  it('can be read into memory that threads share, as each backup on a host does', async () => {
+    const client = await NbdClient.open({ socket: shown.socket, name: '', what: 'the disk' });
+    const into = Buffer.from(new SharedArrayBuffer(3 * 2 ** 20));
+    await client.read(512, into.length, into);
+    expect(into.equals(content.subarray(512, 512 + into.length))).toBe(true);
+    await client.close();
+  });
+
   it('can be read by several clients at once, but not written', async () => {
     const from = { socket: shown.socket, name: '', what: 'the disk' };
     const clients = await Promise.all([NbdClient.open(from), NbdClient.open(from)]);
