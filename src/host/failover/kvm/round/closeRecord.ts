@@ -13,8 +13,10 @@ import type { FailoverWorld } from '../model/deps.ts';
  */
 
 const timeoutMs = 5000;
-/** The time after which we give up a call that has not even ended by its own timeout. */
-const stuckCallMs = timeoutMs + 1000;
+/** The timeout for other hosts' versions of a record that this host has too. VMs wait for the answers. */
+const newerVersionMs = 2000;
+/** How long after its timeout we give up a call that has still not ended. */
+const stuckCallMs = 1000;
 
 type RecordedVm = FailoverRecord['vms'][number];
 
@@ -92,7 +94,9 @@ export async function sendFinalRecord(
     members
       .filter((host) => host !== self)
       .map((host) =>
-        withTimeout(peers.call(host, 'failover.record', { record }, { timeoutMs }), stuckCallMs, { clock }),
+        withTimeout(peers.call(host, 'failover.record', { record }, { timeoutMs }), timeoutMs + stuckCallMs, {
+          clock,
+        }),
       ),
   );
 }
@@ -114,25 +118,35 @@ export async function closeEnded(world: FailoverWorld, journal: JournalState | u
   const record = await world.storedRecord(journal.id);
   if (record === undefined || isComplete(record)) return;
   const others = await otherMembers(world);
+  const elsewhere = await recordsElsewhere(world, journal.id, others, timeoutMs);
   // The host that ended the failover has the most accurate record.
-  const complete = (await recordsElsewhere(world, journal.id, others)).find(isComplete);
+  const complete = elsewhere.find(isComplete);
   if (complete !== undefined) await world.saveRecord(complete);
-  else await sendFinalRecord(world, closedRecord(record, journal, world.clock.now()), others);
+  else
+    await sendFinalRecord(
+      world,
+      closedRecord(newestOf(record, elsewhere), journal, world.clock.now()),
+      others,
+    );
 }
 
 /**
- * Returns the record of a failover that this host continues. If this host does not have it, the other members
- * are asked: this host may have been down when the record was sent.
+ * Returns the newest version of a record that any member has. This host may have been down while other owners
+ * continued the failover. Whatever it made of its own version would replace theirs, and call VMs down that
+ * they have started.
  */
 export async function findRecord(world: FailoverWorld, id: string): Promise<FailoverRecord | undefined> {
   const stored = await world.storedRecord(id);
-  if (stored !== undefined) return stored;
-  // If the cluster engine does not answer, the failover continues without the old record. The journal has
+  // If the cluster engine does not answer, the failover continues without the other versions. The journal has
   // what it needs to start the VMs.
   const others = await otherMembers(world).catch(() => []);
-  const [newest] = await recordsElsewhere(world, id, others);
-  return newest;
+  if (stored === undefined) return (await recordsElsewhere(world, id, others, timeoutMs))[0];
+  return newestOf(stored, await recordsElsewhere(world, id, others, newerVersionMs));
 }
+
+/** `elsewhere` has the newest version first. */
+const newestOf = (own: FailoverRecord, [other]: readonly FailoverRecord[]): FailoverRecord =>
+  other !== undefined && compareVersions(versionOf(other), versionOf(own)) > 0 ? other : own;
 
 const otherMembers = async ({ engine, self }: FailoverWorld): Promise<string[]> =>
   (await onlineMembers(engine)).filter((name) => name !== self);
@@ -145,10 +159,13 @@ async function recordsElsewhere(
   { peers, clock }: FailoverWorld,
   id: string,
   hosts: readonly string[],
+  waitMs: number,
 ): Promise<FailoverRecord[]> {
   const answers = await Promise.allSettled(
     hosts.map((host) =>
-      withTimeout(peers.call(host, 'failover.get', { id }, { timeoutMs }), stuckCallMs, { clock }),
+      withTimeout(peers.call(host, 'failover.get', { id }, { timeoutMs: waitMs }), waitMs + stuckCallMs, {
+        clock,
+      }),
     ),
   );
   return answers
@@ -168,9 +185,14 @@ export async function closeOrphans(
   continuedId: string | undefined,
   members: readonly string[],
 ): Promise<void> {
-  for (const record of await world.records()) {
+  for (const own of await world.records()) {
     // A record belongs to the first of its failed hosts.
-    if (isComplete(record) || record.id === continuedId || record.failed[0] !== home) continue;
+    if (isComplete(own) || own.id === continuedId || own.failed[0] !== home) continue;
+    const record = (await findRecord(world, own.id)) ?? own;
+    if (isComplete(record)) {
+      await world.saveRecord(record);
+      continue;
+    }
     const finding: Finding = {
       id: 'failover-broken-off',
       severity: 'warning',

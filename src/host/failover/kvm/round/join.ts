@@ -15,7 +15,7 @@ import { unplan } from '../plan/apply.ts';
 import type { ReadyHome } from '../read/homes.ts';
 import { type HomeContents, type ReadOptions, readHome } from '../read/readHome.ts';
 import { readHomes } from '../read/wanted.ts';
-import { closedRecord, isComplete, sendFinalRecord } from './closeRecord.ts';
+import { closedRecord, findRecord, isComplete, sendFinalRecord } from './closeRecord.ts';
 
 /*
  * This file brings homes into a round once their quorum disks are mounted here. `readDisks` reads the disks,
@@ -164,7 +164,7 @@ async function closeReplacedFailover(state: RoundState, journal: JournalState): 
     severity: 'info',
     title: `It continues as failover ${notes.id}.`,
   };
-  const record = await world.storedRecord(journal.id);
+  const record = await findRecord(world, journal.id);
   if (record === undefined || isComplete(record)) return;
   await sendFinalRecord(world, closedRecord(record, journal, world.clock.now(), finding), state.members);
 }
