@@ -5,6 +5,7 @@ import { boot, checkOtherMounts, deploy, expectWatched, expectWholeMachines } fr
 import { bringBack, cutPower, expectTried, hang, untilProtected } from './machines/failing.ts';
 import { expectBoots, expectConfined, hostsRunning, startGuest } from './machines/guest.ts';
 import type { HostName } from './machines/hardware.ts';
+import { expectNewBeatHeard } from './machines/heartbeat.ts';
 import { ensureMachineImage } from './machines/image.ts';
 import { type Machines, makeMachines } from './machines/machines.ts';
 import { passSelfTest } from './machines/selfTest.ts';
@@ -56,6 +57,10 @@ test('the check tries the locks of NFS 4.2 and NFS 3, and names root_squash', as
 test('hosts with AppArmor and NFS are deployed, and SBD feeds their watchdogs', async () => {
   await deploy(site);
   await expectWatched(machines);
+});
+
+test('a host hears a new heartbeat at once, although its NFS client has found the file missing', async () => {
+  await expectNewBeatHeard(site);
 });
 
 test('a confined VM on NFS is protected, and starts in a trial on the other host', async () => {
