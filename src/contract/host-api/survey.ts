@@ -136,6 +136,8 @@ export const hostLossSchema = z.object({
    * the engine.
    */
   seen: z.string().optional(),
+  /** True if the host's heartbeat went on after its fencing was reported. The failover sets this field too. */
+  outlivedFencing: z.boolean().optional(),
 });
 
 /** What a member knows of another host. */

@@ -9,6 +9,9 @@ const start = (host: string, startedAt: number, outcome?: 'running' | 'failed') 
 const lost = (...losses: [string, number][]): Map<string, HostLoss> =>
   new Map(losses.map(([host, detectedAt]) => [host, { state: 'fenced', detectedAt }]));
 const gone = (state: HostLoss['state']) => new Map<string, HostLoss>([['n2', { state, detectedAt: 5000 }]]);
+const ranOn = new Map<string, HostLoss>([
+  ['n2', { state: 'fenced', detectedAt: 5000, outlivedFencing: true }],
+]);
 
 describe('hosts that died just after they began to start a VM', () => {
   it.each([
@@ -18,6 +21,7 @@ describe('hosts that died just after they began to start a VM', () => {
     ['where it had failed to start before', [start('n2', 1000, 'failed')], lost(['n2', 5000]), 0],
     ['by a clean reboot', [start('n2', 1000, 'running')], gone('left'), 0],
     ['when it is only silent', [start('n2', 1000, 'running')], gone('unfenced'), 0],
+    ['when it was cut off, and ran on', [start('n2', 1000, 'running')], ranOn, 0],
     ['before it was asked', [start('n2', 5000)], lost(['n2', 1000]), 0],
     ['together with another one: the power failed', [start('n2', 1000)], lost(['n2', 5000], ['n3', 5500]), 0],
   ])('%s', (_case, attempts, losses, deaths) => {

@@ -75,6 +75,8 @@ function deathAfter(
   // A host that has reported a failed start has survived that start.
   if (outcome === 'failed') return undefined;
   const loss = losses.get(host);
+  // A host that ran on with the VM was only cut off. Whatever ended it later was not that start.
+  if (loss?.outlivedFencing === true) return undefined;
   // A host that left cleanly, for a reboot or because its engine was stopped, was not fenced and did not die.
   const at = loss?.state === 'fenced' ? lostAt(loss) : undefined;
   const diedSoonAfterStart = at !== undefined && at >= startedAt && at - startedAt <= suspectMs;

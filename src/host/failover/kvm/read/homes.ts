@@ -193,7 +193,8 @@ export class HomeWatch {
     if (isOld) return waitWith(problems.waitingForDisk(home));
     // To ask a host that is off takes seconds, in which a stop of the site may have begun.
     if (await this.#world.isPaused()) return { kind: 'too-early' };
-    return { kind: 'ready', loss: { ...fate.loss, seen: heartbeatSentences(watched, fate) } };
+    const seen = heartbeatSentences(watched, fate);
+    return { kind: 'ready', loss: { ...fate.loss, seen, outlivedFencing: watched.wasAlive !== undefined } };
   }
 
   /** Remembers for the record that the home was cut off but alive, if the obstacle says so. */
