@@ -1,5 +1,5 @@
 import type { Dice } from '../case/dice.ts';
-import type { Step } from '../case/sequence.ts';
+import { nothing, type Step } from '../case/sequence.ts';
 import type { Judge } from '../judge/judge.ts';
 import type { Actions } from './action.ts';
 import { backupOrders } from './backupOrders.ts';
@@ -31,6 +31,9 @@ export const actions: Actions = {
 /** Where the steps of a case come from. What a step does is chosen after its wait, among what is possible then. */
 export type Script = { wait: (judge: Judge) => string; choose: (judge: Judge) => Omit<Step, 'wait'> }[];
 
+/** A site can be in a state in which no action is possible. After this many picks, the step is only its wait. */
+const mostTries = 10_000;
+
 export function drawScript(dice: Dice): Script {
   // Each case has favourites, so that rare actions also meet each other.
   const liked = Object.entries(actions).map(([name, action]) => ({
@@ -50,7 +53,7 @@ export function drawScript(dice: Dice): Script {
   const choose = (judge: Judge): Omit<Step, 'wait'> => {
     const web = judge.vm('web');
     const near = new Set(['web', ...web.definedOn]);
-    for (;;) {
+    for (let tries = 0; tries < mostTries; tries++) {
       const { name, choices } = dice.pick(
         liked,
         ({ weight, liking }) => liking * (typeof weight === 'number' ? weight : weight(judge)),
@@ -59,6 +62,7 @@ export function drawScript(dice: Dice): Script {
       if (possible.length > 0)
         return { action: name, given: dice.pick(possible, ([first = '']) => (near.has(first) ? 4 : 1)) };
     }
+    return { action: nothing, given: [] };
   };
   return Array.from({ length: dice.pick([4, 6, 8, 10, 14]) }, () => ({ wait, choose }));
 }

@@ -69,6 +69,18 @@ async function changeMembers(judge: Judge, change: () => Promise<unknown>): Prom
   }
 }
 
+const removeHost = (judge: Judge, host: string): Promise<void> =>
+  changeMembers(judge, async () => {
+    const { scene } = judge;
+    const { now, halfRemoved } = scene;
+    scene.halfRemoved = host;
+    await scene.site.membership.remove(host).catch((error: unknown) => {
+      if (!hasBegun(scene, now)) scene.halfRemoved = halfRemoved;
+      throw error;
+    });
+    scene.halfRemoved = undefined;
+  });
+
 const growOrShrink = (judge: Judge, change: () => Promise<unknown>): Promise<void> =>
   changeMembers(judge, async () => {
     const { scene } = judge;
@@ -248,7 +260,7 @@ export const hostOrders: Actions = {
     choices: (judge) =>
       judge.scene.members.length < 3 || isOccupied(judge) ? [] : cross(judge.scene.members),
     isSafe: ({ scene }, [host]) => scene.members.every((each) => each === host || scene.isUp(each)),
-    run: (judge, [host = '']) => changeMembers(judge, () => judge.scene.site.membership.remove(host)),
+    run: (judge, [host = '']) => removeHost(judge, host),
   },
   'add-host': {
     weight: 1,

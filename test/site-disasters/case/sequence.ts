@@ -56,3 +56,6 @@ export async function shrink(
   }
   return best;
 }
+
+/** The action of a step that only waits. */
+export const nothing = 'nothing';

@@ -50,7 +50,8 @@ export class Hangs {
     const scene = this.#scene;
     for (const vm of this.#since.keys()) {
       const host = this.#hung(vm)?.boot.host;
-      if (host !== undefined && (!scene.belongs(host) || scene.isHalfDeployed)) this.#unheard.add(vm);
+      if (host !== undefined && (!scene.belongs(host) || scene.isHalfDeployed || scene.halfRemoved === host))
+        this.#unheard.add(vm);
       if (host === undefined && scene.has(`guest-hangs ${vm.name}`)) scene.mend(`guest-hangs ${vm.name}`);
     }
   }

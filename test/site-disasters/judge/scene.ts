@@ -36,6 +36,8 @@ export class Scene {
   readonly stoppedWithSiteAt = new Map<string, number>();
   /** A cluster is being made or removed, and protects nothing meanwhile. */
   isHalfDeployed = false;
+  /** The host whose removal has begun and not ended. Its agent is stopped on purpose. */
+  halfRemoved: string | undefined;
   /** The hosts that went on without quorum, on an admin's word, until they have met all others. */
   wentOnAlone: readonly string[] = [];
   /** The host that an update of all hosts keeps out of service. */

@@ -5,7 +5,7 @@ import type { EsxiSwitches } from '../../../src/embedded/esxi/switches.ts';
 import { VmwareSite } from '../../../src/embedded/testing/vmwareSite.ts';
 import { actions, type Script } from '../actions/all.ts';
 import { noticeShutdown } from '../actions/shutdowns.ts';
-import type { Sequence, Step } from '../case/sequence.ts';
+import { nothing, type Sequence, type Step } from '../case/sequence.ts';
 import { describeSite } from '../case/traits.ts';
 import { Judge } from '../judge/judge.ts';
 import { isEsxi, Scene } from '../judge/scene.ts';
@@ -25,9 +25,6 @@ export interface Outcome {
   safeOrders?: number;
   log: string[];
 }
-
-/** The action of a step that only waits. */
-const nothing = 'nothing';
 
 /** How long an objection may last. For ESXi, the guide promises a notification only after 15 minutes. */
 function patienceOf({ scene: { traits, site }, stop }: Judge): number {
