@@ -42,6 +42,15 @@ test('the keys of hosts open each earlier period, and hold nothing of a later on
   await fc.assert(property, { numRuns: 30 });
 });
 
+test('keys that are asked for again belong to their own vault and period', async () => {
+  const [one, other] = [await keysForHosts(key, 5), await keysForHosts(newSheetKey(), 5)];
+  const readingKeys = () =>
+    [one, other].flatMap((keys) => [4, 5].map((period) => keysOfPeriod(keys, period).reading));
+  const first = readingKeys();
+  expect(new Set(first).size).toBe(4);
+  expect(readingKeys()).toEqual(first);
+});
+
 const body = key.slice(16);
 
 test.each([

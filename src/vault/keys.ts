@@ -1,6 +1,7 @@
 import { createHmac, randomBytes, webcrypto } from 'node:crypto';
 import { bech32 } from '@scure/base';
 import { identityToRecipient } from 'age-encryption';
+import { LRUCache } from 'lru-cache';
 import { sheetCharactersIn, sheetKeyIn, sheetKeyLength } from '../contract/backups/typedFromPaper.ts';
 import { type VaultKeys } from '../contract/backups/vault.ts';
 import { MinimeError } from '../contract/errors.ts';
@@ -69,11 +70,24 @@ export async function keysForHosts(sheetKey: string, period: number): Promise<Va
   return { sheetRecipient: await recipientOf(sheetKey), period, nodes };
 }
 
-/** `reading`: an identity of age. Throws `storage` for a period after that of `keys`. */
-export function keysOfPeriod(
-  keys: VaultKeys,
-  period: number = keys.period,
-): { reading: string; signing: Buffer } {
+interface PeriodKeys {
+  /** An identity of age. */
+  reading: string;
+  signing: Buffer;
+}
+
+/** Every object of a vault asks for the keys of its period, and deriving them takes up to 45 hashes. */
+const derived = new WeakMap<VaultKeys, LRUCache<number, PeriodKeys>>();
+
+/** Throws `storage` for a period after that of `keys`. */
+export function keysOfPeriod(keys: VaultKeys, period: number = keys.period): PeriodKeys {
+  const known =
+    derived.get(keys) ?? new LRUCache({ max: 16, memoMethod: (wanted: number) => deriveKeys(keys, wanted) });
+  derived.set(keys, known);
+  return known.memo(period);
+}
+
+function deriveKeys(keys: VaultKeys, period: number): PeriodKeys {
   const [own, wanted] = [pathOf(keys.period), pathOf(period)];
   const fork = period === keys.period ? own.length : own.findIndex((bit, depth) => bit !== wanted[depth]);
   const node = keys.nodes[own.slice(0, fork).filter((bit) => bit === '1').length];

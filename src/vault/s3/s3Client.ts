@@ -127,7 +127,8 @@ export class S3Client {
     try {
       const incoming = await new Promise<IncomingMessage>((resolve, reject) => {
         outgoing.on('response', resolve).on('error', reject);
-        pipeline(paced, outgoing).catch(reject);
+        if (wanted.content === undefined) outgoing.end();
+        else pipeline(paced, outgoing).catch(reject);
       });
       const body = await bodyOf(incoming, Math.max(expected, limits.vaultAnswer.value), host);
       deadline?.cancel();
