@@ -39,20 +39,16 @@ async function testWatchdog(target: HostName) {
   const machine = machines[target];
   const bootId = 'cat /proc/sys/kernel/random/boot_id';
   const before = await machine.shell(bootId);
+  const earlierResets = machine.resetCauses.length;
   await machine.disconnect();
   const input = { clusterId: await site.clusterId(), target, confirm: target };
   const { operationId } = await site.console.call('deploy.watchdogTest', input);
   let steps = '';
-  let isBySoftware: boolean | undefined;
   const look = async () => {
     const operation = (await site.console.snapshot()).operations.find(({ id }) => id === operationId);
     const now = JSON.stringify(operation?.steps.map(({ state, detail }) => [state, detail]));
     if (now !== steps) say(now);
     steps = now;
-    // SBD reboots through the kernel's magic keys, which say so on the console. Only the first reset counts:
-    // these hosts boot before their fencing has ended, and then Pacemaker has them reset once more.
-    if (['done', 'failed'].includes(operation?.steps[0]?.state ?? ''))
-      isBySoftware ??= machine.console(200).includes('sysrq: Resetting');
     return operation?.endedAt !== undefined && operation;
   };
   const operation = await until(`the test of ${target} has ended`, look, () => steps + machine.console(1));
@@ -64,26 +60,30 @@ async function testWatchdog(target: HostName) {
     `${target} reports its result`,
     ({ cluster }) => cluster?.fencing.watchdog.test,
   );
-  return { operation, result, isBySoftware };
+  // Only the first reset counts. These hosts boot before their fencing has ended, and then Pacemaker has them
+  // reset once more, which may happen before the test has its result.
+  return { operation, result, resetBy: machine.resetCauses[earlierResets] };
 }
 
 test('a watchdog that does nothing fails, and its host comes back in good order', async () => {
   machines.n1.breakWatchdog();
-  const { operation, result, isBySoftware } = await testWatchdog('n1');
+  const { operation, result, resetBy } = await testWatchdog('n1');
   expect.soft(operation.error?.message).toBe('The watchdog of n1 (i6300ESB timer) did not reset it.');
   expect.soft(result).toMatchObject({ outcome: 'no-reset', seconds: 20 });
-  expect.soft(isBySoftware).toBe(true);
+  expect.soft(resetBy).toBe('software');
+  // SBD reboots through the kernel's magic keys, which say so on the console.
+  expect.soft(machines.n1.console(Number.POSITIVE_INFINITY)).toContain('sysrq: Resetting');
   await expectWatched(machines);
 });
 
 test('a watchdog that works resets its host, and the time is measured', async () => {
-  const { operation, result, isBySoftware } = await testWatchdog('n2');
+  const { operation, result, resetBy } = await testWatchdog('n2');
   expect.soft(operation.error).toBeUndefined();
   expect.soft(result).toMatchObject({ outcome: 'passed', identity: 'i6300ESB timer', limitS: 6 });
   // Its timeout is 5 s, and SBD has fed it within the second before.
   expect.soft(result.seconds).toBeGreaterThan(3);
   expect.soft(machines.n2.watchdogResets).toHaveLength(1);
-  expect.soft(isBySoftware).toBe(false);
+  expect.soft(resetBy).toBe('watchdog');
 });
 
 test('the hosts report the failure, and both results are in the history', async () => {

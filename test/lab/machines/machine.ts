@@ -27,6 +27,8 @@ export class Machine {
   readonly fingerprint: string;
   /** When its watchdog has reset it, in Unix milliseconds. Reported by QEMU. */
   readonly watchdogResets: number[] = [];
+  /** What has caused each of its resets, as QEMU reports it. The firmware may add one of its own after each. */
+  readonly resetCauses: ('watchdog' | 'software')[] = [];
   readonly #room: Room;
   readonly #folder: string;
   readonly #group: string;
@@ -78,9 +80,16 @@ export class Machine {
     });
     qemu.stderr.on('data', complain);
     qemu.stdin.on('error', complain).write('{"execute": "qmp_capabilities"}\n');
+    // QEMU reports that the watchdog has run out, and then the reset that follows from it.
+    let hasRunOut = false;
     createInterface({ input: qemu.stdout }).on('line', (line) => {
-      if (line.includes('"event": "WATCHDOG"') && !line.includes('"none"'))
+      if (line.includes('"event": "WATCHDOG"') && !line.includes('"none"')) {
         this.watchdogResets.push(Date.now());
+        hasRunOut = true;
+      } else if (line.includes('"event": "RESET"')) {
+        this.resetCauses.push(hasRunOut ? 'watchdog' : 'software');
+        hasRunOut = false;
+      }
     });
     const cpu = groups.find(
       (group) => existsSync(`${group}/cpu.shares`) || existsSync(`${group}/cpu.weight`),
