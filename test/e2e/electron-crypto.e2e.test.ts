@@ -78,14 +78,15 @@ test(`embedded hosts read and write the files of a vault with BoringSSL's algori
   const folder = makeFolder();
   onTestFinished(() => removeFolder(folder));
   const [key, plain] = [newSheetKey(), Buffer.alloc(70_000, 'data')];
-  const input = Buffer.concat(await encrypt(plain, [await recipientOf(key)]));
+  const input = Buffer.concat(await encrypt(plain, { recipients: [await recipientOf(key)], identity: key }));
   const output = join(folder, 'encrypted');
   const contents = `
     import { writeFileSync } from 'node:fs';
     import { decrypt, encrypt } from './src/host/backup/targets/vault/format/age.ts';
     import { recipientOf } from './src/vault/keys.ts';
     const plain = await decrypt(Buffer.from('${input.toString('hex')}', 'hex'), '${key}');
-    writeFileSync(${JSON.stringify(output)}, Buffer.concat(await encrypt(plain, [await recipientOf('${key}')])));
+    const readers = { recipients: [await recipientOf('${key}')], identity: '${key}' };
+    writeFileSync(${JSON.stringify(output)}, Buffer.concat(await encrypt(plain, readers)));
     process.exit();`;
   buildSync({
     stdin: { contents, resolveDir: projectFolder },

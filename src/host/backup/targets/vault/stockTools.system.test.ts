@@ -10,6 +10,7 @@ import { MockBucket } from '../../../../vault/s3/testing/mockBucket.ts';
 import { secondReadme } from '../../../../vault/secondReadme.ts';
 import { recoverySheetOf } from '../../../../vault/sheet.ts';
 import { decrypt, encrypt } from './format/age.ts';
+import { readersOf } from './format/signed.ts';
 import { destroyAll } from './stores/destroyAll.ts';
 import { definition, SampleVault } from './testing/sampleVault.ts';
 
@@ -29,12 +30,8 @@ test.each([0, 1, 65_535, 65_536, 65_537, 131_072])(
   async (size) => {
     const { site, shell } = await withKeyFile();
     const plain = randomBytes(size);
-    expect(
-      shell(
-        'age -d -i key.txt',
-        Buffer.concat(await encrypt(plain, [site.vault.keys.sheetRecipient])),
-      ).equals(plain),
-    ).toBe(true);
+    const encrypted = Buffer.concat(await encrypt(plain, await readersOf(site.vault.keys)));
+    expect(shell('age -d -i key.txt', encrypted).equals(plain)).toBe(true);
     expect((await decrypt(shell('age -e -i key.txt', plain), site.sheetKey)).equals(plain)).toBe(true);
   },
 );

@@ -26,6 +26,13 @@ function nonceOf(index: number, isLast: boolean): Buffer {
   return nonce;
 }
 
+/** For whom a file is encrypted. */
+export interface Readers {
+  recipients: readonly string[];
+  /** That of one of the recipients. */
+  identity: string;
+}
+
 /** A file that is being written. Its chunks can be encrypted in any order, but each only once. */
 export class NewAgeFile {
   /** The header and the nonce. */
@@ -37,18 +44,14 @@ export class NewAgeFile {
     this.#key = payloadKey(fileKey, head);
   }
 
-  static async create(recipients: readonly string[]): Promise<NewAgeFile> {
+  static async create({ recipients, identity }: Readers): Promise<NewAgeFile> {
     const encrypter = new Encrypter();
-    const fileKey = Buffer.alloc(16);
     for (const recipient of recipients) encrypter.addRecipient(recipient);
-    encrypter.addRecipient({
-      wrapFileKey: (chosen) => {
-        fileKey.set(chosen);
-        return [];
-      },
-    });
     // The empty payload is dropped unseen, so its nonce counts as unused.
-    return new NewAgeFile(Buffer.from((await encrypter.encrypt('')).subarray(0, -tagBytes)), fileKey);
+    const head = Buffer.from((await encrypter.encrypt('')).subarray(0, -tagBytes));
+    // The library tells the key of a file only to those who can open its header.
+    const header = Uint8Array.from(head.subarray(0, -nonceBytes));
+    return new NewAgeFile(head, await (await decrypterOf(identity)).decryptHeader(header));
   }
 
   /** Where a chunk begins in the file. */
@@ -70,8 +73,8 @@ export class NewAgeFile {
 }
 
 /** Resolves with the pieces of the file: its `head`, and its chunks. */
-export async function encrypt(plain: Buffer, recipients: readonly string[]): Promise<[Buffer, Buffer]> {
-  const file = await NewAgeFile.create(recipients);
+export async function encrypt(plain: Buffer, readers: Readers): Promise<[Buffer, Buffer]> {
+  const file = await NewAgeFile.create(readers);
   return [file.head, file.chunks(plain, 0, true)];
 }
 

@@ -12,7 +12,8 @@ import { pack, unpack } from './zstd.ts';
 
 const keys = await keysForHosts(newSheetKey(), 1);
 const key = keysOfPeriod(keys).reading;
-const encrypted = async (plain: Buffer) => Buffer.concat(await encrypt(plain, [await recipientOf(key)]));
+const readers = { recipients: [await recipientOf(key)], identity: key };
+const encrypted = async (plain: Buffer) => Buffer.concat(await encrypt(plain, readers));
 const text = Buffer.from('The quick brown fox. '.repeat(20));
 
 /** Cut, or with a byte changed. */

@@ -11,7 +11,7 @@ import { parseKey } from '../../../../../vault/names.ts';
 import { type ObjectStore, type ObjectVersion } from '../../../../../vault/objectStore.ts';
 import { parseJson } from '../../../../util/json.ts';
 import { free, sweep } from '../../../images/deadBuffers.ts';
-import { decrypt, encrypt } from './age.ts';
+import { decrypt, encrypt, type Readers } from './age.ts';
 import { damage } from './damage.ts';
 import { pack, unpack } from './zstd.ts';
 
@@ -19,10 +19,10 @@ import { pack, unpack } from './zstd.ts';
 
 export const periodOf = (key: string): number => parseKey(key)?.period ?? 0;
 
-export const recipientsOf = async (keys: VaultKeys, period: number = keys.period): Promise<string[]> => [
-  keys.sheetRecipient,
-  await recipientOf(keysOfPeriod(keys, period).reading),
-];
+export async function readersOf(keys: VaultKeys, period: number = keys.period): Promise<Readers> {
+  const identity = keysOfPeriod(keys, period).reading;
+  return { recipients: [keys.sheetRecipient, await recipientOf(identity)], identity };
+}
 
 const lineFor = (json: Buffer, keys: VaultKeys, period: number): Buffer =>
   Buffer.from(
@@ -33,7 +33,7 @@ export async function encodeSigned(key: string, value: object, keys: VaultKeys):
   const json = Buffer.from(JSON.stringify(value));
   const signed = Buffer.concat([lineFor(json, keys, periodOf(key)), json]);
   if (signed.length <= limits.vaultSeal.value)
-    return Buffer.concat(await encrypt(await pack(signed), await recipientsOf(keys, periodOf(key))));
+    return Buffer.concat(await encrypt(await pack(signed), await readersOf(keys, periodOf(key))));
   throw new MinimeError({
     kind: 'unsupported',
     message: 'This restore point is too large for a vault.',

@@ -8,7 +8,7 @@ import { split } from '../../../images/blocks.ts';
 import { free, sweep } from '../../../images/deadBuffers.ts';
 import { readAll, writeAll } from '../../../images/rawImage.ts';
 import { sha256 } from '../../repository/points/manifest.ts';
-import { chunkBytes, NewAgeFile } from '../format/age.ts';
+import { chunkBytes, NewAgeFile, type Readers } from '../format/age.ts';
 import { encodeIndex, type Frame, type IndexEntry, indexBytes, mostFrames } from '../format/frames.ts';
 import { asSkippable, samplesOf } from '../format/prints.ts';
 import type { Part } from '../format/seal.ts';
@@ -24,7 +24,7 @@ export interface PackedFrame extends Frame {
 }
 
 export interface PartOptions {
-  recipients: readonly string[];
+  readers: Readers;
   partBytes: number;
   /** Large parts are put together in this folder. Their files have no name, so a crash leaves none. */
   spool: string;
@@ -107,7 +107,7 @@ export class NewPart {
   }
 
   async #inMemory(index: Buffer): Promise<Made> {
-    const age = await NewAgeFile.create(this.#options.recipients);
+    const age = await NewAgeFile.create(this.#options.readers);
     const plain = this.#takePending(index);
     const stored = age.chunks(plain, 0, true);
     free(plain);
@@ -126,7 +126,7 @@ export class NewPart {
     const all = this.#takePending();
     const skipped = this.#spooled === undefined ? chunkBytes - indexBytes(this.#mostFrames) : 0;
     this.#spooled ??= {
-      age: await NewAgeFile.create(this.#options.recipients),
+      age: await NewAgeFile.create(this.#options.readers),
       first: Buffer.from(all.subarray(0, skipped)),
       chunks: 1,
       file: await this.#newFile(),

@@ -10,7 +10,7 @@ import { summaryOf } from '../../repository/survey.ts';
 import { bytesIn, contentOf, lockDate, pointsIn, shortFingerprint } from '../catalog/chains.ts';
 import { lockFor } from '../catalog/upkeep.ts';
 import { type Vault } from '../catalog/vault.ts';
-import { recipientsOf } from '../format/signed.ts';
+import { readersOf } from '../format/signed.ts';
 import { findDrafts, VaultDraft } from './draft.ts';
 import { type BasePoint } from './inherited.ts';
 import { storeLists } from './lists.ts';
@@ -165,7 +165,7 @@ class Sender {
     const upload = {
       store,
       draft,
-      recipients: await recipientsOf(keys),
+      readers: await readersOf(keys),
       spool: vault.notes,
       partBytes: 0,
       lockUntil,
