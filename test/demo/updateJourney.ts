@@ -151,9 +151,11 @@ await travel(async (app) => {
     const run = await follow(lab);
     assert.deepEqual([run.state, run.hosts[0]?.step], ['closed', 'done'], JSON.stringify(run.failure));
     await mustHaveRunOn('n1');
-    const { failovers = [] } = (await console_.view('n3')).sections.history ?? {};
+    // Whichever host mounts the quorum disk of a rebooting one records a failover, which must be empty.
+    const views = await Promise.all(hosts.map((host) => console_.view(host)));
+    const failovers = views.flatMap(({ sections }) => sections.history?.failovers ?? assert.fail());
     assert.deepEqual(
-      failovers.filter(({ kind, vms }) => kind === 'failover' && vms.length > 0),
+      failovers.filter(({ kind, counts }) => kind === 'failover' && counts.total > 0),
       [],
       'No VM must have failed over.',
     );
