@@ -78,7 +78,7 @@ export const deploymentSuites: readonly LongSuite[] = [
     name: 'machines-watchdog',
     needs: ['machines'],
     runs: [{ ...lab('machineWatchdog'), env: slowMotion }],
-    minutes: 15,
+    minutes: 22,
     guards: [
       'src/host/actions/drill',
       'src/host/adapters/linux/machine/starveWatchdog.ts',
