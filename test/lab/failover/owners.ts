@@ -55,16 +55,28 @@ export function ownerTests(site: () => Site): void {
  * The power goes a moment after the step, by when the owner may have written the next one. A start is in the journal
  * before it is requested, so the next owner cannot know whether it was. `begun` is followed by the survey, which takes longer.
  */
-const scriptsOf = (step: string): string[] =>
-  [step === 'begun' ? 'when surveyed' : `when ${step}`, `when ${step} +0.5s`, `when ${nextStart(step)}`].map(
-    (moment) => `
+function scriptsOf(step: string): string[] {
+  const isEarly = steps.indexOf(step) < steps.indexOf('starting');
+  const moments = [
+    step === 'begun' ? 'surveyed' : step,
+    `${step} +0.5s`,
+    isEarly ? 'starting' : 'starting 2',
+  ];
+  const deaths = moments.map((moment) => `when ${moment} kill-owner`);
+  return [...deaths, ...(isEarly ? [] : ['n4', 'n5'].map(deathWithoutRequestTo))].map(
+    (death) => `
       at 0s start-hangs web n5
       at 0s kill n1
-      ${moment} kill-owner
+      ${death}
       at 150s boot
       until 500s
     `,
   );
+}
 
-const nextStart = (step: string): string =>
-  steps.indexOf(step) < steps.indexOf('starting') ? 'starting' : 'starting 2';
+/** web and mail are requested together, each on its own connection. The owner may die when only one request has left. */
+const deathWithoutRequestTo = (host: string): string => `
+  when starting 2 close-port ${host}
+  when starting 2 +0.01s kill-owner
+  when starting 2 +1s heal
+`;
