@@ -35,3 +35,17 @@ test('the end of its process is no damage of the vault', async () => {
   process.kill(Number(execFileSync('pgrep', ['-n', '-P', String(process.pid), 'python3'])), 'SIGKILL');
   await expect(native.ask([randomBytes(100)])).rejects.toMatchObject({ info: { kind: 'tool-failed' } });
 });
+
+// SELinux denies that capability to the server of restore points.
+test('it starts without the capability to look into processes of other users, and gives up root', () => {
+  const script = `
+    import { execFileSync } from 'node:child_process';
+    import { NativeZstd } from ${JSON.stringify(new URL('./nativeZstd.ts', import.meta.url).href)};
+    const native = await NativeZstd.start();
+    const [plain] = await native.ask(await native.ask([Buffer.from('data')], 2));
+    const user = execFileSync('ps', ['--ppid', String(process.pid), '-o', 'uid=,comm=']).toString();
+    console.log(String(plain), /(\\d+) python3/.exec(user)[1]);`;
+  const node = [process.execPath, '--import', 'tsx', '--input-type=module', '--eval', script];
+  const said = execFileSync('setpriv', ['--bounding-set=-sys_ptrace', ...node], { encoding: 'utf8' });
+  expect(said).toBe('data 65534\n');
+});

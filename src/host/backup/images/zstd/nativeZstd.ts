@@ -14,7 +14,9 @@ export const mostNativeBytes = 1.0625 * MiB;
 
 /**
  * Node.js has no zstd before 22.15, but QEMU needs the library, so hosts have it. Data goes through a file in memory: a pipe
- * would stall while our main thread is busy. Frames may be an intruder's, so it gives up root.
+ * would stall while our main thread is busy. Frames may be an intruder's, so it gives up root. It does that only
+ * once we have opened the file: afterwards that would need CAP_SYS_PTRACE, which SELinux denies to the server
+ * of restore points.
  */
 const program = `
 import ctypes as c, _thread, mmap, os, sys
@@ -24,6 +26,8 @@ z.ZSTD_compressCCtx.restype = z.ZSTD_decompressDCtx.restype = c.c_ssize_t
 file = os.memfd_create('zstd')
 os.ftruncate(file, ${2 * room * slots})
 memory = c.c_char.from_buffer(mmap.mmap(file, 0))
+os.write(1, b'%d' % file)
+sys.stdin.buffer.readline()
 if os.getuid() == 0:
     os.setgroups([]); os.setgid(65534); os.setuid(65534)
 reading = _thread.allocate_lock()
@@ -42,7 +46,7 @@ def work():
     finally:
         os._exit(0)
 _thread.start_new_thread(work, ())
-os.write(1, b'%d' % file)
+os.write(1, b'ready')
 work()
 `;
 
@@ -60,7 +64,7 @@ export class NativeZstd {
   readonly #waiting = new Map<number, (lengths: number[]) => void>();
 
   private constructor(requests: Socket, answers: Socket, file: number) {
-    this.#requests = requests.on('error', () => undefined).unref();
+    this.#requests = requests.unref();
     this.#answers = answers.unref();
     this.#file = file;
     createInterface(answers)
@@ -84,18 +88,22 @@ export class NativeZstd {
       env: {},
       detached: true,
     });
+    // A process that has ended is noticed by its missing answer.
+    child.stdin.on('error', () => undefined);
+    const ended = once(child, 'close').then(() => {
+      throw new Error('The process for zstd has ended.');
+    });
+    const nextAnswer = (): Promise<unknown[]> => Promise.race([once(child.stdout, 'data'), ended]);
+    let file: number | undefined;
     try {
-      const [file] = (await Promise.race([
-        once(child.stdout, 'data'),
-        once(child, 'close').then(() => []),
-      ])) as unknown[];
+      const [descriptor] = await nextAnswer();
+      file = openSync(`/proc/${child.pid}/fd/${Number(descriptor)}`, 'r+');
+      child.stdin.write('\n');
+      await nextAnswer();
       child.unref();
-      return new NativeZstd(
-        child.stdin as Socket,
-        child.stdout as Socket,
-        openSync(`/proc/${child.pid}/fd/${Number(file)}`, 'r+'),
-      );
+      return new NativeZstd(child.stdin as Socket, child.stdout as Socket, file);
     } catch {
+      if (file !== undefined) closeSync(file);
       child.stdin.destroy();
       return undefined;
     }
