@@ -13,8 +13,6 @@ export interface MappedDisk {
   extents: Extents;
   /** A view of the changes has this if it can also tell where the disk holds anything but zeros. */
   allocation?: Extents | undefined;
-  /** True if the disk does not change while it is read, and answers several questions at once. */
-  mayBeAskedAhead?: boolean | undefined;
 }
 
 /** Returns the blocks in which the target may hold data, counted from `first`. */
@@ -27,12 +25,10 @@ const leastBlocksToAsk = 8;
 /** Changes that are this close share one question, since the free space of a file system is often scattered. */
 const mostGapBlocks = 16;
 const questionsAtOnce = 8;
-/** QEMU works on so many requests of one connection. */
-const mostWindowsAtOnce = 16;
 
 /**
  * With `all`, whatever the source does not want read is zeros. With `changes`, only the changed holes are: a trim marks
- * all free space as changed. It works through a few windows at a time, so a large disk needs no more memory.
+ * all free space as changed. It works through one window at a time, so a large disk needs no more memory.
  */
 export async function* sectionsOf(
   from: MappedDisk,
@@ -40,41 +36,17 @@ export async function* sectionsOf(
   dataInTarget: DataInTarget,
   within: Range = { start: 0, end: blockCount(from.size) },
 ): AsyncGenerator<Section, void> {
-  for await (const { first, count, wanted } of windowsOf(from, within)) {
+  const end = Math.min(within.end * blockBytes, from.size);
+  for (let offset = within.start * blockBytes; offset < end; offset += windowBytes) {
+    const length = Math.min(windowBytes, end - offset);
+    const [first, count] = [offset / blockBytes, blockCount(length)];
+    const wanted = await wantedBlocks(from, offset, length);
     const holes =
       what === 'all' ? without([{ start: 0, end: count }], wanted) : await holesAmong(from, first, wanted);
     yield { first, ranges: without(wanted, holes) };
     if (holes.length === 0) continue;
     const emptyAlready = without(holes, await dataInTarget(first, count));
     yield { first, ranges: without(holes, emptyAlready), areZeros: true };
-  }
-}
-
-interface Window {
-  first: number;
-  count: number;
-  wanted: Range[];
-}
-
-/**
- * On an empty stretch of a disk, the round trips of the questions take all the time, so several windows are asked about
- * at once. Where there is data, a pause would waste the further answers.
- */
-async function* windowsOf(from: MappedDisk, within: Range): AsyncGenerator<Window, void> {
-  const end = Math.min(within.end * blockBytes, from.size);
-  const windowAt = async (offset: number): Promise<Window> => {
-    const length = Math.min(windowBytes, end - offset);
-    const wanted = await wantedBlocks(from, offset, length);
-    return { first: offset / blockBytes, count: blockCount(length), wanted };
-  };
-  let atOnce = 1;
-  for (let offset = within.start * blockBytes; offset < end;) {
-    const asked: Promise<Window>[] = [];
-    for (; offset < end && asked.length < atOnce; offset += windowBytes) asked.push(windowAt(offset));
-    const windows = await allSucceed(asked);
-    yield* windows;
-    const areEmpty = windows.every(({ wanted }) => wanted.length === 0);
-    atOnce = areEmpty && from.mayBeAskedAhead === true ? Math.min(2 * atOnce, mostWindowsAtOnce) : 1;
   }
 }
 

@@ -21,7 +21,6 @@ export async function nbdView(
   return {
     size: client.size,
     pace: what === 'all' ? forWholeDisks : undefined,
-    mayBeAskedAhead: true,
     read: (offset, length, into) => client.read(offset, length, into),
     extents: (offset, length) => client.extents(offset, length, what),
     allocation: async (offset, length) => {
