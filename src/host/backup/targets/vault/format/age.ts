@@ -26,10 +26,10 @@ function nonceOf(index: number, isLast: boolean): Buffer {
   return nonce;
 }
 
-/** For whom a file is encrypted. */
+/** These keys say who can read a new file. The file is encrypted for each of the public keys in `recipients`. */
 export interface Readers {
   recipients: readonly string[];
-  /** That of one of the recipients. */
+  /** This private key belongs to one of the recipients. The writer opens the new header with it, to learn the file key. */
   identity: string;
 }
 
