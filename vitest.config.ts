@@ -38,12 +38,14 @@ const unitTests = [
 /** The steps `quick` and `lengthy` each run their part of the project `unit`. Without this variable, it is whole. */
 const part = process.env.TEST_PART;
 
+/** A site lies in a temporary folder with one of these prefixes, or in the data folder of a console. */
+const foldersOfEmbeddedSites = /minime-(vmware|embedded|esxi|site)-|\/embedded\/clusters\//;
+
 export default defineConfig({
   test: {
     sequence: { sequencer: TestOrder },
     // Only in the folders of embedded sites, whose hosts get killed. Elsewhere, a file that nobody closed is a leak.
-    onUnhandledError: (error) =>
-      !(isAboutAbandonedFile(error) && /minime-(vmware|embedded|esxi|site)-/.test(error.message)),
+    onUnhandledError: (error) => !(isAboutAbandonedFile(error) && foldersOfEmbeddedSites.test(error.message)),
     projects: [
       {
         test: {
