@@ -59,6 +59,7 @@ export function deploymentSteps(plan: Design, signal: AbortSignal): Step[] {
     ...witnessSteps(plan.witness),
     ...longerWaitSteps(plan),
     ...poisonPill.createSteps(plan),
+    ...poisonPill.slotSteps(plan),
     ...quorumDisks.formatSteps(plan),
     ...newcomerSteps(plan),
     ...membershipSteps(plan),

@@ -77,8 +77,13 @@ export const diskTools: Record<string, Tool> = {
   sbd: ({ args, system }) => {
     const device = valueOf(args, '-d') ?? '';
     const entry = system.at(device);
-    if (args.at(-1) !== 'create') return fails('sbd: an embedded host can only create');
     if (entry?.kind !== 'block') return fails(`sbd: opening ${device} failed.`);
+    const newcomer = valueOf(args, 'allocate');
+    if (newcomer !== undefined) {
+      system.treeOf(device).put(device, { ...entry, bytes: withSlot(entry.bytes, newcomer) });
+      return succeeds;
+    }
+    if (args.at(-1) !== 'create') return fails('sbd: an embedded host can only create and allocate');
     const times = { watchdogS: Number(valueOf(args, '-1')), msgwaitS: Number(valueOf(args, '-4')) };
     system.treeOf(device).put(device, { ...entry, bytes: poisonPillHeader(device, times) });
     return succeeds;
@@ -162,4 +167,12 @@ function poisonPillHeader(device: string, times: { watchdogS: number; msgwaitS: 
     .digest()
     .copy(header, 33);
   return header;
+}
+
+/** Appends a slot to the used part of a poison-pill disk: a sector with the host's name, and its empty mailbox. */
+function withSlot(used: Buffer, name: string): Buffer {
+  const slot = Buffer.alloc(2 * sectorBytes);
+  slot.writeUInt8(1, 0);
+  slot.write(name, 1);
+  return Buffer.concat([used, slot]);
 }

@@ -5,7 +5,9 @@ import { execute } from '../../execute/execute.ts';
 import { SBD_AREA } from '../../facts/sbdHeader.ts';
 import { deployedCluster } from '../../testing/deployedCluster.ts';
 import { specOf } from '../../testing/specs.ts';
-import { createSteps } from './poisonPill.ts';
+import { inOrder } from '../step.ts';
+import { deploymentSteps } from '../steps.ts';
+import { createSteps, slotSteps } from './poisonPill.ts';
 
 const context = {
   signal: new AbortController().signal,
@@ -42,4 +44,32 @@ it('leaves a poison-pill disk alone while SBD uses it, since SBD would ignore th
 
 it('initialises a poison-pill disk with other timeouts again while SBD is stopped', async () => {
   expect(await planWithMultipath('inactive')).toEqual(['sbd -d /dev/disk/by-id/sbd -1 15 -4 30 create']);
+});
+
+it('gives a slot to each host that has none, one after the other', async () => {
+  const { design, hosts } = deployedCluster(specOf(4));
+  const content = Buffer.concat([header], SBD_AREA);
+  let slots = 2;
+  hosts[0].answer = (argv) => {
+    if (argv[0] === 'sh') return { stdout: content.toString('hex') };
+    if (argv[0] !== 'sbd') return undefined;
+    content.write(`\u0001${argv.at(-1)}`, 512 * (1 + 2 * slots++));
+    return {};
+  };
+  await execute(slotSteps(design), context);
+  expect(hosts.flatMap(({ commands }) => commands).filter((command) => command.startsWith('sbd '))).toEqual([
+    'sbd -d /dev/disk/by-id/sbd allocate n3',
+    'sbd -d /dev/disk/by-id/sbd allocate n4',
+  ]);
+});
+
+it('starts SBD only when the disk is initialised and all hosts have their slots', () => {
+  const ids = inOrder(deploymentSteps(deployedCluster(specOf(2)).design, context.signal)).map(({ id }) => id);
+  expect(ids.filter((id) => /format\/poison-pill|engine\/start/.test(id))).toEqual([
+    'n1/format/poison-pill-0',
+    'n1/format/poison-pill-0-slot-n1',
+    'n1/format/poison-pill-0-slot-n2',
+    'n1/engine/start',
+    'n2/engine/start',
+  ]);
 });

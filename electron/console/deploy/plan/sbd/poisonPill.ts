@@ -60,6 +60,34 @@ export function createSteps(plan: Design): Step[] {
   );
 }
 
+/**
+ * The leader gives each host its slot before SBD starts there. Hosts that start together would all take the
+ * first free slot, and each round of that contest lasts 2 s (`slot_allocate` in sbd-md.c). SBD aborts its start
+ * if it has no slot within the watchdog timeout.
+ */
+export function slotSteps(plan: Design): Step[] {
+  const { fencing, hosts } = plan.spec;
+  if (fencing.method !== 'sbd-disk') return [];
+  return fencing.devices.flatMap((device, index) =>
+    hosts.map(({ nodeName }) =>
+      commandStep(
+        plan.leader,
+        'format',
+        `poison-pill-${index}-slot-${nodeName}`,
+        `Give ${nodeName} a slot on the poison-pill disk ${device}`,
+        {
+          argv: ['sbd', '-d', device, 'allocate', nodeName],
+          done: async (probe) => hasSlot(await poisonPillContent(probe, device), nodeName),
+        },
+      ),
+    ),
+  );
+}
+
+const hasSlot = (content: PoisonPillContent, nodeName: string): boolean =>
+  content.kind === 'sbd' &&
+  content.header.slots.some((slot) => slot.toLowerCase() === nodeName.toLowerCase());
+
 /** Every host must read the same header as the leader, which proves that the path leads to the same disk. */
 export function sightSteps(plan: Design, node: Node, signal: AbortSignal): Step[] {
   const { fencing } = plan.spec;
