@@ -54,6 +54,8 @@ export class EmbeddedCluster {
   /** The systems of its hosts, if they come without high availability. */
   readonly bare: BareHosts | undefined;
   readonly installations: Installations;
+  /** The cluster was made at this time, and remembers no earlier run of its guests. Unix milliseconds. */
+  readonly madeAt: number;
   readonly shuttingDown = new WeakSet<Boot>();
   readonly #afterStop = new WeakMap<Boot, 'start' | 'stay'>();
   readonly #clusterKey: Buffer;
@@ -64,6 +66,7 @@ export class EmbeddedCluster {
   constructor(options: EmbeddedClusterOptions) {
     this.options = options;
     const { description, clock, timing, files, folder } = options;
+    this.madeAt = clock.now();
     this.installations = new Installations(description);
     this.#clusterKey = createHash('sha256').update(`embedded ${description.name}`).digest();
     for (const described of description.hosts) {

@@ -43,7 +43,9 @@ export function embeddedReplication(
       const guest = cluster.guests.on(path, boot.host);
       if (guest === undefined) throw fileError('ENOENT', 'stat', path);
       const run = guest.runs.at(-1);
-      return guest.rolledBackTo ?? (run === undefined ? 0 : (run.to ?? cluster.options.clock.now()));
+      // A guest without a run may have written until the console last ended, and its replica remembers that.
+      const lastWrite = run === undefined ? cluster.madeAt : (run.to ?? cluster.options.clock.now());
+      return guest.rolledBackTo ?? lastWrite;
     },
     keepTimeOf: async () => undefined,
     mustTakeWrites: async (folder) => dataDisk?.mustAllow('change', cluster.at(folder, boot.host)),
