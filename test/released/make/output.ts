@@ -12,5 +12,7 @@ export function put(folder: string, path: string, content: unknown): void {
 /** Without its SSH keys, which a site makes again. */
 export function packSite(dataFolder: string, archive: string): void {
   const parts = ['hosts.json', 'embedded/site.json', 'embedded/ports.json', 'embedded/clusters'];
-  execFileSync('tar', ['--sparse', '--exclude=run', '-czf', archive, '-C', dataFolder, ...parts]);
+  // The image of a replica is trusted by its time in milliseconds, which only this format keeps.
+  const options = ['--format=posix', '--sparse', '--exclude=run'];
+  execFileSync('tar', [...options, '-czf', archive, '-C', dataFolder, ...parts]);
 }

@@ -24,7 +24,7 @@ test.each(sites)(
     const ageMs = realNow() - copy.json('site/shown.json').failovers[0].details.times.ended;
     const clock = vi.spyOn(Date, 'now').mockImplementation(() => realNow() - ageMs + hourMs);
     onTestFinished(() => clock.mockRestore());
-    const core = await startConsole(copy.unpackSite(), '/nonexistent');
+    const core = await startConsole(copy.unpackSite({ keepsTimes: true }), '/nonexistent');
     onTestFinished(async () => {
       await core.stop();
       copy.discard();
@@ -52,10 +52,12 @@ test.each(sites)(
     await until('crm on ESXi', ({ vmware }) =>
       vmware.keeper.hosts[1].state?.vms.some(({ name, power }) => name === 'crm' && power === 'on'),
     );
-    await seen(core, 'intranet on KVM', ({ hosts }) =>
-      hosts.find((host) =>
-        host.sections.vms?.vms.some(({ name, state }) => name === 'intranet' && state === 'running'),
-      ),
-    );
+    // db starts from its own disk, which must not seem older than its replica after a restart of the console.
+    for (const vm of ['intranet', 'db'])
+      await seen(core, `${vm} on KVM`, ({ hosts }) =>
+        hosts.find((host) =>
+          host.sections.vms?.vms.some(({ name, state }) => name === vm && state === 'running'),
+        ),
+      );
   },
 );

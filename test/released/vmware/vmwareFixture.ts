@@ -74,11 +74,12 @@ export class VmwareFixture extends FixtureFolder {
     });
   }
 
-  /** Only in a copy. Returns the data folder. */
-  unpackSite(): string {
+  /** Only in a copy. Returns the data folder. Replicas start only if their images have kept their times. */
+  unpackSite({ keepsTimes = false } = {}): string {
     const data = this.path('site/data');
     mkdirSync(data);
-    execFileSync('tar', ['-xmzf', this.path('site/data.tar.gz'), '-C', data]);
+    const times = keepsTimes ? '--warning=no-timestamp' : '--touch';
+    execFileSync('tar', [times, '-xzf', this.path('site/data.tar.gz'), '-C', data]);
     return data;
   }
 }
