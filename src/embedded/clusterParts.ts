@@ -18,6 +18,8 @@ import type { SharedDisk } from './world/sharedStorage.ts';
 
 /** An `EmbeddedCluster` as the programs on its hosts see it. */
 export interface ClusterParts {
+  /** The cluster was made at this time, and remembers no earlier run of its guests. Unix milliseconds. */
+  readonly madeAt: number;
   readonly options: EmbeddedClusterOptions;
   readonly hosts: ReadonlyMap<string, EmbeddedHost>;
   readonly disks: Map<string, SharedDisk>;

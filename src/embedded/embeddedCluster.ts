@@ -54,7 +54,6 @@ export class EmbeddedCluster {
   /** The systems of its hosts, if they come without high availability. */
   readonly bare: BareHosts | undefined;
   readonly installations: Installations;
-  /** The cluster was made at this time, and remembers no earlier run of its guests. Unix milliseconds. */
   readonly madeAt: number;
   readonly shuttingDown = new WeakSet<Boot>();
   readonly #afterStop = new WeakMap<Boot, 'start' | 'stay'>();
