@@ -12,8 +12,8 @@ import { buildEarlierRelease, earlierReleases, programOf } from './update/earlie
 
 /** During an update, hosts and backup machines of two releases work on the same restore points. */
 
-/** Today's program in a cluster that still has a host of an earlier release. This lab has only one host to ask. */
-const mixed = `${sharedMountPoint}/mixed.cjs`;
+/** This is today's program in a cluster with a host that knows only format 1. This lab has only one host to ask. */
+const inFormat1 = `${sharedMountPoint}/mixed.cjs`;
 const withEarlierHost = {
   name: 'earlier-host',
   setup: (plugin) =>
@@ -52,8 +52,10 @@ async function expectIncrement(vm: ChangingVm, chain: Chain, program: string): P
   expect(stored).toBeLessThan(1.2 * changedBytes);
 }
 
-describe.each(earlierReleases)('a chain of commit $commit', ({ commit, version }) => {
+describe.each(earlierReleases)('a chain of commit $commit', ({ commit, version, knowsFormat2 }) => {
   const old = `${sharedMountPoint}/${commit}.cjs`;
+  /** This is today's program as it works while the cluster still has a host of that release. */
+  const mixed = knowsFormat2 ? today : inFormat1;
 
   test.each(fileSystems)('on %s is continued in turns, and both programs restore all of it', async (type) => {
     const { vm, chain } = await begin(type, old);
@@ -65,7 +67,7 @@ describe.each(earlierReleases)('a chain of commit $commit', ({ commit, version }
     await chain.expectImages();
     for (const program of [old, today]) await chain.expectRestores(program);
 
-    // It knows nothing of the cache, which then describes a point that is gone.
+    // An old program may know nothing of the cache, which then describes a point that is gone.
     await vm.change();
     await chain.delete((await chain.backUp(mixed)).name, old);
     expect((await chain.backUp(mixed)).stored).toBeGreaterThan(changedBytes / 2);

@@ -13,6 +13,8 @@ export interface EarlierRelease {
   commit: string;
   /** What its program reports. */
   version: string;
+  /** Whether it reads restore points of format 2. Beside a host that does not, all hosts write format 1. */
+  knowsFormat2?: true;
 }
 
 /** Release 0.3.0, which got its number after this commit. */
@@ -24,6 +26,7 @@ export const earlierReleases: EarlierRelease[] = [
   { commit: 'cf422c6d', version: '0.4.0' },
   // Release 0.4.1 also got its number after its commit.
   { commit: '01b0cc49', version: '0.4.0' },
+  { commit: '82753a79', version: '0.5.0', knowsFormat2: true },
 ];
 
 const folderOf = ({ commit }: EarlierRelease): string => `/var/cache/minime-releases/${commit}`;
