@@ -4,7 +4,7 @@ import type { LongSuite } from './suites.ts';
  * CI remembers nothing, and any number of commits may lie between two runs. With a turn for each suite, some would wait
  * for months, so suites share few turns. A prime, so that steps of two or three commits reach all of them too.
  */
-export const turns = 31;
+export const turns = 37;
 
 /** The minutes that CI has for long suites, of 60 in all, after `npm ci` and `test:all`. */
 export const minutesForTurn = 23;

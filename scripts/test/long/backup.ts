@@ -60,7 +60,7 @@ export const backupSuites: readonly LongSuite[] = [
     name: 'backup-releases',
     needs: ['system', 'lab'],
     runs: [lab('backupReleases', 'released')],
-    minutes: 21,
+    minutes: 26,
     guards: [
       'src/host/backup/targets/remote',
       'src/host/backup/targets/repository',

@@ -71,7 +71,14 @@ export const deploymentSuites: readonly LongSuite[] = [
     name: 'update',
     needs: ['system', 'lab', 'sshd'],
     runs: [lab('update', 'updateAlone')],
-    minutes: 35,
+    minutes: 19,
+    guards: [...deploying, 'src/contract', 'test/lab/update'],
+  },
+  {
+    name: 'update-older',
+    needs: ['system', 'lab', 'sshd'],
+    runs: [lab('updateOlder')],
+    minutes: 24,
     guards: [...deploying, 'src/contract', 'test/lab/update'],
   },
   {
