@@ -5,6 +5,7 @@ import type { SelfTestSchedule } from '../actions/self-test/schedule.ts';
 import { UpdateWatch } from '../actions/update/updateWatch.ts';
 import { deliverWaiting } from '../cluster/notify/deliver.ts';
 import { forgetStarted } from '../cluster/run-files/failedStarts.ts';
+import { removeLeftLock } from '../failover/kvm/round/clusterLock.ts';
 import type { Host } from '../host.ts';
 import type { Watch } from '../ports/watch.ts';
 import { LockTest } from '../protection/portability/lockTest.ts';
@@ -117,6 +118,7 @@ export function beginWatches(
     }),
     host.engine.watch((what) => what === 'state' && votes.request()),
     every(10_000, 'look for VMs that nobody looks after', lookAfter, 2000),
+    every(10_000, 'remove a cluster lock that was left', () => removeLeftLock(host, cachedHost.engine, self)),
     every(10_000, 'end a pause that the other hosts have ended', followOthers, 2000),
     every(10_000, 'compare the running VMs with those of other hosts', () => twice.look()),
     every(10_000, 'check the record of copies', () => copies.poll(), 0),

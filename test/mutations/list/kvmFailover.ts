@@ -140,6 +140,28 @@ export const kvmFailover: Mutation[] = [
     },
   },
   {
+    name: 'cluster-lock-of-a-dead-process',
+    promise: 'The cluster lock of a process that has died does not keep later failovers waiting.',
+    file: 'src/host/agent/watches.ts',
+    from: 'removeLeftLock(host, cachedHost.engine, self)',
+    to: 'Promise.resolve()',
+    caughtBy: {
+      file: 'test/scenarios/scenarios.test.ts',
+      name: 'scenarios > 37-owner-returns-and-its-lock-is-left',
+    },
+  },
+  {
+    name: 'cluster-lock-removed-in-use',
+    promise: 'An agent never removes the cluster lock of a failover that is still planning.',
+    file: 'src/host/failover/kvm/round/clusterLock.ts',
+    from: "host.exclusively('planning', remove, 0)",
+    to: 'remove()',
+    caughtBy: {
+      file: 'src/host/failover/kvm/round/leftLock.test.ts',
+      name: 'the agent of n2 leaves the lock to a process of n2 that is planning',
+    },
+  },
+  {
     name: 'former-owner',
     promise: 'An owner that has lost the failover starts nothing.',
     file: 'src/host/failover/kvm/start/launch.ts',

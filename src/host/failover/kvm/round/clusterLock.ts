@@ -1,5 +1,7 @@
 import { z } from 'zod';
+import { toErrorInfo } from '../../../../contract/errors.ts';
 import { pause } from '../../../../util/time.ts';
+import type { Host } from '../../../host.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { ClusterEngine } from '../../../ports/clusterEngine.ts';
 
@@ -60,6 +62,31 @@ export async function takeClusterLock(
     await pause(clock, retryMs, { signal });
   }
   return undefined;
+}
+
+/**
+ * Removes a lock of this host whose process has died, as in a power cut. Other owners cannot tell such a lock
+ * from one in use, and would wait until this host plans again. `known` is the engine, but it may answer from
+ * its last known state, so that the usual look starts no tool.
+ */
+export async function removeLeftLock(host: Host, known: Engine, self: string): Promise<void> {
+  const ownLockIn = async (engine: Engine): Promise<string | undefined> => {
+    const text = (await engine.documents(documentName)).get(documentName);
+    return text !== undefined && parse(text)?.owner === self ? text : undefined;
+  };
+  // A change without quorum could make this host's CIB look newer than that of the majority.
+  const { engine, quorate } = await known.state();
+  if (engine !== 'running' || !quorate || (await ownLockIn(known)) === undefined) return;
+  const remove = async (): Promise<void> => {
+    const text = await ownLockIn(host.engine);
+    if (text === undefined) return;
+    await host.engine.removeDocument(documentName, text);
+    host.log.info({}, 'removed the cluster lock that an earlier failover or rejoin of this host had left');
+  };
+  // A round has this host's turn for as long as it has the lock, and the turn ends with its process.
+  await host.exclusively('planning', remove, 0).catch((error: unknown) => {
+    if (toErrorInfo(error).kind !== 'busy') throw error;
+  });
 }
 
 /** True if the lock's owner is not online, or if all quorum disks of the lock are mounted on other hosts. */
