@@ -55,7 +55,9 @@ it('leaves the lock while its host has no quorum, and removes it once the quorum
   await rig.kill('n3', 'n4');
   await rig.pass(5000);
   await sweep(rig, 'n2');
-  expect(rig.documents).toEqual(['failover-lock']);
+  // A host without quorum has a CIB of its own, which `rig.documents` does not show.
+  const onN2 = await rig.clock.until(rig.program('n2').engine.documents('failover-lock'));
+  expect([...onN2.keys()]).toEqual(['failover-lock']);
 
   await rig.boot('n3');
   await sweep(rig, 'n2');
