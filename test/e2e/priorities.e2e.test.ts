@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { openBrowser, openPage } from '../support/browser.ts';
 import { buildHarness, type Harness } from '../ui/harness.ts';
 import { headlessPath } from './prerequisites.ts';
-import { carry, order, pointOf, vmRow } from './priorities/drag.ts';
+import { carry, carryTo, order, pointOf, vmRow } from './priorities/drag.ts';
 
 /** Dragging with a real mouse and keyboard in real Chromium, under the product's content security policy. */
 
@@ -55,7 +55,7 @@ describe('priorities by mouse', () => {
   test('the forecast follows while a VM is dragged before another, and undo reverts the move', async () => {
     await open('prioritized');
     expect(await order(page)).toEqual(initial);
-    await carry(page, vmRow(page, 'mail'), await pointOf(vmRow(page, 'dc01'), 'top'));
+    await carryTo(page, vmRow(page, 'mail'), vmRow(page, 'dc01'), 'top');
     await page.getByText('With mail in tier First, before dc01:').waitFor();
     expect(await order(page)).toEqual(initial);
     await page.mouse.up();
@@ -70,7 +70,7 @@ describe('priorities by mouse', () => {
     await open('prioritized');
     await vmRow(page, 'files').click();
     await vmRow(page, 'web-1').click({ modifiers: ['Control'] });
-    await carry(page, vmRow(page, 'files'), await pointOf(vmRow(page, 'gpu-render'), 'bottom'));
+    await carryTo(page, vmRow(page, 'files'), vmRow(page, 'gpu-render'), 'bottom');
     await page.mouse.up();
     expect(await order(page)).toEqual([
       ...['First', 'dc01', 'erp-db', 'Normal', 'mail', 'web-2'],
@@ -84,7 +84,7 @@ describe('priorities by mouse', () => {
   test('a VM dropped outside the list stays where it was', async () => {
     await open('prioritized');
     const away = await pointOf(page.getByRole('heading', { level: 1 }), 'middle');
-    await carry(page, vmRow(page, 'mail'), await pointOf(vmRow(page, 'test-iso'), 'bottom'));
+    await carryTo(page, vmRow(page, 'mail'), vmRow(page, 'test-iso'), 'bottom');
     await page.locator('.mm-prio-gap').waitFor();
     await page.mouse.move(away.x, away.y, { steps: 4 });
     await page.mouse.up();

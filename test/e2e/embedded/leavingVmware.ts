@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { axeFindings } from '../../support/pageFindings.ts';
-import { carry, order, pointOf, vmRow } from '../priorities/drag.ts';
+import { carryTo, order, vmRow } from '../priorities/drag.ts';
 import { freshConsoles } from './consoles.ts';
 import { breakIt, findVm, openTab, startEmbedded } from './steps.ts';
 
@@ -95,7 +95,7 @@ export function leavingVmware(): void {
       await openTab(page, 'Priorities');
       await page.getByRole('button', { name: /^esxi-1/, pressed: true }).waitFor();
       await vmRow(page, 'intranet').scrollIntoViewIfNeeded();
-      await carry(page, vmRow(page, 'intranet'), await pointOf(vmRow(page, 'wiki'), 'top'));
+      await carryTo(page, vmRow(page, 'intranet'), vmRow(page, 'wiki'), 'top');
       await page.getByText('With intranet in tier Services, before wiki:').waitFor();
       await page.mouse.up();
       await page.getByText('With your draft:').waitFor();

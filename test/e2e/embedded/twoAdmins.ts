@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { axeFindings } from '../../support/pageFindings.ts';
 import { addHost } from '../console/hosts.ts';
 import { examine } from '../console/look.ts';
-import { carry, order, pointOf, vmRow } from '../priorities/drag.ts';
+import { carryTo, order, vmRow } from '../priorities/drag.ts';
 import type { Consoles } from './consoles.ts';
 import { applyPriorities, openTab, waysTo } from './steps.ts';
 
@@ -27,7 +27,7 @@ export function twoAdminsEditPriorities(consoles: Consoles): void {
       'Databases',
       'db',
     ]);
-    await carry(page, vmRow(page, 'erp'), await pointOf(vmRow(page, 'dns'), 'top'));
+    await carryTo(page, vmRow(page, 'erp'), vmRow(page, 'dns'), 'top');
     await page.getByText('With erp in tier Infrastructure, before dns:').waitFor();
     await page.mouse.up();
     await page.getByText('With your draft:').waitFor();

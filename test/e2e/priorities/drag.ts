@@ -39,7 +39,21 @@ export async function carry(page: Page, from: Locator, to: Point): Promise<void>
   await page.mouse.down();
   await page.mouse.move(start.x + 6, start.y + 2);
   await page.locator('.mm-prio-carried').first().waitFor();
-  await page.mouse.move(to.x, to.y, { steps: 6 });
+  await moveTo(page, to);
+}
+
+/**
+ * Picks up a row and drags it to an edge of another row. Does not release the button. The list scrolls for as
+ * long as the pointer rests near its top or bottom, so the other row is first brought to the middle.
+ */
+export async function carryTo(page: Page, from: Locator, to: Locator, at: 'top' | 'bottom'): Promise<void> {
+  await carry(page, from, await pointOf(page.getByRole('grid', { name: 'Restart order' }), 'middle'));
+  await to.evaluate((row) => row.scrollIntoView({ block: 'center' }));
+  await moveTo(page, await pointOf(to, at));
+}
+
+async function moveTo(page: Page, { x, y }: Point): Promise<void> {
+  await page.mouse.move(x, y, { steps: 6 });
   // A real mouse keeps sending events while it rests. A scripted one sends a single event per position.
-  await page.mouse.move(to.x + 1, to.y);
+  await page.mouse.move(x + 1, y);
 }
