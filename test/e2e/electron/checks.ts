@@ -1,5 +1,6 @@
 import { expect, vi } from 'vitest';
 import type { ConsoleBridge } from '../../../src/contract/console-api/consoleApi.ts';
+import { withTimeout } from '../../../src/util/time.ts';
 import type { Shell } from './shell.ts';
 
 export { passwordsGoToTheHostOnly } from './secrets.ts';
@@ -112,16 +113,21 @@ export const badCallsAreRefused: Check = async ({ page }) => {
 
 /** A foreign page with our preload. In reality, another bug would have to load it first. */
 export const strangersAreRefused: Check = async ({ app, page }) => {
-  const answer = await app.evaluate(async ({ app: own, BrowserWindow }) => {
+  const loading = app.evaluateHandle(async ({ app: own, BrowserWindow }) => {
     const preload = `${own.getAppPath()}/out/preload/preload.cjs`;
-    const stranger = new BrowserWindow({ show: false, webPreferences: { preload } });
+    const window = new BrowserWindow({ show: false, webPreferences: { preload } });
+    await window.loadURL('data:text/html,<title>stranger</title>');
+    return { window };
+  });
+  const stranger = await withTimeout(loading, 90_000, { message: 'The foreign page has not loaded.' });
+  const calling = stranger.evaluate(async ({ window }) => {
     try {
-      await stranger.loadURL('data:text/html,<title>stranger</title>');
-      return (await stranger.webContents.executeJavaScript("minime.call('snapshot', {})")) as unknown;
+      return (await window.webContents.executeJavaScript("minime.call('snapshot', {})")) as unknown;
     } finally {
-      stranger.destroy();
+      window.destroy();
     }
   });
+  const answer = await withTimeout(calling, 90_000, { message: 'The foreign page has got no answer.' });
   expect(answer).toMatchObject({ ok: false, error: { kind: 'not-permitted' } });
   expect(await page.evaluate(async () => (await minime.call('snapshot', {})).ok)).toBe(true);
 };

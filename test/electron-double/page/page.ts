@@ -24,9 +24,11 @@ export interface PageOptions {
 
 /** One target of the browser. */
 export class Page {
+  /**
+   * The newest context of the preload. It is kept when the browser reports that contexts were cleared: that
+   * report may be about the previous page, and come while this one waits for an answer.
+   */
   private preloadContext: string | null = null;
-  /** Unique ids of the preload's contexts, by the context ids in messages. */
-  private readonly preloadContexts = new Map<number, string>();
   /** True while the main process loads a page: such loads do not call `mayNavigate`. */
   private mainProcessNavigates = false;
   private closed = false;
@@ -132,20 +134,11 @@ export class Page {
   private listen(): void {
     const { session, events } = this;
     session.on('Runtime.executionContextCreated', ({ context }) => {
-      if (context.name === PRELOAD_WORLD && context.auxData.frameId === this.targetId) {
+      if (context.name === PRELOAD_WORLD && context.auxData.frameId === this.targetId)
         this.preloadContext = context.uniqueId;
-        this.preloadContexts.set(context.id, context.uniqueId);
-      }
     });
-    session.on('Runtime.executionContextsCleared', () => {
-      this.preloadContext = null;
-    });
-    session.on('Runtime.bindingCalled', ({ name, payload, executionContextId }) => {
-      if (name !== BINDING) return;
-      // The sender exists and waits for the answer. The browser may report that the previous page was cleared
-      // only after it created this one.
-      this.preloadContext ??= this.preloadContexts.get(executionContextId) ?? null;
-      events.message(codec.decode(payload));
+    session.on('Runtime.bindingCalled', ({ name, payload }) => {
+      if (name === BINDING) events.message(codec.decode(payload));
     });
     session.on('Page.frameNavigated', ({ frame }) => {
       if (frame.parentId === undefined) events.navigated(fromBrowser(frame.url));
