@@ -1,5 +1,6 @@
 import { describe } from 'vitest';
 import { byHandTests } from './failover/byHand.ts';
+import { leftLockTests } from './failover/leftLock.ts';
 import { oneHostTests } from './failover/oneHost.ts';
 import { plannedWorkTests } from './failover/plannedWork.ts';
 import { returningTests } from './failover/returning.ts';
@@ -14,6 +15,7 @@ describe('failover', () => {
 
   vmActionTests(site);
   scriptTests(site);
+  leftLockTests(site);
   oneHostTests(site);
   returningTests(site);
   byHandTests(site);
