@@ -1,5 +1,5 @@
 import type { Finding } from '../../../contract/finding.ts';
-import type { StopRecord } from '../../../contract/host-api/vmwareSiteStop.ts';
+import type { StopAnswer, StopRecord } from '../../../contract/host-api/vmwareSiteStop.ts';
 import { minuteMs } from '../../../util/units.ts';
 import { firstOf } from '../../../util/words.ts';
 import { isDue, joinRecords } from '../../cluster/vmware-access/stopRecord.ts';
@@ -14,7 +14,11 @@ import { entryOf, type FailoverState, factsOf, type HostEntry, isMeant } from '.
 /** Servers with much memory test it for several minutes before they boot. */
 const bootingMs = 10 * minuteMs;
 
-/** Returns what the Linux hosts have recorded of a stop with which this journal has not dealt yet. */
+/**
+ * Returns what the Linux hosts have recorded of a stop with which this journal has not dealt yet. Returns
+ * nothing while that stop goes on: a host that has rebooted in the middle of it knows only a part, and the
+ * records of the others would count as dealt with.
+ */
 export async function findSiteStop(
   host: Host,
   journal: Parameters<typeof isDue>[1],
@@ -24,6 +28,10 @@ export async function findSiteStop(
   );
   for (const [name, cause] of silent)
     host.log.info({ cause }, `cannot ask ${name} for the last stop of the site`);
+  // The stamp of a record is the deadline of its stop, so a host that never gets off holds nothing up after it.
+  const goesOn = ({ isStopping, record }: StopAnswer): boolean =>
+    isStopping && record !== undefined && host.clock.now() < record.stamp;
+  if ([...answers.values()].some(goesOn)) return undefined;
   const [newest, ...others] = [...answers.values()]
     .flatMap(({ isStopping, record }) => (!isStopping && record && isDue(record, journal) ? record : []))
     .sort((one, other) => other.round - one.round || other.stamp - one.stamp);
