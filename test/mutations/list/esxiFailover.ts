@@ -14,6 +14,17 @@ export const esxiFailover: Mutation[] = [
     },
   },
   {
+    name: 'esxi-silent-target-forgotten',
+    promise: 'A silent host that was asked to register a VM counts as one that may run it.',
+    file: 'src/host/vmware/failover/starter.ts',
+    from: '!mayBeThere && isUnlisted',
+    to: 'isUnlisted',
+    caughtBy: {
+      file: 'test/scenarios/vmwareSilentTarget.test.ts',
+      name: 'the host on which a failover starts a VM falls silent > once it has registered the VM: no other host gets the VM until it is off',
+    },
+  },
+  {
     name: 'esxi-fencing',
     promise: 'A start that no lock guards waits until the old host is off.',
     file: 'src/host/vmware/failover/decide.ts',

@@ -27,7 +27,7 @@ export type Result =
 export interface Gate {
   /** True if no earlier attempt can have told this host to start the VM. */
   isFirst: boolean;
-  /** Rejects unless this keeper may still start this VM there. */
+  /** Rejects unless this keeper may still start this VM there. Call it before each request that changes the host. */
   check(): Promise<void>;
   /** The hosts that are proved to be off. */
   fenced(): string[];

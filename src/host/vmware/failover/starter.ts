@@ -9,10 +9,10 @@ import { attempt, lockLapseMs } from './attempt.ts';
 import { type Verdict, waitsForTier } from './decide.ts';
 import { kvmTargetOf, permitFor } from './fromReplica.ts';
 import type { Journal } from './journal.ts';
-import { kvmTurn, type Observation } from './observation.ts';
+import { entryIn, kvmTurn, type Observation } from './observation.ts';
 import { type Moment, reportDown, retryAt, setPhase } from './phase.ts';
 import { noteResult } from './startResult.ts';
-import { entryOf, type PendingVm, recordEntryOf, recordOf } from './state.ts';
+import { entryOf, forgetStale, isStale, type PendingVm, recordEntryOf, recordOf } from './state.ts';
 import type { Steps } from './steps.ts';
 import { handToKvm } from './toKvm.ts';
 
@@ -96,19 +96,20 @@ export class Starter {
     const { failover } = this.#journal;
     const host = watch.reached.known.name;
     const isFirst = vm.phase !== 'starting';
+    const isNewThere = isFirst && !isStale(failover, host, vm.vmx);
     if (isFirst) {
       const recorded = recordEntryOf(failover, vm);
       recorded.attempts = [...recorded.attempts.slice(-19), { host, startedAt: observation.now }];
       const { vms = [] } = recordOf(failover, vm) ?? {};
       recorded.planned ??= { host, position: vms.filter(({ planned }) => planned).length + 1 };
-      failover.stale = failover.stale.filter((each) => each.host !== host || each.vm.vmx !== vm.vmx);
+      forgetStale(failover, host, vm.vmx);
       setPhase(observation, vm, 'starting', `on ${host}`, host);
       vm.takesReplica = takesReplica;
     }
     this.#steps.run({ key: vm.vmx, what: `start ${vm.name} on ${host}` }, () =>
       vm.takesReplica === true
         ? this.#takeReplica(watch, vm, permitFor(failover, observation, vm))
-        : this.#start(watch, vm, isFirst),
+        : this.#start(watch, vm, { isFirst, isNewThere }),
     );
   }
 
@@ -131,15 +132,24 @@ export class Starter {
     }
   }
 
-  async #start(watch: HostWatch, vm: PendingVm, isFirst: boolean): Promise<void> {
+  /** `isNewThere`: no earlier attempt can have registered or started the VM on that host. */
+  async #start(
+    watch: HostWatch,
+    vm: PendingVm,
+    { isFirst, isNewThere }: { isFirst: boolean; isNewThere: boolean },
+  ): Promise<void> {
     const { failover } = this.#journal;
     const { target } = vm;
+    let mayBeThere = !isNewThere;
     const isSaved = await this.#journal.save();
     const result = await attempt(watch, vm, {
       isFirst,
       fenced: () => failover.hosts.flatMap(({ name, off }) => (off === undefined ? [] : name)),
-      // With locks, the next keeper does no harm without the journal.
-      check: () => this.#steps.check(() => vm.target === target && (isSaved || vm.needs?.unlocked !== true)),
+      check: async () => {
+        // With locks, the next keeper does no harm without the journal.
+        await this.#steps.check(() => vm.target === target && (isSaved || vm.needs?.unlocked !== true));
+        mayBeThere = true;
+      },
       turn: () =>
         new Promise<void>((go) => {
           this.#turns.set(vm, { since: this.#host.clock.now(), go });
@@ -150,6 +160,10 @@ export class Starter {
     this.#turns.delete(vm);
     if (vm.target === target)
       noteResult(failover, this.#moment(), vm, { known: watch.reached.known, state: watch.state }, result);
+    // A host that fell silent before it was asked for anything does not have the VM. If it counted as one that
+    // may, Minime would cut its power, with all its VMs, before a start that no lock guards.
+    const isUnlisted = watch.state !== undefined && entryIn(watch.state, vm.vmx) === undefined;
+    if (!mayBeThere && isUnlisted) forgetStale(failover, watch.reached.known.name, vm.vmx);
   }
 
   /** The record of copies then shows the new copy, which starts like any VM. */

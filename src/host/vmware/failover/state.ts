@@ -240,6 +240,10 @@ export function markStale(failover: FailoverState, host: string, vm: Facts, isOn
   if (!isStale(failover, host, vm.vmx)) failover.stale.push({ host, vm: factsOf(vm), isOnKvm });
 }
 
+export function forgetStale(failover: FailoverState, host: string, vmx: string): void {
+  failover.stale = failover.stale.filter((each) => each.host !== host || each.vm.vmx !== vmx);
+}
+
 /** That host is passed over for a while: the longer the VM has been down, the longer. */
 export function noteFailure(vm: PendingVm, host: string, reason: string, now: number): void {
   const until = now + retryPauseMs('slow-start', now - vm.since);
